@@ -72,7 +72,8 @@ extension ClearingHouse {
   @discardableResult mutating func indexOrder(
     _ id: OrderID, _ order: OrderRecord, at numbers: OrderPlace? = nil, undoing: Bool = false
   ) -> Quantity {
-    guard let (account, number) = numbers ?? self.numbers(of: order) else { return 0 }
+    // Not with `??`, whose closure would take a copy of the whole engine along.
+    guard let (account, number) = numbers == nil ? self.numbers(of: order) : numbers else { return 0 }
     let place = holdingPlace(account, number)
     live.holdings[place].add(id, order, &live.spareOrders)
     if order.label != 0 {
@@ -96,7 +97,7 @@ extension ClearingHouse {
   ) -> Quantity {
     guard let (account, number) = numbers ?? self.numbers(of: order) else { return 0 }
     let place = holdingPlace(account, number)
-    let leavesGap = live.gaps.map { live.holdings[place].orders.count >= $0.least } ?? false
+    let leavesGap = live.holdings[place].orders.count >= live.gaps?.least ?? .max
     if leavesGap {
       live.gaps?.holdings.append(Int32(truncatingIfNeeded: place))
     } else {

@@ -61,9 +61,12 @@ extension ClearingHouse {
     {
       return false
     }
-    let stale = live.accounts[number].holdings.first { !isPricedAfresh(holding: $0) }
-    live.accounts[number].staleHolding = stale ?? -1
-    guard stale == nil else { return false }
+    // No closure: it would take a copy of the whole engine along.
+    for holding in live.accounts[number].holdings where !isPricedAfresh(holding: holding) {
+      live.accounts[number].staleHolding = holding
+      return false
+    }
+    live.accounts[number].staleHolding = -1
     live.accounts[number].freshAt = totals.height
     return true
   }

@@ -38,11 +38,13 @@ extension ClearingHouse {
       // Each was compared with all others.
       work += (outcome.combos.count - point.combos) * live.combos.count
       var known: Set<Int32> = []
-      let makers = outcome.fills[point.fills...].compactMap { accountNumber($0.maker) }
-      let cancelled = events[point.events...].compactMap { event -> Int32? in
-        if case .orderCancelled(_, let account, _, _, _) = event.kind { accountNumber(account) } else { nil }
+      var parties = [account] + others
+      for fill in outcome.fills[point.fills...] { if let maker = accountNumber(fill.maker) { parties.append(maker) } }
+      for event in events[point.events...] {
+        guard case .orderCancelled(_, let id, _, _, _) = event.kind, let party = accountNumber(id) else { continue }
+        parties.append(party)
       }
-      for party in [account] + others + makers + cancelled where known.insert(party).inserted {
+      for party in parties where known.insert(party).inserted {
         work += live.accounts[Int(party)].openOrders + live.accounts[Int(party)].holdings.count
       }
       takenBack[owner(account), default: 0] += work
