@@ -38,14 +38,14 @@ public struct Certificate: WireCodable, Hashable, Sendable {
   /// By ascending voter.
   public var entries: [Entry]
 
-  /// Gathers votes that the caller has verified and found to say this.
+  /// Gathers votes that the caller has verified and found to say this; they ascend by voter.
   init(_ kind: CertificateKind, epoch: Epoch, view: View, block: Digest?, stateRoot: Digest = .zero, votes: [Vote]) {
     self.kind = kind
     self.epoch = epoch
     self.view = view
     self.block = block
     self.stateRoot = stateRoot
-    entries = votes.sorted { $0.voter < $1.voter }.map { vote in
+    entries = votes.map { vote in
       Entry(
         voter: vote.voter, kind: vote.kind, stateRoot: kind == .final ? vote.stateRoot : .zero,
         signature: vote.signature)
@@ -85,8 +85,10 @@ public struct Certificate: WireCodable, Hashable, Sendable {
     isWellFormed(committee: committee) && entries.allSatisfy { vote($0).verify(committee: committee, scheme: scheme) }
   }
 
+  public var expectedBytes: Int { 86 + (kind == .final ? 99 : 67) * entries.count }
+
   public func encode(to writer: inout WireWriter) {
-    writer.write(atMost: 86 + 99 * entries.count) { fields in
+    writer.write(atMost: expectedBytes) { fields in
       fields.write(kind.rawValue)
       fields.write(epoch)
       fields.write(view)
@@ -112,7 +114,7 @@ public struct Certificate: WireCodable, Hashable, Sendable {
     stateRoot = try reader.readBytes32()
     guard kind == .state || stateRoot == .zero else { throw reader.invalid("root of a certificate") }
     let count = try reader.readCount(limit: ConsensusLimits.validators)
-    entries = []
+    var entries: [Entry] = []
     entries.reserveCapacity(min(count, reader.remaining / 67))
     for _ in 0..<count {
       let voter: ValidatorIndex = try reader.read()
@@ -123,6 +125,7 @@ public struct Certificate: WireCodable, Hashable, Sendable {
       let root: Digest = kind == .final ? try reader.readBytes32() : .zero
       entries.append(Entry(voter: voter, kind: vote, stateRoot: root, signature: try reader.readSignature()))
     }
+    self.entries = entries
   }
 }
 

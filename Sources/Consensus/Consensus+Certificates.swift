@@ -46,8 +46,10 @@ extension Consensus {
     guard rules.isQuorum(said) else { return }
     var roots: [Digest] = []
     for voter in state.voters {
-      for vote in [voter.finalize, voter.attest] {
-        if let vote, vote.block == block.hash, !roots.contains(vote.stateRoot) { roots.append(vote.stateRoot) }
+      for box in [voter.$finalize, voter.$attest] {
+        if let vote = box?.value, vote.block == block.hash, !roots.contains(vote.stateRoot) {
+          roots.append(vote.stateRoot)
+        }
       }
     }
     for root in roots {

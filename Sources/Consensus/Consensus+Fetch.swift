@@ -94,9 +94,10 @@ extension Consensus {
   }
 
   mutating func fetchMissing(_ now: Moment, _ effects: inout [Effect]) {
+    if fetches.isEmpty, certificateGap == nil { return }
     let time = now.monotonic
     let pause = max(3 * repairDelay, 50 * Duration64.millisecond)
-    if !fetches.isEmpty { fetches = fetches.filter(isOpen) }
+    for place in fetches.indices.reversed() where !isOpen(fetches[place]) { fetches.remove(at: place) }
     for place in fetches.indices where fetches[place].next <= time {
       let fetch = fetches[place]
       if fetch.attempts == 0 { effects.append(.needProposal(block: fetch.hash)) }

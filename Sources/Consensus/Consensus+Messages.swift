@@ -51,7 +51,7 @@ extension Consensus {
     let headers = views[header.view]?.headers ?? 0
     guard fetch != nil || known?.$header != nil || headers < ConsensusLimits.headersPerView else { return }
     let isVerified = known?.$header != nil || Mutant.has(.headerUnverified)
-    guard isVerified || proposal.signedHeader.verify(committee: committee, scheme: scheme) else {
+    guard isVerified || proposal.signedHeader.verify(hash: hash, committee: committee, scheme: scheme) else {
       return effects.append(.report(peer, forgery("proposal", inNameOf: header.leader, from: peer)))
     }
     guard proposal.cutMatchesHeader else { return effects.append(.report(peer, .malformed("cut"))) }
@@ -91,7 +91,7 @@ extension Consensus {
 
   /// C4: two headers in one view prove that its leader is Byzantine; everybody must know both.
   private mutating func noteEvidence(in view: View, _ effects: inout [Effect]) {
-    guard let state = views[view], state.$evidence == nil else { return }
+    guard let state = views[view], state.$evidence == nil, state.blocks.count > 1 else { return }
     let headers = state.blocks.compactMap(\.header).filter { $0.signature != .zero }.prefix(2)
     guard headers.count == 2, let a = headers.first, let b = headers.last else { return }
     publish(.headers(a, b), &effects)

@@ -5,20 +5,19 @@ import Sodium
 
 extension Consensus {
   /// C2: the notarised block of the highest view such that every view between it and `view` is nullified.
-  func parent(for view: View) -> (hash: Digest, header: Header)? {
+  func parent(for view: View) -> Digest? {
     var candidate = view
     while candidate > head.view + 1 {
       candidate -= 1
       guard let place = views.place(of: candidate) else { return nil }
       for block in views.states[place].blocks.indices where views.states[place].blocks[block].$notarization != nil {
-        guard let header = views.states[place].blocks[block].$header else { continue }
-        return (views.states[place].blocks[block].hash, header.value.header)
+        if views.states[place].blocks[block].$header != nil { return views.states[place].blocks[block].hash }
       }
       // A caught-up block is final without a certificate of its own.
-      if candidate == lastFinal.view { return (lastFinal.hash, lastFinal.header) }
+      if candidate == lastFinal.view { return lastFinal.hash }
       guard views.states[place].$nullification != nil else { return nil }
     }
-    return view > head.view ? (head.hash, head.header) : nil
+    return view > head.view ? head.hash : nil
   }
 
   /// Nullifications of the views between, or nil if one is missing.
@@ -44,17 +43,17 @@ extension Consensus {
     }
     // C13: nothing to order is worth a heartbeat only.
     guard hasWork || now.monotonic >= enteredAt + settings.heartbeat else { return }
-    guard let parent = parent(for: view) else {
+    guard let parent = parent(for: view), let header = header(parent) else {
       // C2 needs certificates this node jumped over.
       noteGap(from: head.view + 1, through: view - 1, now)
       return
     }
-    guard parent.hash == head.hash || proposal(parent.hash) != nil else { return want(parent.hash, parent.header.view) }
+    guard parent == head.hash || proposal(parent) != nil else { return want(parent, header.view) }
     // C14: the timestamp must not lie ahead of the clock.
-    guard now.wall > parent.header.timestamp else { return waitForClock(parent.header.timestamp + 1, now) }
-    if let asked = wantProposalSent, asked == (view, parent.hash) { return }
-    wantProposalSent = (view, parent.hash)
-    effects.append(.wantProposal(view: view, parent: parent.header, parentHash: parent.hash))
+    guard now.wall > header.timestamp else { return waitForClock(header.timestamp + 1, now) }
+    if let asked = wantProposalSent, asked == (view, parent) { return }
+    wantProposalSent = (view, parent)
+    effects.append(.wantProposal(view: view, parent: header, parentHash: parent))
   }
 
   /// C2: once per view; the header's hash is journaled first.

@@ -34,7 +34,7 @@ extension Consensus {
   }
 
   /// The block a leader of the current view would build on; nil while a nullification between is missing (C2).
-  public var parentCandidate: Digest? { parent(for: view)?.hash }
+  public var parentCandidate: Digest? { parent(for: view) }
 
   /// A certificate of a view >= `view` - 1: proof that `view` was entered. The highest one held.
   public func entryCertificate(of view: View) -> Certificate? {

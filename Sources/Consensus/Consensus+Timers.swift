@@ -71,7 +71,9 @@ extension Consensus {
   /// C1: the leader sent nullify itself, or was silent for `skip` views while Q others were active.
   private var leaderIsHopeless: Bool {
     let leader = Int(committee.leader(of: view))
-    if let place = views.place(of: view), let first = views.states[place].voters[leader].first, first.block == nil {
+    if let place = views.place(of: view), let first = views.states[place].voters[leader].$first,
+      first.value.block == nil
+    {
       return true
     }
     guard view > settings.skip, index.map({ Int($0) != leader }) ?? true else { return false }
@@ -101,8 +103,6 @@ extension Consensus {
     if time - progressAt >= standstillPatience, standstillAt <= time { standstill(now, &effects) }
   }
 
-  private func wants(proposalBy deadline: Instant, after now: Instant) -> Instant? { deadline > now ? deadline : nil }
-
   /// Asks for the next wake-up.
   mutating func schedule(_ now: Moment, _ effects: inout [Effect]) {
     let time = now.monotonic
@@ -115,9 +115,7 @@ extension Consensus {
       let heartbeat = enteredAt + settings.heartbeat
       if committee.leader(of: view) == index, heartbeat > time { next = min(next, heartbeat) }
     }
-    for instant in [resend.at, clockWait, nextFetch] {
-      if let instant { next = min(next, instant) }
-    }
+    next = min(next, min(resend.at ?? .max, min(clockWait ?? .max, nextFetch ?? .max)))
     next = min(next, max(standstillAt, progressAt + standstillPatience))
     next = max(next, time)
     guard next != timerAt else { return }

@@ -61,6 +61,8 @@ public struct Consensus: Sendable {
   var viewOf: [Digest: View] = [:]
   /// Views to evaluate before the step ends.
   var dirty: [View] = []
+  /// Those of them whose turn it is; kept for its memory.
+  private var evaluating: [View] = []
 
   // C1: timers of the current view.
   var enteredAt: Instant = 0
@@ -162,9 +164,9 @@ public struct Consensus: Sendable {
   private mutating func settle(_ now: Moment, _ effects: inout [Effect]) {
     repeat {
       while !dirty.isEmpty {
-        let batch = dirty
-        dirty = []
-        for view in batch { evaluate(view, now, &effects) }
+        swap(&dirty, &evaluating)
+        for place in evaluating.indices { evaluate(evaluating[place], now, &effects) }
+        evaluating.removeAll(keepingCapacity: true)
       }
       advanceFinality(now, &effects)
     } while !dirty.isEmpty
@@ -174,7 +176,7 @@ public struct Consensus: Sendable {
 
   /// What the rules say about one view.
   private mutating func evaluate(_ view: View, _ now: Moment, _ effects: inout [Effect]) {
-    guard view > head.view, views[view] != nil else { return }
+    guard view > head.view, views.place(of: view) != nil else { return }
     tellHost(of: view, &effects)
     formCertificates(in: view, now, &effects)
     guard view > head.view else { return }
@@ -189,6 +191,6 @@ public struct Consensus: Sendable {
 
   /// A change whose consequences reach later views.
   mutating func markDirty(from view: View) {
-    for held in views.views(from: view) { markDirty(held) }
+    for place in views.lowerBound(view)..<views.states.count { markDirty(views.states[place].view) }
   }
 }

@@ -112,10 +112,15 @@ public struct SignedHeader: WireCodable, Hashable, Sendable {
   }
 
   public func verify(committee: Committee, scheme: SignatureScheme) -> Bool {
+    verify(hash: header.hash(chain: committee.chain), committee: committee, scheme: scheme)
+  }
+
+  /// For whoever has the header's hash already.
+  func verify(hash: Digest, committee: Committee, scheme: SignatureScheme) -> Bool {
     guard header.leader == committee.leader(of: header.view), let key = committee.key(of: header.leader) else {
       return false
     }
-    return scheme.verify(signature, Header.signingBytes(of: header.hash(chain: committee.chain)), by: key)
+    return scheme.verify(signature, Header.signingBytes(of: hash), by: key)
   }
 }
 
@@ -167,6 +172,10 @@ public struct Proposal: WireCodable, Hashable, Sendable {
   public var planMatchesHeader: Bool { Self.hash(ofPlan: frostPlan) == header.frostPlanHash }
 
   public var signedHeader: SignedHeader { SignedHeader(header: header, signature: signature) }
+
+  public var expectedBytes: Int {
+    352 + cut.count + frostPlan.count + (parentCertificate?.expectedBytes ?? 0) * (1 + nullifications.count)
+  }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(header)

@@ -104,14 +104,14 @@ extension Consensus {
     /// The host holds something to order that the cut of `parentCandidate` lacks (C1, C13). Stays until told otherwise.
     case work(Bool)
     /// The answer to `.wantProposal`.
-    case proposalContent(
+    indirect case proposalContent(
       view: View, parent: Digest, cut: [UInt8], executedHeight: Height, executedRoot: Digest, historyRoot: Digest,
       frostPlan: [UInt8] = [])
     /// The answer to `.validate`; may come late, or again and better.
     case verdict(block: Digest, DataVerdict)
     /// The block and all its ancestors were executed. `frostShare`: this node's share of the signature on the state
     /// after it, for its Finalize or Attest; empty where it has none.
-    case executed(block: Digest, stateRoot: Digest, frostShare: [UInt8] = [])
+    indirect case executed(block: Digest, stateRoot: Digest, frostShare: [UInt8] = [])
     /// The state after the final block of this height, from execution or the ledger: for blocks that came through
     /// catch-up or before a restart, which headers may still name (C15).
     case finalRoot(height: Height, stateRoot: Digest)
@@ -132,20 +132,20 @@ extension Consensus {
     /// Execute it when its parent is executed: answer with `.executed`.
     indirect case notarized(block: Digest, Proposal)
     /// The order is final: once a block, oldest first. Ancestors come with their descendant's certificate.
-    case final(block: Digest, Certificate)
+    indirect case final(block: Digest, Certificate)
     /// Q validators signed the state after this block.
-    case stateFinal(height: Height, block: Digest, stateRoot: Digest, Certificate)
+    indirect case stateFinal(height: Height, block: Digest, stateRoot: Digest, Certificate)
     /// A proposal is missing; peers are being asked.
-    case needProposal(block: Digest)
-    case enteredView(View, by: Certificate?)
+    indirect case needProposal(block: Digest)
+    indirect case enteredView(View, by: Certificate?)
     /// A Finalize or Attest of this node, or one that came from its voter itself: what it carries beside the signed
     /// statement is nobody else's. `isCounted`: its signature was verified; a late one's was not.
-    case stateVote(Vote, isCounted: Bool)
+    indirect case stateVote(Vote, isCounted: Bool)
     /// Step with `.tick` then; replaces the previous request.
     case timer(at: Instant)
-    case report(ValidatorIndex, Fault)
+    indirect case report(ValidatorIndex, Fault)
     /// Q validators signed another state than ours: this node stops voting.
-    case diverged(height: Height, ours: Digest, theirs: Digest)
+    indirect case diverged(height: Height, ours: Digest, theirs: Digest)
     indirect case evidence(Evidence)
   }
 

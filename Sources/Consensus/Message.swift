@@ -83,10 +83,12 @@ public struct Status: WireCodable, Hashable, Sendable {
   public var amnesiac: Bool
 
   public func encode(to writer: inout WireWriter) {
-    writer.write(view)
-    writer.write(floor)
-    writer.write(finalView)
-    writer.write(stateFinalView)
+    writer.write(atMost: 32) { fields in
+      fields.write(view)
+      fields.write(floor)
+      fields.write(finalView)
+      fields.write(stateFinalView)
+    }
     writer.write(entry)
     writer.write(highestFinal)
     writer.write(bootId)
@@ -122,12 +124,13 @@ public struct Status: WireCodable, Hashable, Sendable {
   }
 }
 
-public enum ConsensusMessage: WireCodable, Hashable, Sendable {
-  indirect case proposal(Proposal)
+/// Behind one pointer, like all that travels in effects: these are copied at every layer that they pass.
+public indirect enum ConsensusMessage: WireCodable, Hashable, Sendable {
+  case proposal(Proposal)
   case vote(Vote)
   case certificate(Certificate)
-  indirect case evidence(Evidence)
-  indirect case status(Status)
+  case evidence(Evidence)
+  case status(Status)
   /// Asks for the proposal with this header hash.
   case getProposal(Digest)
   /// Asks for certificates of the views from...through.
@@ -136,6 +139,15 @@ public enum ConsensusMessage: WireCodable, Hashable, Sendable {
   case recoveryQuery(nonce: UInt64)
   /// From durable state, by a validator that is not amnesiac: its view and the certificate that proves it.
   case recoveryAnswer(nonce: UInt64, view: View, entry: Certificate?)
+
+  public var expectedBytes: Int {
+    switch self {
+    case .proposal(let proposal): proposal.expectedBytes
+    case .certificate(let certificate): certificate.expectedBytes
+    case .status: 960
+    default: 192
+    }
+  }
 
   public func encode(to writer: inout WireWriter) {
     switch self {
@@ -191,17 +203,25 @@ public enum ConsensusMessage: WireCodable, Hashable, Sendable {
 }
 
 /// What must survive a crash.
-public enum JournalEntry: WireCodable, Hashable, Sendable {
+public indirect enum JournalEntry: WireCodable, Hashable, Sendable {
   /// The header this leader proposed in the view (C2): it never proposes another there.
   case proposed(View, Digest)
   case vote(Vote)
   case certificate(Certificate)
   /// Header and cut of a block this node voted for or proposed.
-  indirect case proposal(Proposal)
+  case proposal(Proposal)
   /// No vote at or below this view (C10).
   case floor(View)
   /// Votes may have been forgotten (true), or it is safe again to vote above the floor (false).
   case amnesiac(Bool)
+
+  public var expectedBytes: Int {
+    switch self {
+    case .proposal(let proposal): proposal.expectedBytes
+    case .certificate(let certificate): certificate.expectedBytes
+    default: 192
+    }
+  }
 
   public func encode(to writer: inout WireWriter) {
     switch self {

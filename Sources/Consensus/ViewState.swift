@@ -42,7 +42,13 @@ struct VoterRecord: Sendable {
   var contradicted = false
 
   var isEmpty: Bool { $first == nil && fallbacks.isEmpty && $finalize == nil && $attest == nil }
-  var all: [Vote] { [first].compactMap { $0 } + fallbacks + [finalize, attest].compactMap { $0 } }
+  var all: [Vote] {
+    var all = first.map { [$0] } ?? []
+    all += fallbacks
+    if let finalize { all.append(finalize) }
+    if let attest { all.append(attest) }
+    return all
+  }
 
   /// Its first or fallback vote for `block` (nil: nullify).
   func ballot(for block: Digest?) -> Vote? {
@@ -78,10 +84,10 @@ struct VoterRecord: Sendable {
 
   func holds(_ vote: Vote) -> Bool {
     switch vote.kind {
-    case .first: first?.says(vote) ?? false
+    case .first: $first?.value.says(vote) ?? false
     case .fallback: fallbacks.contains { $0.says(vote) }
-    case .finalize: finalize?.says(vote) ?? false
-    case .attest: attest?.says(vote) ?? false
+    case .finalize: $finalize?.value.says(vote) ?? false
+    case .attest: $attest?.value.says(vote) ?? false
     }
   }
 }
@@ -106,10 +112,10 @@ struct ViewState: Sendable {
   }
 
   func block(_ hash: Digest) -> BlockState? { place(of: hash).map { blocks[$0] } }
-  var headers: Int { blocks.reduce(0) { $0 + ($1.$header == nil ? 0 : 1) } }
+  var headers: Int { blocks.indices.count { blocks[$0].$header != nil } }
   var isNotarized: Bool { blocks.indices.contains { blocks[$0].$notarization != nil } }
   var isCertified: Bool { $nullification != nil || isNotarized }
-  var isFinal: Bool { blocks.contains { $0.isFinal } }
+  var isFinal: Bool { blocks.indices.contains { blocks[$0].isFinal } }
 
   /// Certificates held of the view, each once.
   var certificates: [Certificate] {
@@ -134,7 +140,7 @@ struct ViewState: Sendable {
   func ballots(for block: Digest?) -> [Vote] { voters.compactMap { $0.ballot(for: block) } }
 
   /// First votes for `block` (C7).
-  func firsts(for block: Digest) -> [Vote] { voters.compactMap { $0.first?.block == block ? $0.first : nil } }
+  func firsts(for block: Digest) -> [Vote] { voters.compactMap { $0.$first?.value.block == block ? $0.first : nil } }
 
   /// Finalize votes for `block`, any root (C8).
   func finalizes(for block: Digest) -> [Vote] { voters.compactMap { $0.finalize?.block == block ? $0.finalize : nil } }
@@ -142,7 +148,8 @@ struct ViewState: Sendable {
   /// Finalize or Attest votes for `block` with this root (C8).
   func stateVotes(for block: Digest, root: Digest) -> [Vote] {
     voters.compactMap { voter in
-      [voter.finalize, voter.attest].compactMap { $0 }.first { $0.block == block && $0.stateRoot == root }
+      if let vote = voter.finalize, vote.block == block, vote.stateRoot == root { return vote }
+      return voter.attest.flatMap { $0.block == block && $0.stateRoot == root ? $0 : nil }
     }
   }
 
@@ -172,6 +179,12 @@ struct ViewTable: Sendable {
 
   /// Place of the first state at or above `view`.
   func lowerBound(_ view: View) -> Int {
+    // Mostly the last views are held without a gap, and one of those is asked for.
+    if let top = states.indices.last.map({ states[$0].view }) {
+      if view > top { return states.count }
+      let place = states.count - 1 - Int(min(top - view, View(states.count - 1)))
+      if states[place].view == view { return place }
+    }
     var low = 0
     var high = states.count
     while low < high {

@@ -16,9 +16,11 @@ public struct LaneHeader: WireCodable, Hashable, Sendable {
   public var contentHash: Digest
   public var signature: Signature
 
+  private static let domain = Blake2bStream(domain: "novation/lane-batch/v1")
+
   /// The batch's name everywhere. The signature covers it and is not part of it.
   public func hash(chain: Digest) -> Digest {
-    var stream = Blake2bStream(domain: "novation/lane-batch/v1")
+    var stream = Self.domain
     stream.update(chain)
     withUnsafeBytes(of: lane.littleEndian) { stream.update($0) }
     withUnsafeBytes(of: sequence.littleEndian) { stream.update($0) }
@@ -101,6 +103,7 @@ public struct LaneBatch: WireCodable, Hashable, Sendable {
 
   /// Size of the encoding.
   public var encodedBytes: Int { transactions.reduce(2 + 8 + 32 + 4 + 64) { $0 + 4 + $1.count } }
+  public var expectedBytes: Int { encodedBytes }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(lane)

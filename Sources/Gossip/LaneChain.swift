@@ -4,8 +4,8 @@
 
 public import Primitives
 
-/// A batch with what hashing it gave.
-public struct HeldBatch: Sendable {
+/// A batch with what hashing it gave. An object, for it is large, never changes and is looked up all the time.
+public final class HeldBatch: Sendable {
   public let batch: LaneBatch
   let header: LaneHeader
   public let hash: Digest
@@ -18,7 +18,7 @@ public struct HeldBatch: Sendable {
     bytes = batch.encodedBytes
   }
 
-  public init(_ batch: LaneBatch, chain: Digest) {
+  public convenience init(_ batch: LaneBatch, chain: Digest) {
     let header = batch.header
     self.init(batch, header: header, hash: header.hash(chain: chain))
   }

@@ -49,6 +49,8 @@ public struct LaneCut: WireCodable, Hashable, Sendable {
 
   /// Binary search.
   private func place(of lane: ValidatorIndex) -> Int? {
+    // Mostly every lane has a tip.
+    if Int(lane) < tips.count, tips[Int(lane)].lane == lane { return Int(lane) }
     var low = 0
     var high = tips.count
     while low < high {

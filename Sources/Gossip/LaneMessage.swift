@@ -28,7 +28,7 @@ public struct BatchRequest: WireCodable, Hashable, Sendable {
   }
 }
 
-public enum LaneMessage: WireCodable, Hashable, Sendable {
+public indirect enum LaneMessage: WireCodable, Hashable, Sendable {
   /// From the lane's owner, once to each peer.
   case batch(LaneBatch)
   /// From the owner of a tip that was not ordered promptly: who holds it acknowledges, who lacks it fetches (D3).
@@ -41,11 +41,19 @@ public enum LaneMessage: WireCodable, Hashable, Sendable {
   /// The answer: at most `LaneLimits.answerBytes`.
   case batches([LaneBatch])
   /// To everybody, once, from whoever learns it.
-  indirect case evidence(LaneEvidence)
+  case evidence(LaneEvidence)
   /// From a validator that may have forgotten batches of its own lane: what does the receiver hold of it (D1)?
   case getTip
   /// The answer: up to where the asker's lane is ordered, and the header of the highest unordered batch of it.
   case tip(ordered: UInt64, newest: LaneHeader?)
+
+  public var expectedBytes: Int {
+    switch self {
+    case .batch(let batch): batch.encodedBytes
+    case .batches(let batches): batches.reduce(4) { $0 + $1.encodedBytes }
+    default: 192
+    }
+  }
 
   public func encode(to writer: inout WireWriter) {
     switch self {
@@ -106,17 +114,19 @@ public enum LaneMessage: WireCodable, Hashable, Sendable {
 }
 
 /// What survives a crash.
-public enum LaneJournalEntry: WireCodable, Hashable, Sendable {
+public indirect enum LaneJournalEntry: WireCodable, Hashable, Sendable {
   /// An own batch before it is sent, or a peer's before it is vouched for.
   case batch(LaneBatch)
   /// Everything up to this cut is final and in the ledger. In a rewritten journal it comes first.
   case floor(LaneCut)
   /// The lane needs proofs for good.
-  indirect case evidence(LaneEvidence)
+  case evidence(LaneEvidence)
   /// False: batches of the own lane may be forgotten; true: its end is known again (D1). The last one counts.
   case remembers(Bool)
   /// This node acknowledges the tip, and keeps its chain until finality has passed it (D3).
   case vouched(LanePoint)
+
+  public var expectedBytes: Int { if case .batch(let batch) = self { batch.encodedBytes } else { 64 } }
 
   public func encode(to writer: inout WireWriter) {
     switch self {

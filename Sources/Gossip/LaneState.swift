@@ -36,7 +36,7 @@ struct Lane: Sendable {
   /// D5: below this view, tips need proofs.
   var needsProofUntil: View = 0
   var isForked = false
-  var evidence: LaneEvidence?
+  @Boxed var evidence: LaneEvidence?
   /// The highest proof known.
   var proof: LaneProof?
   /// Proofs that were verified, newest last: the same bytes are verified once.

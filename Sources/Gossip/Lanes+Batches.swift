@@ -1,6 +1,7 @@
 // Messages of peers: batches, forks, and answers to fetches (D1, D4, D9).
 
 public import Primitives
+import Sodium
 
 extension Lanes {
   mutating func receive(
@@ -51,7 +52,7 @@ extension Lanes {
       statistics.dropped &+= 1
       return
     }
-    guard isVerified || header.isSigned(chain: chain, by: keys[lane], scheme: scheme) else {
+    guard isVerified || scheme.verify(header.signature, hash.bytes, by: keys[lane]) else {
       effects.append(.report(from, from == batch.lane ? .badSignature : .badRelay))
       return
     }

@@ -52,10 +52,7 @@ extension Lanes {
     guard isInGoodStanding(ValidatorIndex(lane)) else { return nil }
     let start = before?.point ?? LanePoint(lane: ValidatorIndex(lane), sequence: 0, hash: .zero)
     // On another branch than the parent's, only a proof helps.
-    guard lanes[lane].chain.tip.sequence > start.sequence, lanes[lane].chain.isMain(start),
-      let first = lanes[lane].chain.point(at: start.sequence + 1), lanes[lane].chain.contains(first.hash)
-    else { return nil }
-    return first
+    return lanes[lane].chain.isMain(start) ? lanes[lane].chain.point(at: start.sequence + 1) : nil
   }
 
   private func optimisticTip(of lane: Int, after before: LaneTip?) -> LanePoint? {

@@ -122,7 +122,7 @@ extension Lanes {
 
   private func isLacking(_ index: ValidatorIndex) -> Bool {
     switch own.memory {
-    case .whole: !lanes[Int(index)].chain.missingPredecessors.isEmpty
+    case .whole: !lanes[Int(index)].chain.loose.isEmpty && !lanes[Int(index)].chain.missingPredecessors.isEmpty
     case .suspended: false
     case .asking(let recall): hasAnswers(recall, index)
     }

@@ -86,7 +86,7 @@ extension Lanes {
   /// When to look again at the solicited tips that are held; those that are not wait for their batches.
   var nextOwedAck: Instant? {
     var next: Instant?
-    for lane in lanes where lane.mayOweAck { next = min(next ?? lane.ackAllowedAt, lane.ackAllowedAt) }
+    for lane in lanes.indices where lanes[lane].mayOweAck { next = min(next ?? .max, lanes[lane].ackAllowedAt) }
     return next
   }
 

@@ -43,7 +43,7 @@ public struct Lanes: Sendable {
     /// From a validator; an index of n or more stands for anybody else who is connected.
     case message(from: ValidatorIndex, LaneMessage)
     /// A batch whose signature the host has verified, with its header.
-    case verified(from: ValidatorIndex, LaneBatch, LaneHeader)
+    indirect case verified(from: ValidatorIndex, LaneBatch, LaneHeader)
     case tick
     /// The block with this cut is order-final: its batches are no longer in flight.
     case ordered(LaneCut)
@@ -68,9 +68,9 @@ public struct Lanes: Sendable {
     /// Earliest next `tick`; replaces the one before.
     case timer(at: Instant)
     /// Newly held, own batches included; after `start`, also what the journal brought back.
-    case held(LaneBatch, Digest)
+    indirect case held(LaneBatch, Digest)
     /// A submission that goes nowhere. The digest is the plain BLAKE2b-256 of its bytes.
-    case refused(transaction: Digest, LaneRefusal)
+    indirect case refused(transaction: Digest, LaneRefusal)
     case report(ValidatorIndex, LaneFault)
     /// The lane needs proofs up to this view (`View.max`: for good).
     case standingLost(lane: ValidatorIndex, until: View)
@@ -150,8 +150,9 @@ public struct Lanes: Sendable {
     sendOwedAcks(at: now, into: &effects)
     askForWanted(at: now, into: &effects)
     var next: Instant?
-    for candidate in [sealDue(at: now), own.solicitAt, nextOwedAck, nextAsk, nextRecall, nextGivingUp] {
-      if let candidate { next = min(next ?? candidate, candidate) }
+    let candidates: InlineArray = [sealDue(at: now), own.solicitAt, nextOwedAck, nextAsk, nextRecall, nextGivingUp]
+    for place in candidates.indices {
+      if let candidate = candidates[place] { next = min(next ?? candidate, candidate) }
     }
     if let next, next != timerAt { effects.append(.timer(at: next)) }
     timerAt = next

@@ -3,9 +3,19 @@ import Synchronization
 
 /// The in-memory twin of the durable store, for simulation and tests: same results, same refusals, nothing on disk.
 public final class InMemoryStore: LedgerStore {
-  private struct RecordName: Hashable {
-    var table: TableID
-    var key: [UInt8]
+  /// A record that is known by its table and key. Its bytes stay where its block's changes have them.
+  private struct Record: Hashable {
+    let change: RecordChange
+
+    static func == (a: Self, b: Self) -> Bool {
+      a.change.table == b.change.table
+        && a.change.withBytes { a, _ in b.change.withBytes { b, _ in compareBytes(a, b) == 0 } }
+    }
+
+    func hash(into hasher: inout Hasher) {
+      change.withBytes { key, _ in hasher.combine(bytes: key) }
+      hasher.combine(change.table.rawValue)
+    }
   }
 
   private struct Content {
@@ -16,7 +26,7 @@ public final class InMemoryStore: LedgerStore {
     var places: [Digest: TransactionPlace] = [:]
     var certificates: [Height: StoredCertificate] = [:]
     var events: [Height: [UInt8]] = [:]
-    var records: [RecordName: [UInt8]] = [:]
+    var records: Set<Record> = []
     var meta: [String: [UInt8]] = [:]
   }
 
@@ -34,7 +44,11 @@ public final class InMemoryStore: LedgerStore {
       try commit.check(after: content.head)
       for block in commit.blocks { Self.add(block, to: &content) }
       for change in commit.changes {
-        content.records[RecordName(table: change.table, key: change.key)] = change.value
+        if change.valuePlace == nil {
+          content.records.remove(Record(change: change))
+        } else {
+          content.records.update(with: Record(change: change))
+        }
       }
       for certificate in commit.certificates { content.certificates[certificate.height] = certificate }
       for events in commit.events { content.events[events.height] = events.bytes }
@@ -78,15 +92,24 @@ public final class InMemoryStore: LedgerStore {
   public func events(at height: Height) throws(StoreError) -> [UInt8]? { content.withLock { $0.events[height] } }
 
   public func record(table: TableID, key: [UInt8]) throws(StoreError) -> [UInt8]? {
-    content.withLock { $0.records[RecordName(table: table, key: key)] }
+    let name = Record(change: RecordChange(table: table, key: key, value: nil))
+    return content.withLock { content in
+      content.records.firstIndex(of: name).flatMap { content.records[$0].change.value }
+    }
   }
 
   public func records(_ body: (TableID, [UInt8], [UInt8]) -> Bool) throws(StoreError) {
-    let records = content.withLock { $0.records }
-    let sorted = records.sorted { a, b in
-      a.key.table == b.key.table ? bytesPrecede(a.key.key, b.key.key) : a.key.table < b.key.table
+    for record in allRecords() where !body(record.table, record.key, record.value ?? []) { return }
+  }
+
+  public func allRecords() -> [RecordChange] {
+    let records = content.withLock { $0.records.map(\.change) }
+    let prefixes = records.map { record in
+      record.withBytes { key, _ in
+        (0..<7).reduce(UInt64(record.table.rawValue)) { $0 << 8 | ($1 < key.count ? UInt64(key[$1]) : 0) }
+      }
     }
-    for (name, value) in sorted where !body(name.table, name.key, value) { return }
+    return WordSort.places(prefixes) { records[$0].precedes(records[$1]) }.map { records[$0] }
   }
 
   public func recordCount() throws(StoreError) -> Int { content.withLock { $0.records.count } }

@@ -72,6 +72,8 @@ public protocol LedgerStore: AnyObject, Sendable {
   ///
   /// Commits that end after the first call of `body` are not seen.
   func records(_ body: (_ table: TableID, _ key: [UInt8], _ value: [UInt8]) -> Bool) throws(StoreError)
+  /// The same all at once, for a small state.
+  func allRecords() throws(StoreError) -> [RecordChange]
   /// The same where the bytes lie; they are valid during the call.
   func scan(
     _ body: (_ table: TableID, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Bool
@@ -86,6 +88,15 @@ public protocol LedgerStore: AnyObject, Sendable {
 }
 
 extension LedgerStore {
+  public func allRecords() throws(StoreError) -> [RecordChange] {
+    var all: [RecordChange] = []
+    try records { table, key, value in
+      all.append(RecordChange(table: table, key: key, value: value))
+      return true
+    }
+    return all
+  }
+
   public func scan(
     _ body: (_ table: TableID, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Bool
   ) throws(StoreError) {

@@ -72,6 +72,9 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
     }
   }
 
+  /// By table and key, as a ledger gives its records.
+  func precedes(_ other: Self) -> Bool { other.withBytes { key, _ in RecordCoding.precedes(self, other.table, key) } }
+
   public static func == (a: Self, b: Self) -> Bool {
     a.table == b.table
       && a.withBytes { key, value in

@@ -11,11 +11,11 @@ public final class TreeMemory {
     var changes: [RecordChange] = []
     var next = 0
     for record in new {
-      while next < records.count, Self.precedes(records[next], record) {
+      while next < records.count, records[next].precedes(record) {
         changes.append(RecordChange(table: records[next].table, key: records[next].key, value: nil))
         next += 1
       }
-      let isKnown = next < records.count && !Self.precedes(record, records[next])
+      let isKnown = next < records.count && !record.precedes(records[next])
       if !isKnown || records[next] != record { changes.append(record) }
       if isKnown { next += 1 }
     }
@@ -23,9 +23,5 @@ public final class TreeMemory {
     tree.update(changes)
     records = new
     return tree
-  }
-
-  private static func precedes(_ a: RecordChange, _ b: RecordChange) -> Bool {
-    b.withBytes { key, _ in RecordCoding.precedes(a, b.table, key) }
   }
 }

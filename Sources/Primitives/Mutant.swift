@@ -16,7 +16,9 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   // Lanes, execution, ledger, reads.
   case laneForgottenOnRestart, lanesOrderedByHolder
   case rollbackKeepsTree, undoForgetsChange, commitsLastBlockOnly
-  case receiptOfNeighbour, readAsksOnlyItself, readBeforeExecution
+  case receiptOfNeighbour, readAsksOnlyItself, readBeforeExecution, readViewUnproven
+  // Catch-up and certificates of the group.
+  case blocksUnproven, seedNotRenewed
   // Clearing.
   case nonceReusable, tradeAtTakerPrice, feeRoundedDown, futureGainUnpaid, openInterestOneSided
   case marginUnchecked, marginCallTooEarly, settlementUnrounded, medianTooHigh, lastComeFirstServed

@@ -31,7 +31,7 @@ extension WordHashable {
 }
 
 extension Bytes32: WordHashable {
-  @inlinable public var wordHash: UInt64 {
+  @inlinable @inline(__always) public var wordHash: UInt64 {
     WordHash.hash(WordHash.hash(words.0, words.1) ^ words.2, words.3)
   }
 }

@@ -36,7 +36,7 @@ struct Block {
   /// This node's share of the signature on the state after it; empty where it has none. Made once a root.
   var share: (root: Digest, bytes: [UInt8])?
   /// S2: of the state after it, where a checkpoint may be made of that.
-  var manifest: StateManifest?
+  @Boxed var manifest: StateManifest? = nil
   /// Its order is final.
   @Boxed var certificate: Certificate?
   /// How many records the journal has to hold before anybody is shown that: this node's own votes may be among those that

@@ -103,10 +103,7 @@ public struct DurabilityGate: Sendable {
   /// The write is durable: what waited for it goes to `ready`, in order.
   public mutating func complete(into ready: inout [Effect]) {
     durable = writing
-    var rest: [Held] = []
-    for item in held {
-      if item.needs <= durable { ready.append(item.effect) } else { rest.append(item) }
-    }
-    held = rest
+    for item in held where item.needs <= durable { ready.append(item.effect) }
+    held.removeAll { [durable] in $0.needs <= durable }
   }
 }

@@ -24,7 +24,7 @@ public enum Input: Sendable {
   /// A client waits for a linearizable read point.
   case read(ticket: UInt64)
   /// Result of `.verify`, in the batch's order.
-  case verified(batch: Digest, [TransactionInput])
+  indirect case verified(batch: Digest, [TransactionInput])
   /// Result of `.commit`: every block up to here is durable in the ledger.
   case committed(Height)
   /// Result of `.loadBlocks`, for the peer that asked.
@@ -34,7 +34,7 @@ public enum Input: Sendable {
   /// Result of `.loadState`: nil where this node does not have it.
   indirect case stateLoaded(for: ValidatorIndex, StateQuery, [UInt8]?)
   /// Result of `.keepState`.
-  case stateKept(StateQuery)
+  indirect case stateKept(StateQuery)
   /// Result of `.needSeed`: 32 bytes fresh from the system's generator.
   case seed(SecretBytes)
   /// What the host knows of nodes that are no validators: `named`, `connected` (after `.connected`) and `unreachable`.
@@ -51,7 +51,7 @@ public enum Effect: Sendable {
   /// An encoded `PeerMessage`, to each of these observers.
   case publish(to: [ValidatorIndex], [UInt8])
   /// End the session with an observer; with a validator, and leave it alone for a while.
-  case dismiss(ValidatorIndex, String)
+  indirect case dismiss(ValidatorIndex, String)
   /// O8: read nothing of what this validator sends until then. The replica would not listen to it.
   case rest(ValidatorIndex, until: Instant)
   /// Open a session with another observer, or answer with `.overlay(.unreachable)`.
@@ -59,7 +59,7 @@ public enum Effect: Sendable {
   /// Run `TransactionCheck` over a transaction that an observer handed in, and answer with `.checked`.
   case check([UInt8], from: ValidatorIndex)
   /// Run `TransactionCheck` over these and answer with `.verified`.
-  case verify(batch: Digest, [[UInt8]])
+  indirect case verify(batch: Digest, [[UInt8]])
   /// Commit to the ledger in one transaction and answer with `.committed`.
   indirect case commit(LedgerCommit)
   /// Replace the journal by these records: everything else in it is now in the ledger.
@@ -68,9 +68,9 @@ public enum Effect: Sendable {
   case loadBlocks(for: ValidatorIndex, from: Height)
   /// S2: cut the state after the ledger's newest block, which has this manifest, into a checkpoint, in place of the oldest
   /// of two. The next commit waits only until a view of the ledger was taken.
-  case makeCheckpoint(StateManifest)
+  indirect case makeCheckpoint(StateManifest)
   /// Read a part of a checkpoint that is served, or the newest one, and answer with `.stateLoaded`.
-  case loadState(for: ValidatorIndex, StateQuery)
+  indirect case loadState(for: ValidatorIndex, StateQuery)
   /// S4: keep a part of the state that is fetched, and answer with `.stateKept`. `Checkpoint.place` begins another state
   /// and ends what was kept of the former.
   indirect case keepState(StateQuery, [UInt8])
@@ -83,9 +83,9 @@ public enum Effect: Sendable {
   case readReady(ticket: UInt64)
   indirect case finalized(FinalizedBlock)
   /// Q validators signed the state at this height.
-  case proven(Height, Certificate)
+  indirect case proven(Height, Certificate)
   /// The group signed the state at this height. Its block may be executed here only later.
-  case certified(GroupCertificate)
+  indirect case certified(GroupCertificate)
   /// Make these secrets durable before any later effect is performed, in the place of those kept before.
   case keepSecrets(SecretBytes)
   /// The committee, this node's place in it or somebody's address is another one: sessions follow the identity keys. From
@@ -98,7 +98,7 @@ public enum Effect: Sendable {
   /// Step again at this time at the latest; replaces the previous request.
   case wake(at: Instant)
   /// A peer broke a rule.
-  case report(ValidatorIndex, String)
+  indirect case report(ValidatorIndex, String)
   /// This node's state differs from that of Q validators: stop, keep everything, tell the operator.
   case halt(String)
 }

@@ -9,12 +9,18 @@ import Primitives
 public final class LedgerMemory {
   typealias State = (clearing: ClearingHouse, system: SystemState, tree: StateTree)
 
+  private struct Known {
+    let root: Digest
+    let records: [RecordChange]
+    @Indirect var state: State
+  }
+
   private static let statesMax = 16
 
   /// Tables of the chain without any record.
   var empty: (ClearingHouse, SystemState)?
   let trees = TreeMemory()
-  private var states: [(root: Digest, records: [RecordChange], state: State)] = []
+  private var states: [Known] = []
 
   public init() {}
 
@@ -24,7 +30,7 @@ public final class LedgerMemory {
 
   func keep(_ state: State, of records: [RecordChange], root: Digest) -> State {
     if states.count >= Self.statesMax { states.removeFirst() }
-    states.append((root, records, state))
+    states.append(Known(root: root, records: records, state: state))
     return state
   }
 }

@@ -92,11 +92,7 @@ public struct LedgerState: Sendable {
       return (state, system, try makeTree(store))
     }
     memory.empty = (state, system)
-    var records: [RecordChange] = []
-    try store.records { table, key, value in
-      records.append(RecordChange(table: table, key: key, value: value))
-      return true
-    }
+    let records = try store.allRecords()
     if let known = memory.state(of: records, root: root) { return known }
     var loading = Loading()
     for record in records where loading.fault == nil {

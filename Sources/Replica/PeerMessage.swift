@@ -15,7 +15,7 @@ public enum PeerMessage: Sendable {
   case readProbe(nonce: UInt64)
   /// The highest view in which the sender voted, from durable state, with a certificate that proves the view was
   /// entered when the asker could not know it.
-  case readAnswer(nonce: UInt64, view: View, entry: Certificate?)
+  indirect case readAnswer(nonce: UInt64, view: View, entry: Certificate?)
   /// The sender has executed and stored every block up to this height.
   case tip(Height)
   /// Asks for final blocks from a height on.
@@ -23,24 +23,24 @@ public enum PeerMessage: Sendable {
   /// Consecutive final blocks, oldest first; the certificate of the last one proves them all.
   case blocks([FinalBlock])
   /// The sender's commitments for the signatures of views to come (T2).
-  case nonces(NonceBatch)
+  indirect case nonces(NonceBatch)
   /// The newest certificate that the sender holds.
-  case certificate(GroupCertificate)
+  indirect case certificate(GroupCertificate)
   /// The sender's share for a block whose state Q others had settled before it could vote.
-  case share(LateShare)
+  indirect case share(LateShare)
   /// A client's transaction, from an observer, for the receiver's lane (O5); or a message of a key generation, from
   /// somebody who is to become a validator.
   case transaction([UInt8])
   /// Who is in the overlay of observers, and where.
-  case overlay(OverlayMessage)
+  indirect case overlay(OverlayMessage)
   /// Asks for the newest checkpoint or for a chunk of one.
-  case getState(StateQuery)
+  indirect case getState(StateQuery)
   /// What was asked for; nil where the sender does not have it (yet).
-  case state(StateQuery, [UInt8]?)
+  indirect case state(StateQuery, [UInt8]?)
   /// E3: what only the committee of this number may take for its own; committee 0 says it without a number.
   indirect case bound(Epoch, PeerMessage)
   /// H4: asks for the same number back, and gives it back when everything that the sender promised before is durable.
-  case echo(Echo)
+  indirect case echo(Echo)
   case echoed(Instant)
 }
 
@@ -146,6 +146,16 @@ extension PeerMessage: WireCodable {
   public static let blocksMax = 64
   /// Of a chunk or a checkpoint; below what every channel takes.
   static let stateBytesMax = 7 << 20
+
+  public var expectedBytes: Int {
+    switch self {
+    case .consensus(let message): 2 + message.expectedBytes
+    case .lane(let message): 2 + message.expectedBytes
+    case .bound(_, let message): 9 + message.expectedBytes
+    case .tip, .readProbe, .getBlocks, .echoed: 9
+    default: 512
+    }
+  }
 
   public func encode(to writer: inout WireWriter) {
     switch self {
@@ -275,6 +285,8 @@ public struct Certificates: Sendable, WireCodable {
     self.state = state
   }
 
+  public var expectedBytes: Int { final.expectedBytes + 1 + (state?.expectedBytes ?? 0) }
+
   public func encode(to writer: inout WireWriter) {
     writer.write(final)
     writer.write(state)
@@ -299,6 +311,14 @@ public enum JournalRecord: Sendable, WireCodable {
   /// A first or fallback vote: what fast finality is counted from.
   public var isBallot: Bool {
     if case .consensus(.vote(let vote)) = self { vote.kind == .first || vote.kind == .fallback } else { false }
+  }
+
+  public var expectedBytes: Int {
+    switch self {
+    case .consensus(let entry): 2 + entry.expectedBytes
+    case .lane(let entry): 2 + entry.expectedBytes
+    case .epoch: 9
+    }
   }
 
   public func encode(to writer: inout WireWriter) {

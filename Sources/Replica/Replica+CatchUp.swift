@@ -133,7 +133,9 @@ extension Replica {
     let lastHash = last.proposal.header.hash(chain: chain)
     // O2: Q validators say that this block is final, and with it all that its hash stands for.
     let claimed = ownProof(of: last)
-    guard let finality = claimed, finality.provesFinality, finality.verify(committee: committee, scheme: scheme) else {
+    guard let finality = claimed, finality.provesFinality,
+      finality.verify(committee: committee, scheme: scheme) || Mutant.has(.blocksUnproven)
+    else {
       // Where there is none the answer may be honest: a ledger can end with a block that is final through the next one.
       if claimed != nil, !isObserver(peer) { chargeFalseRelay(to: peer, at: now.monotonic) }
       return refuse("blocks end without a valid certificate of finality", of: peer, at: now.monotonic, into: &effects)

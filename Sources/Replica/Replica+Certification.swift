@@ -109,7 +109,7 @@ extension Replica {
 
   /// A Finalize or Attest: its place among the others of its block says how fast its voter is, its share counts.
   mutating func take(stateVote vote: Vote, isCounted: Bool, into effects: inout [Effect]) {
-    guard let block = vote.block, vote.view.saturatingAdding(Certifier.patience) > finalView,
+    guard system.keys.settings.isOn, let block = vote.block, vote.view.saturatingAdding(Certifier.patience) > finalView,
       isCounted || certifier.collector.isPrepared(block)
     else { return }
     let participant = Participant(vote.voter) + 1

@@ -180,11 +180,11 @@ extension Replica {
   /// N7: the newest certificate, to whoever may not have it, and how far this ledger is. At once after a pause; then what has
   /// come meanwhile, together, for each message wakes a node up.
   mutating func announce(at now: Instant, into effects: inout [Effect]) {
-    let newest = certifier.newest.flatMap { $0.height > audience.told.certified ? $0 : nil }
-    let isCertificateDue = newest != nil && now - audience.told.certifiedAt >= Audience.pause
+    let isCertificateDue =
+      certifier.highestCertified > audience.told.certified && now - audience.told.certifiedAt >= Audience.pause
     let pause = committed > audience.told.height ? Audience.pause : Audience.silence
     guard isCertificateDue || now - audience.told.heightAt >= pause else { return }
-    if let newest, isCertificateDue {
+    if isCertificateDue, let newest = certifier.newest {
       let others = audience.numbers.filter { (audience[$0]?.certified ?? 0) < newest.height }
       if !others.isEmpty { effects.append(.publish(to: others, PeerMessage.certificate(newest).wireBytes)) }
       (audience.told.certified, audience.told.certifiedAt) = (newest.height, now)

@@ -24,7 +24,7 @@ extension Replica {
     _ nonce: UInt64, from peer: ValidatorIndex, view: View, entry: Certificate?, at now: Moment,
     into effects: inout [Effect]
   ) {
-    if view > consensus.view {
+    if view > consensus.view, !Mutant.has(.readViewUnproven) {
       // Only a certificate can make this node believe that a later view exists.
       guard let entry, entry.epoch == committee.epoch, entry.view + 1 >= view else { return }
       stepConsensus(.message(from: peer, .certificate(entry)), at: now)

@@ -410,7 +410,7 @@ public struct Replica {
       // Not one of a former committee's.
       if verifying.remove(batch) != nil { checked[batch] = inputs }
     case .committed(let height): committed(height, at: now, into: &effects)
-    case .seed(let seed): certifier.renew(seed)
+    case .seed(let seed): if !Mutant.has(.seedNotRenewed) { certifier.renew(seed) }
     case .stateKept(let part): kept(part, at: now.monotonic, into: &effects)
     case .stateLoaded(let peer, let query, let bytes):
       loaded(bytes, query, for: peer, at: now.monotonic, into: &effects)
@@ -566,12 +566,13 @@ public struct Replica {
   /// Performs or passes on the effects of the cores, in order.
   private mutating func drain(at now: Moment, into effects: inout [Effect]) {
     while !consensusEffects.isEmpty || !laneEffects.isEmpty {
-      var ofLanes: [Lanes.Effect] = []
-      swap(&ofLanes, &laneEffects)
-      for effect in ofLanes { perform(effect, at: now, into: &effects) }
-      var ofConsensus: [Consensus.Effect] = []
-      swap(&ofConsensus, &consensusEffects)
-      for effect in ofConsensus { perform(effect, at: now, into: &effects) }
+      // What these add waits for the next pass.
+      let ofLanes = laneEffects.count
+      for place in 0..<ofLanes { perform(laneEffects[place], at: now, into: &effects) }
+      laneEffects.removeFirst(ofLanes)
+      let ofConsensus = consensusEffects.count
+      for place in 0..<ofConsensus { perform(consensusEffects[place], at: now, into: &effects) }
+      consensusEffects.removeFirst(ofConsensus)
     }
   }
 

@@ -23,7 +23,7 @@ extension Checker {
     let key = ViewKey(epoch: certificate.epoch, view: view)
     let isKnown = facts[key]?.known.contains { $0.kind == certificate.kind && $0.block == certificate.block }
     if isKnown == true { return }
-    let who = "node \(host.number), view \(view), \(certificate.kind)"
+    var who: String { "node \(host.number), view \(view), \(certificate.kind)" }
     if let fault = fault(in: certificate) { simulation.violate("certificates are valid", "\(who): \(fault)") }
     var fact = facts[key] ?? ViewFacts()
     fact.known.append((certificate.kind, certificate.block))
@@ -50,7 +50,7 @@ extension Checker {
   }
 
   /// The chain has got from one view to another: all that was certified as final between is on it.
-  func checkFacts(of epoch: Epoch, after first: View, upTo last: View, _ who: String, _ simulation: Simulation) {
+  func checkFacts(of epoch: Epoch, after first: View, upTo last: View, _ who: Witness, _ simulation: Simulation) {
     guard last > first, last - first < 100_000 else { return }
     for view in (first + 1)...last {
       guard let final = facts[ViewKey(epoch: epoch, view: view)]?.final, view < last || finals.last?.hash != final

@@ -9,6 +9,14 @@ import Primitives
 import Replica
 import Sodium
 
+/// Where a block was seen; put into words only when a rule is broken.
+struct Witness: CustomStringConvertible {
+  let node: Int
+  let height: Height
+
+  var description: String { "node \(node) at height \(height)" }
+}
+
 struct Checker {
   struct FinalEntry {
     let hash: Digest
@@ -22,33 +30,41 @@ struct Checker {
 
   /// What one key has voted in one view, by what was seen leaving its machine.
   struct Ballots {
-    var first: Vote?
+    @Boxed var first: Vote?
     var fallbacks: [Vote] = []
-    var finalize: Vote?
-    var attest: Vote?
+    @Boxed var finalize: Vote?
+    @Boxed var attest: Vote?
   }
 
   /// `voter` by identity, not by place: who is another's successor there has made other promises.
-  struct Slot: Hashable {
+  struct Slot: WordHashable {
     let voter: ValidatorIndex
     let epoch: Epoch
     let number: UInt64
+
+    var wordHash: UInt64 { WordHash.hash(number, epoch << 16 | UInt64(voter)) }
   }
 
-  struct ViewKey: Hashable {
+  struct ViewKey: WordHashable {
     let epoch: Epoch
     let view: View
+
+    var wordHash: UInt64 { WordHash.hash(view, epoch) }
   }
 
   /// A place in a lane after a certain batch.
-  struct Link: Hashable {
+  struct Link: WordHashable {
     let slot: Slot
     let previous: Digest
+
+    var wordHash: UInt64 { slot.wordHash ^ previous.words.0 }
   }
 
   /// Identities by number, and every committee that was told of.
   let people: [PublicKey]
-  private(set) var committees: [Epoch: Committee]
+  private(set) var committees: [Epoch: Committee] = [:]
+  /// Identities by committee and place.
+  private var seats: [[ValidatorIndex?]] = []
   let scheme: SignatureScheme
   let chain: Digest
   /// By height; genesis is missing.
@@ -85,10 +101,10 @@ struct Checker {
   }
 
   init(committee: Committee, people: [PublicKey], scheme: SignatureScheme, chain: Digest) {
-    committees = [0: committee]
     self.people = people
     self.scheme = scheme
     self.chain = chain
+    seat(committee)
   }
 
   // MARK: Committees
@@ -107,14 +123,17 @@ struct Checker {
     if committee.keys.count < 4 || Set(committee.keys).count != committee.keys.count {
       simulation.violate("V3: never fewer than four", "committee \(committee.epoch)")
     }
+    seat(committee)
+  }
+
+  private mutating func seat(_ committee: Committee) {
     committees[committee.epoch] = committee
+    seats.append(committee.keys.map { people.firstIndex(of: $0).map { ValidatorIndex($0) } })
   }
 
   /// The identity behind a place in a committee.
   func identity(of voter: ValidatorIndex, in epoch: Epoch) -> ValidatorIndex? {
-    guard let keys = committees[epoch]?.keys, Int(voter) < keys.count else { return nil }
-    let key = keys[Int(voter)]
-    return people.firstIndex(of: key).map { ValidatorIndex($0) }
+    epoch < seats.count && Int(voter) < seats[Int(epoch)].count ? seats[Int(epoch)][Int(voter)] : nil
   }
 
   /// What an epoch's committee certifies above its last block is void (E1).
@@ -234,7 +253,7 @@ struct Checker {
   private mutating func sees(
     _ batch: LaneBatch, of epoch: Epoch, from host: SimulatedHost, _ simulation: Simulation
   ) {
-    let hash = batch.hash(chain: chain)
+    let hash = batch.contentHash
     let slot = Slot(voter: host.identity, epoch: epoch, number: batch.sequence)
     let link = Link(slot: slot, previous: batch.previousHash)
     if let known = batches[link], known != hash, batch.sequence > lanesForgotten[host.identity] ?? 0 {
@@ -248,7 +267,7 @@ struct Checker {
   /// Agreement, ancestry, equal roots; each node tells its blocks in order and once a life.
   mutating func sees(_ block: FinalizedBlock, from host: SimulatedHost, _ simulation: Simulation) {
     let height = block.header.height
-    let who = "node \(host.number) at height \(height)"
+    let who = Witness(node: host.number, height: height)
     if height != host.toldHeight + 1 || block.header.parentHash != host.toldHash {
       simulation.violate("final blocks form a chain", "\(who) after \(host.toldHeight)")
     }
@@ -316,7 +335,7 @@ struct Checker {
     guard let committee = committees[certificate.epoch] else { return "a committee that nobody is" }
     let sizes = Sizes(n: committee.keys.count)
     let needed = certificate.kind == .fastFinal ? sizes.fastQuorum : sizes.quorum
-    var voters: Set<ValidatorIndex> = []
+    var last = -1
     var (statement, said): ([UInt8], (VoteKind, Digest)?) = ([], nil)
     for entry in certificate.entries {
       let isCounted =
@@ -327,7 +346,8 @@ struct Checker {
         case .state: entry.kind == .finalize || entry.kind == .attest
         }
       guard isCounted else { return "a vote that does not count" }
-      guard Int(entry.voter) < committee.keys.count, voters.insert(entry.voter).inserted else { return "voters" }
+      guard Int(entry.voter) < committee.keys.count, Int(entry.voter) > last else { return "voters" }
+      last = Int(entry.voter)
       // Mostly all say the same.
       if said?.0 != entry.kind || said?.1 != entry.stateRoot {
         statement = certificate.vote(entry).signingBytes(committee: committee)
@@ -337,12 +357,12 @@ struct Checker {
         return "a signature"
       }
     }
-    return voters.count >= needed ? nil : "\(voters.count) voters of \(needed)"
+    return certificate.entries.count >= needed ? nil : "\(certificate.entries.count) voters of \(needed)"
   }
 
   /// The block's own certificate, or that of a descendant.
   private func checkOrder(
-    _ certificate: Certificate, of block: FinalizedBlock, _ who: String, _ simulation: Simulation
+    _ certificate: Certificate, of block: FinalizedBlock, _ who: Witness, _ simulation: Simulation
   ) {
     let isOwn = certificate.block == block.hash
     if !isOwn, certificate.view <= block.header.view { simulation.violate("certificates prove finality", who) }
@@ -352,7 +372,7 @@ struct Checker {
     if let fault = fault(in: certificate) { simulation.violate("certificates are valid", "\(who): \(fault)") }
   }
 
-  mutating func sees(proof certificate: Certificate, of height: Height, _ who: String, _ simulation: Simulation) {
+  mutating func sees(proof certificate: Certificate, of height: Height, _ who: Witness, _ simulation: Simulation) {
     if let root = proven[height] {
       if root != certificate.stateRoot { simulation.violate("one certified root a height", who) }
       return
@@ -371,7 +391,7 @@ struct Checker {
   mutating func sees(
     _ receipt: Receipt, for submission: Submission, from host: SimulatedHost, _ simulation: Simulation
   ) {
-    let who = "node \(host.number), height \(receipt.height), index \(receipt.index)"
+    var who: String { "node \(host.number), height \(receipt.height), index \(receipt.index)" }
     guard let entry = entry(at: receipt.height), Int(receipt.index) < entry.transactions.count else {
       return simulation.violate("receipts name final blocks", who)
     }

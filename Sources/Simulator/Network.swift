@@ -106,7 +106,7 @@ extension Simulation {
     return AdversaryView(
       now: now, wall: host.clock.wall(at: now), view: host.process?.replica.consensus.view ?? 0,
       delay: victim?.process?.replica.consensus.currentDelay ?? Duration64.second,
-      keys: host.process?.replica.system.finalKeys.running)
+      keys: options.epochBlocks > 0 ? host.process?.replica.system.finalKeys.running : nil)
   }
 
   /// `message` is what `bytes` encode, for scripts.

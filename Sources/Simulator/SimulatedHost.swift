@@ -61,12 +61,14 @@ final class Process {
 }
 
 /// What a vote says, as far as two of one validator have to differ.
-struct WrittenVote: Hashable {
+struct WrittenVote: WordHashable {
   let kind: VoteKind
   let epoch: Epoch
   let view: View
   let block: UInt64?
   let root: UInt64
+
+  var wordHash: UInt64 { WordHash.hash(view, UInt64(kind.rawValue)) }
 
   init(_ vote: Vote) {
     (kind, epoch, view) = (vote.kind, vote.epoch, vote.view)

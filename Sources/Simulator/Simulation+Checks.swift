@@ -46,7 +46,7 @@ extension Simulation {
   }
 
   func checkProof(_ height: Height, _ certificate: Certificate, _ host: SimulatedHost) {
-    checker.sees(proof: certificate, of: height, "node \(host.number) at height \(height)", self)
+    checker.sees(proof: certificate, of: height, Witness(node: host.number, height: height), self)
   }
 
   func checkCertificate(_ certificate: GroupCertificate, _ host: SimulatedHost) {
@@ -115,7 +115,7 @@ extension Simulation {
   func auditState() {
     for host in honest {
       guard var replica = host.process?.replica else { continue }
-      noteCounters(replica)
+      note(replica.counters)
       report.nullifiedViews = max(report.nullifiedViews, replica.consensus.statistics.viewsNullified)
       if replica.consensus.statistics.viewsNullified > 0 { note(.viewNullified) }
       replica.discardSpeculation()

@@ -29,7 +29,7 @@ extension Simulation {
     host.gate.hurry(through: host.process?.replica.journalWanted)
     guard host.journal.isIdle, let write = host.gate.beginWrite() else { return waitForCompany(host) }
     host.journal.begin(write)
-    host.writing = (write.replacement.map { [.consensus(.amnesiac(false))] + $0 } ?? []) + write.records
+    host.writing = write.replacement.map { [.consensus(.amnesiac(false))] + $0 + write.records } ?? write.records
     host.syncNumber += 1
     var latency = options.disk.syncMin + diskRandom.exponential(options.disk.syncMean)
     if write.replacement != nil {

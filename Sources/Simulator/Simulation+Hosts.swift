@@ -84,9 +84,9 @@ extension Simulation {
 
   /// Memory is lost; the disk keeps what it had, and something of what it was writing.
   func crash(_ host: SimulatedHost) {
-    guard let replica = host.process?.replica else { return }
-    host.pastViews = max(host.pastViews, replica.consensus.statistics.viewsEntered)
-    noteCounters(replica)
+    guard let process = host.process else { return }
+    host.pastViews = max(host.pastViews, process.replica.consensus.statistics.viewsEntered)
+    note(process.replica.counters)
     host.process = nil
     host.safeFrom = nil
     host.life += 1
@@ -100,11 +100,11 @@ extension Simulation {
     for peer in hosts where peer.number != host.number { disconnect(host.number, peer.number) }
   }
 
-  func noteCounters(_ replica: Replica) {
-    if replica.counters.rollbacks > 0 { note(.speculationRolledBack, times: replica.counters.rollbacks) }
-    if replica.counters.voteListsSpared > 0 { note(.voteListsSpared, times: replica.counters.voteListsSpared) }
-    if replica.counters.caughtUpBlocks > 0 { note(.catchUpUsed, times: replica.counters.caughtUpBlocks) }
-    if replica.counters.malformedMessages > 0 { note(.malformedReported, times: replica.counters.malformedMessages) }
+  func note(_ counters: Replica.Counters) {
+    note(.speculationRolledBack, times: counters.rollbacks)
+    note(.voteListsSpared, times: counters.voteListsSpared)
+    note(.catchUpUsed, times: counters.caughtUpBlocks)
+    note(.malformedReported, times: counters.malformedMessages)
   }
 
   /// Starts a crashed machine from its disk.

@@ -245,9 +245,9 @@ public final class Simulation {
     queue.push(QueuedEvent(kind: kind, host: UInt16(host.number), life: host.life, number: number), at: now + delay)
   }
 
-  func violate(_ rule: String, _ detail: @autoclosure () -> String) {
+  func violate(_ rule: String, _ detail: @autoclosure () -> some CustomStringConvertible) {
     guard report.violations.count < 16 else { return }
-    report.violations.append(SimulationViolation(at: now, rule: rule, detail: detail()))
+    report.violations.append(SimulationViolation(at: now, rule: rule, detail: detail().description))
   }
 
   func note(_ mark: Mark, times: UInt64 = 1) { report.marks.note(mark, times: times) }

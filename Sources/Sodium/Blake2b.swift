@@ -76,7 +76,7 @@ public enum Blake2b {
 }
 
 /// BLAKE2b-256 of bytes that arrive in pieces. Copying one copies the hash so far, so a common prefix is hashed once.
-public struct Blake2bStream {
+public struct Blake2bStream: Sendable {
   /// libsodium's state: 384 bytes that its headers keep opaque and its code reads without regard to alignment. Swift
   /// cannot import the type, whose declared alignment of 64 it does not support.
   private var state = InlineArray<48, UInt64>(repeating: 0)

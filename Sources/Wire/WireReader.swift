@@ -65,7 +65,7 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
 
   @inlinable public func invalid(_ what: String) -> WireError { WireError(.invalid(what), at: offset) }
 
-  @usableFromInline mutating func advance(_ count: Int) throws(WireError) -> Int {
+  @inlinable mutating func advance(_ count: Int) throws(WireError) -> Int {
     guard count >= 0, count <= end - offset else { throw WireError(.truncated, at: offset) }
     let start = position
     position += count
@@ -118,7 +118,8 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
   /// `count` bytes as they are.
   @inlinable public mutating func read(raw count: Int) throws(WireError) -> [UInt8] {
     let start = try advance(count)
-    return Array(bytes[start..<start + count])
+    return count == 0
+      ? [] : bytes.withUnsafeBufferPointer { Array(UnsafeBufferPointer(rebasing: $0[start..<start + count])) }
   }
 
   /// A 32-bit count of at most `limit`.

@@ -4,6 +4,8 @@ public import Primitives
 /// nothing is padded: two values are equal if and only if their bytes are.
 public protocol WireEncodable {
   func encode(to writer: inout WireWriter)
+  /// About how many bytes that takes: the room that `wireBytes` begins with. It decides speed alone.
+  var expectedBytes: Int { get }
 }
 
 /// A value that can be read back. Throws on anything but the one canonical byte string of some value.
@@ -105,9 +107,11 @@ public typealias WireCodable = WireEncodable & WireDecodable
 }
 
 extension WireEncodable {
+  /// As large as in memory, unless it holds lists.
+  @inlinable public var expectedBytes: Int { max(32, MemoryLayout<Self>.size) }
+
   @inlinable public var wireBytes: [UInt8] {
-    // As large as in memory, unless it holds lists.
-    var writer = WireWriter(capacity: max(32, MemoryLayout<Self>.size))
+    var writer = WireWriter(capacity: expectedBytes)
     encode(to: &writer)
     return writer.bytes
   }

@@ -51,8 +51,8 @@ struct Certifier {
   var pending: [GroupCertificate] = []
   /// The highest ones that were kept since the start, ascending.
   private var kept: [GroupCertificate] = []
-  private(set) var newest: GroupCertificate?
-  var highestCertified: Height { newest?.height ?? 0 }
+  @Boxed private(set) var newest: GroupCertificate?
+  var highestCertified: Height { $newest?.value.height ?? 0 }
   /// Height of the certificate that peers were told of.
   var toldHeight: Height = 0
   var party: (ceremony: Digest, party: KeyGenerationParty)?

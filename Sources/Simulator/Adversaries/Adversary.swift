@@ -79,7 +79,7 @@ struct AdversaryView {
   /// D of an honest node.
   let delay: Instant
   /// The key generation under way in its own replica's final state.
-  let keys: KeyGeneration?
+  @Boxed var keys: KeyGeneration?
 }
 
 /// What it says to one peer, after a delay.
