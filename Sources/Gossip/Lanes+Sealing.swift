@@ -22,6 +22,18 @@ extension Lanes {
     return sealed + own.open
   }
 
+  /// D1: the transactions of the own branch, oldest first, if `cut` is about to be final along another one. Nothing continues
+  /// this branch then, so they may be submitted once more.
+  public mutating func abandonBranch(beside cut: LaneCut) -> [[UInt8]] {
+    guard let index, let tip = cut.tip(of: index), tip.sequence > lanes[Int(index)].chain.base.sequence,
+      !lanes[Int(index)].chain.isMain(tip.point)
+    else { return [] }
+    let chain = lanes[Int(index)].chain
+    let transactions = chain.main.flatMap { chain[$0]?.batch.transactions ?? [] }
+    for transaction in transactions { own.remembered.remove(Blake2b.hash(transaction)) }
+    return transactions
+  }
+
   mutating func submit(_ transaction: [UInt8], at now: Instant, into effects: inout [Effect]) {
     let digest = Blake2b.hash(transaction)
     if let refusal = refusal(of: transaction) {

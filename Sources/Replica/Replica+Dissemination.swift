@@ -38,6 +38,19 @@ extension Replica {
     return false
   }
 
+  /// D1: what clients still wait for goes into the lane again. They are not refused, for with a proof the old branch may yet be
+  /// ordered; the engine executes nothing twice (D8).
+  mutating func sealStranded(at now: Moment) {
+    guard !stranded.isEmpty else { return }
+    while let bytes = stranded.first, lanes.canAccept(bytes: bytes.count) {
+      stranded.removeFirst()
+      guard tickets[TransactionCheck.hash(of: bytes)] != nil else { continue }
+      stepLanes(.submit(transaction: bytes, isMoreComing: true), at: now)
+    }
+    if stranded.isEmpty { stranded = [] }
+    stepLanes(.tick, at: now)
+  }
+
   mutating func refuse(_ transaction: Digest, into effects: inout [Effect]) {
     submitted[transaction] = nil
     for ticket in tickets.removeValue(forKey: transaction) ?? [] {

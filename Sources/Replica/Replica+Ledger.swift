@@ -93,8 +93,12 @@ extension Replica {
     while let hash = finalChain.first, let block = blocks[hash], block.header.height <= height {
       finalChain.removeFirst()
       blocks[block.header.parentHash] = nil
-      if finalChain.isEmpty || block.header.height == height { stepLanes(.final(block.cut), at: now) }
+      if finalChain.isEmpty || block.header.height == height {
+        stranded += lanes.abandonBranch(beside: block.cut)
+        stepLanes(.final(block.cut), at: now)
+      }
     }
+    sealStranded(at: now)
     makeCheckpoint(at: height, now: now.monotonic, into: &effects)
     prune()
     forgetUnordered()

@@ -112,7 +112,12 @@ extension Replica {
     guard isCommitteeOver, committed == finalHeight, committing == committed, let last = blocks[finalTip.hash],
       let executed = last.executed
     else { return }
-    var left = lanes.unordered(after: last.cut).filter { !KeyMessageEnvelope.isOne($0) }
+    // Each once, though two branches of the lane hold it: a lane refuses a repetition.
+    var known: Set<[UInt8]> = []
+    var left = (Array(stranded) + lanes.unordered(after: last.cut)).filter {
+      !KeyMessageEnvelope.isOne($0) && known.insert($0).inserted
+    }
+    stranded = []
     // What it may have forgotten it may have said in views that the former committee has not come to.
     var mayForget = index == nil ? isForgetful : consensus.isAmnesiac || consensus.voteFloor > last.header.view
     let roots = consensus.recentRoots

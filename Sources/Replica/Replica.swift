@@ -195,6 +195,8 @@ public struct Replica {
   /// Transactions of this node's clients, checked by the host when they came.
   var submitted: [Digest: TransactionInput] = [:]
   var tickets: [Digest: [UInt64]] = [:]
+  /// D1: transactions that were sealed on a branch which finality passed by, oldest first, until the lane has room for them.
+  var stranded: ArraySlice<[UInt8]> = []
 
   var reads: ReadIndex
   var roundTrips: RoundTrips
