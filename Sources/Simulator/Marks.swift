@@ -17,21 +17,26 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case receiptFast, receiptSlow, submissionRefused, transactionRejected
   case readServed
   case equivocationReported, malformedReported
-  case optionsExpired, marginCalled, depositMade, withdrawalMade
+  case optionsExpired, marginCalled, liquidated, liquidationJudged, depositMade, withdrawalMade
   case forkedLane
-  case blockCertified, epochOfKeysBegun, signerCaughtWrong, noncesDiscarded, voteListsSpared
+  case blockCertified, epochOfKeysBegun, signerCaughtWrong, noncesDiscarded, voteListsSpared, certificatesReturned
   case committeeTookOver, joinerVoted, leaverFollowed, failingReplaced
   case healed
 }
 
-extension Mark {
-  /// Only a campaign of changing committees can reach it.
-  var isOfSuccession: Bool { Self.ofSuccession.contains(self) }
-
-  /// Those that a campaign of changing committees has to reach.
-  public static let ofSuccession: [Mark] = [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
-  /// Those that any other campaign has to.
-  public static let ofFixed = allCases.filter { !$0.isOfSuccession }
+extension SimulationFamily {
+  /// What a campaign of its runs has to reach.
+  public var marks: [Mark] {
+    let ofKeys: [Mark] = [
+      .blockCertified, .epochOfKeysBegun, .signerCaughtWrong, .noncesDiscarded, .voteListsSpared, .certificatesReturned,
+    ]
+    return switch self {
+    case .calm: [.fastFinal, .receiptFast, .readServed]
+    case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
+    case .swarm, .strained: Mark.allCases.filter { !Self.succession.marks.contains($0) }
+    case .storm: Self.swarm.marks.filter { !ofKeys.contains($0) }
+    }
+  }
 }
 
 public struct Marks: Sendable {
@@ -45,6 +50,6 @@ public struct Marks: Sendable {
 
   public mutating func add(_ other: Marks) { for place in counts.indices { counts[place] += other.counts[place] } }
 
-  /// Marks that were never reached.
-  public var missing: [Mark] { Mark.allCases.filter { self[$0] == 0 && !$0.isOfSuccession } }
+  /// Marks of the swarm that were never reached.
+  public var missing: [Mark] { SimulationFamily.swarm.marks.filter { self[$0] == 0 } }
 }

@@ -37,6 +37,8 @@ struct Submission {
   let isMarker: Bool
   /// Whose history it belongs to.
   let errand: Errand?
+  /// O5: an observer has passed it on, and may give up without a word.
+  var isForwarded: Bool
 }
 
 /// A client's linearizable read.
@@ -121,6 +123,8 @@ final class SimulatedHost {
   /// Last final height told in this life, and its block.
   var toldHeight: Height = 0
   var toldHash: Digest = .zero
+  /// Highest block of which it has had the group's certificate.
+  var certifiedHeight: Height = 0
   /// Votes up to this view may have been forgotten with the disk that held them: they may be cast again, differently.
   var forgotten: View = 0
   /// It was told so when it started: it must not vote in any of them.

@@ -40,6 +40,7 @@ extension Simulation {
       case .withdrawalRequested: note(.withdrawalMade)
       case .settled: note(.optionsExpired)
       case .marginCall: note(.marginCalled)
+      case .liquidation: note(oracle == nil ? .liquidated : .liquidationJudged)
       default: break
       }
     }
@@ -51,6 +52,7 @@ extension Simulation {
 
   func checkCertificate(_ certificate: GroupCertificate, _ host: SimulatedHost) {
     note(.blockCertified)
+    host.certifiedHeight = max(host.certifiedHeight, certificate.height)
     let executed = checker.entry(at: certificate.height)
     thresholdChecker.sees(
       certificate, executed: executed, key: host.process?.replica.groupKey, "node \(host.number)", self)

@@ -12,6 +12,7 @@ enum Phase {
   case faults
   /// All is healed; finality must return.
   case liveness(Healing)
+  case healedForGood
 }
 
 /// What has to be reached after healing.
@@ -36,7 +37,7 @@ enum Mend {
 }
 
 extension Simulation {
-  private static let livenessPatience = 10 * Duration64.minute
+  static let livenessPatience = 10 * Duration64.minute
 
   func schedulePhases() {
     if options.faultPhase == 0 {
@@ -53,12 +54,13 @@ extension Simulation {
     switch phase {
     case .start, .faults: heal()
     case .liveness(let healing): judge(healing)
+    case .healedForGood: break
     }
   }
 
   // MARK: Healing
 
-  private func heal() {
+  func heal() {
     guard options.faultPhase > 0 else { return }
     for fault in open { mend(fault.mend) }
     open.removeAll()
@@ -122,12 +124,12 @@ extension Simulation {
       } && !hosts.contains { $0.isHonest && !$0.isUp && $0.number != resting }
     if isDone {
       report.slowestHealing = max(report.slowestHealing, now - healing.since)
-      isHealed = false
-      phase = .faults
+      (isHealed, phase) = isEnding ? (true, .healedForGood) : (false, .faults)
       if let resting {
         self.resting = nil
         restart(hosts[resting])
       }
+      if isEnding { return }
       schedule(.phase, after: options.faultPhase)
       return schedule(.fault, after: faultRandom.exponential(options.faultEvery) + Duration64.millisecond)
     }

@@ -12,7 +12,7 @@ extension Simulation {
     schedule(.change, after: faultRandom.exponential(options.changeEvery) + options.changeEvery / 4)
     let voters = hosts.filter { $0.isUp && $0.process?.replica.index != nil }
     guard let proposer = pick(voters), let clearing = proposer.process?.replica.clearing else { return }
-    if clearing.changes.count < 6, let change = someChange(voters) {
+    if options.operatorsPropose, clearing.changes.count < 6, let change = someChange(voters) {
       report.changes += 1
       order(.proposeChange(change), by: proposer)
     }
@@ -23,7 +23,9 @@ extension Simulation {
       }
     }
     attendToStandbys(voters, clearing)
-    if !isHealed, faultRandom.below(6) == 0, let victim = pick(voters) { ail(victim) }
+    // Where health is to decide one ails at a time, so that the others go on through epochs without it.
+    let isDue = options.operatorsPropose ? faultRandom.below(6) == 0 : now >= ailingUntil
+    if !isHealed, isDue, let victim = pick(voters) { ail(victim) }
   }
 
   private func pick(_ from: [SimulatedHost]) -> SimulatedHost? {
@@ -65,6 +67,7 @@ extension Simulation {
   /// Down, or far from everybody, for epochs: until then, or until the network heals.
   private func ail(_ host: SimulatedHost) {
     let span = faultRandom.between(10, 60) * Duration64.second
+    ailingUntil = now + span
     if faultRandom.below(2) == 0 {
       crash(host)
       schedule(.restart(host.number), after: span)

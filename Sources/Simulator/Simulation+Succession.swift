@@ -64,7 +64,10 @@ extension Simulation {
     host.numbering += 1
     learnCommittee(of: host)
     note(.committeeTookOver)
-    if host.isUp, host.process?.replica.index == nil { note(.leaverFollowed) }
+    if host.isUp, host.process?.replica.index == nil {
+      note(.leaverFollowed)
+      for ticket in host.submissions.keys { host.submissions[ticket]?.isForwarded = true }
+    }
     for peer in hosts where peer.number != host.number && peer.isUp {
       if links[link(host.number, peer.number)].isConnected {
         schedule(.connected(number(of: peer.identity, at: host)), for: host, after: Duration64.millisecond)

@@ -5,8 +5,8 @@
 // sync at a time, of everything appended before it began. What it adds is control: when each sync ends, what a crash
 // leaves of it, when each message arrives, and what the clocks say.
 //
-// Parts: +Hosts starts, steps and crashes; +Effects performs; +Network carries; +Faults disturbs and heals; +Load is the
-// clients; `Checker` holds the rules against what is seen from outside.
+// Parts: +Hosts starts, steps and crashes; +Effects performs; `Network` carries; +Faults disturbs and heals; `Workload` is
+// the clients; +Epilogue ends a run; `Checker` holds the rules against what is seen from outside.
 
 import Clearing
 import Consensus
@@ -43,11 +43,15 @@ public final class Simulation {
   var visitors: [Visitor] = []
   /// The latest committee that anybody has come to, with names.
   var turnover: (epoch: Epoch, members: [Validator]) = (0, [])
+  /// When the machine that began to ail last is well again.
+  var ailingUntil: Instant = 0
   var phase = Phase.start
   /// Open faults by number, to be mended.
   var open: [(number: UInt64, mend: Mend)] = []
   var faultNumber: UInt64 = 0
   var isHealed = true
+  /// The next healing is the last.
+  var isEnding = false
   /// Stays down while the network heals.
   var resting: Int?
   /// View in which a leader crashed, until another one's block is final.
@@ -129,12 +133,7 @@ public final class Simulation {
   public func run() -> SimulationReport {
     begin()
     advance(until: options.duration) { [self] in report.history.answered >= options.clients.operations }
-    // A network that does not heal must not get away by the end of the run.
-    if case .liveness(let healing) = phase {
-      advance(until: healing.deadline + Duration64.second) { [self] in
-        if case .liveness = phase { false } else { true }
-      }
-    }
+    runEpilogue()
     return finish()
   }
 

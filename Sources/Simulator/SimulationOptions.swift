@@ -41,7 +41,7 @@ public struct SimulationOptions: Sendable {
   /// Kinds of faults in use, and the mean pause between two of them.
   public var faults: [FaultKind] = []
   public var faultEvery: Instant = 5 * Duration64.second
-  /// The reference model judges the clearing, in a market without liquidation, which it does not know. Slow.
+  /// The reference model judges the clearing. Slow.
   public var hasOracle = false
   /// Byzantine validators; at most f of them.
   public var adversaries: [AdversaryAssignment] = []
@@ -62,6 +62,8 @@ public struct SimulationOptions: Sendable {
   /// about who is one (V1 to V8, E1 to E5; 0: never); without adversaries and twins.
   public var joiners = 0
   public var changeEvery: Instant = 0
+  /// Else operators only nominate standbys: a validator is replaced for its health only while nothing else is decided (H8).
+  public var operatorsPropose = true
   /// A view may go by for each of these before finality has to return after healing, and one for each adversary.
   public var viewsToFinality: View = 10
 
@@ -236,6 +238,7 @@ extension SimulationOptions {
     for place in options.adversaries.indices where random.below(4) != 0 {
       options.adversaries[place].kind = random.below(4) == 0 ? .chainForger : .laneForker
     }
+    if !options.adversaries.isEmpty, random.below(6) == 0 { options.adversaries[0].kind = .readLiar }
     // D begins far below what these links need.
     options.viewsToFinality = 24
     return options
@@ -249,6 +252,7 @@ extension SimulationOptions {
     let drawn = [4, 4, 4, 4, 5, 6, 7, 10][Int(random.below(8))]
     var options = SimulationOptions(seed: seed, validators: validators ?? drawn, duration: duration)
     options.family = .succession
+    options.operatorsPropose = seed % 4 != 0
     options.joiners = 1 + Int(random.below(4))
     options.epochBlocks = UInt64(random.between(64, 96))
     options.changeEvery = random.between(500, 5_000) * Duration64.millisecond
@@ -362,8 +366,9 @@ extension SimulationOptions: CustomStringConvertible {
       epochBlocks == 0 ? "no group key" : "epochs of \(epochBlocks) blocks",
       joiners == 0
         ? "the validators stay"
-        : "\(joiners) more machines, a change of the validators every \(changeEvery / Duration64.millisecond) ms",
-      "clearing judged by the model: \(hasOracle ? "yes, without liquidation" : "no")",
+        : "\(joiners) more machines, operators \(operatorsPropose ? "propose" : "only nominate") "
+          + "every \(changeEvery / Duration64.millisecond) ms",
+      "clearing judged by the model: \(hasOracle ? "yes" : "no")",
       "faults every \(faultEvery / Duration64.millisecond) ms: \(faults.map(\.rawValue).joined(separator: ", "))",
       "adversaries: \(adversaries.map { "\($0.validator) \($0.kind.rawValue)" }.joined(separator: ", "))",
     ]

@@ -63,13 +63,12 @@ public struct TwinsScenario: Sendable, CustomStringConvertible {
     }
     simulation.begin()
     for host in simulation.hosts { simulation.submitMarker(to: host) }
-    simulation.advance(until: healAt)
-    let height = simulation.checker.height
     let honest = simulation.honest
-    func isDone() -> Bool { honest.allSatisfy { ($0.process?.replica.finalHeight ?? 0) > height } }
+    // With a later block everybody has decided on all views of the scenario.
+    func isDone() -> Bool { honest.allSatisfy { ($0.process?.replica.finalView ?? 0) > rounds.count } }
     simulation.advance(until: healAt + Self.patience, done: isDone)
     if simulation.report.violations.isEmpty, !isDone() {
-      simulation.violate("finality after a Twins scenario", "\(self): height \(height)")
+      simulation.violate("finality after a Twins scenario", "\(self): height \(simulation.checker.height)")
     }
     return simulation.finish()
   }

@@ -99,8 +99,12 @@ extension Simulation {
     let ticket = load.nextTicket
     let input = checked ?? TransactionCheck.run(bytes, chain: chain, scheme: options.signatures)
     report.transactions += 1
-    host.submissions[ticket] = Submission(
-      hash: input.hash, at: now, after: after ?? checker.lastTold, isMarker: isMarker, errand: errand)
+    // Noise that begins like a message of a key generation has no receipt; a node's own host refuses it.
+    if !KeyMessageEnvelope.isOne(bytes) {
+      host.submissions[ticket] = Submission(
+        hash: input.hash, at: now, after: after ?? checker.lastTold, isMarker: isMarker, errand: errand,
+        isForwarded: host.process?.replica.index == nil)
+    }
     step(host, .submit(bytes: bytes, input, ticket: ticket))
   }
 

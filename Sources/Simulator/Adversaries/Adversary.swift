@@ -14,14 +14,14 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case selectiveSender, syncLiar, malformedSender, fieldMutator, priceLiar, rewindingLeader
   case badShareSigner, silentSigner, selectiveSigner, commitmentForger
   case badDealer, falseComplainer, staleDealer
-  case chainForger, laneForker
+  case chainForger, laneForker, readLiar
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
   ]
   /// Those that need no group key, as the swarm draws them. What came later is not among them: the seeds that are written
   /// down would mean other runs.
-  static let ofAgreement = allCases.filter { !ofSigning.contains($0) && $0 != .chainForger && $0 != .laneForker }
+  static let ofAgreement = allCases.filter { !(ofSigning + [.chainForger, .laneForker, .readLiar]).contains($0) }
 
   func make(_ tools: AdversaryTools) -> any Adversary {
     switch self {
@@ -47,6 +47,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .rewindingLeader: RewindingLeader(tools)
     case .chainForger: ChainForger(tools)
     case .laneForker: LaneForker(tools)
+    case .readLiar: ReadLiar(tools)
     }
   }
 }

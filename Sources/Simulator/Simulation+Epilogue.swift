@@ -1,0 +1,60 @@
+// How a run with faults ends: everything is healed for good, and whatever is still owed to anybody has to come. A healing in
+// between asks only that new work gets done; what a fault has swallowed shows here.
+
+import Consensus
+import Primitives
+import Replica
+import Threshold
+
+extension Simulation {
+  /// Something that an honest node has not delivered yet.
+  private typealias Debt = (rule: String, detail: String)
+
+  /// From the return of finality.
+  private static let debtPatience = 5 * Duration64.minute
+
+  func runEpilogue() {
+    guard options.faultPhase > 0, report.violations.isEmpty else { return }
+    isEnding = true
+    if case .faults = phase { heal() }
+    advance(until: now + Self.livenessPatience + Duration64.second) { [self] in
+      if case .healedForGood = phase { true } else { false }
+    }
+    let (ticket, height, deadline) = (load.nextTicket, checker.height, now + Self.debtPatience)
+    while report.violations.isEmpty, let debt = unanswered(upTo: ticket) ?? uncertified(above: height) {
+      guard now < deadline else { return violate(debt.rule, debt.detail) }
+      advance(until: now + 100 * Duration64.millisecond)
+    }
+  }
+
+  /// A validator that stayed up answers everything that it was asked, if only with a refusal.
+  private func unanswered(upTo last: UInt64) -> Debt? {
+    for host in honest {
+      if let sent = host.submissions.lazy.filter({ $0.key <= last && !$0.value.isForwarded }).map(\.value.at).min() {
+        return ("every transaction is answered", "node \(host.number), sent after \(sent / Duration64.millisecond) ms")
+      }
+      if host.reads.keys.contains(where: { $0 <= last }) { return ("every read is answered", "node \(host.number)") }
+    }
+    return nil
+  }
+
+  /// T2, T7: every honest validator gets the group's signature on a new block.
+  private func uncertified(above height: Height) -> Debt? {
+    guard options.epochBlocks > 0 else { return nil }
+    let validators = honest.filter { $0.process?.replica.index != nil }
+    guard let host = validators.first(where: { $0.certifiedHeight <= height }) else {
+      note(.certificatesReturned)
+      return nil
+    }
+    let holders = validators.count { $0.process?.replica.holdsShare == true }
+    let threshold = Int(host.process?.replica.groupKeys?.threshold ?? 0)
+    // Shares do not come back as memories do: old disks and liars can take more of them than the key bears.
+    let takers = options.adversaries.count + Int(report.marks[.olderDisk])
+    if holders < threshold, takers > presentCommittee.n - threshold { return nil }
+    return (
+      "certificates return after healing",
+      "node \(host.number) has none above height \(host.certifiedHeight) of \(checker.height); "
+        + "\(holders) honest validators hold shares, \(threshold) sign"
+    )
+  }
+}
