@@ -8,7 +8,7 @@ extension SimulateCommand {
   func judge(_ operations: Int) throws {
     let progress = Progress("simulate")
     var documents: [HistoryDocument] = []
-    for seed in seed..<seed + UInt64(seeds ?? 1) {
+    for seed in (0..<UInt64(seeds ?? 1)).lazy.map({ seed &+ $0 }) {
       progress.update("seed \(seed)")
       let report = Simulation(.histories(seed: seed, operations: operations)).run()
       documents.append(HistoryDocument(report))

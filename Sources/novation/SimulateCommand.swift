@@ -59,14 +59,14 @@ struct SimulateCommand: AsyncParsableCommand {
     let file = try campaign.map { try CampaignFile(path: $0) }
     let progress = Progress("simulate")
     let campaign = Campaign(
-      jobs: jobs ?? Campaign.processors, file: file, marks: family == .succession ? Mark.ofSuccession : Mark.ofFixed,
+      jobs: jobs ?? Campaign.processors, file: file, marks: family.marks,
       progress: { progress.update($0) })
     let summary: CampaignSummary
     if let twins {
-      summary = await campaign.runTwins(rounds: twins)
+      summary = try await campaign.runTwins(rounds: twins)
     } else {
       let span = hours.map { Campaign.Span.hours($0) } ?? .seeds(seeds ?? 1)
-      summary = await campaign.run(from: seed, span) { options(seed: $0) }
+      summary = try await campaign.run(from: seed, span) { options(seed: $0) }
     }
     progress.finish()
     if json.json {
