@@ -125,6 +125,8 @@ private struct KeyScanner {
         quotes += 1
         if quotes == (long ? 3 : 1) {
           advance()
+          // The text of a long one may end in quotes.
+          if long { skip { $0 == quote } }
           return
         }
       } else {
@@ -144,7 +146,8 @@ private struct KeyScanner {
 
 private func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 || byte == 0x0d }
 
-private func isBare(_ byte: UInt8) -> Bool {
+/// Whether it may stand in a key of TOML without quotes.
+func isBare(_ byte: UInt8) -> Bool {
   switch byte {
   case 0x30...0x39, 0x41...0x5a, 0x61...0x7a, 0x2d, 0x5f: true
   default: false

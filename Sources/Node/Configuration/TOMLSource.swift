@@ -29,6 +29,9 @@ enum TOMLSource {
       let line = text.utf8[..<position].count { $0 == UInt8(ascii: "\n") } + 1
       throw ConfigurationError(problems: [.init(file: file, line: line, message: "contains a NUL byte")])
     }
+    if let (line, message) = TOMLHazards.first(in: text) {
+      throw ConfigurationError(problems: [.init(file: file, line: line, message: message)])
+    }
     do {
       return try TOMLTable(string: text)
     } catch let error as TOMLParseError {

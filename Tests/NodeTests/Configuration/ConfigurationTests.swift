@@ -170,6 +170,22 @@ import Testing
     #expect(found.first?.hasPrefix("/etc/novation/novation.toml:2: column") == true)
   }
 
+  @Test(arguments: [
+    ("[\n", "name of a section"), ("[[ =]]", "name of a section"), ("[über]", "name of a section"),
+    ("a = [1, }", "found '}'"), ("a = [\u{2028}]", "not ASCII"), ("a = 2026-01-05T:00:00", "date"),
+    ("a = ['\\', '''x'''', }", "found '}'"), (String(repeating: "a.", count: 20) + "a = 1", "nested"),
+  ])
+  func whatWouldEndTheParserIsRefusedBefore(text: String, reason: String) throws {
+    let found = try #require(problems("[node] # it's\n" + text).first)
+    #expect(found.contains("toml:2: ") && found.contains(reason), "\(found)")
+  }
+
+  @Test func stringsAndCommentsMayHoldAnything() throws {
+    let text = "\u{feff}[ 'node' ] # [} ü\nhome = \"\"\"/ü\\\"\"\"\n[} = 2026-01-05T\"\"\"\""
+    #expect(try parse(text).node.home == "/ü\"\"\"\n[} = 2026-01-05T\"")
+    #expect(problems("a = ['''x'''']\nb = 1").last?.contains("toml:2: b") == true)
+  }
+
   @Test func duplicateKeysAreRefused() {
     #expect(problems("[node]\nrole = \"validator\"\nrole = \"observer\"").first?.contains("toml:3: column") == true)
   }
