@@ -173,6 +173,8 @@ struct OptionRow {
     guard let time = ISO8601.parse(text) else {
       throw RowFault("\(column) \"\(text.prefix(40))\" is not an ISO 8601 time")
     }
+    // Differences of times must fit 63 bits.
+    guard time >= 0 else { throw RowFault("\(column) \"\(text.prefix(40))\" is before 1970") }
     return time
   }
 
