@@ -21,10 +21,12 @@ extension FuzzTarget {
     }
   }
 
-  private static var committee: Committee { Committee(chain: Market.chain, epoch: 0, keys: Market.validators) }
+  static var committee: Committee { Committee(chain: Market.chain, epoch: 0, keys: Market.validators) }
 
   static let decoders: [FuzzTarget] = [
-    decoder("peer-message", { Traffic.recorded.messages.map(\.message) }) { message in _ = message.promise },
+    decoder("peer-message", { Traffic.recorded.messages.map(\.message) + rareMessages }) { message in
+      _ = message.promise
+    },
     decoder("consensus-message", { Traffic.recorded.consensusMessages }),
     decoder("lane-message", { Traffic.recorded.laneMessages }),
     decoder("journal-record", { Traffic.recorded.journal }) { record in _ = record.isBallot },
@@ -135,7 +137,8 @@ extension FuzzTarget {
   private static let record = FuzzTarget(
     "record",
     seeds: {
-      Market.state.changes.map { [$0.table.rawValue] + (Script.encode($0.key) ?? []) + ($0.value ?? []) }
+      (Market.state.changes + Traffic.recorded.records.values.sorted { $0.table.rawValue < $1.table.rawValue })
+        .map { [$0.table.rawValue] + (Script.encode($0.key) ?? []) + ($0.value ?? []) }
     },
     run: { bytes in
       var script = Script(bytes)
@@ -143,6 +146,8 @@ extension FuzzTarget {
       var loader = LoadRecord(table: table, key: script.bytes(), value: script.remainder())
       var house = ClearingHouse(restoring: Market.genesis, chain: Market.chain)
       house.visitTables(&loader)
+      var system = SystemTables()
+      system.visit(&loader)
     })
 }
 

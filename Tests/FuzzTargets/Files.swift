@@ -1,13 +1,77 @@
-// The journal's file, and the bytes of a session between two nodes.
+// The files of journal, history, archive and shares, and the bytes of a session between two nodes.
 
 import Channel
+import Glibc
+import Ledger
 import Primitives
 import Sodium
 import Storage
+import Threshold
 import Wire
 
 extension FuzzTarget {
-  static let files: [FuzzTarget] = [journalImage, journalDamage, session]
+  static let files: [FuzzTarget] = [journalImage, journalDamage, historyFile, archiveFile, shares, session]
+
+  /// For readers that take a path: the bytes lie in a file while `body` runs.
+  public static func withFile<Result>(_ bytes: [UInt8], _ body: (String) throws -> Result) rethrows -> Result {
+    var name = Array("/tmp/novation-fuzz.XXXXXX".utf8CString)
+    let descriptor = mkstemp(&name)
+    guard write(descriptor, bytes, bytes.count) == bytes.count else { preconditionFailure("no room for a file") }
+    close(descriptor)
+    defer { unlink(name) }
+    return try body(String(decoding: name.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self))
+  }
+
+  /// The blocks of a backup. Whoever changes them can change the digest beside them as well.
+  private static let historyFile = FuzzTarget(
+    "history-file",
+    seeds: {
+      var file = WireWriter()
+      for block in Traffic.recorded.storedBlocks.prefix(2) {
+        var entry = WireWriter()
+        entry.write(block)
+        entry.write(bytes: blockEvents.wireBytes)
+        entry.write(bytes: SigningSample.made.certificate.wireBytes)
+        file.write(bytes: entry.bytes)
+      }
+      precondition(isHistory(file.bytes), "the seed is no history file")
+      return [file.bytes]
+    },
+    run: { _ = isHistory($0) })
+
+  private static func isHistory(_ bytes: [UInt8]) -> Bool {
+    let part = HistoryPart(first: 1, last: 2, bytes: bytes.count, digest: .zero)
+    return withFile(bytes) { (try? HistoryFile.read(part, at: $0) { _ in }) != nil }
+  }
+
+  /// Whatever a crash left of a state that was being fetched, it can be opened.
+  private static let archiveFile = FuzzTarget(
+    "archive-file",
+    seeds: {
+      withFile([]) { path in
+        let archive = try? ArchiveFile.create(path)
+        for piece in 0..<6 as Range<UInt8> { try? archive?.append(Array(0..<piece), to: UInt32(piece % 4)) }
+        let descriptor = open(path, O_RDONLY)
+        defer { close(descriptor) }
+        var bytes = [UInt8](repeating: 0, count: 4096)
+        let count = read(descriptor, &bytes, 4096)
+        return [Array(bytes[..<count])]
+      }
+    },
+    run: { bytes in
+      withFile(bytes) { path in
+        guard let archive = try? ArchiveFile.open(path) else { preconditionFailure("an archive that does not open") }
+        for number in 0..<4 as Range<UInt32> { _ = try? archive.read(number) }
+      }
+    })
+
+  /// A validator's secrets once they are decrypted. The seed has the version, one seed of a ceremony, and one share.
+  private static let shares = FuzzTarget(
+    "shares", seeds: { [[UInt8](repeating: 1, count: 107)] },
+    run: { bytes in
+      guard let keeper = ShareKeeper(contents: SecretBytes(copying: bytes)) else { return }
+      precondition(keeper.contents.withBytes { $0.elementsEqual(bytes) }, "shares changed")
+    })
 
   /// Any file at all.
   private static let journalImage = FuzzTarget(

@@ -7,7 +7,7 @@ public struct FuzzTarget: Sendable {
   public let seeds: @Sendable () -> [[UInt8]]
   public let run: @Sendable ([UInt8]) -> Void
 
-  init(
+  public init(
     _ name: String, seeds: @escaping @Sendable () -> [[UInt8]], run: @escaping @Sendable ([UInt8]) -> Void
   ) {
     self.name = name
@@ -15,7 +15,7 @@ public struct FuzzTarget: Sendable {
     self.run = run
   }
 
-  public static let all: [FuzzTarget] = decoders + signing + texts + files + machines
+  public static let all: [FuzzTarget] = decoders + parts + signing + texts + files + machines
 
   public static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }
 }

@@ -22,6 +22,8 @@ struct Traffic {
   private(set) var storedBlocks: [StoredBlock] = []
   private(set) var histories: [HistoryTree] = []
   private(set) var certificates: [Certificate] = []
+  /// The last one that was written of each table.
+  private(set) var records: [TableID: RecordChange] = [:]
 
   static let recorded = Traffic()
 
@@ -67,6 +69,7 @@ struct Traffic {
       case .commit(let commit):
         guard node == 0 else { break }
         storedBlocks += commit.blocks
+        for change in commit.changes where change.value != nil { records[change.table] = change }
         if let bytes = commit.meta[LedgerMeta.history],
           let history = try? WireReader.decode(HistoryTree.self, from: bytes)
         {
