@@ -5,14 +5,15 @@ import PackageDescription
 /// else, so that no executable can have them.
 let mutated = Context.environment["NOVATION_MUTANTS"] != nil
 
-/// `NOVATION_CORES=1` leaves out what does input and output, and with it every package that has to be fetched: sanitizers
-/// and fuzzing need only the cores.
-let coresOnly =
-  Context.environment["NOVATION_FUZZ"] != nil || Context.environment["NOVATION_CORES"] != nil || mutated
-
-/// `NOVATION_FUZZ=1` builds the cores with libFuzzer's coverage and AddressSanitizer, for `Tests/Fuzz`.
+/// `NOVATION_FUZZ=1` builds the cores with libFuzzer's coverage and AddressSanitizer, for `Tests/Fuzz`;
+/// `NOVATION_FUZZ=texts` builds `Node` that way as well, for the texts that it reads.
 let fuzzing = Context.environment["NOVATION_FUZZ"] != nil
+let fuzzingTexts = Context.environment["NOVATION_FUZZ"] == "texts"
 let sanitized = ["-sanitize=address", "-sanitize-coverage=edge,trace-cmp,inline-8bit-counters,pc-table"]
+
+/// `NOVATION_CORES=1` leaves out what does input and output, and with it every package that has to be fetched: sanitizers
+/// and most fuzzing need only the cores.
+let coresOnly = (fuzzing && !fuzzingTexts) || Context.environment["NOVATION_CORES"] != nil || mutated
 
 let strict: [SwiftSetting] =
   [
@@ -90,7 +91,7 @@ let tested: [Target] = [
       "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
-  .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets", "Primitives"], swiftSettings: strict),
+  .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
 
   tests(of: "Primitives"),
   tests(of: "Wire", ["Primitives"]),
@@ -118,7 +119,8 @@ let mutants: Target = .testTarget(
   name: "MutantTests", dependencies: ["Primitives", "Reference", "Simulator"], swiftSettings: strict)
 
 let fuzzer: Target = .executableTarget(
-  name: "Fuzz", dependencies: ["FuzzTargets"], path: "Tests/Fuzz", swiftSettings: strict,
+  name: "Fuzz", dependencies: fuzzingTexts ? ["FuzzTargets", "TextFuzzTargets"] : ["FuzzTargets"], path: "Tests/Fuzz",
+  swiftSettings: strict + (fuzzingTexts ? [.define("TEXTS")] : []),
   // The toolchain's linker knows its own sanitizers; `main` is ours, so the archive gives the driver alone.
   linkerSettings: [.unsafeFlags(["-sanitize=fuzzer,address", "-use-ld=lld"])])
 
@@ -157,11 +159,19 @@ let shell: [Target] = [
     ]
   ),
 
+  // The fuzz targets that need `Node`; `NodeTests` replays them.
+  .target(
+    name: "TextFuzzTargets",
+    dependencies: [
+      "Clearing", "Consensus", "FuzzTargets", "Ledger", "Node", "Primitives", "Replica", "Simulator", "Sodium",
+      "Threshold", "Wire",
+    ],
+    path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
   tests(
     of: "Node",
     [
-      "Clearing", "Consensus", "Gossip", "Ledger", "Pricing", "Primitives", "Reference", "Replica", "Simulator",
-      "Sodium", "Storage", "Wire", .product(name: "Logging", package: "swift-log"),
+      "Clearing", "Consensus", "FuzzTargets", "Gossip", "Ledger", "Pricing", "Primitives", "Reference", "Replica",
+      "Simulator", "Sodium", "Storage", "TextFuzzTargets", "Wire", .product(name: "Logging", package: "swift-log"),
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
       .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),

@@ -6,6 +6,7 @@
 #   deploy/campaign.sh mutants [SEEDS] [FIRST]     kills every mutant with fresh seeds, at most SEEDS each (default 300)
 #   deploy/campaign.sh crash [FACTOR]              disk images of crashes: FACTOR x 1,600 images, and rot (default 13)
 #   deploy/campaign.sh fuzz [SECONDS] [TARGET...]  libFuzzer with AddressSanitizer, SECONDS for each target (default 600)
+#   deploy/campaign.sh texts [SECONDS] [TARGET...] the same for JSON, TOML, CSV and requests; needs the fetched packages
 # What the fuzzer learns is kept in .build/fuzz/corpus, so that the next run goes on from there; what breaks a target
 # lies in .build/fuzz as crash-TARGET-...
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -38,12 +39,19 @@ crash() {
     --disable-testable-imports --filter CrashImageTests
 }
 
-fuzz() {
+fuzz() { run_fuzzer 1 .build/fuzz-build "$@"; }
+
+texts() { run_fuzzer texts .build/fuzz-texts-build "$@"; }
+
+# In a shell of its own, for it changes the directory.
+run_fuzzer() (
+  local kind="$1" build="$2"
+  shift 2
   local seconds="${1:-600}" failed=0 target
   [ $# -eq 0 ] || shift
   say "building the fuzz targets"
-  NOVATION_FUZZ=1 swift build --scratch-path .build/fuzz-build "${swift_flags[@]}" --product Fuzz
-  local fuzz="$PWD/.build/fuzz-build/release/Fuzz"
+  NOVATION_FUZZ="$kind" swift build --scratch-path "$build" "${swift_flags[@]}" --product Fuzz
+  local fuzz="$PWD/$build/release/Fuzz"
   [ $# -gt 0 ] || mapfile -t targets < <("$fuzz" list)
   [ $# -eq 0 ] || targets=("$@")
   mkdir -p .build/fuzz
@@ -62,16 +70,17 @@ fuzz() {
     fi
   done
   return "$failed"
-}
+)
 
 case "${1:-}" in
-simulate | succession | mutants | crash | fuzz) "$@" ;;
+simulate | succession | mutants | crash | fuzz | texts) "$@" ;;
 "")
   simulate
   succession
   mutants
   crash
   fuzz
+  texts
   ;;
-*) refuse "usage: deploy/campaign.sh [simulate [HOURS] | succession [SEEDS] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...]]" ;;
+*) refuse "usage: deploy/campaign.sh [simulate [HOURS] | succession [SEEDS] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...]]" ;;
 esac

@@ -1,4 +1,4 @@
-// Runs one target under libFuzzer; built only with NOVATION_FUZZ=1.
+// Runs one target under libFuzzer; built only with NOVATION_FUZZ=1 (the cores) or NOVATION_FUZZ=texts.
 //
 //   Fuzz list                      the names of the targets
 //   Fuzz seeds NAME DIRECTORY      writes the seeds there
@@ -6,6 +6,14 @@
 
 import FuzzTargets
 import Glibc
+
+#if TEXTS
+  import TextFuzzTargets
+
+  let targets = FuzzTarget.readers + [.request]
+#else
+  let targets = FuzzTarget.all
+#endif
 
 /// libFuzzer's entry, for programs with a `main` of their own.
 @_silgen_name("LLVMFuzzerRunDriver")
@@ -29,12 +37,12 @@ func write(seeds: [[UInt8]], to directory: String) {
 
 let words = CommandLine.arguments.dropFirst()
 switch words.first {
-case "list": for target in FuzzTarget.all { print(target.name) }
+case "list": for target in targets { print(target.name) }
 case "seeds" where words.count == 3:
-  guard let target = FuzzTarget.named(CommandLine.arguments[2]) else { exit(64) }
+  guard let target = targets.first(where: { $0.name == CommandLine.arguments[2] }) else { exit(64) }
   write(seeds: target.seeds(), to: CommandLine.arguments[3])
 default:
-  chosen = words.first.flatMap(FuzzTarget.named)
+  chosen = targets.first { $0.name == words.first }
   guard chosen != nil else {
     print("usage: Fuzz list | seeds NAME DIRECTORY | NAME [options of libFuzzer]")
     exit(64)

@@ -7,6 +7,7 @@ import Node
 import Primitives
 import Sodium
 import Testing
+import TextFuzzTargets
 import Wire
 
 @Suite struct ProofVerifierTests {

@@ -6,6 +6,7 @@ import Ledger
 import Node
 import Primitives
 import Testing
+import TextFuzzTargets
 import Wire
 
 @Suite struct ProvenMarketTests {

@@ -1,35 +1,34 @@
 // A small network's genesis, a state, and certificates of it with real signatures: what a proof is made of.
 
 import Clearing
-import Consensus
-import Ledger
-import Node
-import Primitives
-import Replica
-import Sodium
-import Testing
+package import Consensus
+package import Ledger
+package import Node
+package import Primitives
+package import Replica
+package import Sodium
 import Threshold
 import Wire
 
-struct ProofFixture {
-  let keys: [SigningKey]
+package struct ProofFixture: Sendable {
+  package let keys: [SigningKey]
   /// Whoever holds the whole key signs like the group does.
-  let group: SigningKey
-  let receipts: [[UInt8]]
-  let genesis: Genesis
-  let committee: Committee
-  let tree: StateTree
-  let changes: [RecordChange]
+  package let group: SigningKey
+  package let receipts: [[UInt8]]
+  package let genesis: Genesis
+  package let committee: Committee
+  package let tree: StateTree
+  package let changes: [RecordChange]
   let solvency: SolvencyRecord
-  let solvencyPath: SumPath
+  package let solvencyPath: SumPath
   /// Of the blocks 3, 4 and 5; the last one is certified.
-  let headers: [Header]
-  let header: Header
-  let account = AccountID(words: (7, 7, 7, 7))
+  package let headers: [Header]
+  package let header: Header
+  package let account = AccountID(words: (7, 7, 7, 7))
 
-  init() throws {
+  package init() throws {
     keys = (1...4).compactMap { SigningKey(seed: [UInt8](repeating: UInt8($0), count: 32)) }
-    group = try #require(SigningKey(seed: [UInt8](repeating: 99, count: 32)))
+    group = try present(SigningKey(seed: [UInt8](repeating: 99, count: 32)))
     let time: Timestamp = 1_767_600_000 * Duration64.second
     let market = MarketGenesis(
       network: "test", time: time, underlyings: [UnderlyingTerms(symbol: "BTC")], custodian: keys[0].publicKey,
@@ -59,9 +58,9 @@ struct ProofFixture {
     changes += try Self.market(of: account, at: time)
     var tree = StateTree()
     tree.update(changes)
-    solvency = try #require(house.solvency)
+    solvency = try present(house.solvency)
     let path = house.solvencyPath(of: account)
-    solvencyPath = try #require(path)
+    solvencyPath = try present(path)
     self.receipts = receipts
     (self.changes, self.tree) = (changes, tree)
     // The block 5 names the state after 4, and nobody that after 3.
@@ -77,7 +76,7 @@ struct ProofFixture {
     header = headers[2]
   }
 
-  static let rootAfter4 = Digest(words: (4, 4, 4, 4))
+  package static let rootAfter4 = Digest(words: (4, 4, 4, 4))
 
   /// The record of a withdrawal of 5 USD, number 1.
   private static func withdrawal(
@@ -91,21 +90,21 @@ struct ProofFixture {
     let input = TransactionInput(hash: .zero, transaction: transaction, signatureValid: true)
     house.apply(BlockInput(height: 5, timestamp: time, transactions: [input]), into: &result)
     let changes = result.changes.filter { $0.table == ClearingTables().withdrawals.id }
-    try #require(changes.count == 1)
+    precondition(changes.count == 1, "one withdrawal is one record")
     return changes
   }
 
-  var verifier: ProofVerifier {
+  package var verifier: ProofVerifier {
     get throws { try ProofVerifier(chain: genesis.chain, groupKey: group.publicKey) }
   }
 
   /// By the votes alone, as the genesis has their keys.
-  var strict: ProofVerifier {
+  package var strict: ProofVerifier {
     get throws { try ProofVerifier(chain: genesis.chain, groupKey: nil, genesis: genesis) }
   }
 
   /// A certificate document, with the votes of these voters where there are any.
-  func certificate(
+  package func certificate(
     voters: [Int] = [], root: Digest? = nil, forging: Bool = false, by signer: SigningKey? = nil
   ) -> JSONValue {
     let hash = header.hash(chain: genesis.chain)
@@ -148,7 +147,7 @@ struct ProofFixture {
     ]
   }
 
-  func record<Key: TableKey>(_ table: TableID, _ key: Key) -> JSONValue {
+  package func record<Key: TableKey>(_ table: TableID, _ key: Key) -> JSONValue {
     let key = key.wireBytes
     let value = changes.first { $0.table == table && $0.key == key }?.value ?? []
     return [
@@ -158,7 +157,7 @@ struct ProofFixture {
   }
 
   /// The receipt at a place of the block, with its way to the certificate.
-  func receipt(at index: Int) -> JSONValue {
+  package func receipt(at index: Int) -> JSONValue {
     let table = SystemTables().blocks.id
     let key = SystemKey().wireBytes
     let value = changes.first { $0.table == table && $0.key == key }?.value ?? []
@@ -174,7 +173,7 @@ struct ProofFixture {
     ]
   }
 
-  func withdrawalDocument() -> JSONValue {
+  package func withdrawalDocument() -> JSONValue {
     let time = ISO8601.format(header.timestamp)
     return [
       "withdrawal": 1, "account": .string(account.hex), "amount": "5.000000", "destination": "6d65", "source": 0,
@@ -189,7 +188,7 @@ struct ProofFixture {
   }
 
   /// The account's document with its record and path.
-  func accountDocument(cash: String = "1000.500000", of proven: AccountID? = nil) -> JSONValue {
+  package func accountDocument(cash: String = "1000.500000", of proven: AccountID? = nil) -> JSONValue {
     let records: JSONValue = [
       record(ClearingTables().accounts.id, AccountKey(proven ?? account)),
       record(SystemTables().blocks.id, SystemKey()), record(ClearingTables().solvency.id, SingletonKey()),
@@ -213,10 +212,10 @@ struct ProofFixture {
 }
 
 extension JSONValue {
-  var bytes: [UInt8] { Array(JSONText.render(self).utf8) }
+  package var bytes: [UInt8] { Array(JSONText.render(self).utf8) }
 
   /// A copy with one member replaced, by path.
-  func replacing(_ path: String..., with value: JSONValue) -> JSONValue { replacing(path[...], with: value) }
+  package func replacing(_ path: String..., with value: JSONValue) -> JSONValue { replacing(path[...], with: value) }
 
   private func replacing(_ path: ArraySlice<String>, with value: JSONValue) -> JSONValue {
     guard let first = path.first else { return value }
@@ -235,7 +234,7 @@ extension JSONValue {
 
 extension ProofVerifier {
   /// Whether a document is refused, and for a reason with these words.
-  func refuses(_ document: JSONValue, _ part: String) -> Bool {
+  package func refuses(_ document: JSONValue, _ part: String) -> Bool {
     do throws(ProofFault) {
       _ = try verify(document.bytes)
       return false

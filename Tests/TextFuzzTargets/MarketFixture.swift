@@ -3,19 +3,18 @@
 import Clearing
 import Consensus
 import Ledger
-import Node
-import Primitives
+package import Node
+package import Primitives
 import Replica
-import Testing
 import Wire
 
 extension ProofFixture {
-  static let future = "BTC-27MAR26"
-  static let call = "BTC-27MAR26-100000-C"
-  static let settled = "BTC-2JAN26-90000-C"
+  package static let future = "BTC-27MAR26"
+  package static let call = "BTC-27MAR26-100000-C"
+  package static let settled = "BTC-2JAN26-90000-C"
 
   static func instrument(_ name: String) throws -> InstrumentID {
-    try #require(InstrumentName.parse(name, underlyings: [UnderlyingTerms(symbol: "BTC")]))
+    try present(InstrumentName.parse(name, underlyings: [UnderlyingTerms(symbol: "BTC")]))
   }
 
   /// Two instruments, two positions, an order and a trigger.
@@ -82,7 +81,7 @@ extension ProofFixture {
   }
 
   /// As `novation query position` prints them, with the records of the positions in `names`.
-  func positionsDocument(_ names: [String]) throws -> JSONValue {
+  package func positionsDocument(_ names: [String]) throws -> JSONValue {
     let tables = ClearingTables()
     let positions: [String: JSONValue] = [
       Self.future: [
@@ -109,7 +108,7 @@ extension ProofFixture {
   }
 
   /// As `novation order list` prints them.
-  func ordersDocument() -> JSONValue {
+  package func ordersDocument() -> JSONValue {
     let tables = ClearingTables()
     let trigger: JSONValue = [
       "id": "9", "instrument": "BTC-27MAR26", "side": "sell", "price": "89000.000000", "quantity": "0.400",
@@ -124,11 +123,11 @@ extension ProofFixture {
       ])
   }
 
-  func orderDocument() -> JSONValue {
+  package func orderDocument() -> JSONValue {
     proven(["account": .string(account.hex), "order": order], [record(ClearingTables().orders.id, OrderKey(7))])
   }
 
-  func instrumentDocument(_ name: String) throws -> JSONValue {
+  package func instrumentDocument(_ name: String) throws -> JSONValue {
     let isSettled = name == Self.settled
     let instrument: JSONValue = [
       "name": .string(name), "kind": isSettled ? "call" : "future", "underlying": "BTC",
@@ -144,7 +143,7 @@ extension ProofFixture {
       ["instrument": instrument], [record(ClearingTables().instruments.id, try Self.instrument(name))])
   }
 
-  func blockDocument(_ height: Height) -> JSONValue {
+  package func blockDocument(_ height: Height) -> JSONValue {
     let place = Int(height) - 3
     let block = headers[place]
     let roots = [Digest(words: (3, 3, 3, 3)), Self.rootAfter4, tree.root]

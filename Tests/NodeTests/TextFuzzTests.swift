@@ -1,0 +1,26 @@
+// The seeds of the fuzz targets for texts and their mutations, without a sanitizer: a trap here is the finding. Long runs are
+// `deploy/campaign.sh texts`.
+
+import Foundation
+import FuzzTargets
+import Testing
+import TextFuzzTargets
+
+@Suite struct TextFuzzTests {
+  @Test(arguments: FuzzTarget.readers.map(\.name)) func seedsAndTheirMutationsDoNotTrap(name: String) throws {
+    let target = try #require(FuzzTarget.readers.first { $0.name == name })
+    target.replay(rounds: 400, mutation: FuzzTarget.mutatedText)
+  }
+
+  /// In a process of its own, which ends the node.
+  @Test func requestsAndTheirMutationsAreAnswered() async {
+    await #expect(processExitsWith: .success) {
+      await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
+        Thread.detachNewThread {
+          FuzzTarget.request.replay(rounds: 800, mutation: FuzzTarget.mutatedText)
+          done.resume()
+        }
+      }
+    }
+  }
+}

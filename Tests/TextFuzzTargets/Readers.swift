@@ -1,0 +1,124 @@
+// The texts that `Node` reads from files, options and servers: reading never traps, what can be written again reads as the
+// same, and what is done first with a value does not trap either.
+
+import Clearing
+import Consensus
+public import FuzzTargets
+import Node
+import Primitives
+import Replica
+import Simulator
+import Sodium
+import Wire
+
+struct Absent: Error {}
+
+func present<Value>(_ value: Value?) throws -> Value {
+  guard let value else { throw Absent() }
+  return value
+}
+
+/// For what the targets start from.
+func sure<Value>(_ make: () throws -> Value) -> Value {
+  do { return try make() } catch { fatalError("a sample is not valid: \(error)") }
+}
+
+extension FuzzTarget {
+  public static let readers: [FuzzTarget] = words + tables + documents
+
+  /// `read` throws where it refuses. It must take every seed, or a change of a format would leave its target blind.
+  private static func reader(
+    _ name: String, _ seeds: @autoclosure @escaping @Sendable () throws -> [String],
+    _ read: @escaping @Sendable ([UInt8]) throws -> Void
+  ) -> FuzzTarget {
+    FuzzTarget(
+      name,
+      seeds: {
+        let seeds = sure(seeds).map { Array($0.utf8) }
+        sure { try seeds.forEach(read) }
+        return seeds
+      }, run: { try? read($0) })
+  }
+
+  private static func roundTrip<Value: Equatable & Sendable>(
+    _ name: String, _ seeds: [String], read: @escaping @Sendable (String) throws -> Value?,
+    write: @escaping @Sendable (Value) -> String
+  ) -> FuzzTarget {
+    reader(name, seeds) { bytes in
+      let value = try present(read(String(decoding: bytes, as: UTF8.self)))
+      precondition((try? read(write(value))) == value, "\(name) changed")
+    }
+  }
+
+  private static let words: [FuzzTarget] = [
+    roundTrip("byte-size", ["64GiB", "1000B"], read: ByteSize.parse, write: ByteSize.format),
+    roundTrip("time-span", ["250us", "1.5s", "7d"], read: TimeSpan.parse, write: TimeSpan.format),
+    roundTrip(
+      "peer-address", ["2@10.0.0.3:7470", "1@[fd00::1]:1", "\(Sample.account)@validator.example:7470"],
+      read: { Peer($0) }, write: { $0.description }),
+    roundTrip("key-file", sure(Sample.keyFiles), read: { try KeyFile.parse($0, path: "a.key").text() }, write: { $0 }),
+    reader("event-stream", ["id: 7.1\r\nevent: block\r\ndata: {}\r\n\r\n: alive\n\ndata: a\ndata\n\n"]) { bytes in
+      var (whole, single) = (ServerSentEventParser(limit: 256), ServerSentEventParser(limit: 256))
+      var (events, others): ([ServerSentEvent], [ServerSentEvent]) = ([], [])
+      let fits = (whole.read(bytes, into: &events), bytes.allSatisfy { single.read([$0], into: &others) })
+      precondition(fits.0 == fits.1 && events == others, "events depend on the pieces in which they come")
+    },
+  ]
+
+  private static let tables: [FuzzTarget] = [
+    reader("configuration", Sample.configurations) { bytes in
+      _ = try NodeConfiguration.parse(String(decoding: bytes, as: UTF8.self), file: "/etc/n.toml")
+    },
+    reader("topology", [Sample.topology]) { bytes in
+      let topology = try TopologyFile.parse(String(decoding: bytes, as: UTF8.self), file: "t.toml")
+      precondition(!topology.validators.isEmpty && topology.unknownDistances.isEmpty, "a topology with gaps")
+    },
+    reader("option-chain", [Sample.optionChain], readOptionChain),
+    FuzzTarget("gzip", seeds: { [Sample.compressed, Sample.compressed + Sample.compressed] }) {
+      try? readOptionChain($0)
+    },
+  ]
+
+  private static func readOptionChain(_ bytes: [UInt8]) throws {
+    let recording = try withFile(bytes) { try OptionChainReader.read([$0]) }
+    let pillars = recording.snapshots.flatMap(\.expiries).flatMap(\.pillars)
+    precondition(pillars.allSatisfy { (0.01...20).contains($0) }, "a volatility that nobody can publish")
+  }
+
+  private static let documents: [FuzzTarget] = [
+    reader("json", [#"{"a":[1,-2.5e3,18446744073709551615,null,true],"\u00e9\n":{"b":"\ud83d\ude00"}}"#]) { bytes in
+      _ = try JSONText.read(JSONValue.self, strictly: bytes)
+    },
+    reader("genesis-file", Sample.geneses) { bytes in
+      let file = try withFile(bytes) { try GenesisFile.load($0) }
+      _ = file.render(style: Style(isOn: false))
+      let genesis = try file.genesis()
+      _ = ClearingHouse(genesis: genesis.market, chain: genesis.chain)
+    },
+    reader("actions", Sample.actions.map { #"{"clientId":7,"mode":"bestEffort","actions":[\#($0)]}"# }) { bytes in
+      let document = try ActionDocument(JSONText.read(strictly: bytes), terms: Sample.terms)
+      for action in document.actions { _ = action.wireBytes }
+    },
+    reader("firm-quote", [JSONText.render(FirmQuoteDocument(Sample.quote, underlyings: Sample.terms.underlyings))]) {
+      let quote = try FirmQuoteDocument.quote(in: $0, from: "quote.json", terms: Sample.terms)
+      precondition(quote == Sample.quote, "a forged quote")
+    },
+    // A maker can sign anything, and the taker prints it.
+    FuzzTarget("firm-quote-bytes", seeds: { [Sample.quote.wireBytes] }) { bytes in
+      guard let quote = try? WireReader.decode(FirmQuote.self, from: bytes) else { return }
+      _ = FirmQuoteDocument(quote, underlyings: Sample.terms.underlyings)
+    },
+    reader("observation-line", Sample.observations) { bytes in
+      let quote = try ObservationLine.parse(bytes, underlyings: Sample.terms.underlyings)
+      var judge = FeedJudge()
+      try judge.take(quote, reference: nil, isListed: true, now: 1_767_600_000 * Duration64.second)
+    },
+    reader("backup-manifest", [Sample.backup]) { _ = try present(JSONText.parse(BackupManifest.self, $0)) },
+    reader("proof", try Sample.proofs()) { bytes in
+      let (genesis, group) = (Sample.fixture.genesis, Sample.fixture.group.publicKey)
+      let report = try ProofVerifier(chain: genesis.chain, groupKey: group, genesis: genesis).verify(bytes)
+      precondition(Sample.fixture.headers.contains { $0.height == report.height }, "a block that never was")
+      _ = report.render(style: Style(isOn: false))
+    },
+  ]
+}
