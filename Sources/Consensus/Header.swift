@@ -174,7 +174,8 @@ public struct Proposal: WireCodable, Hashable, Sendable {
   public var signedHeader: SignedHeader { SignedHeader(header: header, signature: signature) }
 
   public var expectedBytes: Int {
-    352 + cut.count + frostPlan.count + (parentCertificate?.expectedBytes ?? 0) * (1 + nullifications.count)
+    let rest = 352 + cut.count + frostPlan.count + (parentCertificate?.expectedBytes ?? 0)
+    return nullifications.reduce(rest) { $0 + $1.expectedBytes }
   }
 
   public func encode(to writer: inout WireWriter) {

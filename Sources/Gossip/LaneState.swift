@@ -98,6 +98,8 @@ struct RecentDigests: Sendable {
   private var young: Set<Digest> = []
   private var old: Set<Digest> = []
 
+  func contains(_ digest: Digest) -> Bool { young.contains(digest) || old.contains(digest) }
+
   /// False if it is there already.
   @discardableResult mutating func insert(_ digest: Digest, limit: Int) -> Bool {
     guard !old.contains(digest), young.insert(digest).inserted else { return false }

@@ -14,6 +14,9 @@ extension Lanes {
       && lane.mainBytes + own.openBytes + bytes <= settings.bytesAhead
   }
 
+  /// Whether the own lane would refuse this as a repetition (D8).
+  public func hasTaken(_ transaction: [UInt8]) -> Bool { own.remembered.contains(Blake2b.hash(transaction)) }
+
   /// What the own lane holds beyond a cut, sealed or not, oldest first: for the lanes that come after these.
   public func unordered(after cut: LaneCut) -> [[UInt8]] {
     guard let index else { return [] }

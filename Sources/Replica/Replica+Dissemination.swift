@@ -38,14 +38,13 @@ extension Replica {
     return false
   }
 
-  /// D1: what clients still wait for goes into the lane again. They are not refused, for with a proof the old branch may yet be
-  /// ordered; the engine executes nothing twice (D8).
+  /// D1, E4: what has lost its place goes into the lane again, as there is room. It is not refused, for it may yet be ordered
+  /// where it was; the engine executes nothing twice (D8).
   mutating func sealStranded(at now: Moment) {
     guard !stranded.isEmpty else { return }
     while let bytes = stranded.first, lanes.canAccept(bytes: bytes.count) {
       stranded.removeFirst()
-      guard tickets[TransactionCheck.hash(of: bytes)] != nil else { continue }
-      stepLanes(.submit(transaction: bytes, isMoreComing: true), at: now)
+      if !lanes.hasTaken(bytes) { stepLanes(.submit(transaction: bytes, isMoreComing: true), at: now) }
     }
     if stranded.isEmpty { stranded = [] }
     stepLanes(.tick, at: now)

@@ -94,7 +94,9 @@ extension Replica {
       finalChain.removeFirst()
       blocks[block.header.parentHash] = nil
       if finalChain.isEmpty || block.header.height == height {
-        stranded += lanes.abandonBranch(beside: block.cut)
+        for bytes in lanes.abandonBranch(beside: block.cut) where tickets[TransactionCheck.hash(of: bytes)] != nil {
+          stranded.append(bytes)
+        }
         stepLanes(.final(block.cut), at: now)
       }
     }

@@ -112,11 +112,7 @@ extension Replica {
     guard isCommitteeOver, committed == finalHeight, committing == committed, let last = blocks[finalTip.hash],
       let executed = last.executed
     else { return }
-    // Each once, though two branches of the lane hold it: a lane refuses a repetition.
-    var known: Set<[UInt8]> = []
-    var left = (Array(stranded) + lanes.unordered(after: last.cut)).filter {
-      !KeyMessageEnvelope.isOne($0) && known.insert($0).inserted
-    }
+    var left = lanes.unordered(after: last.cut).filter { !KeyMessageEnvelope.isOne($0) } + stranded
     stranded = []
     // What it may have forgotten it may have said in views that the former committee has not come to.
     var mayForget = index == nil ? isForgetful : consensus.isAmnesiac || consensus.voteFloor > last.header.view
@@ -194,13 +190,13 @@ extension Replica {
 
   /// E4
   private mutating func resubmit(_ transactions: [[UInt8]], at now: Moment, into effects: inout [Effect]) {
-    for (place, bytes) in transactions.enumerated() {
-      if index != nil {
-        stepLanes(.submit(transaction: bytes, isMoreComing: place + 1 < transactions.count), at: now)
-      } else {
-        let hash = TransactionCheck.hash(of: bytes)
-        if !outbox.add(hash, bytes, at: now.monotonic) { refuse(hash, into: &effects) }
-      }
+    guard index == nil else {
+      stranded = transactions[...]
+      return sealStranded(at: now)
+    }
+    for bytes in transactions {
+      let hash = TransactionCheck.hash(of: bytes)
+      if !outbox.add(hash, bytes, at: now.monotonic) { refuse(hash, into: &effects) }
     }
   }
 }

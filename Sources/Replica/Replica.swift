@@ -195,7 +195,7 @@ public struct Replica {
   /// Transactions of this node's clients, checked by the host when they came.
   var submitted: [Digest: TransactionInput] = [:]
   var tickets: [Digest: [UInt64]] = [:]
-  /// D1: transactions that were sealed on a branch which finality passed by, oldest first, until the lane has room for them.
+  /// Transactions of a branch that finality passed by (D1) or of a former committee (E4), until the lane has room for them.
   var stranded: ArraySlice<[UInt8]> = []
 
   var reads: ReadIndex

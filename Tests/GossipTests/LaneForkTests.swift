@@ -66,6 +66,20 @@ private let ms = Duration64.millisecond
     #expect(network.nodes[0].tip(of: 1) == point(b[3]))
   }
 
+  @Test func d1WhatWasSealedOnTheLosingBranchIsTakenOnceMore() throws {
+    var network = LaneNetwork(n: 4)
+    network.step(1, .submit(transaction: number(7)))
+    let sealed = try #require(network.nodes[1].tip(of: 1))
+    let (own, other) = (try #require(LaneCut(tips: [LaneTip(point: sealed)])), try #require(LaneCut(tips: [tip(a[1])])))
+    let (ordered, stranded) = (
+      network.nodes[1].abandonBranch(beside: own), network.nodes[1].abandonBranch(beside: other)
+    )
+    #expect(ordered.isEmpty && stranded == [number(7)])
+    network.step(1, .final(other))
+    network.step(1, .submit(transaction: number(7)))
+    #expect(network.nodes[1].tip(of: 1)?.sequence == 3)
+  }
+
   /// An owner with an old disk sealed `b` where `a` was out there already, and `a` became final: the rest of `b`, which
   /// everybody holds, follows nothing that is final. Seed 1 of the simulator's histories stood still here for good.
   @Test func d1AForkedLaneGoesOnFromTheBranchThatBecameFinal() throws {
