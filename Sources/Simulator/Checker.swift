@@ -80,6 +80,8 @@ struct Checker {
   var headers: Set<Digest> = []
   private(set) var prunedBelow: View = 0
   private var executed: Set<Digest> = []
+  /// How often each transaction of a client was handed in and not refused.
+  private var unrefused: [Digest: Int] = [:]
   /// Highest place that a client was told of.
   var lastTold = Place(height: 0, index: 0)
   /// Roots that a quorum has signed.
@@ -296,6 +298,7 @@ struct Checker {
     let outcomes = block.executed.result.outcomes
     for outcome in outcomes where outcome.status == .executed {
       if !executed.insert(outcome.hash).inserted { simulation.violate("D8: executed at most once", who) }
+      if unrefused[outcome.hash] == 0 { simulation.violate("what is refused is not executed", who) }
     }
     finals.append(
       FinalEntry(
@@ -385,6 +388,16 @@ struct Checker {
   }
 
   // MARK: Clients
+
+  mutating func sees(submitted transaction: Digest) { unrefused[transaction, default: 0] += 1 }
+
+  /// A client takes a refusal to mean that it may order the same again under another nonce.
+  mutating func sees(refused transaction: Digest, by host: SimulatedHost, _ simulation: Simulation) {
+    unrefused[transaction, default: 0] -= 1
+    if unrefused[transaction] == 0, executed.contains(transaction) {
+      simulation.violate("what is refused is not executed", "node \(host.number), afterwards")
+    }
+  }
 
   /// A receipt names the transaction's place in the chain, and that place is after everything that anybody had been told
   /// of when the transaction was sent.

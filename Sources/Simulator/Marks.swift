@@ -22,6 +22,8 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case blockCertified, epochOfKeysBegun, signerCaughtWrong, noncesDiscarded, voteListsSpared, certificatesReturned
   case committeeTookOver, joinerVoted, leaverFollowed, failingReplaced
   case healed
+  /// More shares of the group key are gone than it bears, so certificates need not return. Counted, and not asked for.
+  case sharesLost
 }
 
 extension SimulationFamily {
@@ -33,7 +35,7 @@ extension SimulationFamily {
     return switch self {
     case .calm: [.fastFinal, .receiptFast, .readServed]
     case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
-    case .swarm, .strained: Mark.allCases.filter { !Self.succession.marks.contains($0) }
+    case .swarm, .strained: Mark.allCases.filter { !Self.succession.marks.contains($0) && $0 != .sharesLost }
     case .storm: Self.swarm.marks.filter { !ofKeys.contains($0) }
     }
   }

@@ -134,7 +134,9 @@ extension Simulation {
     case .receipt(let ticket, let receipt, let isFast): acknowledged(ticket, receipt, isFast: isFast, host)
     case .refused(let ticket, _):
       note(.submissionRefused)
-      host.submissions[ticket] = nil
+      if let refused = host.submissions.removeValue(forKey: ticket) {
+        checker.sees(refused: refused.hash, by: host, self)
+      }
       host.reads[ticket] = nil
     case .readReady(let ticket): readReady(ticket, host)
     case .proven(let height, let certificate): if host.isHonest { checkProof(height, certificate, host) }

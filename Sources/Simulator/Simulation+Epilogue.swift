@@ -46,15 +46,18 @@ extension Simulation {
       note(.certificatesReturned)
       return nil
     }
-    let holders = validators.count { $0.process?.replica.holdsShare == true }
+    let lacking = validators.filter { $0.process?.replica.holdsShare != true }
     let threshold = Int(host.process?.replica.groupKeys?.threshold ?? 0)
     // Shares do not come back as memories do: old disks and liars can take more of them than the key bears.
-    let takers = options.adversaries.count + Int(report.marks[.olderDisk])
-    if holders < threshold, takers > presentCommittee.n - threshold { return nil }
+    let takers = options.adversaries.count + lacking.count(where: \.hadOlderDisk)
+    if takers > presentCommittee.n - threshold {
+      note(.sharesLost)
+      return nil
+    }
     return (
       "certificates return after healing",
       "node \(host.number) has none above height \(host.certifiedHeight) of \(checker.height); "
-        + "\(holders) honest validators hold shares, \(threshold) sign"
+        + "\(validators.count - lacking.count) honest validators hold shares, \(threshold) sign"
     )
   }
 }

@@ -64,8 +64,13 @@ public struct TwinsScenario: Sendable, CustomStringConvertible {
     simulation.begin()
     for host in simulation.hosts { simulation.submitMarker(to: host) }
     let honest = simulation.honest
-    // With a later block everybody has decided on all views of the scenario.
-    func isDone() -> Bool { honest.allSatisfy { ($0.process?.replica.finalView ?? 0) > rounds.count } }
+    // With a later block in its ledger a node has decided on all views of the scenario.
+    func isDone() -> Bool {
+      honest.allSatisfy { host in
+        let stored = simulation.checker.entry(at: host.process?.replica.committedHeight ?? 0)
+        return host.submissions.isEmpty && stored?.view ?? 0 > rounds.count
+      }
+    }
     simulation.advance(until: healAt + Self.patience, done: isDone)
     if simulation.report.violations.isEmpty, !isDone() {
       simulation.violate("finality after a Twins scenario", "\(self): height \(simulation.checker.height)")

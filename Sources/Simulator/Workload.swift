@@ -99,6 +99,7 @@ extension Simulation {
     let ticket = load.nextTicket
     let input = checked ?? TransactionCheck.run(bytes, chain: chain, scheme: options.signatures)
     report.transactions += 1
+    checker.sees(submitted: input.hash)
     // Noise that begins like a message of a key generation has no receipt; a node's own host refuses it.
     if !KeyMessageEnvelope.isOne(bytes) {
       host.submissions[ticket] = Submission(

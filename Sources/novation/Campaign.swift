@@ -12,7 +12,7 @@ final class CampaignFile: @unchecked Sendable {
 
   private let path: String
   private let descriptor: Int32
-  /// Runs that broke no rule. The others are run again, for the program may have been mended.
+  /// The last result of each run.
   let found: [RunRecord]
 
   init(path: String) throws {
@@ -33,9 +33,9 @@ final class CampaignFile: @unchecked Sendable {
         .failed, "\(path) is not the file of a campaign: name one that is, or one that does not exist")
     }
     // A line that a kill cut short is run again.
-    found = text.split(separator: UInt8(ascii: "\n")).compactMap { JSONText.parse(RunRecord.self, Array($0)) }.filter {
-      $0.violations == 0
-    }
+    let runs = text.split(separator: UInt8(ascii: "\n")).compactMap { JSONText.parse(RunRecord.self, Array($0)) }
+    var seen: Set<String> = []
+    found = runs.reversed().filter { seen.insert($0.name).inserted }.reversed()
     if let last = text.last, last != UInt8(ascii: "\n") { _ = write(descriptor, "\n", 1) }
   }
 
@@ -64,6 +64,10 @@ struct Campaign {
   let marks: [Mark]
   let progress: (String) -> Void
 
+  private var passed: [RunRecord] { file?.found.filter { $0.violations == 0 } ?? [] }
+  /// These are run again when their turn comes, for the program may have been mended; until then they count.
+  private var failed: [RunRecord] { file?.found.filter { $0.violations > 0 } ?? [] }
+
   /// Runs the seeds from `first` on, but for those that the file has with the same options.
   func run(
     from first: UInt64, _ span: Span, options: @escaping @Sendable (UInt64) -> SimulationOptions
@@ -73,11 +77,11 @@ struct Campaign {
       case .seeds(let count): (count, .infinity, "\(count) seeds")
       case .hours(let hours): (.max, hours, "\(hours) cluster-hours")
       }
-    let done = Set(file?.found.map(\.command) ?? [])
+    let (done, broken) = (Set(passed.map(\.command)), Set(failed.map(\.command)))
     var waiting = (0..<count).lazy.map { options(first &+ UInt64($0)) }.filter { !done.contains($0.command) }
       .makeIterator()
     return try await run(marks: file == nil ? nil : marks, goal: goal) { summary in
-      guard summary.hours < hours, let chosen = waiting.next() else { return nil }
+      guard let chosen = waiting.next(), summary.hours < hours || broken.contains(chosen.command) else { return nil }
       return { RunRecord(Simulation(chosen).run()) }
     }
   }
@@ -85,7 +89,7 @@ struct Campaign {
   /// Every scenario of so many views; finished thousands are kept under their first scenario's number.
   func runTwins(rounds: Int) async throws -> CampaignSummary {
     let total = TwinsScenario.count(rounds: rounds)
-    let done = Set(file?.found.filter { $0.command == Self.twinsCommand(rounds) }.map(\.seed) ?? [])
+    let done = Set(passed.filter { $0.command == Self.twinsCommand(rounds) }.map(\.seed))
     var waiting = stride(from: 0, to: total, by: 1_000).filter { !done.contains(UInt64($0)) }[...]
     return try await run(marks: nil, goal: "\(total) Twins scenarios, a thousand a run") { _ in
       guard let block = waiting.popFirst() else { return nil }
@@ -98,16 +102,19 @@ struct Campaign {
     marks: [Mark]?, goal: String, next: (CampaignSummary) -> (@Sendable () -> RunRecord)?
   ) async throws -> CampaignSummary {
     var summary = CampaignSummary(marks: marks)
-    for run in file?.found ?? [] { summary.add(run) }
+    for run in passed { summary.add(run) }
+    var open = failed
     try await withThrowingTaskGroup(of: RunRecord.self) { group in
       for _ in 0..<jobs { if let job = next(summary) { group.addTask { job() } } }
       for try await run in group {
         try file?.add(run)
         summary.add(run)
+        open.removeAll { $0.name == run.name }
         progress("\(goal): \(summary.line)")
         if let job = next(summary) { group.addTask { job() } }
       }
     }
+    for run in open { summary.add(run) }
     return summary
   }
 

@@ -71,6 +71,9 @@ struct RunRecord: Codable, Sendable {
 }
 
 extension RunRecord {
+  /// Tells it from all other runs; thousands of Twins scenarios share their command.
+  var name: String { "\(command) \(seed)" }
+
   /// Takes in another run; seed, hash and options stay those of the first.
   mutating func add(_ run: RunRecord) {
     violations += run.violations

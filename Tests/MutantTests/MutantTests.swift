@@ -42,17 +42,32 @@ enum Help: Sendable {
 /// Where a bug shows: in a network under faults, or in the engine beside its model.
 enum Arena: Sendable {
   case network(Help)
+  /// With the adversaries that storms do not draw, and with a group key.
+  case strained(Help), succession
   case market
+
+  var unhelped: Arena {
+    switch self {
+    case .network: .network(.none)
+    case .strained: .strained(.none)
+    case .succession, .market: self
+    }
+  }
+
+  private func violation(_ options: SimulationOptions, _ help: Help) -> String? {
+    var options = options
+    help.apply(to: &options)
+    return Simulation(options).run().violations.first?.description
+  }
 
   /// The first rule that the seed breaks.
   func violation(seed: UInt64, with mutant: Mutant?) -> String? {
     Mutant.active = mutant
     defer { Mutant.active = nil }
     switch self {
-    case .network(let help):
-      var options = SimulationOptions.storm(seed: seed)
-      help.apply(to: &options)
-      return Simulation(options).run().violations.first?.description
+    case .network(let help): return violation(.storm(seed: seed), help)
+    case .strained(let help): return violation(.strained(seed: seed, duration: Duration64.minute), help)
+    case .succession: return violation(.succession(seed: seed, validators: 4, duration: Duration64.minute), .none)
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
@@ -73,6 +88,9 @@ extension Mutant {
     case .amnesiaFloorForgotten: .network(.lostJournals)
     case .votesNotRewritten, .batchesNotRewritten: .network(.smallJournals)
     case .readBeforeExecution: .network(.reads)
+    case .readViewUnproven: .strained(.adversary(.readLiar))
+    case .blocksUnproven: .strained(.adversary(.chainForger))
+    case .seedNotRenewed: .succession
     default: .network(.none)
     }
   }
@@ -121,8 +139,7 @@ extension Mutant {
     let first = Self.number("NOVATION_SEED") ?? 1
     var counts: [UInt64] = []
     for mutant in Mutant.allCases {
-      var arena = mutant.arena
-      if case .network = arena { arena = .network(.none) }
+      let arena = mutant.arena.unhelped
       guard let (seed, rule) = hunt(mutant, in: arena, from: first, patience: Self.campaign ?? 300) else {
         Issue.record("\(mutant) survived")
         counts.append(.max)

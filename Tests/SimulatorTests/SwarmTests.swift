@@ -1,4 +1,4 @@
-// Mixed faults on whole networks: 120 seeds of ten minutes each, some 18 cluster-hours: costly networks run shorter. No
+// Mixed faults on whole networks: 120 seeds of twelve minutes each, above 20 cluster-hours: costly networks run shorter. No
 // rule is broken, finality returns after each healing, and the rare states are reached.
 
 import Primitives
@@ -17,7 +17,7 @@ import Testing
     var marks = Marks()
     var hours = 0.0
     for seed in (part * Self.seedsInPart + 1)...(part + 1) * Self.seedsInPart {
-      let report = Simulation(.swarm(seed: seed)).run()
+      let report = Simulation(.swarm(seed: seed, duration: 12 * Duration64.minute)).run()
       #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
       marks.add(report.marks)
       hours += Double(report.elapsed / Duration64.millisecond) / 3_600_000
@@ -30,7 +30,7 @@ import Testing
       // Too rare for 120 seeds; the test of that adversary alone reaches it every time.
       let missing = all.marks.missing.filter { $0 != .signerCaughtWrong && $0 != .voteListsSpared }
       #expect(missing.isEmpty, "never reached: \(missing)")
-      #expect(all.hours > 17)
+      #expect(all.hours >= 20)
     }
   }
 
@@ -48,6 +48,13 @@ import Testing
   /// Seeds of campaigns that broke a rule, in the order in which they were found.
   @Test(arguments: [250_205, 450_372] as [UInt64]) func whatOnceBrokeARuleNoLongerDoes(seed: UInt64) {
     let report = Simulation(.swarm(seed: seed)).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+  }
+
+  /// D1: transactions that a validator had sealed from an old disk were never answered.
+  @Test(arguments: [18, 20, 31, 37, 56, 58, 91, 95, 100] as [UInt64]) func whatOnceWasSwallowedIsAnswered(seed: UInt64)
+  {
+    let report = Simulation(.storm(seed: seed)).run()
     #expect(report.violations.isEmpty, "\(report.violations)")
   }
 
