@@ -4,7 +4,7 @@ import Primitives
 
 enum Purpose: UInt64 {
   case options = 1, links, network, faults, disks, load, adversaries, keys, prices, checks, seeds, storm, succession
-  case clients, strangers, strained
+  case clients, strangers, strained, crisis, resharing
 }
 
 extension SeededRandom {

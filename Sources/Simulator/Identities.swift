@@ -16,8 +16,6 @@ struct Identities {
 
   /// 2026-01-05 08:00 UTC, a whole hour.
   static let epoch: Timestamp = 1_767_600_000 * Duration64.second
-  /// Of the richest trader; each next one has half, so that prices bring some of them into trouble.
-  static let funds: Amount = 1_000_000_000_000
 
   init(_ options: SimulationOptions) {
     let scheme = options.signatures
@@ -31,7 +29,7 @@ struct Identities {
       underlyings: [UnderlyingTerms(symbol: "BTC"), UnderlyingTerms(symbol: "ETH")], listings: Self.listings(),
       custodian: custodian.publicKey, listingAuthority: authority.publicKey, validators: keys,
       accounts: traders.enumerated().map {
-        FundedAccount(account: AccountID($0.element.publicKey), amount: Self.funds >> Int64(min($0.offset, 20)))
+        FundedAccount(account: AccountID($0.element.publicKey), amount: options.load.funds >> Int64(min($0.offset, 20)))
       }, liquidation: LiquidationParameters())
     genesis = Genesis(
       name: "simulation",

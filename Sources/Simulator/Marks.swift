@@ -17,7 +17,7 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case receiptFast, receiptSlow, submissionRefused, transactionRejected
   case readServed
   case equivocationReported, malformedReported
-  case optionsExpired, marginCalled, liquidated, liquidationJudged, depositMade, withdrawalMade
+  case optionsExpired, marginCalled, liquidated, lossShared, depositMade, withdrawalMade
   case forkedLane
   case blockCertified, epochOfKeysBegun, signerCaughtWrong, noncesDiscarded, voteListsSpared, certificatesReturned
   case committeeTookOver, joinerVoted, leaverFollowed, failingReplaced
@@ -34,8 +34,11 @@ extension SimulationFamily {
     ]
     return switch self {
     case .calm: [.fastFinal, .receiptFast, .readServed]
+    case .crisis: [.liquidated, .lossShared]
+    case .resharing: ofKeys
     case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
-    case .swarm, .strained: Mark.allCases.filter { !Self.succession.marks.contains($0) && $0 != .sharesLost }
+    case .swarm, .strained:
+      Mark.allCases.filter { !(Self.succession.marks + Self.crisis.marks + [.sharesLost]).contains($0) }
     case .storm: Self.swarm.marks.filter { !ofKeys.contains($0) }
     }
   }

@@ -40,7 +40,8 @@ extension Simulation {
       case .withdrawalRequested: note(.withdrawalMade)
       case .settled: note(.optionsExpired)
       case .marginCall: note(.marginCalled)
-      case .liquidation: note(oracle == nil ? .liquidated : .liquidationJudged)
+      case .liquidation: note(.liquidated)
+      case .waterfall: note(.lossShared)
       default: break
       }
     }

@@ -162,8 +162,8 @@ extension Simulation {
     case 3: return .amend(amendment())
     case 4:
       let to = identities.traders[Int(load.random.below(UInt64(identities.traders.count)))]
-      return .transfer(to: AccountID(to.publicKey), amount: load.random.between(1, 2_000_000_000))
-    case 5: return .withdraw(amount: load.random.between(1, 5_000_000_000), destination: [1, 2, 3])
+      return .transfer(to: AccountID(to.publicKey), amount: load.random.between(1, options.load.funds / 500))
+    case 5: return .withdraw(amount: load.random.between(1, options.load.funds / 200), destination: [1, 2, 3])
     default: return .place(order())
     }
   }
@@ -212,7 +212,7 @@ extension Simulation {
     let to = identities.traders[Int(load.random.below(UInt64(identities.traders.count)))]
     return .deposit(
       Deposit(
-        account: AccountID(to.publicKey), amount: load.random.between(1, 50_000_000_000),
+        account: AccountID(to.publicKey), amount: load.random.between(1, options.load.funds / 20),
         reference: Digest(words: (0, 0, 1, load.nextReference))))
   }
 

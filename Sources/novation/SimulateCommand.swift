@@ -20,7 +20,7 @@ struct SimulateCommand: AsyncParsableCommand {
   @Option(help: "Validators, 1 to 31. (default: drawn from the seed)") var validators: Int?
   @Option(
     help:
-      "Virtual seconds of a run, 1 to 86400; large networks run shorter. (default: 600, of a storm 60, of succession 120)"
+      "Virtual seconds of a run, 1 to 86400; large networks run shorter. (default: 600; storm 60; crisis, resharing, succession 120)"
   )
   var duration: Int64?
   @Flag(exclusivity: .exclusive) var family = SimulationFamily.swarm
@@ -92,6 +92,8 @@ struct SimulateCommand: AsyncParsableCommand {
     case .calm: .calm(seed: seed, validators: validators ?? 4, duration: duration ?? 10 * minute)
     case .storm: .storm(seed: seed, validators: validators, duration: duration ?? minute)
     case .strained: .strained(seed: seed, validators: validators, duration: duration ?? 10 * minute)
+    case .crisis: .crisis(seed: seed, validators: validators, duration: duration ?? 2 * minute)
+    case .resharing: .resharing(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .succession: .succession(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     }
   }
@@ -104,6 +106,8 @@ extension SimulationFamily: EnumerableFlag {
     case .calm: "No faults, no adversaries: a quiet network under load."
     case .storm: "A small network in which something breaks several times a second."
     case .strained: "The swarm with links, disks and processors that are slow all the time."
+    case .crisis: "Traders at the limit of their margin under prices that jump, judged by the model."
+    case .resharing: "The shares of the group key change all the time, among dishonest signers and dealers."
     case .succession: "Validators come and go, and change their keys, under the same faults."
     }
   }

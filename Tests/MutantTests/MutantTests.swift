@@ -43,14 +43,14 @@ enum Help: Sendable {
 enum Arena: Sendable {
   case network(Help)
   /// With the adversaries that storms do not draw, and with a group key.
-  case strained(Help), succession
+  case strained(Help), resharing
   case market
 
   var unhelped: Arena {
     switch self {
     case .network: .network(.none)
     case .strained: .strained(.none)
-    case .succession, .market: self
+    case .resharing, .market: self
     }
   }
 
@@ -67,7 +67,7 @@ enum Arena: Sendable {
     switch self {
     case .network(let help): return violation(.storm(seed: seed), help)
     case .strained(let help): return violation(.strained(seed: seed, duration: Duration64.minute), help)
-    case .succession: return violation(.succession(seed: seed, validators: 4, duration: Duration64.minute), .none)
+    case .resharing: return violation(.resharing(seed: seed, duration: Duration64.minute), .none)
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
@@ -90,7 +90,7 @@ extension Mutant {
     case .readBeforeExecution: .network(.reads)
     case .readViewUnproven: .strained(.adversary(.readLiar))
     case .blocksUnproven: .strained(.adversary(.chainForger))
-    case .seedNotRenewed: .succession
+    case .seedNotRenewed: .resharing
     default: .network(.none)
     }
   }

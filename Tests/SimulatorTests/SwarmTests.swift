@@ -45,6 +45,18 @@ import Testing
     #expect(forked > 0)
   }
 
+  @Test func norWhileAccountsAreLiquidated() {
+    let reports = (1...6).map { Simulation(.crisis(seed: $0)).run() }
+    for report in reports { #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)") }
+    for mark in SimulationFamily.crisis.marks { #expect(reports.contains { $0.judged > 0 && $0.marks[mark] > 0 }) }
+  }
+
+  @Test func norWhileSharesChange() {
+    let reports = (1...6).map { Simulation(.resharing(seed: $0)).run() }
+    for report in reports { #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)") }
+    #expect(reports.contains { $0.keyEpochs > 3 && $0.marks[.certificatesReturned] > 0 })
+  }
+
   /// Seeds of campaigns that broke a rule, in the order in which they were found.
   @Test(arguments: [250_205, 450_372] as [UInt64]) func whatOnceBrokeARuleNoLongerDoes(seed: UInt64) {
     let report = Simulation(.swarm(seed: seed)).run()
