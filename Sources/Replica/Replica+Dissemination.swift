@@ -189,7 +189,9 @@ extension Replica {
       parentCut = blocks[parent].map { ($0.hash, $0.cut) }
     }
     let lacking = parentCut.map { lanes.hasWork(beyond: $0.cut) } ?? false
-    let wanted = reads.viewWanted.map { $0 > finalView } ?? false
+    // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
+    let reached = committee.quorum == 1 ? consensus.lastFinalView : finalView
+    let wanted = reads.viewWanted.map { $0 > reached } ?? false
     let work = lacking || wanted
     if work != workTold {
       workTold = work
