@@ -12,11 +12,16 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 simulate() {
-  local hours="${1:-2000}"
+  local hours="${1:-2000}" share family part
   [ $# -eq 0 ] || shift
   [ -x .build/novation ] || refuse "no .build/novation: run make build first"
-  say "simulated networks, up to $hours cluster-hours"
-  nice -n 10 .build/novation simulate --campaign .build/campaign.jsonl --hours "$hours" "$@"
+  # Percent of the hours; those of the last three cost four times as much.
+  for share in swarm:50 strained:47 storm:1 crisis:1 resharing:1; do
+    family="${share%:*}"
+    part="$(awk -v hours="$hours" -v percent="${share#*:}" 'BEGIN { print hours * percent / 100 }')"
+    say "simulated networks, $family, up to $part cluster-hours"
+    nice -n 10 .build/novation simulate "--$family" --campaign ".build/$family.jsonl" --hours "$part" "$@"
+  done
   say "Twins, three views"
   nice -n 10 .build/novation simulate --campaign .build/twins.jsonl --twins 3
 }

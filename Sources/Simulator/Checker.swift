@@ -34,6 +34,16 @@ struct Checker {
     var fallbacks: [Vote] = []
     @Boxed var finalize: Vote?
     @Boxed var attest: Vote?
+
+    /// Whether this one is only sent again.
+    func holds(_ vote: Vote) -> Bool {
+      switch vote.kind {
+      case .first: $first != nil
+      case .fallback: fallbacks.contains { $0.block == vote.block }
+      case .finalize: $finalize != nil
+      case .attest: $attest != nil
+      }
+    }
   }
 
   /// `voter` by identity, not by place: who is another's successor there has made other promises.
@@ -192,6 +202,7 @@ struct Checker {
     }
     let slot = Slot(voter: host.identity, epoch: vote.epoch, number: vote.view)
     var known = ballots[slot] ?? Ballots()
+    if !known.holds(vote) { simulation.report.votes += 1 }
     var who: String { "validator \(host.identity) in view \(vote.view)" }
     switch vote.kind {
     case .first:
@@ -201,10 +212,10 @@ struct Checker {
       checkThreshold(of: vote, who, simulation)
       if known.first == nil { simulation.violate("C9: fallback only after the first vote", who) }
       if known.first?.block == vote.block { simulation.violate("C9: a fallback differs from the first vote", who) }
-      if let finalize = known.finalize, !known.fallbacks.contains(where: { $0.block == vote.block }) {
+      if let finalize = known.finalize, !known.holds(vote) {
         simulation.violate("C10: no fallback after Finalize", "\(who) of \(finalize.stateRoot)")
       }
-      if !known.fallbacks.contains(where: { $0.block == vote.block }) { known.fallbacks.append(vote) }
+      if !known.holds(vote) { known.fallbacks.append(vote) }
     case .finalize:
       if known.first?.block != vote.block || !known.fallbacks.isEmpty {
         simulation.violate("C5: Finalize only after a first notarize and nothing else", who)

@@ -35,6 +35,7 @@ struct Submission {
   /// The last place in the chain that anybody had been told of before this was sent.
   let after: Place
   let isMarker: Bool
+  let isRepeated: Bool
   /// Whose history it belongs to.
   let errand: Errand?
   /// O5: an observer has passed it on, and may give up without a word.

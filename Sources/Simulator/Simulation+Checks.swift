@@ -13,6 +13,7 @@ extension Simulation {
     let isNew = block.header.height > checker.height
     checker.sees(block, from: host, self)
     checker.requireWritten(votesIn: block.certificate, by: host, self)
+    noteFinality(at: block.header.height)
     if host.isRecovering, block.header.view > host.forgotten, host.process?.replica.consensus.isAmnesiac == false {
       host.safeFrom = host.safeFrom ?? block.header.height
     }
@@ -65,9 +66,14 @@ extension Simulation {
     note(isFast ? .receiptFast : .receiptSlow)
     if receipt.outcome.status == .rejected { note(.transactionRejected) }
     checker.sees(receipt, for: submission, from: host, self)
-    if report.latencies.count < SimulationReport.latenciesMax {
+    // A repetition gets the receipt of what was sent earlier.
+    if !submission.isRepeated, report.latencies.count < SimulationReport.latenciesMax {
       report.latencies.append(now - submission.at)
-      if !isFast { report.slowLatencies.append(now - submission.at) }
+      if isFast {
+        report.fastLatencies.append(now - submission.at)
+      } else {
+        report.slowLatencies.append(now - submission.at)
+      }
     }
     if submission.isMarker { markerAnswered(by: host, since: submission.at) }
     if let errand = submission.errand { answer(errand, receipt) }

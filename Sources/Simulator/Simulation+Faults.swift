@@ -25,8 +25,8 @@ struct Healing {
   var answered: Set<Int> = []
   var served: Set<Int> = []
   var askedAt: Instant
-  /// Highest view of an honest node when the first new block became final.
-  var firstFinalView: View?
+  /// A new block is final at some honest node.
+  var hasFinality = false
 }
 
 /// How a fault ends.
@@ -103,20 +103,12 @@ extension Simulation {
   /// Finality is back at every honest node, and clients are answered; or there is still time.
   private func judge(_ healing: Healing) {
     var healing = healing
-    guard case .liveness(let current) = phase else { return }
-    (healing.answered, healing.served) = (current.answered, current.served)
     let live = honest.compactMap { host in host.process.map { (host, $0) } }
-    if healing.firstFinalView == nil {
-      let view = live.map(\.1.replica.consensus.view).max() ?? 0
-      let allowed = options.viewsToFinality + View(options.adversaries.count) + (resting == nil ? 0 : 3)
-      if view > healing.view + allowed {
-        violate("finality within \(allowed) views of healing", "from view \(healing.view) to \(view)")
-      }
-      if live.contains(where: { $0.1.replica.finalHeight > healing.height }) {
-        healing.firstFinalView = view
-        report.slowestFinality = max(report.slowestFinality, now - healing.since)
-      }
+    // C14: after clocks were set back nobody can propose before one has come to the time of the chain again.
+    if let time = checker.finals.last?.timestamp, honest.allSatisfy({ $0.clock.wall(at: now) < time }) {
+      healing.view = highestView
     }
+    if !healing.hasFinality { countViews(since: healing) }
     let isDone =
       live.allSatisfy { host, process in
         process.replica.finalHeight > healing.height && healing.answered.contains(host.number)
@@ -149,6 +141,21 @@ extension Simulation {
       phase = .liveness(healing)
     }
     schedule(.phase, after: 100 * Duration64.millisecond)
+  }
+
+  /// An honest node has made a block final.
+  func noteFinality(at height: Height) {
+    guard case .liveness(var healing) = phase, !healing.hasFinality, height > healing.height else { return }
+    countViews(since: healing)
+    report.slowestFinality = max(report.slowestFinality, now - healing.since)
+    healing.hasFinality = true
+    phase = .liveness(healing)
+  }
+
+  private func countViews(since healing: Healing) {
+    let allowed = options.viewsToFinality + View(options.adversaries.count) + (resting == nil ? 0 : 3)
+    guard highestView > healing.view + allowed else { return }
+    violate("finality within \(allowed) views of healing", "from view \(healing.view) to \(highestView)")
   }
 
   /// A transfer to every honest node that has not answered one since the network healed.

@@ -176,6 +176,7 @@ public final class Simulation {
       report.views = max(report.views, views)
     }
     report.latencies.sort()
+    report.fastLatencies.sort()
     report.slowLatencies.sort()
     for host in honest {
       report.overdue += UInt64(host.submissions.values.count { now - $0.at > SimulationReport.patience })

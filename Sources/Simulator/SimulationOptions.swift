@@ -60,7 +60,7 @@ public struct SimulationOptions: Sendable {
   /// Else operators only nominate standbys: a validator is replaced for its health only while nothing else is decided (H8).
   public var operatorsPropose = true
   /// A view may go by for each of these before finality has to return after healing, and one for each adversary.
-  public var viewsToFinality: View = 10
+  public var viewsToFinality: View
 
   public init(seed: UInt64, validators: Int = 4, duration: Instant = 60 * Duration64.second, faultPhase: Instant = 0) {
     self.seed = seed
@@ -68,6 +68,8 @@ public struct SimulationOptions: Sendable {
     self.duration = duration
     requestedDuration = duration
     self.faultPhase = faultPhase
+    // Below four every vote is needed, so one early timer spoils a view until D has grown.
+    viewsToFinality = validators < 4 ? 24 : 10
   }
 }
 

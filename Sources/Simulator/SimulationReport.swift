@@ -44,6 +44,8 @@ public struct SimulationReport: Sendable {
   public var traceHash: UInt64 = 0
   public var events: UInt64 = 0
   public var messages: UInt64 = 0
+  /// Cast by honest validators; each once, however often and to how many it was sent.
+  public var votes: UInt64 = 0
   /// Virtual time that was run.
   public var elapsed: Instant = 0
   /// Highest final height, and views entered by the node that entered most.
@@ -69,7 +71,8 @@ public struct SimulationReport: Sendable {
   public var marks = Marks()
   /// From submission to receipt at the node that was asked, ascending; at most `latenciesMax`.
   public var latencies: [Instant] = []
-  /// Those of them that needed more than two message delays.
+  /// Those of them that needed two message delays, and more.
+  public var fastLatencies: [Instant] = []
   public var slowLatencies: [Instant] = []
   /// Submissions that were not answered within `patience` before the end.
   public var overdue: UInt64 = 0
@@ -97,9 +100,14 @@ public struct SimulationReport: Sendable {
   /// The one command that runs this again.
   public var command: String { options.command }
 
-  /// Ascending latencies' value below which `share` thousandths of them lie; nil without any.
-  public func latency(perMille share: Int) -> Instant? {
-    latencies.isEmpty ? nil : latencies[min(latencies.count - 1, latencies.count * share / 1000)]
+  /// A quantile of `latencies`.
+  public func latency(perMille share: Int) -> Instant? { latencies.quantile(perMille: share) }
+}
+
+extension [Instant] {
+  /// Of ascending values, the one below which `share` thousandths lie; nil without any.
+  public func quantile(perMille share: Int) -> Instant? {
+    isEmpty ? nil : self[Swift.min(count - 1, count * share / 1000)]
   }
 }
 

@@ -103,7 +103,8 @@ extension Simulation {
     // Noise that begins like a message of a key generation has no receipt; a node's own host refuses it.
     if !KeyMessageEnvelope.isOne(bytes) {
       host.submissions[ticket] = Submission(
-        hash: input.hash, at: now, after: after ?? checker.lastTold, isMarker: isMarker, errand: errand,
+        hash: input.hash, at: now, after: after ?? checker.lastTold, isMarker: isMarker, isRepeated: after != nil,
+        errand: errand,
         isForwarded: host.process?.replica.index == nil)
     }
     step(host, .submit(bytes: bytes, input, ticket: ticket))

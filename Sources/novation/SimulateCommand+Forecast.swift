@@ -18,27 +18,18 @@ extension SimulateCommand {
     if json.json {
       Terminal.output.line(JSONText.render(ForecastDocument(forecast)))
     } else {
-      Terminal.output.write(Self.table(forecast).render(style: Terminal.output.style))
+      Terminal.output.write(forecast.tables.map(Self.render).joined(separator: "\n"))
     }
     if let broken = forecast.scenarios.first(where: { !$0.report.violations.isEmpty }) {
       throw CommandFailure(.failed, "\(broken.report.violations[0])")
     }
   }
 
-  private static func table(_ forecast: Forecast) -> TextTable {
-    var columns: [TextTable.Column] = [.init("scenario"), .init("p50 ms", .decimal), .init("p99 ms", .decimal)]
-    columns += Forecast.horizons.map { .init("DSR(\(Forecast.milliseconds($0)))", .decimal) }
-    columns += ["two delays", "blocks/s", "messages/s"].map { .init($0, .decimal) } + [.init("skipped", .right)]
-    var table = TextTable(columns)
-    for scenario in forecast.scenarios {
-      var cells = [scenario.down.map { "without \($0)" } ?? "all up"]
-      cells += [500, 990].map { scenario.report.latency(perMille: $0).map(Forecast.milliseconds) ?? "none" }
-      cells += Forecast.horizons.map { Forecast.percent(scenario.reliability(within: $0)) }
-      cells.append(scenario.fastShare.map(Forecast.percent) ?? "none")
-      cells += [scenario.blockRate, scenario.messageRate].map(Forecast.text) + ["\(scenario.report.nullifiedViews)"]
-      table.add(cells.map { .init($0) })
-    }
-    return table
+  private static func render(_ table: Forecast.Table) -> String {
+    var text = TextTable(
+      table.columns.enumerated().map { $0.offset == 0 ? .init($0.element) : .init($0.element, .right) })
+    for row in table.rows { text.add(row.map { .init($0) }) }
+    return table.title + "\n" + text.render(style: Terminal.output.style)
   }
 }
 
@@ -48,13 +39,16 @@ private struct ForecastDocument: Encodable {
     var down: String?
     var p50Milliseconds: Double?
     var p99Milliseconds: Double?
-    /// Of receipts that needed more than two message delays.
+    /// Of receipts that needed two message delays, and more.
+    var fastP50Milliseconds: Double?
+    var fastP99Milliseconds: Double?
     var slowP50Milliseconds: Double?
     var slowP99Milliseconds: Double?
     /// By horizon in milliseconds.
     var reliability: [String: Double]
     var twoDelays: Double?
     var blocksPerSecond: Double
+    var votesPerSecond: Double
     var messagesPerSecond: Double
     var skippedViews: UInt64
     var traceHash: String
@@ -67,18 +61,18 @@ private struct ForecastDocument: Encodable {
     seed = forecast.seed
     scenarios = forecast.scenarios.map { scenario in
       let report = scenario.report
-      let slow = report.slowLatencies
-      let quantile = { (share: Int) in slow.isEmpty ? nil : slow[min(slow.count - 1, slow.count * share / 1000)] }
       return Row(
         down: scenario.down, p50Milliseconds: report.latency(perMille: 500).map(Self.milliseconds),
         p99Milliseconds: report.latency(perMille: 990).map(Self.milliseconds),
-        slowP50Milliseconds: quantile(500).map(Self.milliseconds),
-        slowP99Milliseconds: quantile(990).map(Self.milliseconds),
+        fastP50Milliseconds: report.fastLatencies.quantile(perMille: 500).map(Self.milliseconds),
+        fastP99Milliseconds: report.fastLatencies.quantile(perMille: 990).map(Self.milliseconds),
+        slowP50Milliseconds: report.slowLatencies.quantile(perMille: 500).map(Self.milliseconds),
+        slowP99Milliseconds: report.slowLatencies.quantile(perMille: 990).map(Self.milliseconds),
         reliability: Dictionary(
           uniqueKeysWithValues: Forecast.horizons.map {
             (Forecast.milliseconds($0), scenario.reliability(within: $0))
           }),
-        twoDelays: scenario.fastShare, blocksPerSecond: scenario.blockRate,
+        twoDelays: scenario.fastShare, blocksPerSecond: scenario.blockRate, votesPerSecond: scenario.voteRate,
         messagesPerSecond: scenario.messageRate, skippedViews: report.nullifiedViews,
         traceHash: String(report.traceHash, radix: 16))
     }

@@ -52,7 +52,7 @@ import Testing
       #expect(scenario.report.receipts > 100)
       let p50 = try #require(scenario.report.latency(perMille: 500))
       // Two message delays at least.
-      #expect(p50 >= 20 * Self.ms)
+      #expect(scenario.reliability(within: 20 * Self.ms) == 0)
       #expect(scenario.reliability(within: p50 - 1) <= 0.51)
       #expect(scenario.reliability(within: 10 * Duration64.second) > 0.99)
     }
@@ -61,6 +61,18 @@ import Testing
     let without = try #require(forecast.scenarios[1].report.latency(perMille: 500))
     #expect(without >= 190 * Self.ms)
     #expect(all < without)
+  }
+
+  /// Of seven, six make the fast path and five the slow one.
+  @Test func twoFarValidatorsOfSevenMakeTheSlowPathTheQuicker() {
+    var topology = Self.topology
+    topology.validators += ["a", "b", "d"].map { .init(name: "second-\($0)", region: $0) }
+    let scenario = Forecast.Scenario(topology, duration: 10 * Duration64.second)
+    let report = scenario.report
+    #expect(report.slowLatencies.count > report.fastLatencies.count)
+    #expect((report.fastLatencies + report.slowLatencies).sorted() == report.latencies)
+    // A quorum votes twice for each block, and nobody more than three times in a view.
+    #expect((2 * 5 * report.height...3 * 7 * report.views).contains(report.votes))
   }
 
   @Test func aForecastIsAFunctionOfItsSeed() {

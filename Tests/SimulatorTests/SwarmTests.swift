@@ -35,9 +35,9 @@ import Testing
   }
 
   /// Links, disks and checks that are slow all the time, and lanes that fork.
-  @Test(arguments: 0..<4 as Range<UInt64>) func norWhereEverythingIsSlow(part: UInt64) {
+  @Test(arguments: 0..<2 as Range<UInt64>) func norWhereEverythingIsSlow(part: UInt64) {
     var forked: UInt64 = 0
-    for seed in (part * 8 + 1)...(part + 1) * 8 {
+    for seed in (part * 16 + 1)...(part + 1) * 16 {
       let report = Simulation(.strained(seed: seed, duration: 120 * Duration64.second)).run()
       #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
       forked += report.marks[.forkedLane]
@@ -68,6 +68,15 @@ import Testing
   {
     let report = Simulation(.storm(seed: seed)).run()
     #expect(report.violations.isEmpty, "\(report.violations)")
+  }
+
+  /// A lone validator made 500 empty blocks for a read that waited for its disk.
+  @Test(arguments: 1...3) func networksThatBearNoFaultHealToo(validators: Int) {
+    for options in [SimulationOptions.swarm(seed: 7, validators: validators), .storm(seed: 11, validators: validators)]
+    {
+      let report = Simulation(options).run()
+      #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
+    }
   }
 
   /// Networks, or single nodes, that stood still for ever: noticed since a run does not end before its network has healed.

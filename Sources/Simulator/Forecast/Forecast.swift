@@ -9,14 +9,16 @@ public struct Forecast: Sendable {
     public var down: String?
     public var report: SimulationReport
 
+    var name: String { down.map { "without \($0)" } ?? "all up" }
     /// Blocks a second.
     public var blockRate: Double { Self.rate(report.height, report) }
+    /// Votes a second that all validators cast together.
+    public var voteRate: Double { Self.rate(report.votes, report) }
     /// Messages a second between all validators, votes and all else.
     public var messageRate: Double { Self.rate(report.messages, report) }
     /// The part of receipts that needed two message delays only.
     public var fastShare: Double? {
-      report.latencies.isEmpty
-        ? nil : Double(report.latencies.count - report.slowLatencies.count) / Double(report.latencies.count)
+      report.latencies.isEmpty ? nil : Double(report.fastLatencies.count) / Double(report.latencies.count)
     }
 
     /// Runs a network for `duration` of virtual nanoseconds, with some of its validators down.

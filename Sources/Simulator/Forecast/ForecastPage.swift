@@ -1,4 +1,4 @@
-// A forecast as one page without scripts and outside assets: the distribution of finality drawn, and a table.
+// A forecast as one page without scripts and outside assets: the distribution of finality drawn, and its tables.
 
 public import Primitives
 
@@ -17,7 +17,7 @@ extension Forecast {
       \(drawing)
       <p class="note">The part of orders that were final within a time. The strong line is everybody up; each thin line is
       one validator down.</p>
-      \(table)
+      \(tables.map(Self.html).joined(separator: "\n"))
       <p class="note">Seed \(seed), \(topology.rate) transactions a second, durable writes of at least \
       \(Self.milliseconds(topology.sync)) ms. The replicas are those that nodes run; time, network and disks are simulated.
       A processor's time is not.</p>
@@ -61,7 +61,7 @@ extension Forecast {
       svg += "<text x=\"8\" y=\"\(Self.text(y(share) + 4))\">\(step * 25) %</text>\n"
       let time = end * Instant(step) / 4
       svg +=
-        "<text x=\"\(Self.text(x(time) - 10))\" y=\"\(Int(Self.bottom) + 24)\">\(Self.milliseconds(time)) ms</text>\n"
+        "<text x=\"\(Self.text(x(time) - (step == 4 ? 40 : 10)))\" y=\"\(Int(Self.bottom) + 24)\">\(Self.milliseconds(time)) ms</text>\n"
     }
     for scenario in scenarios.reversed() {
       let points = (0...200).map { step in
@@ -69,7 +69,7 @@ extension Forecast {
         return "\(Self.text(x(time))),\(Self.text(y(scenario.reliability(within: time))))"
       }
       svg += "<polyline class=\"\(scenario.down == nil ? "all" : "one")\" points=\"\(points.joined(separator: " "))\">"
-      svg += "<title>\(Self.name(scenario))</title></polyline>\n"
+      svg += "<title>\(Self.escaped(scenario.name))</title></polyline>\n"
     }
     return svg + "</svg>"
   }
@@ -80,30 +80,14 @@ extension Forecast {
     return (time / step + 1) * step
   }
 
-  private static func name(_ scenario: Scenario) -> String {
-    scenario.down.map { "without \(escaped($0))" } ?? "all up"
-  }
+  // MARK: - Tables
 
-  // MARK: - Table
-
-  private var table: String {
-    let titles =
-      ["", "p50 ms", "p99 ms"] + Self.horizons.map { "DSR(\(Self.milliseconds($0)) ms)" }
-      + ["two delays", "blocks/s", "messages/s", "skipped views"]
-    var rows = "<tr>" + titles.map { "<th>\($0)</th>" }.joined() + "</tr>\n"
-    for scenario in scenarios {
-      let report = scenario.report
-      let cells =
-        [Self.name(scenario)]
-        + [500, 990].map { report.latency(perMille: $0).map(Self.milliseconds) ?? "none" }
-        + Self.horizons.map { Self.percent(scenario.reliability(within: $0)) }
-        + [
-          scenario.fastShare.map(Self.percent) ?? "none", Self.text(scenario.blockRate),
-          Self.text(scenario.messageRate), "\(report.nullifiedViews)",
-        ]
-      rows += "<tr>" + cells.map { "<td>\($0)</td>" }.joined() + "</tr>\n"
+  private static func html(_ table: Table) -> String {
+    func row(_ cells: [String], _ tag: String) -> String {
+      "<tr>" + cells.map { "<\(tag)>\(escaped($0))</\(tag)>" }.joined() + "</tr>\n"
     }
-    return "<table>\n\(rows)</table>"
+    let rows = row(table.columns, "th") + table.rows.map { row($0, "td") }.joined()
+    return "<h2>\(table.title)</h2>\n<table>\n\(rows)</table>"
   }
 
   // MARK: - Text
