@@ -93,10 +93,10 @@ extension Replica {
     while let hash = finalChain.first, let block = blocks[hash], block.header.height <= height {
       finalChain.removeFirst()
       blocks[block.header.parentHash] = nil
-      if finalChain.isEmpty || block.header.height == height {
-        for bytes in lanes.abandonBranch(beside: block.cut) where tickets[TransactionCheck.hash(of: bytes)] != nil {
-          stranded.append(bytes)
-        }
+      // D1, for every block: the next one may go on with the own branch above what this one has passed by.
+      let passed = lanes.abandonBranch(beside: block.cut)
+      for bytes in passed where tickets[TransactionCheck.hash(of: bytes)] != nil { stranded.append(bytes) }
+      if finalChain.isEmpty || block.header.height == height || !passed.isEmpty {
         stepLanes(.final(block.cut), at: now)
       }
     }

@@ -68,8 +68,9 @@ public struct SimulationOptions: Sendable {
     self.duration = duration
     requestedDuration = duration
     self.faultPhase = faultPhase
-    // Below four every vote is needed, so one early timer spoils a view until D has grown.
-    viewsToFinality = validators < 4 ? 24 : 10
+    // Below four every vote is needed, so one early timer spoils a view until D has grown. A lone validator's views take
+    // no time, and measure none.
+    viewsToFinality = validators == 1 ? ordinalLimit : validators < 4 ? 24 : 10
   }
 }
 

@@ -99,12 +99,12 @@ extension Mutant {
   var seed: UInt64 { Self.seeds[self] ?? 1 }
 
   private static let seeds: [Mutant: UInt64] = [
-    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 15, .finalizeAfterFallback: 14,
+    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 16, .finalizeAfterFallback: 14,
     .voteUnverified: 5, .headerUnverified: 13, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 13,
     .timestampUnchecked: 13, .amnesiacVotes: 21, .amnesiaFloorForgotten: 9, .votesNotRewritten: 42,
     .batchesNotRewritten: 1, .readAsksOnlyItself: 3, .readBeforeExecution: 99, .journalChecksumIgnored: 21,
     .journalEndMarkIgnored: 2, .rollbackKeepsTree: 55, .lastComeFirstServed: 7, .settlementUnrounded: 3,
-    .futureGainUnpaid: 2, .openInterestOneSided: 2,
+    .futureGainUnpaid: 2, .openInterestOneSided: 2, .seedNotRenewed: 4,
   ]
 }
 

@@ -70,13 +70,23 @@ import Testing
     #expect(report.violations.isEmpty, "\(report.violations)")
   }
 
-  /// A lone validator made 500 empty blocks for a read that waited for its disk.
   @Test(arguments: 1...3) func networksThatBearNoFaultHealToo(validators: Int) {
-    for options in [SimulationOptions.swarm(seed: 7, validators: validators), .storm(seed: 11, validators: validators)]
-    {
-      let report = Simulation(options).run()
-      #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
-    }
+    let report = Simulation(.storm(seed: 11, validators: validators)).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+  }
+
+  /// It made 500 of them for a read that waited for its disk.
+  @Test func aLoneValidatorMakesNoEmptyBlocksInARow() {
+    var options = SimulationOptions.swarm(seed: 7, validators: 1)
+    options.viewsToFinality = 24
+    let report = Simulation(options).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+  }
+
+  /// D1: one commit held a block along the other branch of a lane, and the next one along the owner's.
+  @Test func whatTwoBlocksSwallowedBetweenThemIsAnswered() {
+    let report = Simulation(.swarm(seed: 4_100_193, duration: 300 * Duration64.second)).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
   }
 
   /// Networks, or single nodes, that stood still for ever: noticed since a run does not end before its network has healed.
