@@ -57,6 +57,8 @@ run_fuzzer() (
   say "building the fuzz targets"
   NOVATION_FUZZ="$kind" swift build --scratch-path "$build" "${swift_flags[@]}" --product Fuzz
   local fuzz="$PWD/$build/release/Fuzz"
+  # Swift's metadata, and the tagged pointers of its indirect enumerations, look like leaks at exit.
+  export SWIFT_BACKTRACE=enable=no ASAN_OPTIONS=detect_leaks=0
   [ $# -gt 0 ] || mapfile -t targets < <("$fuzz" list)
   [ $# -eq 0 ] || targets=("$@")
   mkdir -p .build/fuzz
@@ -64,8 +66,7 @@ run_fuzzer() (
   for target in "${targets[@]}"; do
     mkdir -p "corpus/$target" "seeds"
     "$fuzz" seeds "$target" "seeds/$target"
-    # Swift's metadata looks like leaks at exit.
-    if SWIFT_BACKTRACE=enable=no ASAN_OPTIONS=detect_leaks=0 nice -n 10 "$fuzz" "$target" \
+    if nice -n 10 "$fuzz" "$target" \
       -max_total_time="$seconds" -timeout=10 -rss_limit_mb=3000 -max_len=6000 -print_final_stats=1 \
       -artifact_prefix="crash-$target-" "corpus/$target" "seeds/$target" >"$target.log" 2>&1; then
       say "$target: $(grep -c . <(ls "corpus/$target")) inputs, $(grep number_of_executed_units "$target.log" | tail -n 1 | grep -oE '[0-9]+$') executions"
