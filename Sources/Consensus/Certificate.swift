@@ -85,6 +85,7 @@ public struct Certificate: WireCodable, Hashable, Sendable {
     isWellFormed(committee: committee) && entries.allSatisfy { vote($0).verify(committee: committee, scheme: scheme) }
   }
 
+  /// Never less than the encoding takes: `encode` makes just so much room.
   public var expectedBytes: Int { 86 + (kind == .final ? 99 : 67) * entries.count }
 
   public func encode(to writer: inout WireWriter) {

@@ -4,7 +4,7 @@ public import Primitives
 /// nothing is padded: two values are equal if and only if their bytes are.
 public protocol WireEncodable {
   func encode(to writer: inout WireWriter)
-  /// About how many bytes that takes: the room that `wireBytes` begins with. It decides speed alone.
+  /// About how many bytes that takes: the room that `wireBytes` begins with. It grows where that is too little.
   var expectedBytes: Int { get }
 }
 
