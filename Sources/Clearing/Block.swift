@@ -12,10 +12,14 @@ public struct TransactionInput: Sendable {
   public var signatureValid: Bool
   /// J2: what a report of misbehaviour proves; nil where it proves nothing, and for everything else.
   public var evidence: EvidenceVerdict?
+  /// VER-2: the rules under which it was decoded and verified. Under other rules the verdict may differ.
+  public var rules: ProtocolRules
 
   public init(
-    hash: Digest, transaction: Transaction?, signatureValid: Bool, evidence: EvidenceVerdict? = nil
+    hash: Digest, transaction: Transaction?, signatureValid: Bool, evidence: EvidenceVerdict? = nil,
+    rules: ProtocolRules = .newest
   ) {
+    self.rules = rules
     self.evidence = evidence
     self.hash = hash
     self.transaction = transaction

@@ -12,6 +12,10 @@ public struct ClearingHouse: Sendable {
   /// The chain that transactions must be signed for.
   public let chain: Digest
   public internal(set) var tables = ClearingTables()
+  /// VER-1: of the open block, or of the last one. Derived from the tables.
+  public internal(set) var rules = ProtocolRules(version: 1)
+  /// VER-8: where the genesis differs from the parameters' initial values.
+  let initialParameters: [ParameterValue]
 
   /// Never read. An existential makes the compiler handle the whole struct by address; without one it copies all 4,700
   /// bytes for most calls of a function that only reads: most of the sixth of an order's time that went into copying.
@@ -67,9 +71,10 @@ public struct ClearingHouse: Sendable {
   ///
   /// `validators`: the first committee with names and addresses; its keys are those of the genesis.
   public init(
-    genesis: MarketGenesis, chain: Digest, validators: [Validator]? = nil, version: ProtocolVersion = 1
+    genesis: MarketGenesis, chain: Digest, validators: [Validator]? = nil,
+    version: ProtocolVersion = newestProtocolVersion, parameters: [ParameterValue] = []
   ) {
-    self.init(restoring: genesis, chain: chain)
+    self.init(restoring: genesis, chain: chain, parameters: parameters)
     foundVersion(version)
     foundCommittee(
       validators
@@ -78,13 +83,14 @@ public struct ClearingHouse: Sendable {
   }
 
   /// No state: for restart. Load every record through `visitTables`, then call `rebuildIndices`.
-  public init(restoring genesis: MarketGenesis, chain: Digest) {
+  public init(restoring genesis: MarketGenesis, chain: Digest, parameters: [ParameterValue] = []) {
     precondition(genesis.fault() == nil, "check the genesis before it starts an engine")
-    self.init(checked: genesis, chain: chain)
+    self.init(checked: genesis, chain: chain, parameters: parameters)
   }
 
   /// For a genesis that an engine runs on already.
-  init(checked genesis: MarketGenesis, chain: Digest) {
+  init(checked genesis: MarketGenesis, chain: Digest, parameters: [ParameterValue] = []) {
+    initialParameters = parameters
     self.genesis = genesis
     self.chain = chain
     live = LiveState(underlyings: genesis.underlyings.count)

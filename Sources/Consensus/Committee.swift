@@ -39,8 +39,11 @@ public struct Committee: Sendable {
   /// Commits to chain, epoch, keys and quorums; in every header and under every signature, so that quorums cannot be
   /// mixed.
   public let setHash: Digest
-  /// What the signed bytes of every vote begin with.
-  let voteDomain: [UInt8]
+  /// VER-3: a committee runs one protocol version from its first block to its last.
+  public let protocolRules: ProtocolRules
+  /// What the signed bytes begin with: of first and fallback votes, and of Finalize and Attest votes.
+  let ballotDomain: [UInt8]
+  let stateVoteDomain: [UInt8]
   private let order: [ValidatorIndex]
 
   public var n: Int { rules.n }
@@ -52,11 +55,15 @@ public struct Committee: Sendable {
   public var fastQuorum: Int { rules.fastQuorum }
 
   /// `keys` has 1...256 entries in the order of the epoch record. `mutation` is for tests that prove the checkers bite.
-  public init(chain: Digest, epoch: Epoch, keys: [PublicKey], mutation: ProtocolMutation = .none) {
+  public init(
+    chain: Digest, epoch: Epoch, keys: [PublicKey], protocolRules: ProtocolRules = .newest,
+    mutation: ProtocolMutation = .none
+  ) {
     precondition((1...ConsensusLimits.validators).contains(keys.count), "a committee has 1 to 256 validators")
     self.chain = chain
     self.epoch = epoch
     self.keys = keys
+    self.protocolRules = protocolRules
     rules = VoteRules(n: keys.count, mutation: mutation)
     var writer = WireWriter()
     writer.write(chain)
@@ -65,11 +72,15 @@ public struct Committee: Sendable {
     writer.write(keys)
     let setHash = Blake2b.hash(domain: "novation/committee/v1", writer.bytes)
     self.setHash = setHash
-    var domain = WireWriter()
-    domain.write("novation/vote/v1")
-    domain.write(chain)
-    domain.write(setHash)
-    voteDomain = domain.bytes
+    func domain(_ name: String) -> [UInt8] {
+      var domain = WireWriter()
+      domain.write(name)
+      domain.write(chain)
+      domain.write(setHash)
+      return domain.bytes
+    }
+    ballotDomain = domain(protocolRules.ballotDomain)
+    stateVoteDomain = domain(protocolRules.stateVoteDomain)
     order = Self.rotation(of: keys.count, seed: setHash)
   }
 

@@ -77,10 +77,11 @@ extension Consensus {
       epoch: committee.epoch, view: view, height: height, parentHash: parent, parentView: parentHeader.view,
       cutHash: Proposal.hash(ofCut: cut), executedHeight: executedHeight, executedRoot: executedRoot,
       timestamp: max(now.wall, parentHeader.timestamp + 1), validatorSetHash: committee.setHash,
-      frostPlanHash: Proposal.hash(ofPlan: frostPlan), historyRoot: historyRoot, leader: index)
+      frostPlanHash: Proposal.hash(ofPlan: frostPlan),
+      extensionSlot: Header.extensionSlot(under: committee.protocolRules), historyRoot: historyRoot, leader: index)
     let hash = header.hash(chain: committee.chain)
     let proposal = Proposal(
-      header: header, signature: signer.sign(Header.signingBytes(of: hash)), cut: cut,
+      header: header, signature: signer.sign(Header.signingBytes(of: hash, under: committee.protocolRules)), cut: cut,
       parentCertificate: certificate(of: parent),
       nullifications: Array(between.suffix(ConsensusLimits.nullifications)),
       frostPlan: frostPlan)

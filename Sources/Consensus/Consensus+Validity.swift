@@ -47,6 +47,10 @@ extension Consensus {
       header.leader == committee.leader(of: header.view), header.parentView < header.view,
       header.parentView == parent.view, header.height == parent.height + 1
     else { return false }
+    // VER-4. Version 1 does not look at the slot.
+    if committee.protocolRules.marksHeaders, !Mutant.has(.headerVersionUnchecked) {
+      guard header.extensionSlot == Header.extensionSlot(under: committee.protocolRules) else { return false }
+    }
     // C14: time never runs backwards.
     guard header.timestamp > parent.timestamp || Mutant.has(.timestampUnchecked) else { return false }
     // C15: state at most 16 heights behind.

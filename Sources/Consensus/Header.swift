@@ -19,7 +19,8 @@ public struct Header: WireCodable, Hashable, Sendable {
   public var validatorSetHash: Digest
   /// Zero when there is no plan.
   public var frostPlanHash: Digest
-  public var nextEpochHash: Digest?
+  /// VER-4: absent in version 1. From version 2 on, see `extensionSlot(under:)`.
+  public var extensionSlot: Digest?
   /// Root of the Merkle mountain range over all ancestors.
   public var historyRoot: Digest
   public var leader: ValidatorIndex
@@ -27,7 +28,8 @@ public struct Header: WireCodable, Hashable, Sendable {
   public init(
     epoch: Epoch, view: View, height: Height, parentHash: Digest, parentView: View, cutHash: Digest,
     executedHeight: Height, executedRoot: Digest, timestamp: Timestamp, validatorSetHash: Digest,
-    frostPlanHash: Digest = .zero, nextEpochHash: Digest? = nil, historyRoot: Digest, leader: ValidatorIndex
+    frostPlanHash: Digest = .zero, extensionSlot: Digest? = extensionSlot(under: .newest), historyRoot: Digest,
+    leader: ValidatorIndex
   ) {
     self.epoch = epoch
     self.view = view
@@ -40,7 +42,7 @@ public struct Header: WireCodable, Hashable, Sendable {
     self.timestamp = timestamp
     self.validatorSetHash = validatorSetHash
     self.frostPlanHash = frostPlanHash
-    self.nextEpochHash = nextEpochHash
+    self.extensionSlot = extensionSlot
     self.historyRoot = historyRoot
     self.leader = leader
   }
@@ -51,7 +53,15 @@ public struct Header: WireCodable, Hashable, Sendable {
   }
 
   /// What the leader signs.
-  static func signingBytes(of hash: Digest) -> [UInt8] { Array("novation/propose/v1".utf8) + hash.bytes }
+  public static func signingBytes(of hash: Digest, under rules: ProtocolRules) -> [UInt8] {
+    Array(rules.proposalDomain.utf8) + hash.bytes
+  }
+
+  /// VER-4: the version in four bytes, then 28 zero bytes that are reserved for a hash of fields that travel beside the header.
+  /// Version 1 has this optional field and leaves it out, so verifiers of version 1 decode and hash newer headers unchanged.
+  public static func extensionSlot(under rules: ProtocolRules) -> Digest? {
+    rules.marksHeaders ? Digest(words: (UInt64(rules.version.byteSwapped) << 32, 0, 0, 0)) : nil
+  }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(atMost: 275) { fields in
@@ -66,7 +76,7 @@ public struct Header: WireCodable, Hashable, Sendable {
       fields.write(timestamp)
       fields.write(validatorSetHash)
       fields.write(frostPlanHash)
-      fields.write(nextEpochHash)
+      fields.write(extensionSlot)
       fields.write(historyRoot)
       fields.write(leader)
     }
@@ -85,7 +95,7 @@ public struct Header: WireCodable, Hashable, Sendable {
     guard timestamp >= 0, timestamp < Int64(ordinalLimit) else { throw reader.invalid("timestamp") }
     validatorSetHash = try reader.readBytes32()
     frostPlanHash = try reader.readBytes32()
-    nextEpochHash = try reader.readOptional()
+    extensionSlot = try reader.readOptional()
     historyRoot = try reader.readBytes32()
     leader = try reader.read()
   }
@@ -120,7 +130,7 @@ public struct SignedHeader: WireCodable, Hashable, Sendable {
     guard header.leader == committee.leader(of: header.view), let key = committee.key(of: header.leader) else {
       return false
     }
-    return scheme.verify(signature, Header.signingBytes(of: hash), by: key)
+    return scheme.verify(signature, Header.signingBytes(of: hash, under: committee.protocolRules), by: key)
   }
 }
 
@@ -153,7 +163,8 @@ public struct Proposal: WireCodable, Hashable, Sendable {
       header: Header(
         epoch: 0, view: 0, height: height, parentHash: .zero, parentView: 0, cutHash: hash(ofCut: []),
         executedHeight: height,
-        executedRoot: .zero, timestamp: timestamp, validatorSetHash: .zero, historyRoot: .zero, leader: 0),
+        executedRoot: .zero, timestamp: timestamp, validatorSetHash: .zero, extensionSlot: nil, historyRoot: .zero,
+        leader: 0),
       signature: .zero, cut: [])
   }
 

@@ -47,7 +47,7 @@ public struct Vote: WireCodable, Hashable, Sendable {
   /// The statement alone: who makes it is in the key.
   public func signingBytes(committee: Committee) -> [UInt8] {
     var writer = WireWriter(capacity: 176)
-    writer.write(raw: committee.voteDomain)
+    writer.write(raw: kind.carriesRoot ? committee.stateVoteDomain : committee.ballotDomain)
     writer.write(atMost: 82) { fields in
       fields.write(epoch)
       fields.write(view)

@@ -78,6 +78,8 @@ public import Wire
   public let id: TableID
   /// The most records the rules allow here; the table itself does not enforce it, see `isFull`.
   public let limit: Int
+  /// The protocol version that introduced the table. Under an earlier one it is empty, and so leaves the state root alone.
+  public let since: ProtocolVersion
 
   @usableFromInline var liveCount = 0
   @usableFromInline var index: SlotIndex
@@ -95,10 +97,11 @@ public import Wire
   /// Grows with every mark, rollback and seal: a slot whose stamp equals it is already logged since the newest mark.
   @usableFromInline var epoch: UInt64 = 1
 
-  @inlinable public init(id: TableID, limit: Int = Int(Int32.max) - 1) {
+  @inlinable public init(id: TableID, limit: Int = Int(Int32.max) - 1, since: ProtocolVersion = 1) {
     precondition(limit < Int(Int32.max))
     self.id = id
     self.limit = limit
+    self.since = since
     index = SlotIndex()
   }
 

@@ -204,6 +204,18 @@ extension StateTables {
   @inlinable public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) { table.releaseBlock() }
 }
 
+/// VER-7: finds a table that holds records although its protocol version is not active.
+public struct FindPrematureTable: TableVisitor {
+  @usableFromInline let rules: ProtocolRules
+  public var found: TableID?
+
+  public init(under rules: ProtocolRules) { self.rules = rules }
+
+  @inlinable public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
+    if table.count > 0, !rules.includes(table.since) { found = table.id }
+  }
+}
+
 /// Offers one stored record to every visited table; the one with its number takes it.
 @frozen public struct LoadRecord: TableVisitor {
   @usableFromInline let table: TableID

@@ -23,6 +23,17 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case nonceReusable, tradeAtTakerPrice, feeRoundedDown, futureGainUnpaid, openInterestOneSided
   case marginUnchecked, marginCallTooEarly, settlementUnrounded, medianTooHigh, lastComeFirstServed
   case withdrawalNotSetAside
+  case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount
+  // Protocol versions.
+  case prematureActionAccepted, headerVersionUnchecked
+  // Liveness and block time.
+  case voidBlockNotFinalized, lateVotersCounted, backdatedFallbackAtOnce
+  // Bounds and answers to clients.
+  case blockSizeUnchecked, resealedTransactionRefused
+  // Share repair.
+  case repairedShareUnchecked
+  // Epochs and key succession.
+  case successionWithoutQuorum, epochIgnoresTime
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

@@ -58,8 +58,8 @@ public enum Effect: Sendable {
   indirect case dial(Contact)
   /// Run `TransactionCheck` over a transaction that an observer handed in, and answer with `.checked`.
   case check([UInt8], from: ValidatorIndex)
-  /// Run `TransactionCheck` over these and answer with `.verified`.
-  indirect case verify(batch: Digest, [[UInt8]])
+  /// Run `TransactionCheck` over these, under these rules, and answer with `.verified`.
+  indirect case verify(batch: Digest, [[UInt8]], ProtocolRules)
   /// Commit to the ledger in one transaction and answer with `.committed`.
   indirect case commit(LedgerCommit)
   /// Replace the journal by these records: everything else in it is now in the ledger.

@@ -12,8 +12,11 @@ import Sodium
 import Wire
 
 enum EvidenceCheck {
-  /// What a report in a transaction of its own proves; nil where nothing. Costs two signatures.
-  static func verdict(on transaction: Transaction, chain: Digest, scheme: SignatureScheme) -> EvidenceVerdict? {
+  /// What a report in a transaction of its own proves; nil where nothing. Costs two signatures for each version up to
+  /// that of `rules`: which one the reported committee ran is for the engine to say (VER-6).
+  static func verdict(on transaction: Transaction, chain: Digest, scheme: SignatureScheme, rules: ProtocolRules)
+    -> EvidenceVerdict?
+  {
     guard transaction.actions.count == 1, case .reportEvidence(let report) = transaction.actions.first,
       (1...ConsensusLimits.validators).contains(report.keys.count)
     else { return nil }
@@ -23,17 +26,21 @@ enum EvidenceCheck {
       else {
         return nil
       }
-      let committee = Committee(chain: chain, epoch: report.committee, keys: report.keys)
-      guard evidence.verify(committee: committee, scheme: scheme), Int(evidence.culprit) < report.keys.count else {
-        return nil
+      let versions = (1...rules.version).filter { version in
+        let committee = Committee(
+          chain: chain, epoch: report.committee, keys: report.keys, protocolRules: ProtocolRules(version: version))
+        return evidence.verify(committee: committee, scheme: scheme)
       }
-      return EvidenceVerdict(offender: report.keys[Int(evidence.culprit)], place: evidence.view)
+      guard !versions.isEmpty, Int(evidence.culprit) < report.keys.count else { return nil }
+      return EvidenceVerdict(offender: report.keys[Int(evidence.culprit)], place: evidence.view, versions: versions)
     case .laneFork:
       guard let evidence = try? WireReader.decode(LaneEvidence.self, from: report.proof),
         evidence.isProof(chain: Replica.laneChain(chain, report.committee), keys: report.keys, scheme: scheme),
         Int(evidence.first.lane) < report.keys.count
       else { return nil }
-      return EvidenceVerdict(offender: report.keys[Int(evidence.first.lane)], place: evidence.first.sequence)
+      return EvidenceVerdict(
+        offender: report.keys[Int(evidence.first.lane)], place: evidence.first.sequence,
+        versions: Array(1...rules.version))
     case .farPrices: return nil
     }
   }

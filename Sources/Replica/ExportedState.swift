@@ -29,6 +29,8 @@ public struct ResumePoint: Hashable, Sendable, WireCodable {
   /// Number of the new genesis's validators among all committees.
   public var committee: Epoch
 
+  static let encodedBytes: Int = 4 * 32 + 3 * 8
+
   public init(
     chain: Digest, height: Height, block: Digest, timestamp: Timestamp, stateRoot: Digest, groupKey: PublicKey,
     committee: Epoch

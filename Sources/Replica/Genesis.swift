@@ -63,17 +63,27 @@ public struct Genesis: Hashable, Sendable, WireCodable {
   public var resume: ResumePoint?
   /// V10: of the protocol; what goes on from another chain has that chain's, and says 1 here.
   public var version: ProtocolVersion
+  /// VER-8: parameters that start at another value than their initial one, ascending. Only from version 2 on.
+  public var parameters: [ParameterValue]
 
   public init(
     name: String, validators: [GenesisValidator], market: MarketGenesis,
-    keys: KeyScheduleSettings = KeyScheduleSettings(), resume: ResumePoint? = nil, version: ProtocolVersion = 1
+    keys: KeyScheduleSettings = KeyScheduleSettings(), resume: ResumePoint? = nil, version: ProtocolVersion? = nil,
+    parameters: [ParameterValue] = []
   ) {
     self.name = name
     self.validators = validators
     self.market = market
     self.keys = keys
     self.resume = resume
-    self.version = version
+    self.version = version ?? (resume == nil ? newestProtocolVersion : 1)
+    self.parameters = parameters
+  }
+
+  /// VER-8: what the migration stores instead of the parameters' initial values. An epoch of another number of blocks than the
+  /// default was chosen on purpose, and gets no minimum length in time.
+  public var initialParameters: [ParameterValue] {
+    parameters + (keys.epochBlocks == KeyScheduleSettings().epochBlocks ? [] : [ParameterValue(.epochSeconds, 0)])
   }
 
   /// Height of the block that stands for it.
@@ -84,9 +94,12 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     resume.map { Proposal.genesis(chain: chain, height: base, timestamp: $0.timestamp) }
   }
 
-  /// The first committee of this chain.
+  /// The first committee of this chain. That of a resumed chain runs the version of its state, and this value then verifies only
+  /// its state votes (VER-5).
   public var committee: Committee {
-    Committee(chain: chain, epoch: resume?.committee ?? 0, keys: validators.map(\.key))
+    Committee(
+      chain: chain, epoch: resume?.committee ?? 0, keys: validators.map(\.key),
+      protocolRules: ProtocolRules(version: version))
   }
 
   /// The validators as the state names them from the first block on.
@@ -103,6 +116,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     writer.write(keys)
     // At the end and only where there is one: whatever was founded keeps its name.
     if let resume { writer.write(resume) } else if version != 1 { writer.write(version) }
+    if !parameters.isEmpty { writer.write(parameters) }
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
@@ -110,10 +124,14 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     validators = try reader.readArray(limit: Limits.maxValidators)
     market = try MarketGenesis(from: &reader)
     keys = try KeyScheduleSettings(from: &reader)
-    // One of the two, told apart by its length.
-    if reader.remaining == MemoryLayout<ProtocolVersion>.size {
+    parameters = []
+    // One of the two, told apart by its length: no version with parameters is as long as a resume point.
+    if reader.remaining > 0, reader.remaining != ResumePoint.encodedBytes {
       (resume, version) = (nil, try reader.read())
       guard version != 1 else { throw reader.invalid("a version that is left out") }
+      guard reader.remaining > 0 else { return }
+      parameters = try reader.readArray(limit: Parameter.allCases.count)
+      guard !parameters.isEmpty else { throw reader.invalid("an empty list of parameters") }
     } else {
       (resume, version) = (reader.remaining > 0 ? try ResumePoint(from: &reader) : nil, 1)
     }
@@ -142,6 +160,21 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     if resume != nil, !market.accounts.isEmpty || !market.listings.isEmpty {
       return "accounts and instruments come with the state that it goes on from"
     }
-    return keys.fault() ?? market.fault()
+    return parametersFault ?? keys.fault() ?? market.fault()
+  }
+
+  private var parametersFault: String? {
+    for (place, given) in parameters.enumerated() {
+      let (name, since) = (given.parameter.name, given.parameter.terms.since)
+      if resume != nil { return "the parameter \(name) comes with the state that it goes on from: remove it" }
+      guard ProtocolRules(version: version).includes(since) else {
+        return "the parameter \(name) needs protocol version \(since), but the genesis has version \(version)"
+      }
+      if place > 0, parameters[place - 1].parameter.rawValue >= given.parameter.rawValue {
+        return "the parameter \(name) is repeated or out of order"
+      }
+      if let fault = given.fault { return "the parameter \(fault)" }
+    }
+    return nil
   }
 }

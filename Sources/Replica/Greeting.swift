@@ -6,7 +6,7 @@
 // The handshake authenticates what both say, so nobody between them makes two nodes speak an older version than they can.
 // What a later version adds to a greeting follows after what is here, and is not read by this one.
 
-public import Clearing
+public import Primitives
 public import Wire
 
 public struct Greeting: Hashable, Sendable, WireCodable {

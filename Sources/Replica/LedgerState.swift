@@ -44,7 +44,8 @@ public struct LedgerState: Sendable {
       }
     } else {
       var fresh = ClearingHouse(
-        genesis: genesis.market, chain: genesis.chain, validators: genesis.members, version: genesis.version)
+        genesis: genesis.market, chain: genesis.chain, validators: genesis.members, version: genesis.version,
+        parameters: genesis.initialParameters)
       var changes: [RecordChange] = []
       fresh.sealGenesis(into: &changes)
       var freshSystem = SystemState(genesis: genesis, chain: genesis.chain, scheme: scheme)
@@ -105,7 +106,7 @@ public struct LedgerState: Sendable {
   private static func empty(_ genesis: Genesis, _ scheme: SignatureScheme) -> (ClearingHouse, SystemState) {
     let chain = genesis.chain
     return (
-      ClearingHouse(restoring: genesis.market, chain: chain),
+      ClearingHouse(restoring: genesis.market, chain: chain, parameters: genesis.initialParameters),
       SystemState(genesis: genesis, chain: chain, scheme: scheme)
     )
   }

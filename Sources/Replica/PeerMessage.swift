@@ -142,6 +142,25 @@ extension PeerMessage {
   }
 }
 
+extension PeerMessage {
+  /// VER-9: the protocol version that introduced this kind. Hosts send it only to peers that run that version, whichever one the
+  /// chain is at.
+  public var minimumVersion: ProtocolVersion {
+    switch self {
+    case .consensus, .lane, .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .nonces, .certificate, .share,
+      .transaction, .overlay, .getState, .state, .echo, .echoed:
+      1
+    case .bound(_, let message): message.minimumVersion
+    }
+  }
+
+  /// Decodes as a node does that runs `newestVersion` at most.
+  init(_ bytes: [UInt8], newestVersion: ProtocolVersion) throws(WireError) {
+    self = try WireReader.decode(PeerMessage.self, from: bytes, rules: ProtocolRules(version: newestVersion))
+    guard minimumVersion <= newestVersion else { throw WireError(.needsVersion(minimumVersion), at: 0) }
+  }
+}
+
 extension PeerMessage: WireCodable {
   public static let blocksMax = 64
   /// Of a chunk or a checkpoint; below what every channel takes.

@@ -64,13 +64,15 @@ extension Replica {
     if batch.lane == index {
       // All of them, so that none stays behind where one is missing.
       let inputs = batch.transactions.compactMap { submitted.removeValue(forKey: TransactionCheck.hash(of: $0)) }
-      if inputs.count == batch.transactions.count {
+      // VER-2: the host may have checked them before this committee took over.
+      let rules = committee.protocolRules
+      if inputs.count == batch.transactions.count, inputs.allSatisfy({ $0.rules == rules }) {
         checked[hash] = inputs
         return
       }
     }
     verifying.insert(hash)
-    effects.append(.verify(batch: hash, batch.transactions))
+    effects.append(.verify(batch: hash, batch.transactions, committee.protocolRules))
   }
 
   /// C2: what this leader proposes over `parent`. Nothing while execution lags too far behind order (C15): the request

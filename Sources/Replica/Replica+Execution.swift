@@ -146,6 +146,10 @@ extension Replica {
       effects.append(.halt("INV-\(broken.invariant) is broken at height \(header.height): \(broken.detail)"))
       return false
     }
+    if let fault = prematureRecords(at: header.height) {
+      effects.append(.halt(fault))
+      return false
+    }
     stepConsensus(
       .executed(block: hash, stateRoot: tree.root, frostShare: block.share?.bytes ?? []), at: now)
     sendLateShare(of: block, into: &effects)

@@ -45,7 +45,7 @@ extension Replica {
     }
     // N8: what a former source still had on its way is not worth decoding.
     guard kind != PeerMessage.kindOfBlocks || overlay.isSource(observer) else { return }
-    guard let message = try? WireReader.decode(PeerMessage.self, from: bytes) else {
+    guard let message = try? PeerMessage(bytes, newestVersion: settings.newestVersion) else {
       counters.malformedMessages &+= 1
       return strike(observer, Audience.strikesOfForbidden, "sends malformed messages", into: &effects)
     }

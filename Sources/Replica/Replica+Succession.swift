@@ -120,7 +120,7 @@ extension Replica {
     members = clearing.validators
     let keys = members.map(\.key)
     roundTrips.succeed(committee.keys, by: keys)
-    committee = Committee(chain: chain, epoch: clearing.committeeNumber, keys: keys)
+    committee = Committee(of: clearing)
     // E5
     var remembered = JournalEntries()
     let isEarlier = laterJournal.map { $0.lastEpoch > committee.epoch } ?? false

@@ -301,7 +301,7 @@ public struct Replica {
     self.signer = signer
     members = clearing.validators
     let keys = members.map(\.key)
-    let committee = Committee(chain: chain, epoch: clearing.committeeNumber, keys: keys)
+    let committee = Committee(of: clearing)
     // E5: in a committee before the journal's this node may have voted, and remembers nothing of it.
     laterJournal = recovery.lastEpoch > committee.epoch ? recovery : nil
     isJournalOfFormer = recovery.lastEpoch < committee.epoch
@@ -498,7 +498,7 @@ public struct Replica {
     guard credit.hears(peer, at: now.monotonic) else { return }
     let message: PeerMessage
     do {
-      message = try WireReader.decode(PeerMessage.self, from: bytes)
+      message = try PeerMessage(bytes, newestVersion: settings.newestVersion)
     } catch {
       counters.malformedMessages &+= 1
       effects.append(.report(peer, "malformed message: \(error)"))

@@ -116,7 +116,7 @@ extension Simulation {
       schedule(.checked(bytes, input, from: observer), for: host, after: 5 * options.checkTime)
     case .send(let peer, let message): send(message, from: host, to: Int(peer))
     case .broadcast(let message): broadcast(message, from: host)
-    case .verify(let batch, let transactions): verify(batch, transactions, host)
+    case .verify(let batch, let transactions, let rules): verify(batch, transactions, rules, host)
     case .commit(let commit):
       host.commit = commit
       if host.isHonest, let fault = oracle?.judge(commit) { violate("the model's clearing", fault) }
@@ -179,12 +179,12 @@ extension Simulation {
     schedule(.wake, for: host, number: host.wakeNumber, after: at - now)
   }
 
-  private func verify(_ batch: Digest, _ transactions: [[UInt8]], _ host: SimulatedHost) {
+  private func verify(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules, _ host: SimulatedHost) {
     let inputs: [TransactionInput]
     if let known = verified[batch] {
       inputs = known
     } else {
-      inputs = transactions.map { TransactionCheck.run($0, chain: chain, scheme: options.signatures) }
+      inputs = transactions.map { TransactionCheck.run($0, chain: chain, scheme: options.signatures, rules: rules) }
       if verified.count >= 4096 { verified.removeAll(keepingCapacity: true) }
       verified[batch] = inputs
     }

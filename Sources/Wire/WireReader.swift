@@ -11,6 +11,8 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
     case tooLong(count: Int, limit: Int)
     /// A value that the type does not have, or not in its canonical form.
     case invalid(String)
+    /// A value of a later protocol version than the reader's.
+    case needsVersion(ProtocolVersion)
   }
 
   public var reason: Reason
@@ -27,6 +29,7 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
     case .trailing(let count): "\(count) bytes after the end at byte \(offset)"
     case .tooLong(let count, let limit): "count \(count) above the limit of \(limit) at byte \(offset)"
     case .invalid(let what): "invalid \(what) at byte \(offset)"
+    case .needsVersion(let version): "a value of protocol version \(version) at byte \(offset)"
     }
   }
 }
@@ -39,8 +42,11 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Bytes read so far.
   @inlinable public var offset: Int { position }
   @usableFromInline let end: Int
+  /// Values that later versions introduced are refused, as a program of this version refuses them.
+  public let rules: ProtocolRules
 
-  @inlinable public init(_ bytes: [UInt8]) {
+  @inlinable public init(_ bytes: [UInt8], rules: ProtocolRules = .newest) {
+    self.rules = rules
     self.bytes = bytes
     position = 0
     end = bytes.count
@@ -50,9 +56,9 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
 
   /// Decodes one value that must fill `bytes` exactly.
   @inlinable public static func decode<T: WireDecodable>(
-    _ type: T.Type = T.self, from bytes: [UInt8]
+    _ type: T.Type = T.self, from bytes: [UInt8], rules: ProtocolRules = .newest
   ) throws(WireError) -> T {
-    var reader = WireReader(bytes)
+    var reader = WireReader(bytes, rules: rules)
     let value = try T(from: &reader)
     try reader.finish()
     return value
@@ -64,6 +70,11 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
   }
 
   @inlinable public func invalid(_ what: String) -> WireError { WireError(.invalid(what), at: offset) }
+
+  /// VER-2: a decoder calls this for each case that a version after 1 introduced.
+  @inlinable public func require(version: ProtocolVersion) throws(WireError) {
+    guard rules.includes(version) else { throw WireError(.needsVersion(version), at: offset) }
+  }
 
   @inlinable mutating func advance(_ count: Int) throws(WireError) -> Int {
     guard count >= 0, count <= end - offset else { throw WireError(.truncated, at: offset) }

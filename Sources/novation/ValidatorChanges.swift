@@ -166,7 +166,7 @@ extension ValidatorCommand {
           novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
           novation validator propose remove frankfurt1 --key identity.key --dry-run
         """,
-      subcommands: [Add.self, Remove.self, ReplaceKey.self, Address.self, Data.self, Upgrade.self])
+      subcommands: [Add.self, Remove.self, ReplaceKey.self, Address.self, Data.self, Upgrade.self, Parameter.self])
 
     struct Add: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
@@ -258,6 +258,29 @@ extension ValidatorCommand {
       func run() async throws {
         let upgrade = Clearing.Upgrade(version: version, from: height)
         try await options.propose(.upgrade(upgrade), try await options.validators())
+      }
+    }
+
+    struct Parameter: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(
+        abstract: "Change a network parameter.",
+        discussion: """
+          The new value applies from the block after a quorum has approved it. `novation query parameters` lists the \
+          parameters with their values and ranges.
+          """)
+      @Argument(help: "The parameter's name, such as epochSeconds.") var name: String
+      @Argument(help: "Its new value, a whole number.") var value: Int64
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        guard let parameter = Clearing.Parameter(name: name) else {
+          throw CommandFailure(
+            .failed, "\"\(printable(name))\" is not a parameter",
+            hint: "use one of " + Clearing.Parameter.allCases.map(\.name).joined(separator: ", "))
+        }
+        let new = ParameterValue(parameter, value)
+        if let fault = new.fault { throw CommandFailure(.failed, fault, hint: "nothing was sent") }
+        try await options.propose(.parameter(new), try await options.validators())
       }
     }
   }

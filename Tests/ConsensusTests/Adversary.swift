@@ -33,7 +33,7 @@ final class Adversary {
         timestamp: max(world.moment.wall, over.timestamp + 1), validatorSetHash: world.committee.setHash,
         historyRoot: .zero, leader: ValidatorIndex(number))
       let hash = header.hash(chain: world.chain)
-      let signature = world.signers[number].sign(Array("novation/propose/v1".utf8) + hash.bytes)
+      let signature = world.signers[number].sign(Header.signingBytes(of: hash, under: .newest))
       proposals.append(Proposal(header: header, signature: signature, cut: cut))
       blocks[view, default: []].append(hash)
     }

@@ -66,7 +66,7 @@ struct Bench {
       cutHash: Proposal.hash(ofCut: Array(cut.utf8)), executedHeight: 0, executedRoot: executed ?? genesisRoot,
       timestamp: timestamp ?? now.wall, validatorSetHash: committee.setHash, historyRoot: .zero, leader: leader)
     let signature = signers[Int(leader)].sign(
-      Array("novation/propose/v1".utf8) + header.hash(chain: chain).bytes)
+      Header.signingBytes(of: header.hash(chain: chain), under: .newest))
     return Proposal(
       header: header, signature: signature, cut: Array(cut.utf8), nullifications: nullifications)
   }

@@ -166,8 +166,8 @@ struct ReplicaRig {
     effects += fresh
     for effect in fresh {
       switch effect {
-      case .verify(let batch, let transactions):
-        let inputs = transactions.map { TransactionCheck.run($0, chain: Market.chain, scheme: .standIn) }
+      case .verify(let batch, let transactions, let rules):
+        let inputs = transactions.map { TransactionCheck.run($0, chain: Market.chain, scheme: .standIn, rules: rules) }
         perform(.verified(batch: batch, inputs))
       case .commit(let commit): perform(.committed(commit.blocks.last?.height ?? 0))
       case .loadBlocks(let peer, _): perform(.loaded(for: peer, []))

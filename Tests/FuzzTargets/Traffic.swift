@@ -137,7 +137,7 @@ struct Traffic {
       let key = Market.validators[Int(proposal.header.leader)]
       proposal.header.cutHash = Proposal.hash(ofCut: proposal.cut)
       proposal.signature = Signer.standIn(key).sign(
-        Array("novation/propose/v1".utf8) + proposal.header.hash(chain: Market.chain).bytes)
+        Header.signingBytes(of: proposal.header.hash(chain: Market.chain), under: .newest))
       return PeerMessage.consensus(.proposal(proposal)).wireBytes
     case .lane(let message): return PeerMessage.lane(signedAnew(message)).wireBytes
     default: return bytes

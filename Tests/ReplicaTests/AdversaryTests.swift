@@ -41,7 +41,7 @@ import Wire
       cutHash: Proposal.hash(ofCut: cut), executedHeight: executedHeight, executedRoot: executedRoot,
       timestamp: timestamp, validatorSetHash: committee.setHash, historyRoot: tree.root, leader: leader)
     let hash = header.hash(chain: cluster.genesis.chain)
-    let bytes = Array("novation/propose/v1".utf8) + hash.bytes
+    let bytes = Header.signingBytes(of: hash, under: .newest)
     return Proposal(
       header: header, signature: cluster.identities[Int(leader)].sign(bytes), cut: cut, parentCertificate: certificate)
   }

@@ -19,7 +19,7 @@ import Wire
     let proof = 32 + 64
     #expect(header.wireBytes.count == 243 && stored == 152)
     #expect(header.wireBytes.count + stored <= 420)
-    header.nextEpochHash = .zero
+    header.extensionSlot = .zero
     #expect(header.wireBytes.count + proof <= 420)
   }
 }

@@ -362,8 +362,8 @@ final class Cluster {
     case .check(let bytes, let observer):
       let input = TransactionCheck.run(bytes, chain: genesis.chain, scheme: .standIn)
       push(index, .checked(bytes, input, from: observer), after: 100_000)
-    case .verify(let batch, let transactions):
-      let inputs = transactions.map { TransactionCheck.run($0, chain: genesis.chain, scheme: .standIn) }
+    case .verify(let batch, let transactions, let rules):
+      let inputs = transactions.map { TransactionCheck.run($0, chain: genesis.chain, scheme: .standIn, rules: rules) }
       push(index, .verified(batch: batch, inputs), after: 100_000)
     case .commit(let commit):
       do {

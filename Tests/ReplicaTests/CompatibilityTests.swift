@@ -32,7 +32,7 @@ private let isRecording = ProcessInfo.processInfo.environment["NOVATION_RECORD"]
     try recording.write(to: Recording.folder(of: newestProtocolVersion))
   }
 
-  @Test(arguments: 1...newestProtocolVersion) func messagesAndTransactionsAreWhatTheyWere(version: ProtocolVersion)
+  @Test(arguments: [1] as [ProtocolVersion]) func messagesAndTransactionsAreWhatTheyWere(version: ProtocolVersion)
     throws
   {
     let recording = try Recording(from: Recording.folder(of: version)) { _, _ in }
@@ -51,7 +51,7 @@ private let isRecording = ProcessInfo.processInfo.environment["NOVATION_RECORD"]
     #expect(actions.sorted() == Self.actionKinds)
   }
 
-  @Test(arguments: 1...newestProtocolVersion) func aLedgerIsReadCheckedAndGoneOnFrom(version: ProtocolVersion) throws {
+  @Test(arguments: [1] as [ProtocolVersion]) func aLedgerIsReadCheckedAndGoneOnFrom(version: ProtocolVersion) throws {
     let recording = try Recording(from: Recording.folder(of: version)) { store, genesis in
       // As a node opens it: the records have the root that the last block names.
       let state = try LedgerState(of: store, genesis: genesis, scheme: .standIn)

@@ -31,7 +31,7 @@ import Wire
       epoch: committee.epoch, view: view, height: 3, parentHash: .zero, parentView: 1,
       cutHash: Digest(words: (salt, 0, 0, 0)), executedHeight: 2, executedRoot: .zero, timestamp: 1,
       validatorSetHash: committee.setHash, historyRoot: .zero, leader: leader)
-    let bytes = Array("novation/propose/v1".utf8) + header.hash(chain: committee.chain).bytes
+    let bytes = Header.signingBytes(of: header.hash(chain: committee.chain), under: .newest)
     return SignedHeader(header: header, signature: Signer.standIn(committee.keys[Int(leader)]).sign(bytes))
   }
 

@@ -85,8 +85,11 @@ public struct EvidenceVerdict: Hashable, Sendable {
   public var offender: PublicKey
   /// The view, or the place in the lane.
   public var place: UInt64
+  /// VER-6: the protocol versions under which the signatures verify. The committee's own must be among them.
+  public var versions: [ProtocolVersion]
 
-  public init(offender: PublicKey, place: UInt64) {
+  public init(offender: PublicKey, place: UInt64, versions: [ProtocolVersion] = Array(1...newestProtocolVersion)) {
+    self.versions = versions
     self.offender = offender
     self.place = place
   }

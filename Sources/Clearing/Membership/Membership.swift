@@ -80,7 +80,7 @@ extension ClearingHouse {
 
   /// Of the committee, in the order in which they come into force: those that shares are being made for, then those that wait.
   var decided: [(id: ChangeID, record: ChangeRecord)] {
-    let changes = changes.filter { $0.record.change.upgrade == nil }
+    let changes = changes.filter(\.record.change.isOfCommittee)
     return changes.filter { $0.record.scheduledAt != nil } + changes.filter(\.record.isApprovedOnly)
   }
 
@@ -89,7 +89,7 @@ extension ClearingHouse {
   /// V1 to V4, V8.
   mutating func propose(_ change: ValidatorChange, signer: PublicKey, account: Int32) throws(Rejection) {
     try requireMember(signer, account)
-    guard canChangeValidators || change.upgrade != nil else { throw Rejection(.fixedValidators) }
+    guard canChangeValidators || !change.isOfCommittee else { throw Rejection(.fixedValidators) }
     let share = max(1, min(Limits.maxChangesOfOne, Limits.maxChanges / max(1, validators.count)))
     let own = changes.count { $0.record.approvedAt == nil && $0.record.proposer == signer }
     guard own < share else { throw Rejection(.limitReached) }
@@ -163,6 +163,8 @@ extension ClearingHouse {
         case .remove(let leaver): earlier.change.subject == leaver
         // V13
         case .upgrade: earlier.change.upgrade != nil
+        // VER-8
+        case .parameter(let new): earlier.change.parameter == new.parameter
         default: false
         }
       if isReplaced { tables.changes.remove(ChangeKey(other)) }
@@ -172,6 +174,10 @@ extension ClearingHouse {
   /// V3: as the change `id`, with what is decided before and after it.
   private func judge(_ change: ValidatorChange, as id: ChangeID) throws(Rejection) {
     if let upgrade = change.upgrade { return try judge(upgrade) }
+    if case .parameter(let new) = change {
+      guard new.fault == nil else { throw Rejection(.badTerms) }
+      return
+    }
     var others = decided.filter { $0.id != id }
     guard others.count < Limits.maxChanges else { throw Rejection(.limitReached) }
     if let subject = change.subject {
@@ -244,13 +250,18 @@ extension ClearingHouse {
     committee.validators = new
     dropStale()
     guard new.map(\.key) != former.map(\.key) else { return }
-    committee.number &+= 1
-    tables.committees.put(
-      CommitteeRecord(since: totals.height, keys: new.map(\.key)), for: CommitteeKey(committee.number))
+    beginCommittee()
     var spoken: [ObservationKey] = []
     tables.observations.forEach { key, _, _ in spoken.append(key) }
     for key in spoken { tables.observations.remove(key) }
     openMemberAccounts()
+  }
+
+  /// V7, VER-3: the present validators order the blocks after this one as the next committee.
+  mutating func beginCommittee() {
+    committee.number &+= 1
+    let record = CommitteeRecord(since: totals.height, keys: validators.map(\.key))
+    tables.committees.put(record, for: CommitteeKey(committee.number))
   }
 
   /// V5: what nobody can take back any more, and what can never fit again.
@@ -334,7 +345,7 @@ extension [Validator] {
       guard data.isWithinBounds else { return .badTerms }
       self[place].data = data
     // It leaves them as they are.
-    case (.upgrade, _): break
+    case (.upgrade, _), (.parameter, _): break
     case (_, nil): return .unknownValidator
     }
     return nil

@@ -13,12 +13,6 @@ public import Ledger
 public import Primitives
 public import Wire
 
-/// Counts versions of the protocol from 1 on: what blocks mean, and what nodes say to each other.
-public typealias ProtocolVersion = UInt32
-
-/// The newest version that this program runs; it runs all before it as well.
-public let newestProtocolVersion: ProtocolVersion = 1
-
 /// Another version of the protocol, from a block on.
 public struct Upgrade: Hashable, Sendable, WireCodable {
   public var version: ProtocolVersion
@@ -67,7 +61,7 @@ public struct VersionRecord: TableRecord, Hashable {
 
 extension ClearingHouse {
   /// V10: the version by which the last block was executed.
-  public var protocolVersion: ProtocolVersion { tables.versions[SingletonKey()]?.version ?? 1 }
+  public var protocolVersion: ProtocolVersion { rules.version }
 
   /// V13: the upgrade that is decided and not in force yet.
   public var upgrade: Upgrade? {
@@ -96,21 +90,25 @@ extension ClearingHouse {
     guard upgrade.version == protocolVersion &+ 1, upgrade.from > totals.height else { throw Rejection(.badUpgrade) }
   }
 
-  /// First of a block.
-  mutating func stepVersion() {
-    guard tables.changes.count > 0 else { return }
+  /// First of a block. True if the block activates another version.
+  mutating func stepVersion() -> Bool {
+    guard tables.changes.count > 0 else { return false }
+    let former = rules
     if let upgrade, upgrade.from <= totals.height {
       tables.versions.put(VersionRecord(version: upgrade.version, since: totals.height), for: SingletonKey())
+      rules = ProtocolRules(version: upgrade.version)
     }
     for (id, record) in changes {
       guard let upgrade = record.change.upgrade else { continue }
       let isLate = record.approvedAt == nil && upgrade.lapse(proposedAt: record.proposedAt) <= totals.height
       if isLate || upgrade.version <= protocolVersion { tables.changes.remove(ChangeKey(id)) }
     }
+    return rules != former
   }
 
   /// V10: of genesis.
   mutating func foundVersion(_ version: ProtocolVersion) {
+    rules = ProtocolRules(version: version)
     if version > 1 { tables.versions.put(VersionRecord(version: version, since: 0), for: SingletonKey()) }
   }
 }

@@ -82,13 +82,25 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   case data(PublicKey, OperatorData)
   /// No change of the committee: see `Upgrade`.
   case upgrade(Upgrade)
+  /// VER-8: no change of the committee either.
+  case parameter(ParameterValue)
+
+  /// Whether it changes the validators, and so needs new shares and waits for an epoch.
+  var isOfCommittee: Bool {
+    switch self {
+    case .add, .remove, .replaceKey, .address, .data: true
+    case .upgrade, .parameter: false
+    }
+  }
+
+  var parameter: Parameter? { if case .parameter(let new) = self { new.parameter } else { nil } }
 
   var upgrade: Upgrade? { if case .upgrade(let upgrade) = self { upgrade } else { nil } }
 
   /// The present validator that it is about; nil for a new one.
   public var subject: PublicKey? {
     switch self {
-    case .add, .upgrade: nil
+    case .add, .upgrade, .parameter: nil
     case .remove(let key), .replaceKey(let key, _), .address(let key, _, _), .data(let key, _): key
     }
   }
@@ -98,7 +110,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     switch self {
     case .add(let validator): validator.key
     case .replaceKey(_, let key): key
-    case .remove, .address, .data, .upgrade: nil
+    case .remove, .address, .data, .upgrade, .parameter: nil
     }
   }
 
@@ -126,6 +138,9 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case .upgrade(let upgrade):
       writer.write(UInt8(5))
       writer.write(upgrade)
+    case .parameter(let new):
+      writer.write(UInt8(6))
+      writer.write(new)
     }
   }
 
@@ -139,6 +154,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
         try reader.readBytes32(), host: try reader.readString(limit: Validator.hostBytesMax), port: try reader.read())
     case 4: self = .data(try reader.readBytes32(), try OperatorData(from: &reader))
     case 5: self = .upgrade(try Upgrade(from: &reader))
+    case 6: self = .parameter(try ParameterValue(from: &reader))
     default: throw reader.invalid("change of a validator")
     }
   }

@@ -14,6 +14,7 @@ extension ClearingHouse {
     live.epoch = epoch + 1
     live.reserve(instruments: tables.instruments.count, holdings: tables.positions.count)
     totals = tables.totals[SingletonKey()] ?? TotalsRecord()
+    rules = ProtocolRules(version: tables.versions[SingletonKey()]?.version ?? 1)
     commands = BlockCommands()
     touchedFeeds.removeAll()
     rebuildMembers()

@@ -48,6 +48,8 @@ public struct ClearingTables: StateTables {
   public var outflows = Table<AccountKey, OutflowRecord>(id: TableID(52))
   public var listingRules = Table<FeedKey, ListingRuleRecord>(id: TableID(53))
   public var ranges = Table<FeedKey, RangeRecord>(id: TableID(54))
+  public var activations = Table<VersionKey, ActivationRecord>(id: TableID(55), since: 2)
+  public var parameters = Table<Parameter, ParameterRecord>(id: TableID(56), since: 2)
 
   public init() {}
 
@@ -96,6 +98,8 @@ public struct ClearingTables: StateTables {
     visitor.visit(&outflows)
     visitor.visit(&listingRules)
     visitor.visit(&ranges)
+    visitor.visit(&activations)
+    visitor.visit(&parameters)
   }
 }
 

@@ -215,173 +215,175 @@ extension Action: WireCodable {
   public func encode(to writer: inout WireWriter) {
     switch self {
     case .place(let order):
-      writer.write(UInt8(0))
+      writer.write(ActionTag.place)
       writer.write(order)
     case .cancel(let selector):
-      writer.write(UInt8(1))
+      writer.write(ActionTag.cancel)
       writer.write(selector)
     case .amend(let amend):
-      writer.write(UInt8(2))
+      writer.write(ActionTag.amend)
       writer.write(amend)
     case .deposit(let deposit):
-      writer.write(UInt8(3))
+      writer.write(ActionTag.deposit)
       writer.write(deposit)
     case .withdraw(let amount, let destination, let source):
-      writer.write(UInt8(source == 0 ? 4 : 210))
+      writer.write(source == 0 ? ActionTag.withdraw : .withdrawFromSource)
       writer.write(amount)
       writer.write(bytes: destination)
       if source != 0 { writer.write(source) }
     case .closeWithdrawal(let number, let paid):
-      writer.write(UInt8(5))
+      writer.write(ActionTag.closeWithdrawal)
       writer.write(number)
       writer.write(paid)
     case .transfer(let to, let amount):
-      writer.write(UInt8(6))
+      writer.write(ActionTag.transfer)
       writer.write(to)
       writer.write(amount)
     case .observe(let observation):
-      writer.write(UInt8(7))
+      writer.write(ActionTag.observe)
       writer.write(observation)
     case .list(let listings):
-      writer.write(UInt8(8))
+      writer.write(ActionTag.list)
       writer.write(listings)
     case .setState(let instrument, let state):
-      writer.write(UInt8(9))
+      writer.write(ActionTag.setState)
       writer.write(instrument)
       writer.write(state)
     case .bid(let bid):
-      writer.write(UInt8(10))
+      writer.write(ActionTag.bid)
       writer.write(bid)
     case .backstop(let limit):
-      writer.write(UInt8(11))
+      writer.write(ActionTag.backstop)
       writer.write(limit)
     case .fund(let amount):
-      writer.write(UInt8(12))
+      writer.write(ActionTag.fund)
       writer.write(amount)
     case .quote(let quotes):
-      writer.write(UInt8(13))
+      writer.write(ActionTag.quote)
       writer.write(quotes)
     case .protect(let limits):
-      writer.write(UInt8(14))
+      writer.write(ActionTag.protect)
       writer.write(limits)
     case .lease(let span):
-      writer.write(UInt8(15))
+      writer.write(ActionTag.lease)
       writer.write(span)
     case .createCombo(let legs):
-      writer.write(UInt8(16))
+      writer.write(ActionTag.createCombo)
       writer.write(legs)
     case .negotiate(let uses):
-      writer.write(UInt8(17))
+      writer.write(ActionTag.negotiate)
       writer.write(uses)
     case .delegate(let terms):
-      writer.write(UInt8(18))
+      writer.write(ActionTag.delegate)
       writer.write(terms)
     case .revoke(let key):
-      writer.write(UInt8(19))
+      writer.write(ActionTag.revoke)
       writer.write(key)
     case .proposeChange(let change):
-      writer.write(UInt8(20))
+      writer.write(ActionTag.proposeChange)
       writer.write(change)
     case .approveChange(let id):
-      writer.write(UInt8(21))
+      writer.write(ActionTag.approveChange)
       writer.write(id)
     case .withdrawChange(let id):
-      writer.write(UInt8(22))
+      writer.write(ActionTag.withdrawChange)
       writer.write(id)
     case .standby(let step):
-      writer.write(UInt8(27))
+      writer.write(ActionTag.standby)
       writer.write(step)
     case .report(let word):
-      writer.write(UInt8(28))
+      writer.write(ActionTag.report)
       writer.write(word)
     case .trigger(let trigger):
-      writer.write(UInt8(30))
+      writer.write(ActionTag.trigger)
       writer.write(trigger)
     case .linked(let linked):
-      writer.write(UInt8(31))
+      writer.write(ActionTag.linked)
       writer.write(linked)
     case .postBond(let amount):
-      writer.write(UInt8(23))
+      writer.write(ActionTag.postBond)
       writer.write(amount)
     case .releaseBond(let amount):
-      writer.write(UInt8(24))
+      writer.write(ActionTag.releaseBond)
       writer.write(amount)
     case .reportEvidence(let report):
-      writer.write(UInt8(25))
+      writer.write(ActionTag.reportEvidence)
       writer.write(report)
     case .openSubAccount(let number):
-      writer.write(UInt8(34))
+      writer.write(ActionTag.openSubAccount)
       writer.write(number)
     case .transferPositions(let transfer):
-      writer.write(UInt8(35))
+      writer.write(ActionTag.transferPositions)
       writer.write(transfer)
     case .acceptPositions(let acceptance):
-      writer.write(UInt8(36))
+      writer.write(ActionTag.acceptPositions)
       writer.write(acceptance)
     case .placeInVolatility(let wanted):
-      writer.write(UInt8(41))
+      writer.write(ActionTag.placeInVolatility)
       writer.write(wanted)
     case .setMarginMode(let collateralised):
-      writer.write(UInt8(40))
+      writer.write(ActionTag.setMarginMode)
       writer.write(collateralised)
     case .cancelWithdrawal(let number):
-      writer.write(UInt8(211))
+      writer.write(ActionTag.cancelWithdrawal)
       writer.write(number)
     case .attest(let word):
-      writer.write(UInt8(212))
+      writer.write(ActionTag.attest)
       writer.write(word)
     case .setListingRule(let rule):
-      writer.write(UInt8(213))
+      writer.write(ActionTag.setListingRule)
       writer.write(rule)
     }
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
-    switch try reader.read(UInt8.self) {
-    case 0: self = .place(try PlaceOrder(from: &reader))
-    case 1: self = .cancel(try CancelSelector(from: &reader))
-    case 2: self = .amend(try AmendOrder(from: &reader))
-    case 3: self = .deposit(try Deposit(from: &reader))
-    case 4: self = .withdraw(amount: try reader.read(), destination: try reader.readBytes(limit: Limits.maxDestination))
-    case 5: self = .closeWithdrawal(number: try reader.read(), paid: try reader.readBool())
-    case 6: self = .transfer(to: try reader.readBytes32(), amount: try reader.read())
-    case 7: self = .observe(try Observation(from: &reader))
-    case 8: self = .list(try reader.readArray(limit: Limits.maxListingsPerAction))
-    case 9: self = .setState(try InstrumentID(from: &reader), try InstrumentState(from: &reader))
-    case 10: self = .bid(try LiquidationBid(from: &reader))
-    case 11: self = .backstop(limit: try reader.read())
-    case 12: self = .fund(amount: try reader.read())
-    case 13: self = .quote(try reader.readArray(limit: Limits.maxQuotes))
-    case 14: self = .protect(try Protection(from: &reader))
-    case 15: self = .lease(span: try reader.read())
-    case 16: self = .createCombo(try reader.readArray(limit: Limits.maxComboLegs))
-    case 17: self = .negotiate(try reader.readArray(limit: Limits.maxFirmQuotes))
-    case 18: self = .delegate(try Delegation(from: &reader))
-    case 19: self = .revoke(try reader.readBytes32())
-    case 20: self = .proposeChange(try ValidatorChange(from: &reader))
-    case 21: self = .approveChange(try reader.read())
-    case 22: self = .withdrawChange(try reader.read())
-    case 27: self = .standby(try StandbyStep(from: &reader))
-    case 28: self = .report(try LatenessReport(from: &reader))
-    case 30: self = .trigger(try TriggerOrder(from: &reader))
-    case 31: self = .linked(try LinkedOrders(from: &reader))
-    case 23: self = .postBond(amount: try reader.read())
-    case 24: self = .releaseBond(amount: try reader.read())
-    case 25: self = .reportEvidence(try EvidenceReport(from: &reader))
-    case 34: self = .openSubAccount(try reader.read())
-    case 35: self = .transferPositions(try PositionTransfer(from: &reader))
-    case 36: self = .acceptPositions(try Acceptance(from: &reader))
-    case 41: self = .placeInVolatility(try VolatilityOrder(from: &reader))
-    case 40: self = .setMarginMode(collateralised: try reader.readBool())
-    case 210:
+    guard let tag = ActionTag(rawValue: try reader.read()) else { throw reader.invalid("action") }
+    try reader.require(version: tag.since)
+    switch tag {
+    case .place: self = .place(try PlaceOrder(from: &reader))
+    case .cancel: self = .cancel(try CancelSelector(from: &reader))
+    case .amend: self = .amend(try AmendOrder(from: &reader))
+    case .deposit: self = .deposit(try Deposit(from: &reader))
+    case .withdraw:
+      self = .withdraw(amount: try reader.read(), destination: try reader.readBytes(limit: Limits.maxDestination))
+    case .closeWithdrawal: self = .closeWithdrawal(number: try reader.read(), paid: try reader.readBool())
+    case .transfer: self = .transfer(to: try reader.readBytes32(), amount: try reader.read())
+    case .observe: self = .observe(try Observation(from: &reader))
+    case .list: self = .list(try reader.readArray(limit: Limits.maxListingsPerAction))
+    case .setState: self = .setState(try InstrumentID(from: &reader), try InstrumentState(from: &reader))
+    case .bid: self = .bid(try LiquidationBid(from: &reader))
+    case .backstop: self = .backstop(limit: try reader.read())
+    case .fund: self = .fund(amount: try reader.read())
+    case .quote: self = .quote(try reader.readArray(limit: Limits.maxQuotes))
+    case .protect: self = .protect(try Protection(from: &reader))
+    case .lease: self = .lease(span: try reader.read())
+    case .createCombo: self = .createCombo(try reader.readArray(limit: Limits.maxComboLegs))
+    case .negotiate: self = .negotiate(try reader.readArray(limit: Limits.maxFirmQuotes))
+    case .delegate: self = .delegate(try Delegation(from: &reader))
+    case .revoke: self = .revoke(try reader.readBytes32())
+    case .proposeChange: self = .proposeChange(try ValidatorChange(from: &reader))
+    case .approveChange: self = .approveChange(try reader.read())
+    case .withdrawChange: self = .withdrawChange(try reader.read())
+    case .standby: self = .standby(try StandbyStep(from: &reader))
+    case .report: self = .report(try LatenessReport(from: &reader))
+    case .trigger: self = .trigger(try TriggerOrder(from: &reader))
+    case .linked: self = .linked(try LinkedOrders(from: &reader))
+    case .postBond: self = .postBond(amount: try reader.read())
+    case .releaseBond: self = .releaseBond(amount: try reader.read())
+    case .reportEvidence: self = .reportEvidence(try EvidenceReport(from: &reader))
+    case .openSubAccount: self = .openSubAccount(try reader.read())
+    case .transferPositions: self = .transferPositions(try PositionTransfer(from: &reader))
+    case .acceptPositions: self = .acceptPositions(try Acceptance(from: &reader))
+    case .placeInVolatility: self = .placeInVolatility(try VolatilityOrder(from: &reader))
+    case .setMarginMode: self = .setMarginMode(collateralised: try reader.readBool())
+    case .withdrawFromSource:
       let (amount, destination) = (try reader.read(Amount.self), try reader.readBytes(limit: Limits.maxDestination))
       let source: SourceID = try reader.read()
       guard source != 0 else { throw reader.invalid("a source that is left out") }
       self = .withdraw(amount: amount, destination: destination, source: source)
-    case 211: self = .cancelWithdrawal(number: try reader.read())
-    case 212: self = .attest(try Attestation(from: &reader))
-    case 213: self = .setListingRule(try ListingRule(from: &reader))
-    default: throw reader.invalid("action")
+    case .cancelWithdrawal: self = .cancelWithdrawal(number: try reader.read())
+    case .attest: self = .attest(try Attestation(from: &reader))
+    case .setListingRule: self = .setListingRule(try ListingRule(from: &reader))
     }
   }
 }

@@ -18,8 +18,10 @@ extension ClearingHouse {
     totals.height = block.height
     totals.timestamp = min(max(totals.timestamp, block.timestamp), Self.latestTime)
     watch(block.conduct)
-    stepVersion()
+    let (isActivation, orderedBy) = (stepVersion(), committee.number)
     stepMembership(block.membership)
+    migrate(isActivation: isActivation, orderedBy: orderedBy)
+    stepParameters()
     noteSeats()
     forgetOffences()
     forgetCommands()

@@ -121,6 +121,7 @@ extension ClearingHouse {
       scratch.tables.accounts.load(record, for: AccountKey(account))
     }
     scratch.tables.totals.load(totals, for: SingletonKey())
+    if let version = tables.versions[SingletonKey()] { scratch.tables.versions.load(version, for: SingletonKey()) }
     let holdings = live.accounts[Int(number)].holdings
     scratch.tables.instruments.reserveCapacity(holdings.count + question.trades.count + question.orders.count)
     scratch.tables.positions.reserveCapacity(holdings.count + question.trades.count)

@@ -30,6 +30,9 @@ extension APIServer {
       throw APIError.malformed(
         "action is no action", hint: "Give the canonical bytes of a change's proposal, approval or withdrawal as hex.")
     }
+    do { _ = try WireReader.decode(Action.self, from: bytes, rules: host.rules) } catch {
+      if case .needsVersion(let version) = error.reason { throw APIError.notActive(version, under: host.rules) }
+    }
     return APIResponse.json(
       try await read(try ReadOptions(request)) { [host] replica, point in
         let refusal =

@@ -25,7 +25,7 @@ extension APIServer {
         .contentTooLarge, "tooLarge", "the transaction has \(bytes.count) bytes, above \(TransactionCheck.bytesMax)",
         hint: "Split the batch.")
     }
-    let input = TransactionCheck.run(bytes, chain: info.chain, scheme: .ed25519)
+    let input = TransactionCheck.run(bytes, chain: info.chain, scheme: .ed25519, rules: host.rules)
     try check(input, bytes)
     if let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
     if wait == .accepted {
@@ -102,7 +102,10 @@ extension APIServer {
   private func check(_ input: TransactionInput, _ bytes: [UInt8]) throws {
     guard let transaction = input.transaction else {
       var reason = "not a transaction"
-      do { _ = try WireReader.decode(Transaction.self, from: bytes) } catch { reason = "\(error)" }
+      do { _ = try WireReader.decode(Transaction.self, from: bytes, rules: input.rules) } catch {
+        if case .needsVersion(let version) = error.reason { throw APIError.notActive(version, under: input.rules) }
+        reason = "\(error)"
+      }
       throw APIError.malformed("transaction: \(reason)", hint: "See docs/openapi.yaml for the encoding.")
     }
     guard transaction.chain == info.chain else {
@@ -182,6 +185,15 @@ extension APIServer {
       throw APIError.malformed(error.description, hint: "Use decimal strings and listed underlyings.")
     }
     return APIResponse.text("{\"accepted\":true}\n")
+  }
+}
+
+extension APIError {
+  /// VER-2: the request uses something of a protocol version that the network has not activated.
+  static func notActive(_ version: ProtocolVersion, under rules: ProtocolRules) -> APIError {
+    APIError(
+      .conflict, "notActive", "this needs protocol version \(version), but the network runs version \(rules.version)",
+      hint: "Send it after the upgrade is active; `novation status` shows the version.")
   }
 }
 

@@ -41,6 +41,7 @@ struct ChangeReport {
       ("address", "\(name(key)) moves to \(SocketAddressText(host: host, port: port))")
     case .data(let key, _): ("data", "what the operator of \(name(key)) says of it")
     case .upgrade(let upgrade): ("upgrade", "version \(upgrade.version) of the protocol from block \(upgrade.from) on")
+    case .parameter(let new): ("parameter", "set \(new.parameter.name) to \(new.value)")
     }
   }
 
@@ -52,6 +53,7 @@ struct ChangeReport {
     let upgrade: Upgrade? = if case .upgrade(let upgrade) = record.change { upgrade } else { nil }
     guard record.approvedAt == nil else {
       if let upgrade { return ("approved", "block \(upgrade.from)") }
+      if case .parameter = record.change { return ("approved", "the next block") }
       guard keys.active != nil else { return ("approved", "the group's first key") }
       return ("approved", "\(boundary), where shares for the new set begin to be made")
     }

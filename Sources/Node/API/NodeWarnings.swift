@@ -2,7 +2,7 @@
 
 public import Clearing
 import Consensus
-import Primitives
+public import Primitives
 import Replica
 
 public enum NodeWarnings {

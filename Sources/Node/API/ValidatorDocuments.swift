@@ -80,7 +80,7 @@ public struct ValidatorsDocument: Codable, Sendable {
   /// A change of the set that is not in force yet.
   public struct Change: Codable, Sendable {
     public var id: UInt64
-    /// add | remove | replaceKey | address | data | upgrade
+    /// add | remove | replaceKey | address | data | upgrade | parameter
     public var kind: String
     public var summary: String
     /// Names of validators.

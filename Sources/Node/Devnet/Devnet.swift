@@ -1,6 +1,6 @@
 // A local network of real processes: made, started, looked at and stopped.
 
-public import Clearing
+import Clearing
 import FoundationEssentials
 import Glibc
 public import Primitives

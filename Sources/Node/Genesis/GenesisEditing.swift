@@ -67,6 +67,7 @@ extension GenesisFile {
     file.instruments = []
     // It comes with the state.
     file.protocolVersion = nil
+    file.parameters = nil
     file.resume = Resume(
       chain: point.chain.hex, height: point.height, block: point.block.hex, timestamp: point.timestamp,
       stateRoot: point.stateRoot.hex, groupKey: point.groupKey == .zero ? nil : point.groupKey.hex,

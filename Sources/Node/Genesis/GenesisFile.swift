@@ -183,6 +183,8 @@ public struct GenesisFile: Codable, Sendable {
   /// Of the protocol (V10); 1 where it is left out.
   public var protocolVersion: UInt32?
   public var resume: Resume?
+  /// VER-8: by name, those that start at another value than their initial one.
+  public var parameters: [String: Int64]?
 
   /// The genesis that it describes; throws with a sentence that names the entry at fault.
   public func genesis() throws(GenesisError) -> Genesis {
@@ -242,9 +244,21 @@ public struct GenesisFile: Codable, Sendable {
       windows: CeremonyWindows(keys: window, dealing: window, complaints: window, life: window))
     let genesis = Genesis(
       name: name, validators: nodes, market: market, keys: schedule, resume: try resume.map(resumePoint),
-      version: protocolVersion ?? 1)
+      version: protocolVersion ?? 1, parameters: try parameterValues())
     if let text = genesis.fault() { throw GenesisError(text) }
     return genesis
+  }
+
+  private func parameterValues() throws(GenesisError) -> [ParameterValue] {
+    let given = parameters ?? [:]
+    if let unknown = given.keys.sorted().first(where: { Parameter(name: $0) == nil }) {
+      let names = Parameter.allCases.map(\.name).joined(separator: ", ")
+      throw fault("parameters", "\"\(unknown)\" is not a parameter; use one of \(names)", at: unknown)
+    }
+    let values = Parameter.allCases.compactMap { parameter in
+      given[parameter.name].map { ParameterValue(parameter, $0) }
+    }
+    return values.sorted { $0.parameter.rawValue < $1.parameter.rawValue }
   }
 
   private func resumePoint(_ given: Resume) throws(GenesisError) -> ResumePoint {

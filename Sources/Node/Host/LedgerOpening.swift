@@ -57,7 +57,7 @@ struct LedgerOpening {
       return record
     }
     journal.discardRecovered()
-    guard isOfThisChain(records, identity, state, genesis) else {
+    guard isOfThisChain(records, identity, state) else {
       throw StoreError(
         .otherChain, "The journal in \(ledger) holds this node's votes on another chain.",
         advice: "Put back the genesis that they were for, or make a new home with `novation init`.")
@@ -88,10 +88,9 @@ struct LedgerOpening {
 
   /// Of the last own vote in the committee that the state names; an owner of a key is the same on every chain.
   private static func isOfThisChain(
-    _ records: [JournalRecord], _ identity: PublicKey, _ state: LedgerState, _ genesis: Genesis
+    _ records: [JournalRecord], _ identity: PublicKey, _ state: LedgerState
   ) -> Bool {
-    let committee = Committee(
-      chain: genesis.chain, epoch: state.clearing.committeeNumber, keys: state.clearing.validators.map(\.key))
+    let committee = Committee(of: state.clearing)
     let index = state.index(of: identity)
     for case .consensus(.vote(let vote)) in records.reversed() where vote.epoch == committee.epoch {
       return vote.voter == index && vote.verify(committee: committee, scheme: .ed25519)

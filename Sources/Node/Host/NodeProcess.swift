@@ -3,14 +3,14 @@
 import CLinux
 import Consensus
 import UnixSignals
-public import Clearing
+import Clearing
 import Glibc
 import Gossip
 import Ledger
 import Logging
 import NIOCore
 import NIOPosix
-import Primitives
+public import Primitives
 import Replica
 import ServiceLifecycle
 import Sodium

@@ -14,6 +14,7 @@ public import Primitives
 public import Replica
 public import Sodium
 import Storage
+import Synchronization
 import Threshold
 import Wire
 
@@ -98,6 +99,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     let since: Instant
   }
 
+  private let committeeVersion: Atomic<ProtocolVersion>
+  /// Those of the present committee, for checking transactions on any thread. The replica checks again what was checked under
+  /// others.
+  var rules: ProtocolRules { ProtocolRules(version: committeeVersion.load(ordering: .relaxed)) }
+
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsFile, states: StateKeeper, metrics: NodeMetrics, keptBlocks: UInt64?,
@@ -106,6 +112,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     self.replica = replica
     self.mayVote = mayVote
     numbering = replica.committee.epoch
+    committeeVersion = Atomic(replica.committee.protocolRules.version)
     self.store = store
     self.journal = journal
     self.loop = loop
@@ -279,15 +286,16 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private func perform(_ effect: Effect) {
     switch effect {
     case .persist, .rewriteJournal: break
-    case .send(let peer, let message): network?.send(message.wireBytes, to: Int(peer))
-    case .broadcast(let message): network?.broadcast(message.wireBytes)
+    case .send(let peer, let message):
+      network?.send(message.wireBytes, to: Int(peer), minimumVersion: message.minimumVersion)
+    case .broadcast(let message): network?.broadcast(message.wireBytes, minimumVersion: message.minimumVersion)
     case .publish(let observers, let message): for peer in observers { network?.send(message, to: Int(peer)) }
     case .dismiss(let peer, let reason): network?.dismiss(Int(peer), reason)
     case .rest(let peer, let until): network?.rest(Int(peer), until: until)
     case .dial(let contact): network?.dial(contact)
     case .expect(let nodes): network?.expect(nodes)
     case .check(let bytes, let peer): check(bytes, from: peer)
-    case .verify(let batch, let transactions): verify(batch, transactions)
+    case .verify(let batch, let transactions, let rules): verify(batch, transactions, rules)
     case .commit(let commit): self.commit(commit)
     case .loadBlocks(let peer, let height): load(from: height, for: peer)
     case .makeCheckpoint(let manifest): states.cut(manifest, at: replica.committedHeight, before: writer)
@@ -326,7 +334,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     log.notice(
       "the validators have changed",
       metadata: [
-        "committee": "\(replica.committee.epoch)", "validators": "\(members.count)",
+        "committee": "\(replica.committee.epoch)", "protocol": "\(replica.committee.protocolRules.version)",
+        "validators": "\(members.count)",
         "role": "\(index.map { "validator \($0)" } ?? "observer")", "height": "\(replica.finalHeight)",
       ])
     guard mayVote || index == nil else {
@@ -336,6 +345,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }
     if numbering != replica.committee.epoch {
       numbering = replica.committee.epoch
+      committeeVersion.store(replica.committee.protocolRules.version, ordering: .relaxed)
       // What came while this turn's effects were performed is of the former numbers as well.
       inbox.removeAll(where: \.namesPeer)
       recent.succeed()
@@ -376,19 +386,19 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   // MARK: Work that leaves the loop
 
-  private func verify(_ batch: Digest, _ transactions: [[UInt8]]) {
+  private func verify(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules) {
     let chain = replica.chain
     workers.runIfActive(eventLoop: loop) {
-      return transactions.map { TransactionCheck.run($0, chain: chain, scheme: .ed25519) }
+      return transactions.map { TransactionCheck.run($0, chain: chain, scheme: .ed25519, rules: rules) }
     }.whenSuccess { [self] inputs in feed(.verified(batch: batch, inputs)) }
   }
 
   /// What an observer handed in: whether it is worth a place in the lane.
   private func check(_ bytes: [UInt8], from peer: ValidatorIndex) {
     let chain = replica.chain
-    let (store, numbering) = (self.store, self.numbering)
+    let (store, numbering, rules) = (self.store, self.numbering, self.rules)
     workers.runIfActive(eventLoop: loop) { () -> TransactionInput? in
-      let input = TransactionCheck.run(bytes, chain: chain, scheme: .ed25519)
+      let input = TransactionCheck.run(bytes, chain: chain, scheme: .ed25519, rules: rules)
       guard input.signatureValid, let transaction = input.transaction else { return input }
       // A stranger may send again what anybody can read on the chain.
       let isKnown = (try? store.place(of: input.hash)).flatMap { $0 } != nil

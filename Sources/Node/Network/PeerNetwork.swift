@@ -341,16 +341,19 @@ public final class PeerNetwork: @unchecked Sendable {
   // MARK: Sending
 
   /// Queues a message; it leaves with the next `flush`.
-  public func send(_ message: [UInt8], to peer: Int) {
-    guard sessions.indices.contains(peer), let session = sessions[peer], session.isUp else { return }
+  /// VER-9: a peer that does not run `minimumVersion` gets nothing.
+  public func send(_ message: [UInt8], to peer: Int, minimumVersion: ProtocolVersion = 1) {
+    guard sessions.indices.contains(peer), let session = sessions[peer], session.isUp,
+      session.newestVersion >= minimumVersion
+    else { return }
     if session.pending.isEmpty { dirty.append(peer) }
     session.pending.append(message)
     if peer < validatorCount { traffic[peer].send(message) } else { observerTraffic.send(message) }
   }
 
   /// To every validator.
-  public func broadcast(_ message: [UInt8]) {
-    for peer in 0..<validatorCount { send(message, to: peer) }
+  public func broadcast(_ message: [UInt8], minimumVersion: ProtocolVersion = 1) {
+    for peer in 0..<validatorCount { send(message, to: peer, minimumVersion: minimumVersion) }
   }
 
   /// Ends the session with an observer, or with a validator that has no place for this one.

@@ -62,7 +62,7 @@ final class PricePublisher: @unchecked Sendable {
     let transaction = sign(observation, now: now)
     let bytes = transaction.wireBytes
     let input = TransactionInput(
-      hash: TransactionCheck.hash(of: bytes), transaction: transaction, signatureValid: true)
+      hash: TransactionCheck.hash(of: bytes), transaction: transaction, signatureValid: true, rules: host.rules)
     host.submitOwn(bytes, input)
   }
 

@@ -66,7 +66,7 @@ struct AdversaryTools {
     let hash = header.hash(chain: committee.chain)
     var other = proposal
     other.header = header
-    other.signature = signer.sign(Array("novation/propose/v1".utf8) + hash.bytes)
+    other.signature = signer.sign(Header.signingBytes(of: hash, under: committee.protocolRules))
     return other
   }
 }

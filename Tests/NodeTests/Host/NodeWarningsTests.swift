@@ -2,6 +2,7 @@
 
 import Clearing
 import Node
+import Primitives
 import Testing
 
 @Suite struct NodeWarningsTests {

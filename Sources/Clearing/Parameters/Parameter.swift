@@ -1,0 +1,120 @@
+// The numbers that a quorum of validators can change on a running network (VER-8 of docs/spec/versions.md).
+//
+// To add one, add a case and its terms. The command line, the API, the genesis file and the migration all read this list.
+
+public import Ledger
+public import Primitives
+public import Wire
+
+/// A network parameter. The raw value is its key in the state, and is never used for another one.
+public enum Parameter: UInt16, CaseIterable, Sendable {
+  case epochSeconds = 1
+  case rekeySeconds = 2
+
+  /// What a parameter means and which values it takes.
+  public struct Terms: Sendable {
+    public let summary: String
+    public let range: ClosedRange<Int64>
+    /// Its value until a genesis or a quorum says otherwise.
+    public let initial: Int64
+    /// The protocol version that introduced it.
+    public let since: ProtocolVersion
+  }
+
+  public var terms: Terms {
+    switch self {
+    case .epochSeconds:
+      Terms(summary: "Minimum length of an epoch, in seconds.", range: 0...86_400, initial: 30, since: 2)
+    case .rekeySeconds:
+      Terms(
+        summary: "How long resharing must fail before a lost group key is replaced, in seconds.", range: 1...604_800,
+        initial: 600, since: 2)
+    }
+  }
+
+  /// As commands, the API and genesis files spell it.
+  public var name: String { String(describing: self) }
+
+  public init?(name: String) {
+    guard let found = Self.allCases.first(where: { $0.name == name }) else { return nil }
+    self = found
+  }
+}
+
+extension Parameter: TableKey {
+  public func encode(to writer: inout WireWriter) { writer.write(rawValue) }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    guard let parameter = Parameter(rawValue: try reader.read()) else { throw reader.invalid("parameter") }
+    try reader.require(version: parameter.terms.since)
+    self = parameter
+  }
+}
+
+/// A parameter with a value, as a proposal or a genesis states it.
+public struct ParameterValue: Hashable, Sendable, WireCodable {
+  public var parameter: Parameter
+  public var value: Int64
+
+  public init(_ parameter: Parameter, _ value: Int64) {
+    self.parameter = parameter
+    self.value = value
+  }
+
+  /// Why the parameter cannot have this value; nil if it can.
+  public var fault: String? {
+    let range = parameter.terms.range
+    return range.contains(value)
+      ? nil : "\(parameter.name) is \(value), but must be from \(range.lowerBound) to \(range.upperBound)"
+  }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(parameter)
+    writer.write(value)
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    parameter = try Parameter(from: &reader)
+    value = try reader.read()
+  }
+}
+
+/// The value of a parameter in the state.
+public struct ParameterRecord: TableRecord, Hashable {
+  public var value: Int64
+  /// The first block with this value.
+  public var since: Height
+
+  init(value: Int64, since: Height) {
+    self.value = value
+    self.since = since
+  }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(value)
+    writer.write(since)
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    value = try reader.read()
+    since = try reader.readOrdinal()
+  }
+}
+
+extension ClearingHouse {
+  /// The present value. Before the migration has stored the parameter, the value that it will store.
+  public func parameter(_ parameter: Parameter) -> Int64 {
+    tables.parameters[parameter]?.value ?? initialParameters.first { $0.parameter == parameter }?.value
+      ?? parameter.terms.initial
+  }
+
+  /// VER-8: at the start of a block, the changes that earlier blocks approved take effect. A parameter has at most one.
+  mutating func stepParameters() {
+    guard tables.changes.count > 0 else { return }
+    for (id, record) in changes where record.approvedAt != nil {
+      guard case .parameter(let new) = record.change else { continue }
+      tables.parameters.put(ParameterRecord(value: new.value, since: totals.height), for: new.parameter)
+      tables.changes.remove(ChangeKey(id))
+    }
+  }
+}

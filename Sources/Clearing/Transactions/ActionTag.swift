@@ -1,0 +1,61 @@
+// The registry of actions: the first byte of each, and the protocol version that introduced it (VER-2 of docs/spec/versions.md).
+//
+// Encoding switches over `Action` and decoding over `ActionTag`, both without a default, so an action that lacks either does not
+// compile.
+
+public import Primitives
+
+public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
+  case place = 0
+  case cancel = 1
+  case amend = 2
+  case deposit = 3
+  case withdraw = 4
+  case closeWithdrawal = 5
+  case transfer = 6
+  case observe = 7
+  case list = 8
+  case setState = 9
+  case bid = 10
+  case backstop = 11
+  case fund = 12
+  case quote = 13
+  case protect = 14
+  case lease = 15
+  case createCombo = 16
+  case negotiate = 17
+  case delegate = 18
+  case revoke = 19
+  case proposeChange = 20
+  case approveChange = 21
+  case withdrawChange = 22
+  case postBond = 23
+  case releaseBond = 24
+  case reportEvidence = 25
+  case standby = 27
+  case report = 28
+  case trigger = 30
+  case linked = 31
+  case openSubAccount = 34
+  case transferPositions = 35
+  case acceptPositions = 36
+  case setMarginMode = 40
+  case placeInVolatility = 41
+  case withdrawFromSource = 210
+  case cancelWithdrawal = 211
+  case attest = 212
+  case setListingRule = 213
+
+  /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
+  /// in its decoder, with `WireReader.require(version:)`.
+  public var since: ProtocolVersion {
+    switch self {
+    case .place, .cancel, .amend, .deposit, .withdraw, .closeWithdrawal, .transfer, .observe, .list, .setState, .bid,
+      .backstop, .fund, .quote, .protect, .lease, .createCombo, .negotiate, .delegate, .revoke, .proposeChange,
+      .approveChange, .withdrawChange, .postBond, .releaseBond, .reportEvidence, .standby, .report, .trigger, .linked,
+      .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .placeInVolatility, .withdrawFromSource,
+      .cancelWithdrawal, .attest, .setListingRule:
+      1
+    }
+  }
+}

@@ -1,0 +1,63 @@
+// Everything in which protocol versions differ, as one value (VER-1 of docs/spec/versions.md).
+//
+// Code asks for a named rule, never for a version number. A rule that a released version has is never changed: replaying that
+// version's blocks must give the same state.
+
+/// Counts protocol versions from 1: what blocks mean, and what nodes say to each other.
+public typealias ProtocolVersion = UInt32
+
+/// The newest version that this program runs. It runs all earlier ones as well.
+public let newestProtocolVersion: ProtocolVersion = 2
+
+/// The behaviour of one protocol version.
+@frozen public struct ProtocolRules: Hashable, Sendable {
+  public let version: ProtocolVersion
+
+  @inlinable public init(version: ProtocolVersion) { self.version = version }
+
+  @inlinable public static var newest: ProtocolRules { ProtocolRules(version: newestProtocolVersion) }
+
+  /// Whether this version has an action, table, parameter or message that `first` introduced.
+  @inlinable public func includes(_ first: ProtocolVersion) -> Bool { version >= first }
+
+  // MARK: Consensus
+
+  /// VER-4: a header states its version in the extension slot.
+  @inlinable public var marksHeaders: Bool { includes(2) }
+  /// VER-5: what a leader's signature on a header begins with.
+  public var proposalDomain: String { includes(2) ? "novation/propose/v2" : "novation/propose/v1" }
+  /// VER-5: what first and fallback votes begin with.
+  public var ballotDomain: String { includes(2) ? "novation/vote/v2" : "novation/vote/v1" }
+  /// VER-5: what Finalize and Attest votes begin with. Proofs contain these votes, so released verifiers depend on it.
+  public var stateVoteDomain: String { "novation/vote/v1" }
+
+  /// ASYNC-10: blocks above a committee's last one get Finalize votes that count for order only.
+  @inlinable public var finalizesVoidBlocks: Bool { includes(2) }
+
+  /// TIME-1: the fallback vote for a backdated block waits.
+  @inlinable public var delaysBackdatedFallback: Bool { includes(2) }
+
+  // MARK: Dissemination
+
+  /// BOUND-1: a block that is too large to fetch is invalid.
+  @inlinable public var boundsBlockSize: Bool { includes(2) }
+
+  // MARK: Keys
+
+  /// A validator that a resharing left out may deal from a repaired share.
+  @inlinable public var dealsFromRepairedShares: Bool { includes(2) }
+
+  /// EPOCH-1: an epoch has a minimum length in time.
+  @inlinable public var epochsHaveMinimumLength: Bool { includes(2) }
+  /// REKEY-1 to REKEY-3: a group key that is lost is replaced.
+  @inlinable public var replacesLostGroupKey: Bool { includes(2) }
+
+  // MARK: Clearing
+
+  /// MARK-1: in the settlement window an expiry is marked on its expected settlement price.
+  @inlinable public var marksFollowSettlementMean: Bool { includes(2) }
+  /// AUCTION-1: an instrument cannot be held in volatility auctions for free.
+  @inlinable public var auctionsNeedTrades: Bool { includes(2) }
+  /// OUTFLOW-1: splitting a withdrawal across accounts does not avoid its delay.
+  @inlinable public var delaysWithdrawalsAcrossAccounts: Bool { includes(2) }
+}
