@@ -10,6 +10,8 @@ public import Wire
 public enum Parameter: UInt16, CaseIterable, Sendable {
   case epochSeconds = 1
   case rekeySeconds = 2
+  case auctionCooldownFactor = 10
+  case instantOutflowPercent = 11
 
   /// What a parameter means and which values it takes.
   public struct Terms: Sendable {
@@ -29,6 +31,14 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
       Terms(
         summary: "How long resharing must fail before a lost group key is replaced, in seconds.", range: 1...604_800,
         initial: 600, since: 2)
+    case .auctionCooldownFactor:
+      Terms(
+        summary: "Time after a volatility auction in which no other begins, in auction lengths.", range: 1...1_000,
+        initial: 9, since: 2)
+    case .instantOutflowPercent:
+      Terms(
+        summary: "What all owners together may withdraw without delay, in percent of custody.largeFrom.",
+        range: 0...1_000_000, initial: 100, since: 2)
     }
   }
 
