@@ -434,6 +434,30 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/parameters:
+    get:
+      operationId: getParameters
+      tags: [reads]
+      summary: "Network parameters, and the protocol versions that the chain has run"
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The parameters."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Parameters"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/oracle:
     get:
       operationId: getOracle
@@ -1129,7 +1153,7 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
     Conflict:
-      description: "The nonce was drawn outside the accepted window, the transaction has expired, or the node is no validator."
+      description: "The nonce was drawn outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), or the node is no validator."
       content:
         application/json:
           schema:
@@ -1918,6 +1942,57 @@ components:
           $ref: "#/components/schemas/Hash"
         consistency:
           type: string
+    Parameters:
+      type: object
+      required: [protocolVersion, parameters, activations, height, stateRoot, consistency]
+      properties:
+        protocolVersion:
+          type: integer
+        parameters:
+          type: array
+          description: "Empty under protocol version 1."
+          items:
+            $ref: "#/components/schemas/NetworkParameter"
+        activations:
+          type: array
+          description: "The versions after 1, oldest first."
+          items:
+            $ref: "#/components/schemas/Activation"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    NetworkParameter:
+      type: object
+      required: [name, value, minimum, maximum, since, summary]
+      properties:
+        name:
+          type: string
+        value:
+          type: integer
+        minimum:
+          type: integer
+        maximum:
+          type: integer
+        since:
+          type: integer
+          description: "The first block with this value."
+        summary:
+          type: string
+    Activation:
+      type: object
+      required: [version, height, committee]
+      properties:
+        version:
+          type: integer
+        height:
+          type: integer
+          description: "The block that migrated the state."
+        committee:
+          type: integer
+          description: "The first committee that runs the version."
     ListingRules:
       type: object
       required: [rules, height, stateRoot, consistency]
@@ -2576,7 +2651,7 @@ components:
       properties:
         code:
           type: ["string", "null"]
-          description: "As in a receipt; notConnected or notSynced where the node of a new validator does not follow yet; null where nothing stands in the way."
+          description: "As in a receipt; notActive before the upgrade that a change needs; notConnected or notSynced where the node of a new validator does not follow yet; null where nothing stands in the way."
         message:
           type: ["string", "null"]
         height:
@@ -2772,7 +2847,7 @@ components:
           type: integer
         kind:
           type: string
-          enum: [add, remove, replaceKey, address, data, upgrade]
+          enum: [add, remove, replaceKey, address, data, upgrade, parameter]
         summary:
           type: string
         proposer:

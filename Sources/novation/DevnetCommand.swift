@@ -37,6 +37,8 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(help: "Market seconds in a real one, 1 to 100000. (default: 1)") var clockRate: Int64?
     @Option(help: "Blocks after which the shares of the group key are renewed, at least 64. (default: 200)")
     var epochBlocks: UInt64?
+    @Option(help: "Protocol version of a new network; an older one lets you rehearse an upgrade. (default: the newest)")
+    var protocolVersion: UInt32?
     @Option(help: "Seed of the synthetic market. (default: 1)") var seed: UInt64?
     @Option(help: "Accounts that a new network begins with, to measure a large state: 600 bytes each. (default: 0)")
     var accounts: Int?
@@ -48,6 +50,10 @@ struct DevnetCommand: AsyncParsableCommand {
     func validate() throws {
       if let validators, !(1...31).contains(validators) { throw ValidationError("--validators is 1 to 31") }
       if let observers, !(0...64).contains(observers) { throw ValidationError("--observers is 0 to 64") }
+      if let protocolVersion, !(1...newestProtocolVersion).contains(protocolVersion) {
+        throw ValidationError(
+          "--protocol-version is \(protocolVersion), but must be from 1 to \(newestProtocolVersion).")
+      }
       if let epochBlocks, !(64...10_000_000).contains(epochBlocks) {
         throw ValidationError("--epoch-blocks is 64 to 10000000")
       }
@@ -85,6 +91,7 @@ struct DevnetCommand: AsyncParsableCommand {
         validators.map { $0 != devnet.validatorCount } ?? false
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
+        || protocolVersion != nil
         || protected
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
@@ -105,6 +112,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.clockStart = clockStart.flatMap(ISO8601.parse)
       options.clockRate = clockRate ?? options.clockRate
       options.epochBlocks = epochBlocks
+      options.protocolVersion = protocolVersion ?? newestProtocolVersion
       options.accounts = accounts ?? options.accounts
       options.listInstruments = !noInstruments
       options.isProtected = protected

@@ -11,6 +11,7 @@ struct QueryCommand: AsyncParsableCommand {
       Account.self, Position.self, Margin.self, Greeks.self, Order.self, Book.self, Instrument.self, Trade.self,
       Block.self, TransactionQuery.self,
       CertificateQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self, ListingRules.self,
+      ParametersQuery.self,
     ])
 
   struct Account: AsyncParsableCommand {

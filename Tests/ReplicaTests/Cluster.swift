@@ -25,6 +25,8 @@ final class Cluster {
     /// Whether there is a replica: to ask itself would copy all of it, and this is asked for each event.
     fileprivate(set) var isUp = false
     var life = 0
+    /// Of the program that it was started with.
+    var newestVersion = newestProtocolVersion
     var journal: [JournalRecord] = []
     var store = InMemoryStore()
     var receipts: [UInt64: Receipt] = [:]
@@ -105,7 +107,8 @@ final class Cluster {
 
   init(
     validators: Int = 4, seed: UInt64 = 1, listings: [Listing] = [], settings: ReplicaSettings = ReplicaSettings(),
-    epochBlocks: UInt64 = 0, accounts: Int = 4
+    epochBlocks: UInt64 = 0, accounts: Int = 4, version: ProtocolVersion = newestProtocolVersion,
+    parameters: [ParameterValue] = []
   ) {
     self.settings = settings
     random = SeededRandom(seed: seed)
@@ -124,7 +127,7 @@ final class Cluster {
       name: "cluster",
       validators: keys.enumerated().map {
         GenesisValidator(name: "v\($0.offset)", key: $0.element, host: "host", port: UInt16($0.offset + 1))
-      }, market: market, keys: KeyScheduleSettings(epochBlocks: epochBlocks))
+      }, market: market, keys: KeyScheduleSettings(epochBlocks: epochBlocks), version: version, parameters: parameters)
     for _ in 0..<validators { nodes.append(Node()) }
     for node in 0..<validators { start(node) }
   }
@@ -203,6 +206,7 @@ final class Cluster {
   func start(_ index: Int, amnesiac: Bool = false) {
     let node = nodes[index]
     node.life += 1
+    node.newestVersion = settings.newestVersion
     let chain = genesis.chain
     var clearing: ClearingHouse
     var tree = StateTree()
@@ -212,7 +216,7 @@ final class Cluster {
     var head: FinalBlock?
     var roots: [(height: Height, root: Digest)] = []
     if let stored = try? node.store.head() {
-      clearing = ClearingHouse(restoring: genesis.market, chain: chain)
+      clearing = ClearingHouse(restoring: genesis.market, chain: chain, parameters: genesis.initialParameters)
       var records: [RecordChange] = []
       try? node.store.records { table, key, value in
         var loader = LoadRecord(table: table, key: key, value: value)
@@ -234,7 +238,9 @@ final class Cluster {
         history = kept
       }
     } else {
-      clearing = ClearingHouse(genesis: genesis.market, chain: chain, validators: genesis.members)
+      clearing = ClearingHouse(
+        genesis: genesis.market, chain: chain, validators: genesis.members, version: genesis.version,
+        parameters: genesis.initialParameters)
       var changes: [RecordChange] = []
       clearing.sealGenesis(into: &changes)
       system.sealGenesis(into: &changes)
@@ -441,6 +447,7 @@ final class Cluster {
   }
 
   private func deliver(_ message: PeerMessage, from: Int, to: Int) {
+    guard nodes.indices.contains(to), message.minimumVersion <= nodes[to].newestVersion else { return }
     guard let delay = heldBack(message, from, to), let sent = forge(message, from, to) else { return }
     deliver(sent.wireBytes, from: from, to: to, after: delay)
   }

@@ -1,6 +1,7 @@
 // Whether a change of the validators would be refused, before anybody signs it.
 
 import Clearing
+import Consensus
 import Hummingbird
 import NIOCore
 import Primitives
@@ -10,7 +11,7 @@ import Wire
 
 /// Why a proposal, an approval or a withdrawal would be refused now.
 public struct RefusalDocument: Codable, Sendable {
-  /// As in a receipt, or "notConnected" or "notSynced" for a new validator's node; null where nothing stands in the way.
+  /// As in a receipt, "notActive" before an upgrade, or "notConnected" or "notSynced" for a new validator's node; null where nothing stands in the way.
   @Nullable public var code: String?
   @Nullable public var message: String?
   public var height: UInt64
@@ -30,18 +31,25 @@ extension APIServer {
       throw APIError.malformed(
         "action is no action", hint: "Give the canonical bytes of a change's proposal, approval or withdrawal as hex.")
     }
-    do { _ = try WireReader.decode(Action.self, from: bytes, rules: host.rules) } catch {
-      if case .needsVersion(let version) = error.reason { throw APIError.notActive(version, under: host.rules) }
-    }
     return APIResponse.json(
       try await read(try ReadOptions(request)) { [host] replica, point in
         let refusal =
-          replica.clearing.refusal(of: action, by: signer).map { (code: $0.name, message: $0.message) }
+          Self.premature(bytes, under: replica.committee.protocolRules)
+          ?? replica.clearing.refusal(of: action, by: signer).map { (code: $0.name, message: $0.message) }
           ?? Self.unready(action, replica, host)
         return RefusalDocument(
           code: refusal?.code, message: refusal?.message, height: point.height, stateRoot: point.stateRoot,
           consistency: point.consistency)
       })
+  }
+
+  /// VER-2
+  private static func premature(_ action: [UInt8], under rules: ProtocolRules) -> (code: String, message: String)? {
+    do { _ = try WireReader.decode(Action.self, from: action, rules: rules) } catch {
+      guard case .needsVersion(let version) = error.reason else { return nil }
+      return ("notActive", "This needs protocol version \(version), but the network runs version \(rules.version).")
+    }
+    return nil
   }
 
   /// Blocks that a node may lack and still take part in the next key generation.

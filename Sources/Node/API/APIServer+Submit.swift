@@ -103,7 +103,12 @@ extension APIServer {
     guard let transaction = input.transaction else {
       var reason = "not a transaction"
       do { _ = try WireReader.decode(Transaction.self, from: bytes, rules: input.rules) } catch {
-        if case .needsVersion(let version) = error.reason { throw APIError.notActive(version, under: input.rules) }
+        if case .needsVersion(let version) = error.reason {
+          throw APIError(
+            .conflict, "notActive",
+            "the transaction needs protocol version \(version), but the network runs version \(input.rules.version)",
+            hint: "Send it after the upgrade; `novation status` shows the version.")
+        }
         reason = "\(error)"
       }
       throw APIError.malformed("transaction: \(reason)", hint: "See docs/openapi.yaml for the encoding.")
@@ -185,15 +190,6 @@ extension APIServer {
       throw APIError.malformed(error.description, hint: "Use decimal strings and listed underlyings.")
     }
     return APIResponse.text("{\"accepted\":true}\n")
-  }
-}
-
-extension APIError {
-  /// VER-2: the request uses something of a protocol version that the network has not activated.
-  static func notActive(_ version: ProtocolVersion, under rules: ProtocolRules) -> APIError {
-    APIError(
-      .conflict, "notActive", "this needs protocol version \(version), but the network runs version \(rules.version)",
-      hint: "Send it after the upgrade is active; `novation status` shows the version.")
   }
 }
 

@@ -129,6 +129,7 @@ struct APIServer: Sendable {
     router.get("/v1/orders/{id}") { request, context in try await order(request, context) }
     router.get("/v1/withdrawals") { request, _ in try await withdrawals(request) }
     router.get("/v1/withdrawals/{number}") { request, context in try await withdrawal(request, context) }
+    router.get("/v1/parameters") { request, _ in try await parameters(request) }
     router.get("/v1/listing-rules") { request, _ in try await listingRules(request) }
     router.get("/v1/oracle") { request, _ in try await oracle(request) }
     router.get("/v1/liquidations") { request, _ in try await liquidations(request) }

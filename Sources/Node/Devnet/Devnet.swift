@@ -23,6 +23,7 @@ public struct DevnetOptions: Sendable {
   public var clockRate: Int64 = 1
   /// Blocks after which the shares of the group key are renewed; nil for the default.
   public var epochBlocks: UInt64?
+  public var protocolVersion: ProtocolVersion = newestProtocolVersion
   /// List options and futures of the synthetic market at genesis.
   public var listInstruments = true
   /// Accounts besides those of the traders, with money and with keys that trade for them: some 600 bytes of state each.
@@ -115,7 +116,7 @@ public struct Devnet: Sendable {
       accounts: funded, instruments: [], risk: options.isProtected ? .init(surfaceMovePpm: 150_000) : nil, fees: nil,
       liquidation: options.isProtected ? funds : nil,
       keys: options.epochBlocks.map { .init(epochBlocks: $0) }, trading: options.isProtected ? bands : nil,
-      protocolVersion: newestProtocolVersion)
+      protocolVersion: options.protocolVersion)
     if options.listInstruments {
       file.instruments = SyntheticListing.instruments(from: start).map {
         GenesisFile.Instrument(name: $0.name, tick: $0.tick, lot: $0.lot)

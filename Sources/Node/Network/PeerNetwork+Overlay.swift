@@ -13,7 +13,8 @@ extension NodeAddress {
   init?(_ address: SocketAddress?, port: Int) {
     let port = UInt16(truncatingIfNeeded: port)
     switch address {
-    case .v4(let address): self.init(withUnsafeBytes(of: address.address.sin_addr) { Array($0) }, port: port)
+    // After family and port of a `sockaddr_in`.
+    case .v4(let address): self.init(withUnsafeBytes(of: address.address) { Array($0[4..<8]) }, port: port)
     // After family, port and flow of a `sockaddr_in6`.
     case .v6(let address): self.init(withUnsafeBytes(of: address.address) { Array($0[8..<24]) }, port: port)
     default: return nil

@@ -1,0 +1,30 @@
+// `novation query parameters`.
+
+import ArgumentParser
+import Node
+
+struct ParametersQuery: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "parameters", abstract: "Network parameters, with their values and ranges.",
+    discussion: "A quorum of validators changes one with `novation validator propose parameter`.")
+
+  @OptionGroup var query: QueryOptions
+
+  func run() async throws { query.print(try await query.read(RequestPath("parameters")), Self.render) }
+
+  private static func render(_ document: JSONValue, _ style: Style) -> String {
+    let parameters = document["parameters"]?.array ?? []
+    guard !parameters.isEmpty else {
+      return "no parameters: they begin with protocol version 2, and the network runs version "
+        + "\(printable(document.text("protocolVersion")))\n"
+    }
+    var table = TextTable([.init("NAME"), .init("VALUE", .right), .init("RANGE"), .init("SINCE BLOCK", .right)])
+    var legend = "\n"
+    for parameter in parameters {
+      let range = "\(parameter.text("minimum")) to \(parameter.text("maximum"))"
+      table.add([parameter.text("name"), parameter.text("value"), range, parameter.text("since")].map { .init($0) })
+      legend += printable("\(parameter.text("name")): \(parameter.text("summary"))") + "\n"
+    }
+    return table.render(style: style) + legend
+  }
+}
