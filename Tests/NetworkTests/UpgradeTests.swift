@@ -40,10 +40,10 @@ extension NetworkTests {
       kill(number, SIGTERM)
       #expect(Moment.wait(10) { !Devnet.isAlive(number) })
       let arguments = ["--config", "\(directory)/node3/novation.toml"]
-      let old = Program.run(["start", "--check"] + arguments, home: folder.directory)
+      let old = Program.run(["start", "--check", "--claimed-version", "1"] + arguments, home: folder.directory)
       #expect(
         old.code == 0 && old.output.contains("but block \(from) and those after it follow version 2"), old.summary)
-      let new = Program.run(["start", "--check", "--claimed-version", "2"] + arguments, home: folder.directory)
+      let new = Program.run(["start", "--check"] + arguments, home: folder.directory)
       #expect(new.code == 0 && !new.output.contains("version 2"), new.summary)
       #expect(Program.run(["devnet", "restart", "--dir", directory, "--node", "3"], home: folder.directory).code == 0)
     }
@@ -54,7 +54,7 @@ extension NetworkTests {
         folder.remove()
       }
       let blocks = Package.commands(in: "docs/OPERATIONS.md", section: "## Upgrade")
-      try #require(blocks.count == 5, "the page has other commands than this test looks at")
+      try #require(blocks.count == 6, "the page has other commands than this test looks at")
       var from = 0
       for (place, block) in blocks.enumerated() {
         let result = try run(block)
@@ -65,6 +65,10 @@ extension NetworkTests {
             api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [2, 2, 2, 1]
           }
           #expect(isKnown, result.summary)
+          let early = try run(
+            "novation validator propose parameter epochSeconds 60 --key $D/node0/identity.key --socket $D/node0/novation.sock"
+          )
+          #expect(early.code == 1 && early.error.contains("needs protocol version 2"), early.summary)
         case 2:
           from = api(0).status["upgrade"]["from"].integer
           #expect(from > 0 && result.output.contains("version 2 of the protocol from block \(from) on"), result.summary)
@@ -75,11 +79,19 @@ extension NetworkTests {
           try expectCheckToTell(from)
         case 3:
           let check = Program.run(
-            ["start", "--check", "--config", "\(directory)/node3/novation.toml"], home: folder.directory)
+            ["start", "--check", "--claimed-version", "1", "--config", "\(directory)/node3/novation.toml"],
+            home: folder.directory)
           #expect(check.code == 1 && check.error.contains("install a newer novation"), check.summary)
           #expect(log(3).contains("block \(from) and those after it follow version 2"), logs())
           #expect(api(0).status["protocolVersion"].integer == 2 && api(0).height >= from)
           #expect(api(0).status["upgrade"] == .null)
+        case 5:
+          let isSet = Moment.wait(10) {
+            api(3).get("/v1/parameters").json["parameters"].list.contains {
+              $0["name"].text == "epochSeconds" && $0["value"].integer == 60
+            }
+          }
+          #expect(isSet && result.output.contains("rekeySeconds"), result.summary)
         default: break
         }
       }
@@ -95,7 +107,8 @@ extension NetworkTests {
       #expect(Set(roots).count == 1 && roots[0].count == 64, "block \(stored): \(roots)\n\(logs())")
       // The former program does not touch what the new one wrote.
       Program.run(["devnet", "down", "--dir", directory], home: folder.directory)
-      let former = Program.run(["start", "--config", "\(directory)/node3/novation.toml"], home: folder.directory)
+      let former = Program.run(
+        ["start", "--claimed-version", "1", "--config", "\(directory)/node3/novation.toml"], home: folder.directory)
       #expect(former.code != 0 && former.error.contains("install a newer novation"), former.summary)
     }
   }
