@@ -42,6 +42,8 @@ public enum PeerMessage: Sendable {
   /// H4: asks for the same number back, and gives it back when everything that the sender promised before is durable.
   indirect case echo(Echo)
   case echoed(Instant)
+  /// Which shares of the group key the sender holds, and the repair of a lost one.
+  indirect case repair(RepairMessage)
 }
 
 /// A share that no vote carries.
@@ -135,6 +137,7 @@ extension PeerMessage {
     case .lane(.getBatches), .lane(.getTip), .lane(.tip), .readProbe, .tip, .getBlocks, .nonces,
       .share, .transaction, .overlay, .echo, .getState, .state:
       .none
+    case .repair: .none
     case .echoed: .unhurried
     case .bound(_, let message): message.promise
     case .consensus, .lane, .readAnswer: .binding
@@ -150,6 +153,7 @@ extension PeerMessage {
     case .consensus, .lane, .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .nonces, .certificate, .share,
       .transaction, .overlay, .getState, .state, .echo, .echoed:
       1
+    case .repair: RepairMessage.minimumVersion
     case .bound(_, let message): message.minimumVersion
     }
   }
@@ -226,6 +230,9 @@ extension PeerMessage: WireCodable {
     case .echoed(let sent):
       writer.write(UInt8(17))
       writer.write(sent)
+    case .repair(let message):
+      writer.write(UInt8(20))
+      writer.write(message)
     case .getState(let query):
       writer.write(UInt8(18))
       writer.write(query)
@@ -240,7 +247,7 @@ extension PeerMessage: WireCodable {
   /// Whether it means something only to the committee that it was said in: it counts members by their places.
   var isOfCommittee: Bool {
     switch self {
-    case .consensus, .lane, .nonces, .share, .echo: true
+    case .consensus, .lane, .nonces, .share, .repair, .echo: true
     case .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .certificate, .transaction, .overlay, .bound, .echoed,
       .getState, .state:
       false
@@ -289,6 +296,7 @@ extension PeerMessage: WireCodable {
     case 8: .nonces(try NonceBatch(from: &reader))
     case 10: .share(try LateShare(from: &reader))
     case 13: .echo(try Echo(from: &reader))
+    case 20: .repair(try RepairMessage(from: &reader))
     default: nil
     }
   }

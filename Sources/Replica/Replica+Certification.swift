@@ -41,6 +41,7 @@ extension Replica {
 
   mutating func greet(_ peer: ValidatorIndex, into effects: inout [Effect]) {
     if certifier.connected.indices.contains(Int(peer)) { certifier.connected[Int(peer)] = true }
+    repair.repeatStatus()
     for batch in certifier.announcements(after: consensus.view) {
       effects.append(.send(to: peer, bound(.nonces(batch))))
     }
@@ -50,6 +51,7 @@ extension Replica {
     guard certifier.connected.indices.contains(Int(peer)) else { return }
     certifier.connected[Int(peer)] = false
     certifier.choice.forget(Participant(peer) + 1)
+    repair.roster.reset(peer)
     // T4: a machine that comes back from a snapshot finds all its sessions dead.
     if committee.n > 1, !certifier.connected.contains(true) { discardNonces(into: &effects) }
   }
@@ -192,6 +194,7 @@ extension Replica {
     if let last = certifier.attendedTo, last == (height, view) { return }
     if certifier.attendedTo?.height != height {
       adoptKeys()
+      followSharings(at: now.monotonic, into: &effects)
       for late in certifier.collector.missing(through: finalView.subtracting(Certifier.missedAfter) ?? 0) {
         certifier.choice.missed(late)
       }

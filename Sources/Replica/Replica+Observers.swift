@@ -270,12 +270,13 @@ extension PeerMessage {
   static let kindOfBlocks: UInt8 = 7
 
   /// What validators alone say to each other, or `bound`, and tell whoever is connected of their tips and certificates.
-  static func isOfCommittee(_ kind: UInt8) -> Bool { [1, 2, 4, 5, 8, 9, 10, 12, 13, 17].contains(kind) }
+  static func isOfCommittee(_ kind: UInt8) -> Bool { [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20].contains(kind) }
 
   /// O2: what an observer listens to. It takes no part in agreement or lanes.
   var isForObservers: Bool {
     switch self {
     case .readAnswer, .tip, .blocks, .certificate, .overlay, .state: true
+    case .repair: false
     case .consensus, .lane, .readProbe, .getBlocks, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
       false
     }

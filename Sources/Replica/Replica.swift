@@ -255,6 +255,7 @@ public struct Replica {
   /// In amnesia this node's lane waits until its votes are safe again.
   var isLaneSuspended: Bool
   var certifier: Certifier
+  var repair: ShareRepair
   var docket = Docket()
   var consensusWake: Instant?
   var lanesWake: Instant?
@@ -277,6 +278,9 @@ public struct Replica {
     public var malformedMessages: UInt64 = 0
     /// Reports of misbehaviour that this node has sent (J8).
     public var evidenceReported: UInt64 = 0
+    /// Own shares that were repaired, and answers to other validators' repair requests.
+    public var sharesRepaired: UInt64 = 0
+    public var repairsAnswered: UInt64 = 0
     /// Of observers: messages that they must not send or beyond their allowance, transactions taken and not taken, and
     /// how many were dismissed.
     public var observerMessagesRefused: UInt64 = 0
@@ -314,6 +318,8 @@ public struct Replica {
     self.system = system
     self.tree = tree
     certifier = Certifier(secrets: secrets, index: index, validators: keys.count, bootId: bootId)
+    repair = ShareRepair(
+      chain: chain, index: index, validators: keys.count, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat)
 
     let base = Self.baseBlock(chain: chain, root: tree.root, epoch: committee.epoch, recovery: recovery)
     blocks[base.hash] = base
@@ -400,6 +406,7 @@ public struct Replica {
       serveObservers(at: now.monotonic, into: &effects)
     case .checked(let bytes, let input, let peer): takeIn(bytes, input, from: peer, at: now, into: &effects)
     case .connected(let peer):
+      repair.roster.reset(peer)
       connected(peer, at: now, into: &effects)
       introduce(to: peer, into: &effects)
     case .disconnected(let peer): dismiss(peer, into: &effects)
@@ -445,6 +452,7 @@ public struct Replica {
   }
 
   mutating func start(at now: Moment, into effects: inout [Effect]) {
+    repair.begin(index: index, validators: committee.n)
     for (height, root) in recentRoots { stepConsensus(.finalRoot(height: height, stateRoot: root), at: now) }
     recentRoots = []
     // The ledger's cut first: what it holds is neither announced nor fetched again.
@@ -478,6 +486,7 @@ public struct Replica {
       retryVerdicts(at: now)
       attendToObservers(at: now.monotonic, into: &effects)
     }
+    attendToShares(at: now.monotonic, into: &effects)
     serveValidators(at: now.monotonic, into: &effects)
     askForBlocks(at: now.monotonic, into: &effects)
   }
@@ -510,6 +519,7 @@ public struct Replica {
       message = own
     }
     guard index != nil || message.isForObservers else { return }
+    noteActivity(message, from: peer, at: now.monotonic)
     switch message {
     case .consensus(let message): stepConsensus(.message(from: peer, message), at: now)
     case .lane(let message): stepLanes(.message(from: peer, message), at: now)
@@ -531,6 +541,7 @@ public struct Replica {
       serve(peer, at: now.monotonic, into: &effects)
     case .state(let query, let bytes): take(bytes, for: query, from: peer, at: now.monotonic, into: &effects)
     case .nonces(let batch): take(batch, from: peer)
+    case .repair(let message): take(message, from: peer, at: now.monotonic, into: &effects)
     case .certificate(let certificate):
       // Whoever sends the blocks also sends what these lacked.
       guard certificate.height > certifier.highestCertified || peer == feed.peer,

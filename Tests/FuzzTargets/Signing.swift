@@ -20,6 +20,8 @@ struct SigningSample: Sendable {
   /// Of the three signers of the plan, in its order.
   private(set) var shares: [[UInt8]] = []
   let certificate: GroupCertificate
+  /// The secret shares of the first three participants.
+  private(set) var secrets: [SecretBytes] = []
 
   static let made: SigningSample = {
     guard let sample = SigningSample() else { preconditionFailure("three of four sign") }
@@ -55,6 +57,7 @@ struct SigningSample: Sendable {
     var signers: [ThresholdSigner] = []
     for place in 0..<3 {
       guard let share = parties[place].share(state) else { return nil }
+      secrets.append(share.withBytes { SecretBytes(copying: $0) })
       let signer = ThresholdSigner(
         keyEpoch: 1, participant: Participant(place + 1), threshold: 3, participants: 4, groupKey: keys.groupKey,
         share: share, seed: Self.secret(UInt8(40 + place)), bootId: 7)

@@ -99,8 +99,8 @@ struct Certifier {
       if keys.count > 3 { keys.removeFirst() }
       drop { $0 >= new.epoch }
     }
-    guard signer(of: new.epoch) == nil, let own, let expected = new.publicShare(of: own),
-      let share = keeper.share(of: new.epoch), share.timesBase() == expected, let source
+    guard signer(of: new.epoch) == nil, let own, let source, let share = keeper.share(of: new.epoch),
+      share.timesBase() == new.verificationShare(of: own)
     else { return }
     signers.append(
       ThresholdSigner(

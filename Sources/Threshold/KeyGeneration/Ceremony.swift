@@ -10,8 +10,7 @@ public struct GroupKeys: Hashable, Sendable, WireCodable {
   public var epoch: Epoch
   public var groupKey: PublicKey
   public var threshold: UInt16
-  /// The public share of participant i + 1; nil for one that got no share and is left out of signing until the next
-  /// resharing.
+  /// The public share of participant i + 1; nil for one that the key generation left out (see `verificationShare`).
   public var publicShares: [PointEncoding?]
 
   public init(epoch: Epoch, groupKey: PublicKey, threshold: UInt16, publicShares: [PointEncoding?]) {
@@ -114,13 +113,16 @@ public struct Ceremony: Sendable {
   /// those who are left, all of whom are needed then: one liar among them that falls silent takes it away for ever. Nobody new
   /// becomes a validator without having proven that it holds its share.
   public let required: [Participant]
+  /// SHARE-5: a member without a public share may deal from its repaired share.
+  public let dealsFromRepairedShares: Bool
   public let id: Digest
 
   /// Nil if the numbers do not fit: a threshold outside 1...recipients, no or too many participants, or holders that are
   /// not as many as the old key has shares. `excused`: holders that are not waited for any more.
   public init?(
     chain: Digest, epoch: Epoch, attempt: UInt32 = 0, source: Source, dealers: [PublicKey], recipients: [PublicKey],
-    threshold: Int, windows: CeremonyWindows = CeremonyWindows(), excused: [PublicKey] = []
+    threshold: Int, windows: CeremonyWindows = CeremonyWindows(), excused: [PublicKey] = [],
+    dealsFromRepairedShares: Bool = false
   ) {
     guard (1...Frost.participantsMax).contains(recipients.count), (1...recipients.count).contains(threshold),
       (1...Frost.participantsMax).contains(dealers.count)
@@ -137,6 +139,7 @@ public struct Ceremony: Sendable {
     self.recipients = recipients
     self.threshold = threshold
     self.windows = windows
+    self.dealsFromRepairedShares = dealsFromRepairedShares
     required = Self.required(source, excused: excused, dealers: dealers, recipients: recipients)
     var writer = WireWriter()
     writer.write(chain)
@@ -180,13 +183,13 @@ public struct Ceremony: Sendable {
   /// What C[0] of a dealer must be: nil where it is the dealer's choice.
   func constantTerm(of dealer: Participant) -> PointEncoding? {
     guard case .resharing(let old) = source else { return nil }
-    return old.publicShare(of: dealer)
+    return dealsFromRepairedShares ? old.verificationShare(of: dealer) : old.publicShare(of: dealer)
   }
 
   /// A dealer of a resharing holds a share.
   func mayDeal(_ dealer: Participant) -> Bool {
     guard dealer > 0, Int(dealer) <= dealers.count else { return false }
-    if case .resharing(let old) = source { return old.publicShare(of: dealer) != nil }
+    if case .resharing(let old) = source { return dealsFromRepairedShares || old.publicShare(of: dealer) != nil }
     return true
   }
 

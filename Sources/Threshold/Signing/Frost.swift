@@ -56,8 +56,8 @@ public struct LagrangeCoefficients: Sendable {
   public let participants: [Participant]
   public let values: [Scalar25519]
 
-  /// Throws unless the participants ascend strictly from above zero.
-  public init(_ participants: [Participant]) throws(FrostError) {
+  /// Throws unless the participants ascend strictly from above zero. `index`: where to interpolate, if not at zero.
+  public init(_ participants: [Participant], at index: Participant = 0) throws(FrostError) {
     guard Frost.areOrdered(participants) else { throw .invalidParticipants }
     self.participants = participants
     var numerators: [Scalar25519] = []
@@ -65,7 +65,7 @@ public struct LagrangeCoefficients: Sendable {
     for own in participants {
       var (numerator, denominator) = (SmallProduct(), SmallProduct())
       for other in participants where other != own {
-        numerator.multiply(by: Int32(other))
+        numerator.multiply(by: Int32(other) - Int32(index))
         denominator.multiply(by: Int32(other) - Int32(own))
       }
       numerators.append(numerator.value)

@@ -133,7 +133,7 @@ public struct ShareCollector: Sendable {
       }
       var publicShares: [EdwardsPoint] = []
       for entry in plan.entries {
-        guard let encoded = keys.publicShare(of: entry.participant), let point = EdwardsPoint(encoded) else {
+        guard let encoded = keys.verificationShare(of: entry.participant), let point = EdwardsPoint(encoded) else {
           return nil
         }
         publicShares.append(point)

@@ -180,7 +180,8 @@ public struct SignerChoice: Sendable {
     for place in standings.indices {
       let participant = Participant(truncatingIfNeeded: place + 1)
       let standing = standings[place]
-      guard keys.publicShare(of: participant) != nil, standing.excludedIn != keys.epoch,
+      // SHARE-5: one without a public share announces commitments once its share is repaired.
+      guard place < keys.publicShares.count, standing.excludedIn != keys.epoch,
         let pool = standing.pools.first(where: { $0.keyEpoch == keys.epoch }),
         let commitment = pool.commitment(for: view)
       else { continue }

@@ -1,0 +1,101 @@
+// Connects `ShareRepair` to the replica's state and effects.
+
+import Consensus
+public import Primitives
+import Threshold
+
+extension Replica {
+  /// Who votes and who holds a share, as far as this node knows at `now` on its monotonic clock.
+  public func readiness(at now: Instant) -> CommitteeReadiness {
+    let schedule: KeySchedule = system.finalKeys
+    let own: Int? = index.map { Int($0) }
+    let roster: PeerRoster = repair.roster
+    func holders(of sharing: ShareRepair.Sharing) -> CommitteeReadiness.Holders {
+      let keys: GroupKeys = sharing.group.keys
+      let states: [ShareState] = committee.keys.indices.map { peer in
+        if peer == own { return sharing.isHeld ? .held : .missing }
+        guard own != nil, isInSync else { return .unknown }
+        // A node of version 1 cannot repair, so one that signs has also kept what it was dealt for the next epoch.
+        if let epoch = keyEpoch, roster.signsWithoutStatus(peer, in: epoch, at: now) {
+          return keys.publicShares[peer] == nil ? .missing : .held
+        }
+        return roster.share(of: peer, in: sharing.group.hash, at: now)
+      }
+      return CommitteeReadiness.Holders(threshold: Int(keys.threshold), states: states)
+    }
+    return CommitteeReadiness(
+      own: own, isInSync: isInSync, quorum: committee.quorum,
+      voting: committee.keys.indices.map { $0 == own ? isVoting : roster.isVoting($0, at: now) },
+      active: repair.active.map { holders(of: $0) }, next: repair.next.map { holders(of: $0) },
+      awaitsFirstKey: schedule.settings.isOn && schedule.active == nil,
+      isChanging: isCommitteeOver || schedule.successors != nil)
+  }
+
+  /// A validator that has just started is not behind yet, because nobody has told it how far the chain is.
+  private var isInSync: Bool { !isBehind && (index == nil || catchUp.told >= min(committee.f + 1, committee.n - 1)) }
+
+  private var isVoting: Bool { isInSync && !consensus.isAmnesiac }
+
+  /// After each final block. Sharings for another committee are numbered by its indices, so they are left out.
+  mutating func followSharings(at now: Instant, into effects: inout [Effect]) {
+    guard !isCommitteeOver else { return repair.follow(active: nil, next: nil) }
+    let schedule: KeySchedule = system.finalKeys
+    var next: GroupKeys? = schedule.pending
+    // A share can be lost between its proof of life and the end of the ceremony.
+    if case .life(let result)? = schedule.running?.phase { next = result }
+    repair.follow(active: schedule.active, next: schedule.successors == nil ? next : nil)
+    attendToShares(at: now, into: &effects)
+  }
+
+  /// On every tick, and whenever the sharings or their holders may have changed.
+  mutating func attendToShares(at now: Instant, into effects: inout [Effect]) {
+    guard index != nil, system.keys.settings.isOn, settings.newestVersion >= RepairMessage.minimumVersion else {
+      return
+    }
+    var actions: [ShareRepair.Action] = []
+    repair.announce(isVoting: isVoting, at: now, into: &actions)
+    repair.request(seeds: certifier.source, at: now, into: &actions)
+    perform(actions, into: &effects)
+  }
+
+  mutating func take(
+    _ message: RepairMessage, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
+  ) {
+    var actions: [ShareRepair.Action] = []
+    switch message {
+    case .status(let status): repair.roster.note(status, from: peer, at: now)
+    case .answer(let answer): repair.take(answer, from: peer, into: &actions)
+    case .request(let request):
+      guard let answer = repair.answer(request, from: peer, at: now) else { return }
+      counters.repairsAnswered &+= 1
+      actions.append(.send(.answer(answer), to: peer))
+    }
+    perform(actions, into: &effects)
+    attendToShares(at: now, into: &effects)
+  }
+
+  /// SHARE-6: the evidence that a peer votes and signs, in messages of every version.
+  mutating func noteActivity(_ message: PeerMessage, from peer: ValidatorIndex, at now: Instant) {
+    switch message {
+    case .consensus(.vote(let vote)) where vote.voter == peer && vote.kind != .attest:
+      repair.roster.note(voteIn: vote.view, from: peer, ownView: consensus.view, at: now)
+    case .nonces(let batch): repair.roster.note(noncesOf: batch.keyEpoch, from: peer)
+    default: break
+    }
+  }
+
+  private mutating func perform(_ actions: [ShareRepair.Action], into effects: inout [Effect]) {
+    for action in actions {
+      switch action {
+      case .send(let message, let peer): effects.append(.send(to: peer, bound(.repair(message))))
+      case .broadcast(let message): effects.append(.broadcast(bound(.repair(message))))
+      case .blame(let peer): effects.append(.report(peer, "a wrong contribution to a share repair"))
+      case .restored:
+        effects.append(.keepSecrets(certifier.keeper.contents))
+        counters.sharesRepaired &+= 1
+        // The signer and this node's part in a resharing under way are made again, with the share.
+        (certifier.attendedTo, certifier.party) = (nil, nil)
+      }
+    }
+  }
+}

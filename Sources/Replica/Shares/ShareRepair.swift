@@ -1,0 +1,165 @@
+// The share repair state machine of one validator in one committee: tracks which shares it lacks, asks for them, and
+// helps others (SHARE-1 to SHARE-4 of docs/spec/share-repair.md). The arithmetic is in `Threshold/Repair`.
+
+import Primitives
+import Sodium
+import Threshold
+
+struct ShareRepair {
+  enum Action {
+    case send(RepairMessage, to: ValidatorIndex)
+    case broadcast(RepairMessage)
+    /// The keeper has a new share, which must be durable before it is used.
+    case restored
+    /// This helper's answer was provably wrong.
+    case blame(ValidatorIndex)
+  }
+
+  /// A sharing in which this node should hold a share.
+  struct Sharing {
+    let group: RepairGroup
+    var isHeld: Bool = false
+  }
+
+  /// SHARE-2: requests answered per peer and second.
+  private static let answersPerSecond: Int = 4
+  /// SHARE-4: between the starts of two attempts; within the helpers' rate limit.
+  private static let attemptInterval: Instant = 300 * Duration64.millisecond
+  /// SHARE-4: the wait for answers doubles after every second timeout, within these bounds.
+  private static let timeoutMin: Instant = Duration64.second
+  private static let timeoutMax: Instant = 8 * Duration64.second
+
+  /// The sharing that signs, and the one that will.
+  private(set) var active: Sharing?
+  private(set) var next: Sharing?
+  var roster: PeerRoster
+
+  private let chain: Digest
+  private let own: Participant?
+  private let keeper: ShareKeeper
+  private let heartbeat: Instant
+  private var attempt: (state: RepairAttempt, deadline: Instant)?
+  private var choice: HelperChoice = HelperChoice()
+  private var attemptsBegun: Int = 0
+  private var timeouts: Int = 0
+  private var nextAttemptAt: Instant = .min
+  private var answered: [(windowEnd: Instant, count: Int)]
+  private var told: (status: ShareStatus, at: Instant)?
+
+  /// - Parameter index: nil for an observer, which does nothing here.
+  init(chain: Digest, index: ValidatorIndex?, validators: Int, keeper: ShareKeeper, heartbeat: Instant) {
+    self.chain = chain
+    self.keeper = keeper
+    self.heartbeat = heartbeat
+    own = index.map { Participant($0) + 1 }
+    roster = PeerRoster(validators: validators, heartbeat: heartbeat)
+    answered = Array(repeating: (.min, 0), count: validators)
+  }
+
+  /// A committee begins: nothing that was known by the indices of the former one holds.
+  mutating func begin(index: ValidatorIndex?, validators: Int) {
+    self = ShareRepair(chain: chain, index: index, validators: validators, keeper: keeper, heartbeat: heartbeat)
+  }
+
+  private var sharings: [Sharing] { [active, next].compactMap { $0 } }
+
+  /// After each final block: this committee's sharings in the final state.
+  mutating func follow(active activeKeys: GroupKeys?, next nextKeys: GroupKeys?) {
+    (active, next) = (activeKeys.map { sharing(of: $0) }, nextKeys.map { sharing(of: $0) })
+    if let group = attempt?.state.group, !sharings.contains(where: { $0.group === group && !$0.isHeld }) {
+      attempt = nil
+    }
+  }
+
+  private func sharing(of keys: GroupKeys) -> Sharing {
+    var sharing: Sharing =
+      sharings.first { $0.group.keys == keys } ?? Sharing(group: RepairGroup(chain: chain, keys: keys))
+    if !sharing.isHeld, let own, let share = keeper.share(of: keys.epoch) {
+      sharing.isHeld = sharing.group.verify(share, of: own)
+    }
+    return sharing
+  }
+
+  /// A peer has not heard this node's status yet.
+  mutating func repeatStatus() { told = nil }
+
+  /// SHARE-6: tells the others of any change at once, and repeats it periodically.
+  mutating func announce(isVoting: Bool, at now: Instant, into actions: inout [Action]) {
+    let status: ShareStatus = ShareStatus(held: sharings.filter(\.isHeld).map(\.group.hash), isVoting: isVoting)
+    if let told, told.status == status, now - told.at < PeerRoster.statusInterval { return }
+    told = (status, now)
+    actions.append(.broadcast(.status(status)))
+  }
+
+  // MARK: Requesting
+
+  /// SHARE-4: gives up an attempt that cannot finish, and begins one if a share is missing and enough holders are there.
+  mutating func request(seeds: SeedSource?, at now: Instant, into actions: inout [Action]) {
+    expireAttempt(at: now)
+    guard attempt == nil, now >= nextAttemptAt, let own, let seeds else { return }
+    let repairable: [RepairGroup] = sharings.filter { !$0.isHeld }.map(\.group).filter {
+      helpers(for: $0, at: now).count >= Int($0.keys.threshold)
+    }
+    guard !repairable.isEmpty else { return }
+    // In turns, so that a liar in one sharing does not block the other.
+    let group: RepairGroup = repairable[attemptsBegun % repairable.count]
+    guard let chosen = choice.choose(Int(group.keys.threshold), of: helpers(for: group, at: now)),
+      let state = RepairAttempt(group, requester: own, helpers: chosen, seed: seeds.draw())
+    else { return }
+    attempt = (state, now + min(Self.timeoutMin << min(timeouts / 2, 8), Self.timeoutMax))
+    attemptsBegun += 1
+    nextAttemptAt = now + Self.attemptInterval
+    for helper in chosen { actions.append(.send(.request(state.request), to: ValidatorIndex(helper - 1))) }
+  }
+
+  private func helpers(for group: RepairGroup, at now: Instant) -> [Participant] {
+    roster.holders(of: group.hash, at: now).map { Participant(truncatingIfNeeded: $0 + 1) }.filter { $0 != own }
+  }
+
+  private mutating func expireAttempt(at now: Instant) {
+    guard let (state, deadline) = attempt else { return }
+    if now >= deadline {
+      timeouts += 1
+      choice.exclude(state.awaited)
+      attempt = nil
+    } else if !Set(state.awaited).isSubset(of: helpers(for: state.group, at: now)) {
+      attempt = nil
+    }
+  }
+
+  /// SHARE-3: with the last answer the share is verified and kept, or those who spoiled it are avoided.
+  mutating func take(_ answer: RepairAnswer, from peer: ValidatorIndex, into actions: inout [Action]) {
+    attempt?.state.take(answer, from: Participant(peer) + 1)
+    guard let state = attempt?.state, state.awaited.isEmpty else { return }
+    attempt = nil
+    guard let share = state.share() else {
+      let (liars, disputes) = state.faults()
+      choice.exclude(liars)
+      choice.separate(disputes)
+      return actions += liars.map { .blame(ValidatorIndex($0 - 1)) }
+    }
+    keeper.adopt(share, epoch: state.group.keys.epoch, needed: sharings.map(\.group.keys.epoch))
+    if active?.group === state.group { active?.isHeld = true } else { next?.isHeld = true }
+    (attemptsBegun, timeouts) = (0, 0)
+    actions.append(.restored)
+  }
+
+  // MARK: Helping
+
+  /// SHARE-2: an answer for the index of the session's peer, if this node holds a share of the sharing and the peer is
+  /// within its rate limit.
+  mutating func answer(_ request: RepairRequest, from peer: ValidatorIndex, at now: Instant) -> RepairAnswer? {
+    guard let own, let group = sharings.first(where: { $0.isHeld && $0.group.hash == request.keys })?.group,
+      admit(Int(peer), at: now), let share = keeper.share(of: group.keys.epoch)
+    else { return nil }
+    return group.answer(request, from: Participant(peer) + 1, as: own, share: share)
+  }
+
+  private mutating func admit(_ peer: Int, at now: Instant) -> Bool {
+    guard answered.indices.contains(peer) else { return false }
+    if now >= answered[peer].windowEnd { answered[peer] = (now + Duration64.second, 0) }
+    guard answered[peer].count < Self.answersPerSecond else { return false }
+    answered[peer].count += 1
+    return true
+  }
+}
