@@ -5,6 +5,7 @@ import Primitives
 enum Purpose: UInt64 {
   case options = 1, links, network, faults, disks, load, adversaries, keys, prices, checks, seeds, storm, succession
   case clients, strangers, strained, crisis, resharing
+  case mix, traders, house, version, upgrade, stateSync
 }
 
 extension SeededRandom {
@@ -12,6 +13,11 @@ extension SeededRandom {
   mutating func between(_ low: Int64, _ high: Int64) -> Int64 { low + Int64(below(UInt64(high - low + 1))) }
 
   mutating func chance(perMille: UInt64) -> Bool { below(1000) < perMille }
+
+  /// Nil for an empty array.
+  mutating func element<Element>(of array: [Element]) -> Element? {
+    array.isEmpty ? nil : array[Int(below(UInt64(array.count)))]
+  }
 
   /// Exponential with this mean, at most 7.6 times the mean.
   mutating func exponential(_ mean: Instant) -> Instant {

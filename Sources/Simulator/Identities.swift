@@ -12,6 +12,8 @@ struct Identities {
   let traders: [Signer]
   let custodian: Signer
   let authority: Signer
+  /// Sends the transfers that probe liveness. It holds no positions, so stale prices do not stop it.
+  let prober: Signer
   let genesis: Genesis
 
   /// 2026-01-05 08:00 UTC, a whole hour.
@@ -23,6 +25,7 @@ struct Identities {
     traders = (0..<options.load.traders).map { Self.signer(UInt64(1000 + $0), scheme) }
     custodian = Self.signer(2001, scheme)
     authority = Self.signer(2002, scheme)
+    prober = Self.signer(2003, scheme)
     let keys = validators.prefix(options.validators).map(\.publicKey)
     let market = MarketGenesis(
       network: "test", time: Self.epoch, clockRate: options.load.clockRate,
@@ -30,7 +33,8 @@ struct Identities {
       custodian: custodian.publicKey, listingAuthority: authority.publicKey, validators: keys,
       accounts: traders.enumerated().map {
         FundedAccount(account: AccountID($0.element.publicKey), amount: options.load.funds >> Int64(min($0.offset, 20)))
-      }, liquidation: LiquidationParameters())
+      } + [FundedAccount(account: AccountID(prober.publicKey), amount: 1_000_000)],
+      liquidation: LiquidationParameters())
     genesis = Genesis(
       name: "simulation",
       validators: keys.enumerated().map {

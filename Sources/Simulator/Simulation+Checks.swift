@@ -37,6 +37,7 @@ extension Simulation {
   private func noteEvents(_ events: [Clearing.Event]) {
     for event in events {
       switch event.kind {
+      case .trade: report.trades += 1
       case .deposit: note(.depositMade)
       case .withdrawalRequested: note(.withdrawalMade)
       case .settled: note(.optionsExpired)
@@ -64,7 +65,12 @@ extension Simulation {
     guard let submission = host.submissions.removeValue(forKey: ticket), host.isHonest else { return }
     report.receipts += 1
     note(isFast ? .receiptFast : .receiptSlow)
-    if receipt.outcome.status == .rejected { note(.transactionRejected) }
+    if receipt.outcome.status == .rejected {
+      note(.transactionRejected)
+      report.rejections[receipt.outcome.rejection?.name ?? "unknown", default: 0] += 1
+    } else {
+      report.accepted += 1
+    }
     checker.sees(receipt, for: submission, from: host, self)
     // A repetition gets the receipt of what was sent earlier.
     if !submission.isRepeated, report.latencies.count < SimulationReport.latenciesMax {

@@ -100,7 +100,7 @@ public final class Simulation {
     checker = Checker(
       committee: committee, people: identities.validators.map(\.publicKey), scheme: options.signatures, chain: chain)
     oracle = options.hasOracle ? Oracle(genesis, scheme: options.signatures) : nil
-    load = Workload(options, random: random)
+    load = Workload(options, identities: identities, random: random)
     clients = Clients(options, random: random)
     var clocks = random.stream(Purpose.keys.rawValue)
     for validator in Array(0..<options.validators + options.joiners) + twins {

@@ -77,6 +77,7 @@ extension SimulationOptions {
     options.load.rate = [2_000, 5_000, 10_000, 20_000][Int(random.below(4))]
     options.load.reads = 2_000
     options.load.oracleEvery = [1, 2, 5][Int(random.below(3))] * Duration64.second
+    options.load.keepPricesFresh()
     options.faults = FaultKind.allCases.filter { _ in random.below(2) == 0 }
     options.journalBytesMax = Int(random.between(16, 128)) << 10
     options.drawAdversaries(&random, quarters: 3)
@@ -176,7 +177,7 @@ extension SimulationOptions {
     options.load.draw(&random)
     // Blocks make epochs, and epochs make committees.
     options.load.rate = max(5_000, options.load.rate)
-    options.load.oracleEvery = max(options.load.oracleEvery, 5 * Duration64.second)
+    options.load.oracleEvery = 2 * Duration64.second
     options.faults = FaultKind.allCases.filter { _ in random.below(3) == 0 }
     options.journalBytesMax = Int(random.between(32, 1024)) << 10
     return options
@@ -246,6 +247,11 @@ extension DiskOptions {
 }
 
 extension LoadOptions {
+  /// Orders need prices that are at most 3 s old, so a busy market gets them more often than that.
+  mutating func keepPricesFresh() {
+    if rate >= 2_000 { oracleEvery = min(oracleEvery, 2 * Duration64.second) }
+  }
+
   mutating func draw(_ random: inout SeededRandom) {
     // From idle to busy: an hour of an idle network costs a tenth of one under load, and meets as many faults.
     rate = [0, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000][Int(random.below(10))]
@@ -253,5 +259,6 @@ extension LoadOptions {
     reads = [0, 200, 1_000][Int(random.below(3))]
     clockRate = [1, 60, 600][Int(random.below(3))]
     oracleEvery = [1, 2, 5, 10, 30, 60][Int(random.below(6))] * Duration64.second
+    keepPricesFresh()
   }
 }

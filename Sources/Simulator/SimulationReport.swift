@@ -58,6 +58,10 @@ public struct SimulationReport: Sendable {
   public var slowestHealing: Instant = 0
   public var transactions: UInt64 = 0
   public var receipts: UInt64 = 0
+  /// Receipts of executed transactions, the other receipts by the name of their rejection code, and trades in final blocks.
+  public var accepted: UInt64 = 0
+  public var rejections: [String: UInt64] = [:]
+  public var trades: UInt64 = 0
   public var reads: UInt64 = 0
   /// Of the clients that are judged.
   public var history = History()

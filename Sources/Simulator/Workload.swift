@@ -15,16 +15,12 @@ struct Workload {
   var index: [Price] = [100_000_000_000, 4_000_000_000]
   var burstUntil: Instant = 0
   var nextTicket: UInt64 = 0
-  var nextReference: UInt64 = 0
-  /// Last withdrawals that may be open.
-  var nextWithdrawal: UInt64 = 1
-  var nextClient: UInt64 = 0
   /// Sent before, to be sent again, and what had been told before it was sent first.
   var recent: (bytes: [UInt8], after: Place)?
-  /// Hour of the last expiry listed by the authority.
-  var listedHours: Int64 = 8
+  var mix: TransactionMix
 
-  init(_ options: SimulationOptions, random: SeededRandom) {
+  init(_ options: SimulationOptions, identities: Identities, random: SeededRandom) {
+    mix = TransactionMix(options.load, identities: identities, random: random)
     self.options = options.load
     self.random = random.stream(Purpose.load.rawValue)
     prices = random.stream(Purpose.prices.rawValue)
@@ -83,7 +79,7 @@ extension Simulation {
       // A client that is not sure sends the same bytes again: they are executed once, perhaps where they were before.
       return submit(recent.bytes, to: host, after: recent.after)
     }
-    let bytes = nextTransaction()
+    guard let bytes = nextTransaction(at: host) else { return }
     if load.random.below(8) == 0 { load.recent = (bytes, checker.lastTold) }
     let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures)
     let isTaken = isValidator && (options.joiners == 0 || !KeyMessageEnvelope.isOne(bytes))
@@ -112,7 +108,7 @@ extension Simulation {
 
   func submitMarker(to host: SimulatedHost) {
     let to = AccountID(identities.traders[1].publicKey)
-    let bytes = transaction(by: identities.traders[0], [.transfer(to: to, amount: 1)])
+    let bytes = transaction(by: identities.prober, [.transfer(to: to, amount: 1)])
     submit(bytes, to: host, isMarker: true)
   }
 
@@ -140,96 +136,18 @@ extension Simulation {
     return transaction.wireBytes
   }
 
-  private func nextTransaction() -> [UInt8] {
-    let trader = identities.traders[Int(load.random.below(UInt64(identities.traders.count)))]
-    switch load.random.below(32) {
-    case 0: return transaction(by: identities.custodian, [deposit()])
-    case 1: return transaction(by: identities.custodian, [closing()])
-    case 2: return transaction(by: identities.authority, [listing()])
-    case 3: return transaction(by: identities.authority, [stateChange()])
-    case 4: return (0..<Int(load.random.below(100)) + 1).map { _ in UInt8(truncatingIfNeeded: load.random.next()) }
-    case 5...10:
-      let actions = (0..<2 + load.random.below(12)).map { _ in action(of: trader) }
-      return transaction(by: trader, actions, mode: load.random.below(2) == 0 ? .allOrNothing : .bestEffort)
-    default: return transaction(by: trader, [action(of: trader)])
+  /// The client reads its account and the market at the node that it is about to send to.
+  private func nextTransaction(at host: SimulatedHost) -> [UInt8]? {
+    let trader: Signer = load.mix.nextTrader()
+    guard let process = host.process, let account = process.replica.account(AccountID(trader.publicKey)) else {
+      return nil
     }
-  }
-
-  private func action(of trader: Signer) -> Action {
-    switch load.random.below(16) {
-    case 0: return .cancel(.all)
-    case 1: return .cancel(.instrument(instrument()))
-    case 2: return .cancel(.client(load.nextClient &- load.random.below(20)))
-    case 3: return .amend(amendment())
-    case 4:
-      let to = identities.traders[Int(load.random.below(UInt64(identities.traders.count)))]
-      return .transfer(to: AccountID(to.publicKey), amount: load.random.between(1, options.load.funds / 500))
-    case 5: return .withdraw(amount: load.random.between(1, options.load.funds / 200), destination: [1, 2, 3])
-    default: return .place(order())
+    let market: MarketSnapshot = MarketSnapshot(process.replica.clearing, wall: wall)
+    let index: [Price] = load.index
+    switch load.mix.next(trader: trader, account: account, in: market, index: index) {
+    case .signed(let signer, let actions, let mode): return transaction(by: signer, actions, mode: mode)
+    case .noise(let bytes): return bytes
     }
-  }
-
-  /// One of those listed, expired ones included.
-  private func instrument() -> InstrumentID {
-    let hours = load.random.below(4) == 0 ? load.listedHours : [1, 2, 4, 8][Int(load.random.below(4))]
-    let listings = Identities.listings(expiry: Identities.epoch + hours * Duration64.hour)
-    return listings[Int(load.random.below(UInt64(listings.count)))].instrument
-  }
-
-  /// Around what the contract is worth, so that many orders meet.
-  private func order() -> PlaceOrder {
-    let instrument = instrument()
-    let index = load.index[Int(instrument.underlying) % load.index.count]
-    let worth: Price =
-      switch instrument.kind {
-      case .call: max(0, index - instrument.strike) + index / 50
-      case .put: max(0, instrument.strike - index) + index / 50
-      default: index
-      }
-    let price = max(10_000, worth / 1_000 * load.random.between(990, 1_010)) / 10_000 * 10_000
-    load.nextClient += 1
-    let force = [TimeInForce.gtc, .gtc, .gtc, .ioc, .fok, .gtt, .gth][Int(load.random.below(7))]
-    var end: Int64 = 0
-    if force == .gtt { end = wall + load.random.between(1, 60) * Duration64.second }
-    if force == .gth {
-      end = Int64(clamping: hosts[0].process?.replica.clearing.height ?? 0) + load.random.between(1, 60)
-    }
-    let postOnly = force == .gtc && load.random.below(4) == 0
-    return PlaceOrder(
-      instrument: instrument, side: load.random.below(2) == 0 ? .buy : .sell, quantity: load.random.between(1, 5_000),
-      price: price, timeInForce: force, goodTill: end, postOnly: postOnly,
-      slides: postOnly && load.random.below(2) == 0, reduceOnly: load.random.below(10) == 0,
-      selfTrade: [.cancelMaker, .cancelTaker, .cancelBoth][Int(load.random.below(3))], clientID: load.nextClient)
-  }
-
-  private func amendment() -> AmendOrder {
-    AmendOrder(
-      order: .client(load.nextClient &- load.random.below(20)), quantity: load.random.between(1, 5_000),
-      price: load.random.between(1, 100_000) * 10_000)
-  }
-
-  private func deposit() -> Action {
-    load.nextReference += load.random.below(8) == 0 ? 0 : 1
-    let to = identities.traders[Int(load.random.below(UInt64(identities.traders.count)))]
-    return .deposit(
-      Deposit(
-        account: AccountID(to.publicKey), amount: load.random.between(1, options.load.funds / 20),
-        reference: Digest(words: (0, 0, 1, load.nextReference))))
-  }
-
-  private func closing() -> Action {
-    load.nextWithdrawal += 1
-    return .closeWithdrawal(number: load.random.below(load.nextWithdrawal) + 1, paid: load.random.below(3) != 0)
-  }
-
-  private func listing() -> Action {
-    let passed = now * options.load.clockRate / Duration64.hour
-    load.listedHours = passed + load.random.between(0, 6)
-    return .list(Identities.listings(expiry: Identities.epoch + load.listedHours * Duration64.hour))
-  }
-
-  private func stateChange() -> Action {
-    .setState(instrument(), [InstrumentState.open, .open, .cancelOnly, .halted][Int(load.random.below(4))])
   }
 
   // MARK: Prices

@@ -21,6 +21,11 @@ struct RunRecord: Codable, Sendable {
   var restarts: UInt64
   var transactions: UInt64
   var receipts: UInt64
+  /// Receipts of executed transactions, the others by rejection code, and trades. Older campaign files lack these.
+  var accepted: UInt64?
+  var acceptedShare: Double?
+  var rejections: [String: UInt64]?
+  var trades: UInt64?
   var reads: UInt64
   /// Transactions that the reference model has cleared as well.
   var judged: UInt64
@@ -53,6 +58,10 @@ struct RunRecord: Codable, Sendable {
     restarts = report.restarts
     transactions = report.transactions
     receipts = report.receipts
+    accepted = report.accepted
+    acceptedShare = Self.share(accepted: report.accepted, rejections: report.rejections)
+    rejections = report.rejections
+    trades = report.trades
     reads = report.reads
     judged = report.judged
     committees = report.successions
@@ -74,6 +83,12 @@ extension RunRecord {
   /// Tells it from all other runs; thousands of Twins scenarios share their command.
   var name: String { "\(command) \(seed)" }
 
+  /// From 0 to 1; nil without any receipt.
+  private static func share(accepted: UInt64, rejections: [String: UInt64]) -> Double? {
+    let receipts: UInt64 = rejections.values.reduce(accepted, +)
+    return receipts == 0 ? nil : Double(accepted * 1_000 / receipts) / 1_000
+  }
+
   /// Takes in another run; seed, hash and options stay those of the first.
   mutating func add(_ run: RunRecord) {
     violations += run.violations
@@ -88,6 +103,10 @@ extension RunRecord {
     restarts += run.restarts
     transactions += run.transactions
     receipts += run.receipts
+    accepted = (accepted ?? 0) + (run.accepted ?? 0)
+    rejections = (rejections ?? [:]).merging(run.rejections ?? [:]) { $0 + $1 }
+    acceptedShare = Self.share(accepted: accepted ?? 0, rejections: rejections ?? [:])
+    trades = (trades ?? 0) + (run.trades ?? 0)
     reads += run.reads
     judged += run.judged
     committees += run.committees
@@ -109,6 +128,7 @@ struct CampaignSummary: Encodable {
   enum CodingKeys: String, CodingKey {
     case seeds, violations, failed, clusterHours, events, messages, views, nullifiedViews, healings, restarts, receipts
     case reads, judged, committees, memberChanges, keysReplaced, validatorsReplaced, faults, marks, missingMarks
+    case accepted, acceptedShare, rejections, trades
   }
 
   init(marks: [Mark]?) { self.marks = marks }
@@ -140,6 +160,10 @@ struct CampaignSummary: Encodable {
     try container.encode(total?.healings ?? 0, forKey: .healings)
     try container.encode(total?.restarts ?? 0, forKey: .restarts)
     try container.encode(total?.receipts ?? 0, forKey: .receipts)
+    try container.encode(total?.accepted ?? 0, forKey: .accepted)
+    try container.encodeIfPresent(total?.acceptedShare, forKey: .acceptedShare)
+    try container.encode(total?.rejections ?? [:], forKey: .rejections)
+    try container.encode(total?.trades ?? 0, forKey: .trades)
     try container.encode(total?.reads ?? 0, forKey: .reads)
     try container.encode(total?.judged ?? 0, forKey: .judged)
     try container.encode(total?.committees ?? 0, forKey: .committees)
@@ -167,6 +191,10 @@ struct CampaignSummary: Encodable {
     add("healings", total.healings)
     add("restarts", total.restarts)
     add("transactions acknowledged", total.receipts)
+    if let share = total.acceptedShare {
+      table.add([.init("of these accepted"), .init("\((share * 1_000).rounded() / 10) %")])
+    }
+    add("trades", total.trades ?? 0)
     add("linearizable reads", total.reads)
     add("transactions judged by the model", total.judged)
     if total.committees > 0 {
