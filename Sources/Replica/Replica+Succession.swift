@@ -14,7 +14,7 @@ import Clearing
 import Consensus
 import Gossip
 import Ledger
-import Primitives
+public import Primitives
 import Sodium
 import Threshold
 import Wire
@@ -53,7 +53,7 @@ struct JournalEntries {
 
 extension Replica {
   /// What batches of a committee's lanes are signed for: those of another committee are not taken for them.
-  static func laneChain(_ chain: Digest, _ epoch: Epoch) -> Digest {
+  public static func laneChain(_ chain: Digest, _ epoch: Epoch) -> Digest {
     guard epoch > 0 else { return chain }
     var writer = WireWriter()
     writer.write(chain)

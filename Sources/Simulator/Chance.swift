@@ -5,7 +5,7 @@ import Primitives
 enum Purpose: UInt64 {
   case options = 1, links, network, faults, disks, load, adversaries, keys, prices, checks, seeds, storm, succession
   case clients, strangers, strained, crisis, resharing
-  case mix, traders, house, version, upgrade, stateSync
+  case mix, traders, house, version, upgrade, rollout, governance, stateSync, absences
 }
 
 extension SeededRandom {

@@ -132,7 +132,8 @@ struct Checker {
     if committees[committee.epoch &- 1] == nil {
       simulation.violate("committees follow each other", "node \(host.number), committee \(committee.epoch)")
     }
-    if committee.keys.count < 4 || Set(committee.keys).count != committee.keys.count {
+    let fewest: Int = min(4, committees[0]?.keys.count ?? 4)
+    if committee.keys.count < fewest || Set(committee.keys).count != committee.keys.count {
       simulation.violate("V3: never fewer than four", "committee \(committee.epoch)")
     }
     seat(committee)
@@ -190,11 +191,11 @@ struct Checker {
 
   /// C3, C9, C10 as far as they show on the wire, across restarts.
   private mutating func sees(_ vote: Vote, from host: SimulatedHost, _ simulation: Simulation) {
-    host.highestVote = max(host.highestVote, vote.view)
+    host.noteVote(in: vote.view, of: vote.epoch)
     requireWritten(vote, by: host, simulation)
     guard vote.view >= prunedBelow else { return }
     if vote.view <= host.forgotten {
-      if host.admitsLoss {
+      if host.admitsLoss, (vote.epoch, vote.view) <= host.latestForgotten {
         simulation.violate(
           "amnesia: no vote where one may be forgotten", "validator \(vote.voter) in view \(vote.view)")
       }
@@ -251,7 +252,7 @@ struct Checker {
   /// C2.
   private mutating func sees(_ proposal: Proposal, from host: SimulatedHost, _ simulation: Simulation) {
     let view = proposal.header.view
-    host.highestVote = max(host.highestVote, view)
+    host.noteVote(in: view, of: proposal.header.epoch)
     if view <= host.forgotten { return }
     let hash = proposal.header.hash(chain: chain)
     let slot = Slot(voter: host.identity, epoch: proposal.header.epoch, number: view)

@@ -62,6 +62,8 @@ enum Happening {
   /// A client's read waits until the state of a host is new enough.
   case look(Int, life: UInt32, Errand)
   case visit
+  /// The periodic turn of an upgrade and of state sync, and a fault that is aimed at the activation block.
+  case maintain, strike
 }
 
 struct EventQueue {

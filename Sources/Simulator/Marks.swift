@@ -21,6 +21,10 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case forkedLane
   case blockCertified, epochOfKeysBegun, signerCaughtWrong, noncesDiscarded, voteListsSpared, certificatesReturned
   case committeeTookOver, joinerVoted, leaverFollowed, failingReplaced
+  case upgradeActivated, upgradeWithdrawn, upgradePostponed, upgradeChangedValidators
+  case outdatedNodeHalted, prematureActionOrdered, crashDuringActivation, diskLost
+  case stateAdopted, stateOfLaterCommitteeAdopted, stateOfLaterVersionAdopted
+  case crashDuringFetch, fetchResumed, stateLieReported
   case healed
   /// More shares of the group key are gone than it bears, so certificates need not return. Counted, and not asked for.
   case sharesLost
@@ -37,8 +41,17 @@ extension SimulationFamily {
     case .crisis: [.liquidated, .lossShared]
     case .resharing: ofKeys
     case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
+    case .upgrade:
+      [
+        .upgradeActivated, .upgradeWithdrawn, .upgradePostponed, .upgradeChangedValidators, .outdatedNodeHalted,
+        .prematureActionOrdered, .crashDuringActivation, .diskLost, .stateOfLaterVersionAdopted,
+      ]
+    case .stateSync:
+      [.stateAdopted, .stateOfLaterCommitteeAdopted, .crashDuringFetch, .fetchResumed, .stateLieReported]
     case .swarm, .strained:
-      Mark.allCases.filter { !(Self.succession.marks + Self.crisis.marks + [.sharesLost]).contains($0) }
+      Mark.allCases.filter { mark in
+        mark != .sharesLost && ![Self.succession, .crisis, .upgrade, .stateSync].contains { $0.marks.contains(mark) }
+      }
     case .storm: Self.swarm.marks.filter { !ofKeys.contains($0) }
     }
   }

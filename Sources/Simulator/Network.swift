@@ -45,7 +45,8 @@ extension Simulation {
 
   func broadcast(_ message: PeerMessage, from host: SimulatedHost) {
     if let adversary = host.adversary {
-      for peer in 0..<committee.n where peer != Int(host.identity) {
+      let own: Int = Int(number(of: host.identity, at: host))
+      for peer in 0..<(host.process?.replica.committee.n ?? 0) where peer != own {
         betray(message, from: host, adversary, to: peer)
       }
       return
@@ -81,22 +82,28 @@ extension Simulation {
 
   /// What a Byzantine node sends instead.
   private func betray(_ message: PeerMessage, from host: SimulatedHost, _ adversary: any Adversary, to peer: Int) {
+    // Outside the committee it has nothing to lie about.
+    guard host.process?.replica.index != nil else { return deliver(message, from: host, to: peer) }
     var lies: [Lie] = []
-    adversary.sends(message, to: ValidatorIndex(peer), at: view(of: host), into: &lies)
+    adversary.sends(
+      CommitteeEnvelope(epoch: host.epoch).open(message), to: ValidatorIndex(peer), at: view(of: host), into: &lies)
     spread(lies, instead: message, from: host)
   }
 
   /// It hears a message, and may say something at once.
   func tell(_ adversary: any Adversary, of host: SimulatedHost, _ event: QueuedEvent) {
+    guard host.process?.replica.index != nil else { return }
     var lies: [Lie] = []
-    adversary.hears(event.bytes, from: event.from, into: &lies)
+    adversary.hears(
+      CommitteeEnvelope(epoch: host.epoch).open(event.bytes), from: number(of: event.from, at: host), into: &lies)
     if host.isUp { spread(lies, instead: .tip(0), from: host) }
   }
 
   private func spread(_ lies: [Lie], instead message: PeerMessage, from host: SimulatedHost) {
+    let envelope: CommitteeEnvelope = CommitteeEnvelope(epoch: host.epoch)
     for lie in lies {
-      for target in hostsOf[Int(lie.to)] {
-        carry(lie.bytes, message, from: host.number, to: target, after: lie.delay)
+      for target in machines(numbered: Int(lie.to), at: host) {
+        carry(envelope.seal(lie.bytes), message, from: host.number, to: target, after: lie.delay)
       }
     }
   }
@@ -113,6 +120,8 @@ extension Simulation {
   private func carry(_ bytes: [UInt8], _ message: PeerMessage, from: Int, to: Int, after delay: Instant = 0) {
     let place = link(from, to)
     guard links[place].isConnected, links[place].cuts == 0 else { return }
+    // VER-9
+    guard message.minimumVersion <= hosts[to].newestVersion else { return }
     if let isBlocked, isBlocked(from, to, message) { return }
     var copies = 1
     if !isHealed {

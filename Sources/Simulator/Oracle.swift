@@ -17,7 +17,7 @@ struct Oracle {
   private let scheme: SignatureScheme
   private var height: Height = 0
   /// What the engine made of final blocks that nobody has stored yet.
-  private var results: [Height: BlockResult] = [:]
+  private var results: [Height: (result: BlockResult, rules: ProtocolRules)] = [:]
   private(set) var transactions: UInt64 = 0
 
   init(_ genesis: Genesis, scheme: SignatureScheme) {
@@ -26,8 +26,10 @@ struct Oracle {
     self.scheme = scheme
   }
 
-  /// The first honest node to have this block.
-  mutating func sees(_ block: FinalizedBlock) { results[block.header.height] = block.executed.result }
+  /// The first honest node to have this block, and the rules of the committee that ordered it.
+  mutating func sees(_ block: FinalizedBlock, under rules: ProtocolRules) {
+    results[block.header.height] = (block.executed.result, rules)
+  }
 
   /// What an honest node is about to store. The first disagreement.
   mutating func judge(_ commit: LedgerCommit) -> String? {
@@ -39,12 +41,12 @@ struct Oracle {
   }
 
   private mutating func judge(_ block: StoredBlock) -> String? {
-    guard let result = results.removeValue(forKey: block.height) else { return "stored before it was final" }
+    guard let (result, rules) = results.removeValue(forKey: block.height) else { return "stored before it was final" }
     var inputs: [TransactionInput] = []
     for bytes in block.batches {
       guard let batch = try? WireReader.decode(LaneBatch.self, from: bytes) else { return "a batch does not decode" }
       for transaction in batch.transactions where !KeyMessageEnvelope.isOne(transaction) {
-        inputs.append(TransactionCheck.run(transaction, chain: chain, scheme: scheme))
+        inputs.append(TransactionCheck.run(transaction, chain: chain, scheme: scheme, rules: rules))
       }
     }
     transactions += UInt64(inputs.count)

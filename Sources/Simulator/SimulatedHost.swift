@@ -83,8 +83,10 @@ final class SimulatedHost {
   let number: Int
   let identity: ValidatorIndex
   let signer: Signer
-  /// Nil for an honest node.
-  let adversary: (any Adversary)?
+  /// Nil for an honest node. It is made anew for each committee that the node comes to.
+  var adversary: (any Adversary)?
+  /// The newest protocol version that its program runs.
+  var newestVersion: ProtocolVersion = newestProtocolVersion
   /// Nil while it is down.
   var process: Process?
   var isUp: Bool { process != nil }
@@ -94,11 +96,13 @@ final class SimulatedHost {
   var numbering: UInt64 = 0
   /// Of the committee that it is with.
   var epoch: Epoch = 0
+  var rules: ProtocolRules = .newest
   var clock: HostClock
   var stalledUntil: Instant = 0
 
   var store = InMemoryStore()
   var shelf = CheckpointShelf()
+  var fetched: FetchedState = FetchedState()
   var journal: SimulatedJournal
   /// What the node's own host holds back with.
   var gate = DurabilityGate()
@@ -135,6 +139,9 @@ final class SimulatedHost {
   /// With this block on its disk nothing that it may have forgotten counts any more.
   var safeFrom: Height?
   var highestVote: View = 0
+  /// The latest vote, and the latest that may be forgotten. A committee starts below the void views of its predecessor (E2).
+  private(set) var latestVote: (epoch: Epoch, view: View) = (0, 0)
+  private(set) var latestForgotten: (epoch: Epoch, view: View) = (0, 0)
   /// Own votes on its disk, and the records of the write that is under way.
   var written: Set<WrittenVote> = []
   var writing: [JournalRecord] = []
@@ -157,7 +164,13 @@ final class SimulatedHost {
     journal = SimulatedJournal(owner: Digest(words: signer.publicKey.words))
   }
 
+  func noteVote(in view: View, of epoch: Epoch) {
+    highestVote = max(highestVote, view)
+    if (epoch, view) > latestVote { latestVote = (epoch, view) }
+  }
+
   func loseMemory() {
+    latestForgotten = latestVote
     forgotten = highestVote
     admitsLoss = false
     isRecovering = true

@@ -25,7 +25,9 @@ extension Simulation {
     }
     guard isNew else { return }
     report.unpaid += UInt64(block.executed.result.outcomes.count { $0.rejection == .unknownAccount })
-    oracle?.sees(block)
+    versionChecker.sees(block, from: host, self)
+    oracle?.sees(block, under: versionChecker.rules(of: block.header.epoch))
+    rollout?.sees(finalAt: block.header.height, self)
     note(block.certificate.kind == .fastFinal ? .fastFinal : .slowFinal)
     if let crashed = leaderCrashedIn, block.header.view > crashed {
       note(.viewChangeAfterLeaderCrash)

@@ -97,7 +97,9 @@ extension Simulation {
     }
     let height = commit.blocks.last?.height ?? 0
     if let safe = host.safeFrom, height >= safe { (host.isRecovering, host.safeFrom) = (false, nil) }
+    stateSync?.prune(host, last: height, self)
     step(host, .committed(height))
+    rollout?.interrupt(commit, at: host, self)
   }
 
   /// Lets an effect out.
@@ -112,7 +114,7 @@ extension Simulation {
     // Observers follow validators here; `OverlayTests` has the overlay.
     case .dial, .expect: break
     case .check(let bytes, let observer):
-      let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures)
+      let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures, rules: host.rules)
       schedule(.checked(bytes, input, from: observer), for: host, after: 5 * options.checkTime)
     case .send(let peer, let message): send(message, from: host, to: Int(peer))
     case .broadcast(let message): broadcast(message, from: host)
@@ -122,6 +124,7 @@ extension Simulation {
       if host.isHonest, let fault = oracle?.judge(commit) { violate("the model's clearing", fault) }
       let latency = options.disk.commitMin + diskRandom.exponential(options.disk.commitMean)
       schedule(.committed, for: host, after: latency)
+      rollout?.interrupt(commit, at: host, self)
     case .loadBlocks(let peer, let height):
       let blocks = host.failsReads ? [] : FinalBlock.answer(from: height, store: host.store)
       schedule(.loaded(for: peer, blocks), for: host, after: options.disk.syncMin)
@@ -129,8 +132,8 @@ extension Simulation {
     case .loadState(let peer, let query):
       let bytes = host.failsReads ? nil : host.shelf.answer(query, store: host.store)
       schedule(.stateLoaded(for: peer, query, bytes), for: host, after: options.disk.syncMin)
-    // Every node here executes every block, so that the checkers see them all.
-    case .keepState, .adoptState: violate("nodes go on by blocks", "node \(host.number) began with a state")
+    case .keepState(let part, let bytes): stateSync?.keep(part, bytes, at: host, self)
+    case .adoptState(let checkpoint): stateSync?.adopt(checkpoint, at: host, self)
     case .receipt(let ticket, let receipt, let isFast): acknowledged(ticket, receipt, isFast: isFast, host)
     case .refused(let ticket, _):
       note(.submissionRefused)
@@ -149,6 +152,7 @@ extension Simulation {
     case .wake(let at): wake(host, at: at)
     case .report: if host.isHonest { noteFault(effect, at: host) }
     case .halt(let reason):
+      if rollout?.upgradeAfterHalt(host, self) == true { return }
       if host.isHonest { violate("an honest node goes on", "node \(host.number) stopped: \(reason)") }
     }
   }
@@ -164,6 +168,12 @@ extension Simulation {
     if case .report(_, let reason) = effect, reason.hasSuffix("equivocation") { note(.equivocationReported) }
     if case .report(_, let reason) = effect, reason.hasSuffix("fork") { note(.forkedLane) }
     if case .report(_, let reason) = effect, reason == "a wrong signature share" { note(.signerCaughtWrong) }
+    if case .report(let peer, let reason) = effect, reason.hasPrefix("offered") || reason.hasPrefix("sent a chunk") {
+      note(.stateLieReported)
+      if machines(numbered: Int(peer), at: host).allSatisfy({ hosts[$0].isHonest }) {
+        violate("nobody honest is taken for a forger", "node \(host.number) of peer \(peer): \(reason)")
+      }
+    }
     if case .report(_, "conflictingFinality") = effect {
       violate("no conflicting finality", "reported by an honest node")
     }

@@ -20,6 +20,7 @@ extension Simulation {
     advance(until: now + Self.livenessPatience + Duration64.second) { [self] in
       if case .healedForGood = phase { true } else { false }
     }
+    finishMaintenance()
     let (ticket, height, deadline) = (load.nextTicket, checker.height, now + Self.debtPatience)
     while report.violations.isEmpty, let debt = unanswered(upTo: ticket) ?? uncertified(above: height) {
       guard now < deadline else { return violate(debt.rule, debt.detail) }

@@ -198,7 +198,7 @@ extension Simulation {
   private func pause(_ low: Int64, _ high: Int64) -> Instant { faultRandom.between(low, high) * Duration64.millisecond }
 
   /// False if the fault does not fit the moment.
-  private func inject(_ kind: FaultKind) -> Bool {
+  func inject(_ kind: FaultKind) -> Bool {
     let host = randomHost()
     switch kind {
     case .isolateOne: cut(around: [host.number])

@@ -28,16 +28,20 @@ extension Simulation {
     host.toldHash = state.head?.proposal.header.hash(chain: chain) ?? chain
     var mixer = SeededRandom(seed: UInt64(host.number) << 32 | UInt64(host.life))
     let kept = host.secrets.flatMap { ShareKeeper(contents: $0) } ?? ShareKeeper()
+    var (settings, recovery) = (settings, state.recovery(journal: journal, amnesiac: amnesiac))
+    settings.newestVersion = host.newestVersion
+    stateSync?.prepare(host, &settings, &recovery)
     let replica = Replica(
       chain: chain, signer: host.signer, scheme: options.signatures, settings: settings, clearing: state.clearing,
       system: state.system,
-      tree: state.tree, recovery: state.recovery(journal: journal, amnesiac: amnesiac),
+      tree: state.tree, recovery: recovery,
       secrets: ReplicaSecrets(seed: freshSeed(), kept: kept), bootId: mixer.next())
     host.process = Process(replica)
     host.wasAmnesiac = replica.consensus.isAmnesiac
     if host.wasAmnesiac { note(.amnesiaBegun) }
-    step(host, .start)
+    if replica.stateProgress?.kept ?? 0 > 0 { note(.fetchResumed) }
     learnCommittee(of: host)
+    step(host, .start)
     for peer in hosts where peer.identity != host.identity && peer.isUp { connectSoon(host.number, peer.number) }
   }
 

@@ -46,7 +46,7 @@ extension Simulation {
     Validator(name: "m\(host.number)", key: host.signer.publicKey, host: "m\(host.number)", port: 1)
   }
 
-  private func order(_ action: Action, by host: SimulatedHost) {
+  func order(_ action: Action, by host: SimulatedHost) {
     submit(transaction(by: host.signer, [action]), to: host)
   }
 

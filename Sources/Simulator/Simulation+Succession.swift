@@ -10,7 +10,7 @@ extension Input {
   /// Means something else once the numbers of peers have changed.
   var namesPeer: Bool {
     switch self {
-    case .connected, .disconnected, .message, .loaded, .checked: true
+    case .connected, .disconnected, .message, .loaded, .checked, .stateLoaded: true
     default: false
     }
   }
@@ -53,8 +53,7 @@ extension Simulation {
 
   /// The latest committee that anybody has come to.
   var presentCommittee: Committee {
-    guard changes else { return committee }
-    return checker.committees.max { $0.key < $1.key }?.value ?? committee
+    checker.committees.max { $0.key < $1.key }?.value ?? committee
   }
 
   // MARK: Succession
@@ -78,9 +77,12 @@ extension Simulation {
   }
 
   func learnCommittee(of host: SimulatedHost) {
-    guard changes, let replica = host.process?.replica else { return }
+    guard changes || options.upgrade != nil, let replica = host.process?.replica else { return }
     checker.learns(replica.committee, from: host, self)
-    host.epoch = replica.committee.epoch
+    versionChecker.sees(committeeOf: replica, node: host.number, self)
+    if host.epoch != replica.committee.epoch { renewAdversary(of: host, in: replica.committee) }
+    (host.epoch, host.rules) = (replica.committee.epoch, replica.committee.protocolRules)
+    guard changes else { return }
     if replica.index != nil, Int(host.identity) >= options.validators { note(.joinerVoted) }
     // The first to come over tells what became of the former members.
     guard replica.committee.epoch > turnover.epoch else { return }
@@ -89,6 +91,16 @@ extension Simulation {
     guard !former.isEmpty else { return }
     report.turnover.count(from: former, to: replica.members) { replica.clearing.standby($0)?.removals ?? 0 > 0 }
     if report.turnover.replaced > 0 { note(.failingReplaced) }
+  }
+
+  /// An adversary signs by the rules of its present committee. The replayer keeps what it has heard in earlier ones.
+  private func renewAdversary(of host: SimulatedHost, in committee: Committee) {
+    guard let kind = options.adversaries.first(where: { $0.validator == Int(host.identity) })?.kind,
+      kind != .staleReplayer, let place = committee.keys.firstIndex(of: host.signer.publicKey)
+    else { return }
+    let random: SeededRandom = SeededRandom(seed: faultRandom.next())
+    host.adversary = kind.make(
+      AdversaryTools(index: ValidatorIndex(place), committee: committee, signer: host.signer, random: random))
   }
 
   /// A validator has had enough of an observer, which comes again.

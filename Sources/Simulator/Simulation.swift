@@ -37,6 +37,9 @@ public final class Simulation {
   var report: SimulationReport
   var checker: Checker
   var thresholdChecker: ThresholdChecker
+  let versionChecker: VersionChecker
+  let rollout: Rollout?
+  let stateSync: StateSyncHosting?
   var oracle: Oracle?
   var load: Workload
   var clients: Clients
@@ -83,9 +86,10 @@ public final class Simulation {
     identities = Identities(options)
     genesis = identities.genesis
     chain = genesis.chain
-    committee = Committee(chain: chain, epoch: 0, keys: genesis.validators.map(\.key))
+    committee = genesis.committee
     let twins = twins(committee)
-    precondition(options.joiners == 0 || (options.adversaries.isEmpty && twins.isEmpty), "all honest where sets change")
+    precondition(
+      options.joiners == 0 || (options.adversaries.count <= 1 && twins.isEmpty), "a committee may shrink to four")
     var settings = ReplicaSettings()
     settings.journalBytesMax = options.journalBytesMax
     settings.consensus.heartbeat = options.heartbeat
@@ -99,6 +103,9 @@ public final class Simulation {
     thresholdChecker = ThresholdChecker(chain: chain)
     checker = Checker(
       committee: committee, people: identities.validators.map(\.publicKey), scheme: options.signatures, chain: chain)
+    versionChecker = VersionChecker(committee)
+    rollout = options.upgrade.map { Rollout($0, random: random) }
+    stateSync = options.stateSync.map { StateSyncHosting($0, random: random) }
     oracle = options.hasOracle ? Oracle(genesis, scheme: options.signatures) : nil
     load = Workload(options, identities: identities, random: random)
     clients = Clients(options, random: random)
@@ -125,6 +132,8 @@ public final class Simulation {
       SimulatedHost(
         number: hosts.count, identity: identity, signer: identities.validators[validator], adversary: adversary,
         clock: clock, chain: chain))
+    hosts.last?.rules = committee.protocolRules
+    if options.upgrade != nil { hosts.last?.newestVersion = options.version }
     while hostsOf.count <= validator { hostsOf.append([]) }
     hostsOf[validator].append(hosts.count - 1)
   }
@@ -144,6 +153,7 @@ public final class Simulation {
     scheduleClients()
     if !visitors.isEmpty { schedule(.visit, after: Self.visitPause) }
     if options.changeEvery > 0 { schedule(.change, after: options.changeEvery) }
+    maintain()
     schedule(.audit, after: Duration64.second)
   }
 
@@ -224,6 +234,8 @@ public final class Simulation {
     case .ask(let client, let last): ask(client, after: last)
     case .look(let number, let life, let errand): readCausal(at: hosts[number], life: life, for: errand)
     case .visit: visit()
+    case .maintain: maintain()
+    case .strike: rollout?.strike(self)
     case nil: break
     }
   }

@@ -6,7 +6,8 @@ import Sodium
 
 /// What the options of a run are drawn for.
 public enum SimulationFamily: String, CaseIterable, Sendable {
-  case swarm, calm, storm, strained, crisis, resharing, succession
+  case swarm, calm, storm, strained, crisis, resharing, succession, upgrade
+  case stateSync = "state-sync"
 }
 
 extension SimulationOptions {
@@ -55,6 +56,7 @@ extension SimulationOptions {
       }
     }
     options.hasOracle = options.isKnownToModel && random.below(8) == 0
+    options.drawVersion()
     return options
   }
 
@@ -82,6 +84,7 @@ extension SimulationOptions {
     options.journalBytesMax = Int(random.between(16, 128)) << 10
     options.drawAdversaries(&random, quarters: 3)
     options.hasOracle = options.isKnownToModel && random.below(4) == 0
+    options.drawVersion()
     return options
   }
 
@@ -141,6 +144,7 @@ extension SimulationOptions {
     let drawn = [4, 4, 4, 4, 4, 4, 5, 7][Int(random.below(8))]
     var options = swarm(seed: seed, validators: validators ?? drawn, duration: duration)
     options.family = .resharing
+    options.version = newestProtocolVersion
     options.epochBlocks = 64
     options.heartbeat = random.between(50, 200) * Duration64.millisecond
     options.faultEvery = random.between(2_000, 12_000) * Duration64.millisecond
@@ -209,10 +213,16 @@ extension SimulationOptions {
   }
 
   /// The model knows nothing of validators' health, nor that three hundred far prices are punished (J7).
-  private var isKnownToModel: Bool { epochBlocks == 0 && !adversaries.contains { $0.kind == .priceLiar } }
+  var isKnownToModel: Bool { epochBlocks == 0 && !adversaries.contains { $0.kind == .priceLiar } }
+
+  /// One run in six of those without a group key stays at version 1, which never replaces a lost key.
+  private mutating func drawVersion() {
+    var random: SeededRandom = SeededRandom(seed: seed).stream(Purpose.version.rawValue)
+    if epochBlocks == 0, random.below(6) == 0 { version = 1 }
+  }
 
   /// In so many quarters of the seeds there are some.
-  private mutating func drawAdversaries(_ random: inout SeededRandom, quarters: UInt64 = 2) {
+  mutating func drawAdversaries(_ random: inout SeededRandom, quarters: UInt64 = 2) {
     guard random.below(4) < quarters, f > 0 else { return }
     let count = 1 + Int(random.below(UInt64(f)))
     var places = Array(0..<validators)

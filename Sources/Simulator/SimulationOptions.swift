@@ -54,11 +54,17 @@ public struct SimulationOptions: Sendable {
   /// identities sign with the stand-in.
   public var epochBlocks: UInt64 = 0
   /// Machines that follow at first and may become validators, and the mean pause between two decisions of the operators
-  /// about who is one (V1 to V8, E1 to E5; 0: never); without adversaries and twins.
+  /// about who is one (V1 to V8, E1 to E5; 0: never); with one adversary at most, and without twins.
   public var joiners = 0
   public var changeEvery: Instant = 0
   /// Else operators only nominate standbys: a validator is replaced for its health only while nothing else is decided (H8).
   public var operatorsPropose = true
+  /// The protocol version of the genesis.
+  public var version: ProtocolVersion = newestProtocolVersion
+  /// An upgrade from version 1: the nodes start with a program that runs nothing newer.
+  public var upgrade: UpgradeOptions?
+  /// Pruned histories. Without them nodes catch up by blocks alone.
+  public var stateSync: StateSyncOptions?
   /// A view may go by for each of these before finality has to return after healing, and one for each adversary.
   public var viewsToFinality: View
 
@@ -171,6 +177,7 @@ extension SimulationOptions: CustomStringConvertible {
       "faults every \(faultEvery / Duration64.millisecond) ms: \(faults.map(\.rawValue).joined(separator: ", "))",
       "adversaries: \(adversaries.map { "\($0.validator) \($0.kind.rawValue)" }.joined(separator: ", "))",
     ]
-    return lines.joined(separator: "\n")
+    let versions: [String?] = ["protocol version \(version)", upgrade?.description, stateSync?.description]
+    return (lines + versions.compactMap { $0 }).joined(separator: "\n")
   }
 }

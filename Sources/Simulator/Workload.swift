@@ -81,7 +81,7 @@ extension Simulation {
     }
     guard let bytes = nextTransaction(at: host) else { return }
     if load.random.below(8) == 0 { load.recent = (bytes, checker.lastTold) }
-    let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures)
+    let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures, rules: host.rules)
     let isTaken = isValidator && (options.joiners == 0 || !KeyMessageEnvelope.isOne(bytes))
     guard input.transaction != nil || isTaken else { return }
     submit(bytes, to: host, checked: input)
@@ -93,7 +93,7 @@ extension Simulation {
   ) {
     load.nextTicket += 1
     let ticket = load.nextTicket
-    let input = checked ?? TransactionCheck.run(bytes, chain: chain, scheme: options.signatures)
+    let input = checked ?? TransactionCheck.run(bytes, chain: chain, scheme: options.signatures, rules: host.rules)
     report.transactions += 1
     checker.sees(submitted: input.hash)
     // Noise that begins like a message of a key generation has no receipt; a node's own host refuses it.
@@ -172,7 +172,7 @@ extension Simulation {
       prices: index.enumerated().map { IndexQuote(underlying: UInt8($0.offset), price: $0.element) },
       surfaces: Array(surfaces))
     let bytes = transaction(by: host.signer, [.observe(observation)])
-    let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures)
+    let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures, rules: host.rules)
     load.nextTicket += 1
     step(host, .submit(bytes: bytes, input, ticket: load.nextTicket))
   }

@@ -44,12 +44,15 @@ enum Arena: Sendable {
   case network(Help)
   /// With the adversaries that storms do not draw, and with a group key.
   case strained(Help), resharing
+  /// A network of version 1 that is upgraded.
+  case upgrade(Help)
   case market
 
   var unhelped: Arena {
     switch self {
     case .network: .network(.none)
     case .strained: .strained(.none)
+    case .upgrade: .upgrade(.none)
     case .resharing, .market: self
     }
   }
@@ -68,6 +71,7 @@ enum Arena: Sendable {
     case .network(let help): return violation(.storm(seed: seed), help)
     case .strained(let help): return violation(.strained(seed: seed, duration: Duration64.minute), help)
     case .resharing: return violation(.resharing(seed: seed, duration: Duration64.minute), .none)
+    case .upgrade(let help): return violation(.upgrade(seed: seed), help)
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
@@ -91,6 +95,8 @@ extension Mutant {
     case .readViewUnproven: .strained(.adversary(.readLiar))
     case .blocksUnproven: .strained(.adversary(.chainForger))
     case .seedNotRenewed: .resharing
+    case .prematureActionAccepted: .upgrade(.none)
+    case .headerVersionUnchecked: .upgrade(.adversary(.versionForger))
     default: .network(.none)
     }
   }

@@ -15,13 +15,14 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case badShareSigner, silentSigner, selectiveSigner, commitmentForger
   case badDealer, falseComplainer, staleDealer
   case chainForger, laneForker, readLiar
+  case versionForger, stateLiar
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
   ]
   /// Those that need no group key, as the swarm draws them. What came later is not among them: the seeds that are written
   /// down would mean other runs.
-  static let ofAgreement = allCases.filter { !(ofSigning + [.chainForger, .laneForker, .readLiar]).contains($0) }
+  static let ofAgreement = Array(allCases.prefix { $0 != .badShareSigner })
 
   func make(_ tools: AdversaryTools) -> any Adversary {
     switch self {
@@ -48,6 +49,8 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .chainForger: ChainForger(tools)
     case .laneForker: LaneForker(tools)
     case .readLiar: ReadLiar(tools)
+    case .versionForger: VersionForger(tools)
+    case .stateLiar: StateLiar(tools)
     }
   }
 }
@@ -58,6 +61,9 @@ struct AdversaryTools {
   let committee: Committee
   let signer: Signer
   var random: SeededRandom
+
+  /// What the batches of its committee's lanes are signed for.
+  var laneChain: Digest { Replica.laneChain(committee.chain, committee.epoch) }
 
   func signed(_ vote: Vote) -> Vote { vote.signed(by: signer, committee: committee) }
 

@@ -57,7 +57,7 @@ final class FieldMutator: Adversary {
     var vote = vote
     switch tools.random.below(6) {
     case 0: vote.view = step(vote.view)
-    case 1: vote.epoch = 1
+    case 1: vote.epoch ^= 1
     case 2: vote.block = vote.block.map(flipped)
     case 3: if vote.stateRoot != .zero { vote.stateRoot = flipped(vote.stateRoot) }
     case 4:
@@ -128,7 +128,7 @@ final class FieldMutator: Adversary {
     case 1: batch.previousHash = flipped(batch.previousHash)
     default: batch.transactions.append([0])
     }
-    batch.signature = tools.signer.sign(batch.hash(chain: tools.committee.chain).bytes)
+    batch.signature = tools.signer.sign(batch.hash(chain: tools.laneChain).bytes)
     return batch
   }
 

@@ -14,7 +14,7 @@ final class ForgedLane {
   /// What is told, by the hash of the replica's own batch and by its own.
   private var instead: [Digest: LaneBatch] = [:]
   private var told: [Digest: LaneBatch] = [:]
-  private var chain: Digest { tools.committee.chain }
+  private var chain: Digest { tools.laneChain }
 
   init(_ tools: AdversaryTools) { self.tools = tools }
 

@@ -43,7 +43,7 @@ final class LaneForker: Adversary {
       other.hasTold(ack.point.hash)
     else { return }
     if vouchers.count > 64 { vouchers.removeAll() }
-    let own = tools.signer.sign(ack.point.ackBytes(chain: tools.committee.chain))
+    let own = tools.signer.sign(ack.point.ackBytes(chain: tools.laneChain))
     var known = vouchers[ack.point] ?? [.init(voter: tools.index, signature: own)]
     guard known.count <= tools.committee.f, !known.contains(where: { $0.voter == peer }) else { return }
     known.append(.init(voter: peer, signature: ack.signature))

@@ -1,0 +1,116 @@
+// A simulated host's duties in state sync (S2 to S6), as `StateKeeper` has them in a node, and the absences that make a node
+// need a state.
+
+import Clearing
+import Consensus
+import Ledger
+import Primitives
+import Replica
+import Threshold
+
+final class StateSyncHosting {
+  /// An absent node comes back this many blocks after the others have pruned the one that it needs.
+  private static let surplus: Height = 24
+  private static let absenceMax: Instant = 40 * Duration64.second
+
+  private let options: StateSyncOptions
+  private var random: SeededRandom
+  /// The machine that is kept down, and the height or time at which it may start again.
+  private var absence: (host: Int, height: Height, time: Instant)?
+  /// The group key in the operators' configuration files.
+  private var groupKey: PublicKey?
+
+  init(_ options: StateSyncOptions, random: SeededRandom) {
+    self.options = options
+    self.random = random.stream(Purpose.absences.rawValue)
+  }
+
+  // MARK: Hosts
+
+  /// Before a node starts.
+  func prepare(_ host: SimulatedHost, _ settings: inout ReplicaSettings, _ recovery: inout Recovery) {
+    settings.catchUpBy = .whicheverIsFaster
+    settings.recordsPerChunk = options.recordsPerChunk
+    settings.groupKey = groupKey
+    host.fetched.loseTail(&random)
+    if let (checkpoint, archive) = host.fetched.open(), checkpoint.height > host.toldHeight {
+      recovery.fetched = (checkpoint, archive)
+    } else {
+      host.fetched = FetchedState()
+    }
+  }
+
+  /// After each commit.
+  func prune(_ host: SimulatedHost, last height: Height, _ simulation: Simulation) {
+    guard let end = host.shelf.historyEnd(last: height, kept: options.keptBlocks) else { return }
+    do throws(StoreError) {
+      try host.store.prune(below: end, limit: 1_000)
+    } catch {
+      simulation.violate("a ledger can be pruned", "node \(host.number): \(error)")
+    }
+  }
+
+  /// S4. Now and then the host crashes in the middle of the fetch.
+  func keep(_ part: StateQuery, _ bytes: [UInt8], at host: SimulatedHost, _ simulation: Simulation) {
+    host.fetched.keep(bytes, as: part.chunk)
+    guard !simulation.isHealed, host.fetched.chunks == 4, random.below(2) == 0 else {
+      return simulation.schedule(.stateKept(part), for: host, after: simulation.options.disk.syncMin)
+    }
+    simulation.note(.crashDuringFetch)
+    simulation.crash(host, for: random.between(10, 1_000) * Duration64.millisecond)
+  }
+
+  /// S5, S6: the node starts again with a ledger that is made of the fetched state, and with its journal.
+  func adopt(_ checkpoint: Checkpoint, at host: SimulatedHost, _ simulation: Simulation) {
+    let who: Witness = Witness(node: host.number, height: checkpoint.height)
+    guard let known = simulation.checker.entry(at: checkpoint.height), known.root == checkpoint.manifest.root,
+      known.hash == checkpoint.proposal.header.hash(chain: simulation.chain), let archive = host.fetched.open()?.archive
+    else { return simulation.violate("S1: an adopted state is a state of the chain", who) }
+    simulation.note(.stateAdopted)
+    if known.epoch > host.epoch { simulation.note(.stateOfLaterCommitteeAdopted) }
+    if simulation.versionChecker.rules(of: known.epoch) != host.rules { simulation.note(.stateOfLaterVersionAdopted) }
+    simulation.crash(host, for: random.between(10, 200) * Duration64.millisecond)
+    host.fetched = FetchedState()
+    do throws(StoreError) {
+      guard try host.store.head()?.height ?? 0 < checkpoint.height else { return }
+      let store: InMemoryStore = InMemoryStore()
+      try checkpoint.load(archive, into: store, chain: simulation.chain, bytesMax: 20_000)
+      if let ballot = try host.store.meta(LedgerMeta.ballot) {
+        try store.commit(LedgerCommit(meta: [LedgerMeta.ballot: ballot]))
+      }
+      host.store = store
+    } catch {
+      simulation.violate("S5: a fetched state makes a ledger", "\(who): \(error)")
+    }
+  }
+
+  // MARK: Operators and absences
+
+  /// Called a few times a second.
+  func tick(_ simulation: Simulation) {
+    for host in simulation.honest where host.isUp {
+      groupKey = groupKey ?? host.process?.replica.groupKeys?.groupKey
+      // S1: the node tells its operator that it needs `ledger.group_key`.
+      if groupKey != nil, host.process?.replica.stateProgress?.needsGroupKey == true {
+        simulation.crash(host, for: 100 * Duration64.millisecond)
+      }
+    }
+    if let absence {
+      guard simulation.checker.height >= absence.height || simulation.now >= absence.time || simulation.isHealed else {
+        return
+      }
+      self.absence = nil
+      simulation.schedule(.restart(absence.host), after: 0)
+    } else if !simulation.isHealed, random.below(24) == 0 {
+      beginAbsence(simulation)
+    }
+  }
+
+  private func beginAbsence(_ simulation: Simulation) {
+    guard simulation.hosts.allSatisfy(\.isUp), let host = random.element(of: simulation.honest) else { return }
+    let height: Height = simulation.checker.height
+    if height > options.keptBlocks + Self.surplus, random.below(2) == 0, simulation.loseDisk(of: host) { return }
+    simulation.crash(host)
+    absence = (host.number, height + options.keptBlocks + Self.surplus, simulation.now + Self.absenceMax)
+  }
+}

@@ -1,0 +1,62 @@
+// Networks of protocol version 1 that are upgraded node by node, under faults (docs/spec/simulation.md).
+
+import Primitives
+import Simulator
+import Testing
+
+@Suite struct UpgradeSimulationTests {
+  /// No faults and no adversaries; the upgrade is proposed after a second, and every node is replaced before that.
+  private func calm(seed: UInt64, epochBlocks: UInt64 = 0) -> SimulationOptions {
+    var options: SimulationOptions = .calm(seed: seed, duration: 15 * Duration64.second)
+    options.load.rate = 2_000
+    options.heartbeat = 100 * Duration64.millisecond
+    options.epochBlocks = epochBlocks
+    options.version = 1
+    var plan: UpgradeOptions = UpgradeOptions()
+    plan.proposeAt = Duration64.second
+    plan.replacements = (1...4).map { $0 * 200 * Duration64.millisecond }
+    options.upgrade = plan
+    return options
+  }
+
+  @Test func ver2ver3UpgradesUnderFaultsBreakNoRuleAndReachEveryMark() {
+    var marks: Marks = Marks()
+    for seed in 1...16 as ClosedRange<UInt64> {
+      let report: SimulationReport = Simulation(.upgrade(seed: seed, duration: 40 * Duration64.second)).run()
+      #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
+      #expect(report.marks[.upgradeActivated] == 1, "\(report.command)")
+      marks.add(report.marks)
+    }
+    for mark in SimulationFamily.upgrade.marks { #expect(marks[mark] > 0, "never reached: \(mark)") }
+  }
+
+  @Test(arguments: [0, 64] as [UInt64]) func nodesThatAreReplacedInTimeNeverHalt(epochBlocks: UInt64) {
+    let report: SimulationReport = Simulation(calm(seed: 1, epochBlocks: epochBlocks)).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.marks[.upgradeActivated] == 1 && report.marks[.outdatedNodeHalted] == 0)
+    #expect(report.successions == 1 && report.overdue == 0)
+    #expect(report.marks[.prematureActionOrdered] > 0)
+  }
+
+  @Test func v14ANetworkWhoseNodesAreAllReplacedTooLateHaltsAndGoesOn() {
+    var options: SimulationOptions = calm(seed: 2)
+    options.upgrade?.replacements = []
+    let report: SimulationReport = Simulation(options).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.marks[.outdatedNodeHalted] == 4 && report.marks[.committeeTookOver] == 4)
+    #expect(Simulation(options).run().traceHash == report.traceHash)
+  }
+
+  @Test func ver4AHeaderOfTheWrongVersionCostsItsLeaderTheView() {
+    var options: SimulationOptions = .calm(seed: 3, duration: 5 * Duration64.second)
+    options.adversaries = [AdversaryAssignment(validator: 1, kind: .versionForger)]
+    let report: SimulationReport = Simulation(options).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.nullifiedViews > 3 && report.height > 10)
+  }
+
+  @Test func someOrdinaryRunsStayAtVersion1() {
+    let versions: [ProtocolVersion] = (1...120).map { SimulationOptions.swarm(seed: $0).version }
+    #expect((10...30).contains(versions.count { $0 == 1 }))
+  }
+}
