@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo test test-systemd campaign bench package format lint install clean
+.PHONY: help build demo test test-upgrade test-systemd campaign bench package format lint install clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 14
@@ -13,6 +13,9 @@ demo: build ## four validators on this machine, one real session, end to end
 
 test: ## the whole test suite
 	@deploy/test.sh
+
+test-upgrade: ## upgrade a network of the released executable to this one and to protocol version 2, under load
+	@deploy/test-upgrade.sh
 
 test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, four hosts (root)
 	@deploy/test-systemd.sh
@@ -30,7 +33,7 @@ package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 format: ## rewrite the sources in the project's format
 	@deploy/lint.sh --fix
 
-lint: ## refuse what the format, the linter or the shell checker objects to
+lint: ## refuse what the format, the linters or the shell checker object to
 	@deploy/lint.sh
 
 install: build ## executable, units, user and configuration into this system (root)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Holds the sources against .swift-format and, where the tool is installed, the scripts against shellcheck.
+# Holds the sources against .swift-format and, where the tools are installed, the scripts against shellcheck and the Python
+# against ruff and mypy.
 # With --fix it rewrites the Swift sources instead.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -15,5 +16,15 @@ for script in "${scripts[@]}"; do bash -n "$script"; done
 # and that a failing `cd` ends a script.
 if command -v shellcheck >/dev/null; then
   shellcheck --exclude=SC1091,SC2034,SC2120,SC2154,SC2164 --severity=warning "${scripts[@]}"
+fi
+# The excluded files are older than these checks.
+mapfile -t python_files < <(git ls-files --cached --others --exclude-standard '*.py' \
+  ':!deploy/black76-cases.py' ':!deploy/picture.py' ':!deploy/pricing-tables.py' ':!docs/examples/verify.py')
+if [ ${#python_files[@]} -gt 0 ] && command -v ruff >/dev/null; then
+  ruff check --quiet "${python_files[@]}"
+  ruff format --quiet --diff "${python_files[@]}"
+fi
+if [ ${#python_files[@]} -gt 0 ] && command -v mypy >/dev/null; then
+  mypy --strict --no-error-summary --cache-dir .build/mypy "${python_files[@]}"
 fi
 say "format and lint: clean"

@@ -1,0 +1,367 @@
+#!/usr/bin/env python3
+"""Upgrades a network of the released executable to the new one and to protocol version 2, during a market replay.
+
+deploy/test-upgrade.sh builds the executables and calls this; docs/spec/fixtures.md lists what it checks.
+"""
+
+import argparse
+import json
+import os
+import re
+import shutil
+import signal
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from typing import Any
+
+from clients import Clients
+from journal import append_to_lane
+from network import Failure, Key, Node, Program, digest, free_port, require, say, wait
+
+GAP_LIMIT = 2.0
+PARAMETER = ("epochSeconds", 45)
+# proposeChange, parameter, epochSeconds, its value.
+PARAMETER_ACTION = struct.pack("<BBHq", 20, 6, 1, PARAMETER[1])
+# Market seconds that the generated tape lasts.
+TAPE_SECONDS = 68 * 3600
+
+
+class Upgrade:
+    """The network, and the steps of its upgrade."""
+
+    def __init__(self, options: argparse.Namespace, scratch: Path) -> None:
+        self.options, self.scratch, self.folder = options, scratch, scratch / "net"
+        self.old, self.new = Program(options.old, scratch), Program(options.new, scratch)
+        self.validators = [Node(self.folder / f"node{number}") for number in range(4)]
+        self.nodes = [*self.validators, Node(self.folder / "observer0")]
+        self.running = dict.fromkeys(self.nodes, self.old)
+        self.children: list[subprocess.Popen[bytes]] = []
+        self.chain, self.group_key = b"", ""
+        self.failures: list[str] = []
+
+    def check(self, holds: object, text: str) -> None:
+        """A result of the test. Unlike a failed step, a failed check lets the test go on."""
+        say(f"{'ok    ' if holds else 'FAILED'} {text}")
+        if not holds:
+            self.failures.append(text)
+
+    def key(self, name: str) -> Key:
+        return Key(self.folder / "keys" / f"{name}.key")
+
+    def as_validator(self, number: int) -> list[object]:
+        node = self.validators[number]
+        return ["--key", node.home / "identity.key", "--socket", node.socket]
+
+    # The network and its load
+
+    def start(self) -> subprocess.Popen[bytes]:
+        """Starts the released network, and the released executable's replay on it."""
+        data, seconds = self.options.data, self.options.seconds
+        source = [data, "--duration", seconds] if data.is_dir() else ["--tape", 1]
+        replay = ["replay", *source, "--dir", self.folder]
+        advice = self.old.attempt(*replay).stderr
+        clock = re.search(r"--clock-start (\S+) --clock-rate (\d+)", advice)
+        if clock is None:
+            raise Failure(f"the replay does not name the clock that it needs: {advice}")
+        rate = clock[2] if data.is_dir() else max(600, TAPE_SECONDS // seconds)
+        say(f"starting four validators and an observer of {self.old.path}")
+        shape = ["--observers", 1, "--clock-start", clock[1], "--clock-rate", rate]
+        self.chain = bytes.fromhex(self.old.ask("devnet", "up", "--dir", self.folder, "--detach", *shape)["chainId"])
+        self.group_key = self.nodes[0].status()["groupKey"]
+        say(f"replaying {data if data.is_dir() else 'the generated tape'} for about {seconds} s")
+        self.children.append(self.old.spawn(self.scratch / "replay.log", *replay, "--json"))
+        wait("the replay's first trades", lambda: self.nodes[0].status()["totals"]["trades"], 60 + seconds)
+        return self.children[0]
+
+    def stop(self) -> None:
+        for child in self.children:
+            child.kill()
+            child.wait()
+        self.old.attempt("devnet", "down", "--dir", self.folder)
+
+    # Replacing nodes
+
+    def wait_until_safe(self, node: Node) -> None:
+        """Asks the node's own executable where that can tell; otherwise every share must be held and certifying."""
+        program = self.running[node]
+        if "safe-to-stop" in program.run("validator", "--help"):
+            command = ["validator", "safe-to-stop", "--socket", node.socket]
+            wait(f"{node.name} to be safe to stop", lambda: program.attempt(*command).returncode == 0, 120, 0.3)
+            return
+        height = max(other.height() for other in self.nodes)
+
+        def healthy() -> bool:
+            listed = node.get("/v1/validators?consistency=local").get("validators", [{}])
+            certified = all(other.status().get("certifiedHeight", 0) > height for other in self.nodes)
+            return certified and all(validator.get("share") for validator in listed)
+
+        wait("all nodes to be in sync and all validators to hold a share", healthy, 120, 0.3)
+
+    def signal(self, node: Node, number: signal.Signals) -> None:
+        pid = int((node.home / "pid").read_text())
+        os.kill(pid, number)
+
+        def ended() -> bool:
+            try:
+                return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] == "Z"
+            except OSError:
+                return True
+
+        wait(f"{node.name} to end", ended, 30, 0.01)
+
+    def restart(self, node: Node) -> None:
+        self.new.run("devnet", "restart", "--dir", self.folder, "--node", node.name)
+        self.running[node] = self.new
+        require(node.status()["newestProtocolVersion"] >= 2, f"{node.name} does not run the new executable")
+
+    def replace(self, node: Node, smuggled: bytes | None = None) -> None:
+        self.wait_until_safe(node)
+        say(f"replacing {node.name} at height {node.height()}")
+        self.signal(node, signal.SIGTERM)
+        if smuggled is not None:
+            owner, lane = Key(node.home / "identity.key"), self.validators.index(node)
+            append_to_lane(node.home / "ledger" / "journal", self.chain, owner, lane, smuggled)
+        self.restart(node)
+
+    def replace_all(self) -> None:
+        """Half way through, a version 2 action is offered to both kinds of node and gets into a block."""
+        early = Key(self.validators[1].home / "identity.key").transaction(self.chain, PARAMETER_ACTION)
+        self.replace(self.validators[0])
+        self.replace(self.validators[1], smuggled=early)
+        for number, kind in [(0, "a new"), (3, "a released")]:
+            done = self.new.attempt("validator", "propose", "parameter", *PARAMETER, *self.as_validator(number))
+            reason = " ".join(done.stderr.split())
+            explained = number != 0 or "version 2" in reason
+            self.check(done.returncode != 0 and explained, f"{kind} node refuses the early parameter change: {reason}")
+        path = f"/v1/transactions/{digest(early).hex()}"
+
+        def receipt(node: Node) -> Any:
+            return wait(f"the early action's receipt on {node.name}", lambda: node.get(path))
+
+        outcomes = {(r["height"], r["status"], (r["error"] or {}).get("code")) for r in map(receipt, self.nodes)}
+        height = min(outcomes)[0]
+        roots = {node.root(height) for node in self.nodes}
+        self.check(
+            outcomes == {(height, "rejected", "malformed")} and len(roots) == 1,
+            f"in block {height} two new and three released nodes treat the early action alike: {outcomes}",
+        )
+        for node in self.nodes[2:]:
+            self.replace(node)
+
+    # Activation
+
+    def approve_newest(self, program: Program) -> None:
+        change = max(change["id"] for change in self.nodes[0].get("/v1/validators")["changes"])
+        for number in [1, 2]:
+            program.run("validator", "approve", change, *self.as_validator(number))
+
+    def activate(self) -> int:
+        """Schedules version 2, and kills a validator as soon as it has executed the migrating block."""
+        victim, first = self.validators[3], self.nodes[0]
+        self.wait_until_safe(victim)
+        before = first.height()
+        time.sleep(1)
+        activation = first.height() + max(200, 15 * (first.height() - before))
+        blocks = victim.events("topics=blocks&consistency=speculative", seconds=30)
+        self.new.run("validator", "propose", "upgrade", 2, "--from", activation, *self.as_validator(0))
+        self.approve_newest(self.new)
+        require(first.status()["upgrade"], f"the upgrade from block {activation} was not approved in time")
+        say(f"version 2 is scheduled from block {activation}")
+        reached = next((event["height"] for _, event in blocks if event["height"] >= activation), None)
+        self.signal(victim, signal.SIGKILL)
+        require(reached == activation, f"{victim.name} did not report block {activation}")
+        stored = self.new.ask("snapshot", "--config", victim.config, "--to", self.scratch / "killed")["height"]
+        say(f"killed {victim.name} when it had executed block {activation}; its ledger ends at block {stored}")
+        self.restart(victim)
+        wait("version 2 on every node", lambda: all(node.status().get("protocolVersion") == 2 for node in self.nodes))
+        return activation
+
+    def change_parameter(self) -> None:
+        """The released client lists the open change, and approves it."""
+        first = self.nodes[0]
+        self.new.run("validator", "propose", "parameter", *PARAMETER, *self.as_validator(0))
+        listed = self.old.ask("validator", "list", "--socket", first.socket)
+        shown = self.old.run("validator", "status", "--socket", first.socket)
+        self.old.run("validator", "list", "--socket", first.socket)
+        self.old.run("status", "--socket", first.socket)
+        self.check(
+            len(listed["validators"]) == 4 and PARAMETER[0] in shown,
+            "the released client runs validator list, validator status and status with a parameter change open",
+        )
+        self.approve_newest(self.old)
+
+        def changed() -> bool:
+            listed = self.new.ask("query", "parameters", "--socket", first.socket)["parameters"]
+            return PARAMETER in [(entry["name"], int(entry["value"])) for entry in listed]
+
+        self.check(wait("the new value", changed), "after activation the parameter change succeeds")
+        again = Key(first.home / "identity.key").transaction(self.chain, PARAMETER_ACTION)
+        self.check(first.submit(again)[0] == 200, "the bytes of the early action are now a valid action")
+
+    # The released client
+
+    def use_released_client(self, activation: int) -> None:
+        node, alice = self.nodes[0], self.key("alice").public.hex()
+        receipt, future = self.trade()
+        self.check(receipt["fills"], f"the released client trades {future} in block {receipt['height']}")
+        signing = ["--key", self.key("alice").path, "--socket", node.socket]
+        self.old.run("transfer", "--to", self.key("bob").public.hex(), "--amount", 1, "--proven", *signing)
+        withdrawal = self.old.ask("withdraw", "--amount", 10, "--destination", "a test", *signing)["withdrawals"][0]
+        for query in [["position", alice], ["book", future], ["trade", future], ["oracle"], ["liquidations"]]:
+            self.old.run("query", *query, "--socket", node.socket)
+        proofs = {
+            "an account": ["account", alice, "--proof"],
+            "a receipt": ["transaction", receipt["transaction"], "--proof"],
+            "a certificate": ["certificate", "latest"],
+            "a version 1 block": ["block", activation - 1, "--proof"],
+            "the activation block": ["block", activation, "--proof"],
+            "a version 2 block": ["block", receipt["height"], "--proof"],
+            "an instrument": ["instrument", future, "--proof"],
+            "a withdrawal": ["withdrawal", withdrawal, "--proof"],
+        }
+        for name, query in proofs.items():
+            proof = self.old.run("query", *query, "--socket", node.socket, "--json")
+            own = self.old.attempt(
+                "verify", "-", "--chain", self.chain.hex(), "--group-key", self.group_key, text=proof
+            )
+            command = [sys.executable, self.options.verifier, self.chain.hex(), self.group_key]
+            other = subprocess.run(command, input=proof, capture_output=True, text=True, check=False)
+            self.check(
+                own.returncode == 0 and other.returncode == 0,
+                f"the released executable and verify.py verify {name} {own.stderr}{other.stderr}".strip(),
+            )
+
+    def trade(self) -> tuple[Any, str]:
+        """A trade at the mark of the last future. The replay's prices may be old for a moment, so it tries again."""
+        node = self.nodes[0]
+
+        def attempt() -> tuple[Any, str] | None:
+            listed = self.old.ask("query", "instrument", "--socket", node.socket)["instruments"]
+            futures = [one for one in listed if one["kind"] == "future" and one["state"] == "open" and one["markPrice"]]
+            if not futures:
+                return None
+            future = max(futures, key=lambda one: (one["expiry"], one["name"]))
+            mark = float(future["markPrice"])
+            for name, side, price in [("maker1", "sell", mark * 1.001), ("alice", "buy", mark * 1.01)]:
+                order = ["--side", side, "--instrument", future["name"], "--quantity", "0.1", "--price", int(price)]
+                signing = ["--key", self.key(name).path, "--socket", node.socket]
+                done = self.old.attempt("order", "place", *order, *signing, "--proven", "--json")
+            receipt = json.loads(done.stdout) if done.returncode == 0 else {}
+            return (receipt, future["name"]) if receipt.get("fills") and receipt["proof"]["receipt"] else None
+
+        return wait("a trade of the released client", attempt, 30, 0.5)
+
+    # Results
+
+    def check_replay(self, replay: subprocess.Popen[bytes]) -> int:
+        """Waits for the replay's end; gives the number of trades that it was told of."""
+        while replay.poll() is None:
+            say(f"the replay goes on at height {self.nodes[0].height()}")
+            deadline = time.monotonic() + 15
+            while replay.poll() is None and time.monotonic() < deadline:
+                time.sleep(0.2)
+        output = (self.scratch / "replay.log").read_text()
+        require(replay.returncode == 0, f"the replay ended with {replay.returncode}:\n{output[-2000:]}")
+        report = json.JSONDecoder().raw_decode(output, output.index("{"))[0]
+        for warning in report["warnings"]:
+            if "too late to be compared" not in warning:
+                say(f"the replay warns: {warning}")
+        self.check(
+            report["unknown"] == 0,
+            f"the replay sent {report['transactions']} transactions, made {report['trades']} trades, saw "
+            f"{len(report['settlements'])} expiries settle, and has no final answer for {report['unknown']}",
+        )
+        return int(report["trades"])
+
+    def start_fresh_node(self) -> Node:
+        fresh = Node(self.scratch / "fresh")
+        listen = f"127.0.0.1:{free_port()}"
+        self.new.run("init", "--home", fresh.home, "--role", "observer", "--listen", listen, "--unencrypted")
+        shutil.copy(self.folder / "genesis.json", fresh.home)
+        self.children.append(self.new.start(fresh.home))
+        return fresh
+
+    def check_chain(self, clients: Clients, trades: int) -> None:
+        height = max(node.height() for node in self.nodes)
+        roots = {node.root(height) for node in self.nodes}
+        self.check(len(roots) == 1, f"all five nodes have the state root {' '.join(roots)} at height {height}")
+        gap, since = clients.longest_gap()
+        self.check(gap <= GAP_LIMIT, f"the longest gap in finality is {gap:.2f} s (limit 2 s), after block {since}")
+        slowest = clients.slowest()
+        say(f"the slowest transfer took {slowest.heard - slowest.sent:.2f} s, in block {slowest.height}")
+        keys = {node.status()["groupKey"] for node in self.nodes}
+        wait(
+            "new certificates",
+            lambda: all(node.get("/v1/certificates/latest")["height"] > height for node in self.nodes),
+        )
+        self.check(keys == {self.group_key}, f"the group key is still {self.group_key}, and certifies new blocks")
+        say("a fresh node replays the chain from genesis")
+        fresh = self.start_fresh_node()
+        seen = 0
+        while seen < height:
+            time.sleep(3)
+            seen = fresh.height_above(seen)
+            say(f"it is at height {min(height, seen)} of {height}")
+        replayed = {fresh.root(height)} == roots and fresh.get("/v1/blocks/1?consistency=local")
+        self.check(replayed, f"a fresh node replays from genesis to the same root at height {height}")
+        lost = [
+            (node.name, one)
+            for node in [*self.nodes, fresh]
+            for one in clients.acknowledged
+            for found in [node.get(f"/v1/transactions/{one.transaction}?consistency=local")]
+            if [found.get(name) for name in ("status", "height", "stateRoot")] != ["final", one.height, one.state_root]
+        ]
+        self.check(
+            not lost, f"{len(clients.acknowledged)} acknowledged transfers are on all six nodes {lost[:3] or ''}"
+        )
+        self.check(not clients.refused, f"no transfer was refused {clients.refused[:3] or ''}")
+        kept = len(self.old.run("export", "trades", "--socket", fresh.socket).splitlines()) - 1
+        self.check(kept >= trades, f"the chain has {kept} trades; {trades} were acknowledged to the replay")
+
+    def run(self) -> None:
+        replay = self.start()
+        # An account without positions may pay whatever the age of the prices.
+        clients = Clients(self.nodes, self.chain, Key(self.validators[2].home / "identity.key"), self.key("maker1"))
+        try:
+            self.replace_all()
+            activation = self.activate()
+            self.check(replay.poll() is None, "the nodes were replaced and version 2 activated during the replay")
+            self.change_parameter()
+            self.use_released_client(activation)
+            trades = self.check_replay(replay)
+        finally:
+            clients.stop()
+        self.check_chain(clients, trades)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--old", type=Path, required=True, help="the released executable")
+    parser.add_argument("--new", type=Path, required=True, help="the executable to upgrade to")
+    parser.add_argument("--verifier", type=Path, required=True, help="the release's docs/examples/verify.py")
+    parser.add_argument("--data", type=Path, required=True, help="option chains; the generated tape if it is absent")
+    parser.add_argument("--seconds", type=int, default=120, help="length of the replay (default: 120)")
+    options = parser.parse_args()
+    if not 60 <= options.seconds <= 400:
+        parser.error(f"--seconds is {options.seconds}, but must be from 60 to 400")
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
+    scratch = Path(tempfile.mkdtemp(prefix="nvu-"))
+    upgrade = Upgrade(options, scratch)
+    try:
+        upgrade.run()
+    except Failure as failure:
+        upgrade.check(False, str(failure))
+    finally:
+        upgrade.stop()
+    if upgrade.failures:
+        sys.exit(f"The upgrade failed {len(upgrade.failures)} checks. The nodes and their logs are in {scratch}.")
+    shutil.rmtree(scratch)
+    say("the upgrade passed")
+
+
+if __name__ == "__main__":
+    main()
