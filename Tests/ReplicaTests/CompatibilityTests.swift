@@ -1,8 +1,8 @@
 // Today's program reads what a recorded version wrote, to the byte, checks it, executes it again, and goes on from it.
 //
 // When a change to bytes or rules breaks this, the change belongs to the next version of the protocol (V10), beside what was
-// before. `NOVATION_RECORD=1 deploy/test.sh --filter CompatibilityTests` records the present version; a recording of a version
-// that networks run is never made anew.
+// before. Nothing records these files again, and Tests/Recorded/SHA256SUMS pins them. They have mock signatures, so that a
+// simulated cluster can go on from them; the complete fixtures of each release are described in docs/spec/fixtures.md.
 
 import Clearing
 import Consensus
@@ -17,20 +17,14 @@ import Testing
 import Threshold
 import Wire
 
-private let isRecording = ProcessInfo.processInfo.environment["NOVATION_RECORD"] != nil
-
 @Suite(.serialized) struct CompatibilityTests {
   static let second = Duration64.second
 
+  /// What the recording holds.
   /// 1.1 to 1.9 are of agreement, 2.0 to 2.8 of dissemination, 16.0 to 16.4 of the overlay; 14 and 15 are no `PeerMessage`.
   private static let messageKinds: [[UInt8]] =
     (1...9).map { [1, $0] } + (0...8).map { [2, $0] } + (3...13).map { [$0] } + (0...4).map { [16, $0] } + [[17]]
   private static let actionKinds: [UInt8] = Array(0...25) + [27, 28, 30, 31, 34, 35, 36, 40]
-
-  @Test(.enabled(if: isRecording)) func record() throws {
-    let recording = try Recording.ofPresentVersion()
-    try recording.write(to: Recording.folder(of: newestProtocolVersion))
-  }
 
   @Test(arguments: [1] as [ProtocolVersion]) func messagesAndTransactionsAreWhatTheyWere(version: ProtocolVersion)
     throws

@@ -1,5 +1,5 @@
-// What a version of the protocol left behind: the ledger of a network with the journals and secrets of its validators, and one
-// of every kind of message and transaction. `CompatibilityTests` reads it, and makes it anew when asked to.
+// What a version of the protocol left behind: the ledger of a network with the journals and secrets of its validators, and
+// samples of messages and transactions. `CompatibilityTests` reads it; nothing writes it.
 
 import Clearing
 import Consensus
@@ -20,7 +20,7 @@ struct Recording {
   var store = InMemoryStore()
   var journals: [[JournalRecord]] = []
   var secrets: [[UInt8]] = []
-  /// Of `PeerMessage`, one of each kind.
+  /// Of `PeerMessage`.
   var messages: [[UInt8]] = []
   var transactions: [[UInt8]] = []
 
@@ -43,42 +43,6 @@ struct Recording {
   /// Of a journal that has grown once.
   private static let journalBytes = 512 + (1 << 20)
   private static let scratchName = "novation-recording-\(getpid())"
-
-  func write(to folder: String) throws {
-    let files = FileManager.default
-    try? files.removeItem(atPath: folder)
-    try files.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    let scratch = files.temporaryDirectory.appendingPathComponent(Self.scratchName).path
-    defer { try? files.removeItem(atPath: scratch) }
-    let ledger = try LMDBStore(path: scratch, chain: genesis.chain, opening: .new, mapSize: 1 << 26)
-    try Self.copy(store, to: ledger)
-    ledger.close()
-    try files.copyItem(atPath: ledger.path, toPath: "\(folder)/\(LMDBStore.fileName)")
-    for (place, records) in journals.enumerated() {
-      let path = "\(scratch)/journal-\(place)"
-      try Journal.create(path: path, owner: Self.owner)
-      let journal = try Journal(path: path, owner: Self.owner)
-      for record in records { journal.append(record.wireBytes) }
-      try journal.sync()
-      let bytes = Array(files.contents(atPath: path) ?? Data())
-      precondition(bytes.count == Self.journalBytes, "a longer journal than a recording has room for")
-      // The rest of the file is zeros.
-      let end = bytes.lastIndex { $0 != 0 }.map { $0 + 1 } ?? 0
-      try Data(bytes[..<end]).write(to: URL(fileURLWithPath: "\(folder)/journal-\(place)"))
-    }
-    var writer = WireWriter()
-    func add(_ part: Part, _ bytes: [UInt8]) {
-      writer.write(part.rawValue)
-      writer.write(bytes: bytes)
-    }
-    add(.genesis, genesis.wireBytes)
-    for bytes in secrets { add(.secrets, bytes) }
-    for bytes in messages { add(.message, bytes) }
-    for bytes in transactions { add(.transaction, bytes) }
-    try Data(writer.bytes).write(to: URL(fileURLWithPath: folder + "/parts"))
-  }
-
-  init(genesis: Genesis) { self.genesis = genesis }
 
   /// Opens a copy of the ledger as a node does, and gives it to `look` before it is closed.
   init(from folder: String, look: (LMDBStore, Genesis) throws -> Void) throws {

@@ -1,0 +1,152 @@
+"""A test network that is being recorded: its files, processes and prices."""
+
+import json
+import re
+import signal
+import subprocess
+import threading
+import time
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any
+
+from network import Key, Node, Program, free_port, require, wait
+from relay import Relays
+
+TRADERS = ["alice", "bob", "carol", "dave", "erin", "frank", "maker", "custodian", "authority"]
+
+
+class Recording:
+    """Every configuration names its files relative to itself, so the folder can be unpacked anywhere."""
+
+    def __init__(self, executable: Path, folder: Path) -> None:
+        folder.mkdir()
+        self.folder = folder
+        self.program = Program(executable, folder)
+        self.relays = Relays()
+        self.nodes: dict[str, Node] = {}
+        self.keys: dict[str, Key] = {}
+        self.addresses: dict[str, str] = {}
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.prices: dict[str, int] = {}
+        self.expiries: list[str] = []
+        self.chain = b""
+        self.began = 0
+        self.clock = (0.0, 1)
+        self.over = threading.Event()
+        for name in TRADERS:
+            self.program.run("key", "new", name, "--unencrypted", "--keystore", folder / "keys")
+            self.keys[name] = Key(folder / "keys" / f"{name}.key")
+
+    def __enter__(self) -> "Recording":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.over.set()
+        self.stop(*self.processes)
+
+    def account(self, name: str) -> str:
+        return self.keys[name].public.hex()
+
+    def add_node(self, name: str, role: str = "validator") -> None:
+        node, port = Node(self.folder / name), free_port()
+        self.program.run("init", "--home", node.home, "--role", role, "--listen", f"127.0.0.1:{port}", "--unencrypted")
+        node.configure(home=".", genesis="../genesis.json", key="keys/identity.key", socket="novation.sock")
+        self.nodes[name], self.keys[name] = node, Key(node.home / "keys" / "identity.key")
+        self.addresses[name] = f"127.0.0.1:{self.relays.add(name, self.keys[name], port)}"
+
+    def create(self, validators: list[str], funds: dict[str, int], start: str, rate: int, **terms: object) -> None:
+        """Writes the genesis. `funds` is by account, `start` the market time."""
+        self.began = int(time.time())
+        self.clock = (datetime.fromisoformat(start).timestamp(), rate)
+        genesis = {
+            "name": self.folder.name,
+            "network": "test",
+            "time": datetime.fromtimestamp(self.began, UTC).strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "clockStart": start,
+            "clockRate": rate,
+            "underlyings": ["BTC", "ETH"],
+            "validators": [{"name": n, "key": self.account(n), "address": self.addresses[n]} for n in validators],
+            "custodian": self.account("custodian"),
+            "listingAuthority": self.account("authority"),
+            "accounts": [{"account": account, "amount": str(amount)} for account, amount in funds.items()],
+            "instruments": [],
+            "keys": {"epochBlocks": 64},
+        } | terms
+        (self.folder / "genesis.json").write_text(json.dumps(genesis, indent=2) + "\n")
+        self.chain = self.relays.chain = bytes.fromhex(
+            self.program.run("genesis", "check", self.folder / "genesis.json")
+        )
+        threading.Thread(target=self.feed, daemon=True).start()
+
+    def start(self, *names: str, options: tuple[str, ...] = ()) -> None:
+        for name in names:
+            node = self.nodes[name]
+            self.processes[name] = self.program.spawn(node.home / "log", "start", "--config", node.config, *options)
+        for name in names:
+            wait(f"{name} to answer", self.nodes[name].status)
+
+    def stop(self, *names: str, by: signal.Signals = signal.SIGTERM) -> None:
+        for name in names:
+            self.processes[name].send_signal(by)
+        for name in names:
+            self.processes.pop(name).wait(30)
+
+    def market_time(self) -> str:
+        seconds = self.clock[0] + (time.time() - self.began) * self.clock[1]
+        return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+    def feed(self) -> None:
+        """Gives every running validator `prices`, as index and as the forward of each expiry."""
+        while not self.over.wait(0.3):
+            prices, now = dict(self.prices), self.market_time()
+            observation = {
+                "prices": [{"underlying": name, "price": str(price)} for name, price in prices.items()],
+                "surfaces": [
+                    {"underlying": name, "expiry": expiry, "forward": str(price), "volatilities": ["0.6"] * 9}
+                    for name, price in prices.items()
+                    for expiry in self.expiries
+                    if expiry > now
+                ],
+            }
+            for name in list(self.processes) if prices else []:
+                self.nodes[name].request("/v1/test/observations", json.dumps(observation).encode())
+
+    def move(self, **prices: int) -> None:
+        """Changes prices and waits until they are in force."""
+        self.prices |= prices
+
+        def in_force() -> bool:
+            oracle = json.dumps(self.nodes["node0"].get("/v1/oracle?consistency=local"))
+            return all(re.search(rf'"{price}\.0+"', oracle) for price in prices.values())
+
+        wait(f"the prices {prices}", in_force)
+
+    def command(self, signer: str, *arguments: object, text: str = "", node: str = "node0") -> Any:
+        """The receipt of a command that has to be accepted."""
+        signing = ["--key", self.keys[signer].path, "--socket", self.nodes[node].socket]
+        return self.program.ask(*arguments, *signing, text=text)
+
+    def act(self, signer: str, *actions: dict[str, object], node: str = "node0") -> Any:
+        """Submits actions; tries again while a busy machine has let the prices grow old."""
+        signing = ["--key", self.keys[signer].path, "--socket", self.nodes[node].socket, "--json"]
+        for _ in range(20):
+            done = self.program.attempt("submit", "-", *signing, text=json.dumps({"actions": actions}))
+            if not re.search("stalePrice|noMark", done.stdout):
+                break
+            time.sleep(0.5)
+        require(done.returncode == 0, f"{signer} was refused {actions}:\n{done.stdout}{done.stderr}")
+        return json.loads(done.stdout)
+
+    def trade(self, buyer: str, seller: str, instrument: str, quantity: str, price: int) -> Any:
+        self.act(seller, order("sell", instrument, quantity, price))
+        return self.act(buyer, order("buy", instrument, quantity, price))
+
+    def hurry(self) -> None:
+        """Makes a block."""
+        self.nodes["node0"].submit(self.keys["maker"].transfer(self.chain, self.keys["alice"]))
+
+
+def order(side: str, instrument: str, quantity: str, price: int | None, **more: object) -> dict[str, object]:
+    priced = {} if price is None else {"price": str(price)}
+    return {"type": "place", "side": side, "instrument": instrument, "quantity": quantity} | priced | more
