@@ -1,0 +1,89 @@
+// The registry of events: the first byte of each.
+//
+// `tag` and encoding switch over `EventKind`, and decoding over `EventTag`, all without a default, so an event that lacks a tag,
+// an encoder or a decoder does not compile.
+
+/// A raw value is never changed, and never used for another event.
+public enum EventTag: UInt8, CaseIterable, Sendable {
+  case accountOpened = 0
+  case deposit = 1
+  case withdrawalRequested = 2
+  case withdrawalClosed = 3
+  case transfer = 4
+  case listed = 5
+  case stateChanged = 6
+  case trade = 7
+  case book = 8
+  case orderCancelled = 9
+  case price = 10
+  case expirySettled = 11
+  case settled = 12
+  case marginCall = 13
+  case marginRestored = 14
+  case liquidation = 15
+  case liquidationEnded = 16
+  case positionMoved = 17
+  case waterfall = 18
+  case fundShare = 19
+  case claimPaid = 20
+  case quotesProtected = 21
+  case leaseEnded = 22
+  case auctionCalled = 23
+  case auctionEnded = 24
+  case comboCreated = 25
+  case comboRetired = 26
+  case comboTrade = 27
+  case negotiatedTrade = 28
+  case triggerFired = 30
+  case triggerRejected = 31
+  case triggerCancelled = 32
+  case subAccountOpened = 37
+  case positionsTransferred = 38
+  case gainPaid = 39
+  case bond = 44
+  case offence = 45
+}
+
+extension EventKind {
+  public var tag: EventTag {
+    switch self {
+    case .accountOpened: .accountOpened
+    case .deposit: .deposit
+    case .withdrawalRequested: .withdrawalRequested
+    case .withdrawalClosed: .withdrawalClosed
+    case .transfer: .transfer
+    case .listed: .listed
+    case .stateChanged: .stateChanged
+    case .trade: .trade
+    case .book: .book
+    case .orderCancelled: .orderCancelled
+    case .price: .price
+    case .expirySettled: .expirySettled
+    case .settled: .settled
+    case .marginCall: .marginCall
+    case .marginRestored: .marginRestored
+    case .liquidation: .liquidation
+    case .liquidationEnded: .liquidationEnded
+    case .positionMoved: .positionMoved
+    case .waterfall: .waterfall
+    case .fundShare: .fundShare
+    case .claimPaid: .claimPaid
+    case .quotesProtected: .quotesProtected
+    case .leaseEnded: .leaseEnded
+    case .auctionCalled: .auctionCalled
+    case .auctionEnded: .auctionEnded
+    case .comboCreated: .comboCreated
+    case .comboRetired: .comboRetired
+    case .comboTrade: .comboTrade
+    case .negotiatedTrade: .negotiatedTrade
+    case .triggerFired: .triggerFired
+    case .triggerRejected: .triggerRejected
+    case .triggerCancelled: .triggerCancelled
+    case .subAccountOpened: .subAccountOpened
+    case .positionsTransferred: .positionsTransferred
+    case .gainPaid: .gainPaid
+    case .bond: .bond
+    case .offence: .offence
+    }
+  }
+}
