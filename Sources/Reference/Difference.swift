@@ -20,14 +20,14 @@ extension Model {
       Int128(totals.nextTrade), Int128(totals.nextWithdrawal), Int128(totals.nextAccount), Int128(totals.deposits),
       Int128(totals.withdrawals), Int128(totals.volume), Int128(totals.turnover), Int128(totals.marginCalls),
       Int128(totals.settledInstruments), Int128(totals.rounds), Int128(totals.transactions), Int128(totals.actions),
-      Int128(totals.nextCombo),
+      Int128(totals.nextCombo), Int128(engine.protocolVersion),
     ]
     let mine: [Int128] = [
       Int128(state.height), Int128(state.timestamp), Int128(state.nextOrder), Int128(state.nextEvent),
       Int128(state.nextTrade), Int128(state.nextWithdrawal), Int128(state.accounts.count), state.deposited,
       state.withdrawn, Int128(state.volume), Int128(state.turnover), Int128(state.marginCalls),
       Int128(state.settledInstruments), Int128(state.rounds), Int128(state.transactions), Int128(state.actions),
-      Int128(state.nextCombo),
+      Int128(state.nextCombo), Int128(state.version),
     ]
     return theirs == mine ? nil : "totals: engine \(theirs), model \(mine)"
   }
@@ -163,9 +163,11 @@ extension Model {
     }
     var graces: [UnderlyingID: Timestamp] = [:]
     engine.tables.graces.forEach { key, _, record in graces[key.underlying] = record.until }
+    var cooldowns: [InstrumentID: Timestamp] = [:]
+    engine.tables.cooldowns.forEach { id, _, record in cooldowns[id] = record.until }
     return compare("trigger", triggers, waiting) ?? compare("following", followings, following)
       ?? compare("lease", leases, state.leases) ?? compare("auction", auctions, state.auctions)
-      ?? compare("grace", graces, state.graces)
+      ?? compare("grace", graces, state.graces) ?? compare("cooldown", cooldowns, state.cooldowns)
   }
 
   private func marketDifference(_ engine: ClearingHouse) -> String? {

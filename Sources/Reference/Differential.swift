@@ -36,6 +36,14 @@ public struct Differential {
     public var paidClaims = 0
     public var rollbacks = 0
     public var restarts = 0
+    /// Upgrades, and those of them that fell into a settlement window.
+    public var upgrades = 0
+    public var upgradesInWindow = 0
+    /// Blocks that ended with marks on an expected settlement price (MARK-1), and with a cooldown (AUCTION-1).
+    public var forecastBlocks = 0
+    public var cooldownBlocks = 0
+    /// Withdrawals that waited although their owner's day was not large (OUTFLOW-1).
+    public var sharedDelays = 0
     /// Refusals of actions and transactions by code.
     public var refusals: [RejectionCode: Int] = [:]
     /// Cancels without being asked by reason.
@@ -61,6 +69,11 @@ public struct Differential {
       paidClaims += other.paidClaims
       rollbacks += other.rollbacks
       restarts += other.restarts
+      upgrades += other.upgrades
+      upgradesInWindow += other.upgradesInWindow
+      forecastBlocks += other.forecastBlocks
+      cooldownBlocks += other.cooldownBlocks
+      sharedDelays += other.sharedDelays
       refusals.merge(other.refusals) { $0 + $1 }
       cancels.merge(other.cancels) { $0 + $1 }
     }
@@ -70,8 +83,9 @@ public struct Differential {
     let (genesis, chain, cast) = Generator.market(seed: seed)
     generator = Generator(seed: seed, cast: cast)
     detours = SeededRandom(seed: seed).stream(2)
-    model = Model(genesis: genesis, chain: chain)
-    engine = ClearingHouse(genesis: genesis, chain: chain)
+    let version = Generator.Era(seed: seed).firstVersion
+    model = Model(genesis: genesis, chain: chain, version: version)
+    engine = ClearingHouse(genesis: genesis, chain: chain, version: version)
     var changes: [RecordChange] = []
     engine.sealGenesis(into: &changes)
   }
@@ -90,8 +104,10 @@ public struct Differential {
     if let difference = takeDetour(block) { return difference }
     engine.apply(block, into: &result)
     engine.releaseBlock()
+    let version = model.state.version
     let outcomes = model.apply(block)
     count(block, outcomes)
+    countVersionRules(isActivation: model.state.version != version)
     return model.difference(outcomes, from: result) ?? model.difference(from: &engine)
   }
 
@@ -150,6 +166,20 @@ public struct Differential {
     engine = fresh
     report.restarts += 1
     return nil
+  }
+
+  private mutating func countVersionRules(isActivation: Bool) {
+    let state: State = model.state
+    let isInWindow: Bool = state.values.keys.contains { state.sources[$0]?.expectation != nil }
+    if isActivation { report.upgrades += 1 }
+    if isActivation, isInWindow { report.upgradesInWindow += 1 }
+    if isInWindow { report.forecastBlocks += 1 }
+    if state.cooldowns.keys.contains(where: model.isCoolingDown) { report.cooldownBlocks += 1 }
+    for case .withdrawalRequested(let number, _, _) in model.events.map(\.kind) {
+      guard let request = state.requests[number], request.authorised == nil else { continue }
+      let own: Int128 = state.requests.values.filter { $0.owner == request.owner }.reduce(0) { $0 + $1.amount }
+      if own < Int128(model.genesis.custody?.largeFrom ?? 0) { report.sharedDelays += 1 }
+    }
   }
 
   private mutating func count(_ block: BlockInput, _ outcomes: [TransactionOutcome]) {

@@ -53,6 +53,7 @@ public struct Generator: Sendable {
   let isReckless: Bool
   /// Largest order in lots.
   let size: Int64
+  let era: Era
 
   /// 2026-01-05 08:00 UTC.
   public static let start: Timestamp = 1_767_600_000 * Model.second
@@ -60,6 +61,7 @@ public struct Generator: Sendable {
   public init(seed: UInt64, cast: Cast, start: Timestamp = Generator.start) {
     random = SeededRandom(seed: seed)
     self.cast = cast
+    era = Era(seed: seed)
     time = start
     extremes = [0, 5, 40][Int(random.below(3))]
     wrongs = [0, 10, 60][Int(random.below(3))]
@@ -117,8 +119,11 @@ public struct Generator: Sendable {
       trading.leastAllocation = Int64(random.below(3)) * 5
     }
     if random.below(3) == 0 { setBands(&trading, &random) }
+    let rate: Int64 = [1, 60, 600, 3_600][Int(random.below(4))]
+    // At the real pace a run lasts minutes: it starts shortly before the first expiry's settlement window, or its end (MARK-1).
+    let lead = rate > 1 ? 0 : (seed % 4 < 2 ? 29 : 58) * Duration64.minute
     let genesis = MarketGenesis(
-      network: "test", time: start, clockRate: [1, 60, 600, 3_600][Int(random.below(4))],
+      network: "test", time: start, clockStart: start + lead, clockRate: rate,
       underlyings: [UnderlyingTerms(symbol: "BTC"), UnderlyingTerms(symbol: "ETH")], custodian: cast.custodian,
       listingAuthority: cast.authority, validators: validators, accounts: Array(accounts), risk: risk, fees: fees,
       liquidation: liquidation(&random), trading: trading, custody: random.below(3) == 0 ? custody(&random) : nil)
@@ -150,6 +155,9 @@ public struct Generator: Sendable {
     wishes += listings(model)
     for _ in 0..<random.below(isReckless ? 8 : 24) { wishes.append(wish(on: model)) }
     if isReckless { wishes += gamble(on: model) }
+    wishes += motions(on: model)
+    wishes += crossingBeyondBand(on: model)
+    wishes += splitWithdrawal(on: model)
     var inputs: [TransactionInput] = []
     for wish in wishes { inputs.append(input(wish, model)) }
     if chance(20), !inputs.isEmpty { inputs.append(inputs[Int(random.below(UInt64(inputs.count)))]) }

@@ -19,7 +19,10 @@ extension Model {
     }
     guard ofMark > 0 || ofIndex > 0 else { return nil }
     let width = max(Int128(abs(mark)) * Int128(ofMark), Int128(index(underlying(id))) * Int128(ofIndex)) / 1_000_000
-    return (mark, Int64(clamping: min(width, Int128(Self.maxPrice))))
+    let whole = min(width, Int128(Self.maxPrice))
+    // MARK-1: it narrows with the part of the settlement price that is open, but not below a tick.
+    let open = whole * (state.sources[id]?.expectation?.open ?? 1_000_000) / 1_000_000
+    return (mark, Int64(min(whole, max(open, Int128(state.instruments[id]?.tick ?? 1)))))
   }
 
   /// B1.
@@ -48,6 +51,15 @@ extension Model {
       return (0, highest)
     }
     return ((max(0, mark - width) + 999) / 1_000, min(highest, (mark + width) / 1_000))
+  }
+
+  /// AUCTION-1.
+  func isCoolingDown(_ id: InstrumentID) -> Bool { state.timestamp < state.cooldowns[id] ?? .min }
+
+  /// AUCTION-1: in a cooldown, an order beyond the band that gives more than the mark goes when it is met.
+  func yieldsInCooldown(_ order: Order) -> Bool {
+    guard isCoolingDown(order.instrument), let mark = value(of: order.instrument)?.mark else { return false }
+    return (order.price > mark * 1_000) == (order.side == .buy)
   }
 
   // MARK: Begin
@@ -126,6 +138,9 @@ extension Model {
       state.auctions[id] = nil
       state.instruments[id]?.state = .open
       state.emit(.stateChanged(id, .open))
+      if protocolRules.coolsDownAfterAuctions, auction.reason == .volatility {
+        state.cooldowns[id] = state.timestamp + parameter(.auctionCooldownFactor) * genesis.trading.volatilityAuction
+      }
     }
   }
 

@@ -71,17 +71,34 @@ extension Model {
   // MARK: Out
 
   /// O5, O6: from when and until when it may be paid.
-  func payable(_ amount: Amount, _ owner: AccountID) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
+  mutating func payable(_ amount: Amount, _ owner: AccountID) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
     guard let custody = genesis.custody else { return (state.timestamp, .max) }
     guard amount >= custody.least else { throw Rejection(.tooSmall) }
     let own = state.requests.values.filter { $0.owner == owner && $0.time / Self.day == state.timestamp / Self.day }
       .reduce(Int128(amount)) { $0 + $1.amount }
     guard own <= Int128(custody.accountDaily) else { throw Rejection(.dailyLimit) }
     let waits = custody.delay > 0 && own >= Int128(custody.largeFrom)
+    if protocolRules.delaysWithdrawalsAcrossAccounts, custody.delay > 0, !waits {
+      guard amount <= custody.networkDaily else { throw Rejection(.dailyLimit) }
+      let isInstant = isWithin(custody.networkDaily, amount, leftToday()) && useAllowance(amount, custody)
+      let from = isInstant ? state.timestamp : state.timestamp + custody.delay
+      return (from, from + custody.lifetime)
+    }
     guard waits ? isWithin(custody.networkDaily / 2, amount, 0) : isWithin(custody.networkDaily, amount, leftToday())
     else { throw Rejection(.dailyLimit) }
     let from = waits ? state.timestamp + custody.delay : state.timestamp
     return (from, from + custody.lifetime)
+  }
+
+  /// OUTFLOW-1: whether the allowance of all owners has room, which is then used.
+  private mutating func useAllowance(_ amount: Amount, _ custody: CustodyTerms) -> Bool {
+    let whole = min(
+      1_000_000_000_000_000_000, Int128(custody.largeFrom) * Int128(parameter(.instantOutflowPercent)) / 100)
+    let regained = whole * Int128(state.timestamp - state.instantOutflow.time) / Int128(custody.delay)
+    let free = min(whole, max(0, whole - state.instantOutflow.used) + regained)
+    guard Int128(amount) < free else { return false }
+    state.instantOutflow = (whole - free + Int128(amount), state.timestamp)
+    return true
   }
 
   private func isWithin(_ limit: Amount, _ amount: Amount, _ before: Int128) -> Bool {
@@ -101,7 +118,8 @@ extension Model {
     }
     for (number, pending) in due.sorted(by: { ($0.value.from, $0.key) < ($1.value.from, $1.key) }) {
       var from = state.timestamp
-      if isWithin(custody.networkDaily / 2, pending.amount, leftToday()) {
+      let isSmall = protocolRules.delaysWithdrawalsAcrossAccounts && pending.amount < custody.largeFrom
+      if isWithin(custody.networkDaily / (isSmall ? 1 : 2), pending.amount, leftToday()) {
         state.requests[number]?.authorised = state.timestamp
       } else {
         from = (state.timestamp / Self.day + 1) * Self.day
@@ -204,6 +222,8 @@ extension Model {
       }
     }
     if words != state.words { return "words: engine \(words), model \(state.words)" }
+    let instant = engine.tables.instantOutflow[SingletonKey()].map { (Int128($0.amount), $0.time) } ?? (0, 0)
+    if instant != state.instantOutflow { return "instant outflow: engine \(instant), model \(state.instantOutflow)" }
     var rules: [UInt8: RuleInForce] = [:]
     engine.tables.listingRules.forEach { key, _, record in
       rules[key.underlying] = RuleInForce(rule: record.rule, hour: record.hour)

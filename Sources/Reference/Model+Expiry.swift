@@ -20,6 +20,7 @@ extension Model {
       for id in instruments(of: series, in: states) {
         state.instruments[id]?.state = .settling
         state.auctions[id] = nil
+        state.cooldowns[id] = nil
         state.emit(.stateChanged(id, .settling))
         for order in state.orders.values.filter({ $0.instrument == id }).sorted(by: { $0.id < $1.id }) {
           remove(order, .expiry)
@@ -40,11 +41,13 @@ extension Model {
   }
 
   /// The mean of the index, each price weighted by how long it held.
-  private func mean(_ series: Series, _ feed: Feed) -> (price: Price, observations: Int) {
-    var points = (state.history[series.underlying] ?? []).filter { $0.marketTime < series.expiry }
+  private func mean(
+    _ series: Series, _ feed: Feed, supposing later: [PastIndex] = []
+  ) -> (price: Price, observations: Int, span: Int128) {
+    var points = ((state.history[series.underlying] ?? []) + later).filter { $0.marketTime < series.expiry }
     let stop = points.indices.dropFirst().last { points[$0].round - points[$0 - 1].round > 1_800 }
     points.removeFirst(stop ?? 0)
-    guard let first = points.first else { return (feed.price, 1) }
+    guard let first = points.first else { return (feed.price, 1, 0) }
     var start = first.marketTime
     if points.count > 30 {
       start = max(start, min(series.expiry - 1_800 * Self.second, points[points.count - 30].marketTime))
@@ -59,7 +62,24 @@ extension Model {
       observations += 1
     }
     let mean = Int64(sum / max(1, weight))
-    return (mean - mean % 1_000, observations)
+    return (mean - mean % 1_000, observations, weight)
+  }
+
+  /// MARK-1: the settlement if every round until the expiry repeated the present index. Nil unless an earlier price counts in it.
+  func expectation(_ series: Series) -> Expectation? {
+    guard protocolRules.marksFollowSettlementMean, let index = state.feeds[Series(underlying: series.underlying)] else {
+      return nil
+    }
+    let (left, step): (Int64, Int64) = (series.expiry - index.marketTime, genesis.clockRate * Self.second)
+    // Further away, thirty rounds and the whole half hour are still to come.
+    guard left > 0, left <= 1_800 * Self.second || left <= 31 * step else { return nil }
+    let later: [PastIndex] = (1...left / step + 1).map { (count: Int64) -> PastIndex in
+      PastIndex(round: index.round + UInt64(count), marketTime: index.marketTime + count * step, price: index.price)
+    }
+    let (price, _, span) = mean(series, index, supposing: later)
+    guard span > Int128(left) else { return nil }
+    let open: Int128 = (Int128(left) * 1_000_000 + span - 1) / span
+    return Expectation(price: price, index: index.price, open: max(50_000, open))
   }
 
   /// Payoff of one lot.
@@ -72,7 +92,7 @@ extension Model {
   }
 
   private mutating func settle(_ series: Series, _ ids: [InstrumentID], _ feed: Feed) {
-    let (price, observations) = mean(series, feed)
+    let (price, observations, _) = mean(series, feed)
     let before = state
     var positions: UInt32 = 0
     for (account, _) in before.accounts.sorted(by: { $0.value.number < $1.value.number }) {

@@ -34,7 +34,14 @@ extension Model {
           !isInBand(taker.instrument, best.price)
         {
           // Only own orders are met beyond the band: they give way, and nothing trades.
-          guard owner(best.account) == owner(taker.account) else { return .band }
+          // What the order trades after that goes by time (M4).
+          inVain = 16
+          guard owner(best.account) == owner(taker.account) else {
+            guard yieldsInCooldown(best) else { return .band }
+            remove(best, .band)
+            shares = []
+            continue
+          }
           shares = [Share(order: best.id, lots: best.shown)]
         }
       }

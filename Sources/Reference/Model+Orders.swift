@@ -68,7 +68,7 @@ extension Model {
     let mayStay = order.timeInForce != .ioc && order.timeInForce != .fok
     // B2.
     let isOpen = state.combos[order.instrument] == nil && state.instruments[order.instrument]?.state == .open
-    if result.stop == .band, mayStay, isOpen, genesis.trading.volatilityAuction > 0 {
+    if result.stop == .band, mayStay, isOpen, genesis.trading.volatilityAuction > 0, !isCoolingDown(order.instrument) {
       callAuction(order.instrument, .volatility, lasting: genesis.trading.volatilityAuction)
       result.stop = nil
     }

@@ -133,14 +133,19 @@ extension Model {
   /// Makes the marks follow the feeds. A future can do with the index.
   mutating func revalue() {
     var outlooks: [Series: Outlook] = [:]
+    var expectations: [Series: Expectation] = [:]
+    for series in Set(state.instruments.keys.compactMap { Terms($0)?.series }) {
+      expectations[series] = expectation(series)
+    }
     for (id, instrument) in state.instruments {
       guard let terms = Terms(id), instrument.state != .settled,
         let feed = state.feeds[terms.series] ?? state.feeds[Series(underlying: terms.underlying)]
       else { continue }
-      let source = Source(feed: feed, range: priceRange(terms.underlying))
+      let source = Source(feed: feed, range: priceRange(terms.underlying), expectation: expectations[terms.series])
       if state.sources[id] == source { continue }
       let outlook =
-        outlooks[terms.series] ?? Outlook(feed, expiry: terms.expiry, risk: genesis.risk, range: source.range)
+        outlooks[terms.series]
+        ?? Outlook(feed, expiry: terms.expiry, risk: genesis.risk, range: source.range, expectation: source.expectation)
       outlooks[terms.series] = outlook
       state.values[id] = outlook.value(terms)
       state.sources[id] = source

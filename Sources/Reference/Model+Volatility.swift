@@ -26,9 +26,11 @@ extension Model {
     guard let terms = Terms(id), terms.kind != .future, let feed = state.feeds[terms.series],
       let tick = state.instruments[id]?.tick
     else { return nil }
-    let root = Outlook.rootYears(max(0, terms.expiry - feed.marketTime))
+    let (expectation, left) = (state.sources[id]?.expectation, max(0, terms.expiry - feed.marketTime))
+    let root = Outlook.rootYears(expectation?.time(left) ?? left)
+    let forward = expectation?.price ?? feed.price
     let exact = Outlook.black(
-      terms.kind, (feed.price, Exact.ln(feed.price), 0), terms.strike, lnStrike: Exact.ln(terms.strike),
+      terms.kind, (forward, Exact.ln(forward), 0), terms.strike, lnStrike: Exact.ln(terms.strike),
       total: Outlook.total(volatility * 1_000, root))
     let cut = side == .buy ? exact - exact % tick : (exact + tick - 1) / tick * tick
     return max(tick, cut)

@@ -21,9 +21,14 @@ public struct Model: Sendable {
   static let memory: Int64 = 211 * second
 
   /// The state at genesis.
-  public init(genesis: MarketGenesis, chain: Digest) {
+  public init(
+    genesis: MarketGenesis, chain: Digest, version: ProtocolVersion = newestProtocolVersion,
+    parameters: [ParameterValue] = []
+  ) {
     self.genesis = genesis
     self.chain = chain
+    state.version = version
+    for entry in parameters { state.parameters[entry.parameter] = entry.value }
     for account in SystemAccount.allCases { state.open(account.id) }
     for key in [genesis.custodian, genesis.listingAuthority] + genesis.validators {
       if state.accounts[AccountID(key)] == nil { state.open(AccountID(key)) }
@@ -51,6 +56,7 @@ public struct Model: Sendable {
     state.height = block.height
     state.timestamp = min(max(state.timestamp, block.timestamp), Self.endOfTime)
     state.delegationsBefore = state.delegations
+    let isActivation = enactMotions()
     authoriseWithdrawals()
     endTimedOrders()
     endLeases()
@@ -67,7 +73,7 @@ public struct Model: Sendable {
         outcomes.append(execute(input, place: place))
       }
       if rank == 0 {
-        endPrices()
+        endPrices(isActivation: isActivation)
         isFundHeld = mayLossesReachMembers()
       }
       if rank == 1 { fireTriggers() }
@@ -103,7 +109,7 @@ public struct Model: Sendable {
     return ranks?.max() ?? 0
   }
 
-  private mutating func endPrices() {
+  private mutating func endPrices(isActivation: Bool) {
     let (rounds, settled) = (state.rounds, state.settledInstruments)
     settleExpiries()
     completeRounds()
@@ -111,7 +117,10 @@ public struct Model: Sendable {
     settleExpiries()
     pruneInstruments()
     listByRules()
-    if state.rounds != rounds || state.settledInstruments != settled { checkMargins() }
+    // MARK-1: an upgrade inside a settlement window moves marks like a round.
+    let isRemarked =
+      isActivation && state.instruments.keys.contains { Terms($0).flatMap { expectation($0.series) } != nil }
+    if state.rounds != rounds || state.settledInstruments != settled || isRemarked { checkMargins() }
     if state.rounds != rounds { followVolatilities() }
   }
 
@@ -289,8 +298,11 @@ public struct Model: Sendable {
     case .trigger(let trigger): try placeTrigger(trigger, place, account)
     case .linked(let linked): try placeLinked(linked, place, account)
     case .placeInVolatility(let wanted): try placeInVolatility(wanted, place, account)
+    case .proposeChange(let change): try propose(change, signer, account)
+    case .approveChange(let id): try approve(id, signer, account)
+    case .withdrawChange(let id): try withdrawMotion(id, signer, account)
     // What validators do to each other is not modelled.
-    case .proposeChange, .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence:
+    case .standby, .report, .postBond, .releaseBond, .reportEvidence:
       throw Rejection(.malformed)
     }
   }

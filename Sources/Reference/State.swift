@@ -102,6 +102,7 @@ struct Auction: Equatable {
 struct Source: Equatable {
   var feed: Feed
   var range: Int64
+  var expectation: Expectation?
 }
 
 struct DepositDone: Equatable {
@@ -164,6 +165,14 @@ struct State: Sendable {
   var transactions: UInt64 = 0
   var actions: UInt64 = 0
   var nextCombo: UInt32 = 1
+  var version: ProtocolVersion = 1
+  var parameters: [Parameter: Int64] = [:]
+  var motions: [ChangeID: Motion] = [:]
+  var nextMotion: ChangeID = 1
+  /// AUCTION-1: no volatility auction begins before this time.
+  var cooldowns: [InstrumentID: Timestamp] = [:]
+  /// OUTFLOW-1: what was used of the shared allowance after the last withdrawal that did not wait, and when that was.
+  var instantOutflow: (used: Int128, time: Timestamp) = (0, 0)
 
   var accounts: [AccountID: Account] = [:]
   var positions: [AccountID: [InstrumentID: Position]] = [:]

@@ -22,6 +22,16 @@ struct Feed: Equatable {
   var confidence: Int64 = 0
 }
 
+/// MARK-1: the expected settlement price, the present index, and the weight of what is not fixed yet in parts per million.
+struct Expectation: Equatable {
+  var price: Price
+  var index: Price
+  var open: Int128
+
+  /// Volatility counts by the open weight, so time does by its square.
+  func time(_ left: Int64) -> Int64 { Int64(Int128(left) * open * open / 1_000_000_000_000) }
+}
+
 /// The terms of a contract, read from its number.
 struct Terms {
   var underlying: UnderlyingID
@@ -78,27 +88,35 @@ struct Outlook {
   let haircut: Int64
   /// Forwards of the scenarios with logarithms and weights.
   var forwards: [(price: Price, ln: Int128, weight: Int64)] = []
+  /// The underlying in the scenarios: the same as the forwards, but for MARK-1.
+  var spots: [Price] = []
 
   static let year: Int128 = 365 * 24 * 3_600 * 1_000_000_000
 
-  init(_ feed: Feed, expiry: Timestamp, risk: RiskParameters, range: Int64) {
-    forward = feed.price
+  init(_ feed: Feed, expiry: Timestamp, risk: RiskParameters, range: Int64, expectation: Expectation?) {
+    forward = expectation?.price ?? feed.price
     volatilities = feed.volatilities
-    let left = max(0, expiry - feed.marketTime)
+    let calendar = max(0, expiry - feed.marketTime)
+    let left = expectation?.time(calendar) ?? calendar
     root = Self.rootYears(left)
     rootTomorrow = Self.rootYears(max(0, left - 86_400_000_000_000))
     // g = (30 days / days)^p, in whole hours, at least a day.
     let hours = max(24, left / 3_600_000_000_000)
     let power: Int128 = hours <= 720 ? 30 : 13
     term = (Exact.exp((Exact.ln(720) - Exact.ln(hours)) * power / 100) + (1 << 79)) >> 80
-    basis = min(1_000_000, Int128(risk.basis) * (Self.year + 4 * Int128(left)) / Self.year)
+    basis = min(1_000_000, Int128(risk.basis) * (Self.year + 4 * Int128(calendar)) / Self.year)
     let shrinking = (1 << 56) - Int128(Self.total(400_000_000, root))
     skew = (Int128(risk.skew) * max((1 << 56) / 5, shrinking) / 1_000_000) >> 24
     apart = (Int128(risk.term) << 32) * Int128(max(-720, 720 - left / 3_600_000_000_000)) / 720_000_000
-    haircut = feed.confidence < 550_000 && left <= 1_800_000_000_000 ? 1_000_000 : risk.haircut
+    haircut = feed.confidence < 550_000 && calendar <= 1_800_000_000_000 ? 1_000_000 : risk.haircut
     for slot in 0..<40 {
       let (move, weight) = Self.scenario(slot, range: range)
-      let price = Int64(Int128(forward) * Int128(1_000_000 + move) / 1_000_000)
+      var price = Int64(Int128(expectation?.index ?? feed.price) * Int128(1_000_000 + move) / 1_000_000)
+      spots.append(price)
+      if let expectation {
+        let change = Int128(expectation.index) * Int128(move) * expectation.open / 1_000_000_000_000
+        price = max(1_000, expectation.price + Int64(change))
+      }
       forwards.append((price, Exact.ln(price), weight))
     }
   }
@@ -181,7 +199,7 @@ struct Outlook {
       values = optionValues(terms)
     }
     let mark = values[13]
-    let rise = Self.perLot(forwards[16].price) - Self.perLot(forwards[10].price)
+    let rise = Self.perLot(spots[16]) - Self.perLot(spots[10])
     let delta = rise > 0 ? Int64(Int128(values[16] - values[10]) * 1_000_000 / Int128(rise)) : 0
     var changes: [Int64] = []
     for slot in 0..<40 {

@@ -21,7 +21,8 @@ struct Oracle {
   private(set) var transactions: UInt64 = 0
 
   init(_ genesis: Genesis, scheme: SignatureScheme) {
-    model = Model(genesis: genesis.market, chain: genesis.chain)
+    model = Model(
+      genesis: genesis.market, chain: genesis.chain, version: genesis.version, parameters: genesis.parameters)
     chain = genesis.chain
     self.scheme = scheme
   }

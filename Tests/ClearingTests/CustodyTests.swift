@@ -20,11 +20,11 @@ import Wire
     return terms
   }
 
-  func market(_ terms: CustodyTerms = terms()) -> Market {
+  func market(_ terms: CustodyTerms = terms(), version: ProtocolVersion = newestProtocolVersion) -> Market {
     var genesis = Market.genesis()
     genesis.accounts += Self.others.map { FundedAccount(account: AccountID($0), amount: usd(1_000)) }
     genesis.custody = terms
-    return Market(genesis)
+    return Market(genesis, version: version)
   }
 
   static let others = (50..<56).map { key($0) }
@@ -193,8 +193,12 @@ import Wire
   }
 
   /// Whoever asked for all of a day at its beginning, and took it back at its end, kept everybody in for nothing.
-  @Test func `O6: what can be taken back is in nobody's way, and half of a day is for what does not wait`() throws {
-    let market = market()
+  @Test(arguments: [1, 2] as [ProtocolVersion])
+  func `O6: what can be taken back is in nobody's way, and half of a day is for what does not wait`(
+    version: ProtocolVersion
+  ) throws {
+    let market = market(version: version)
+    if version == 2 { market.decide(.parameter(ParameterValue(.instantOutflowPercent, 1_000))) }
     for trader in [Market.alice, Market.bob, Market.carol] { #expect(withdraw(market, 500, by: trader) == nil) }
     market.time += 5 * second
     #expect(market.act(Market.alice, .cancelWithdrawal(number: 1)).rejection == nil)
@@ -205,7 +209,10 @@ import Wire
     }
     #expect(isAuthorised(2) == true && isAuthorised(3) == false)
     for trader in Self.others.dropLast() { #expect(withdraw(market, 99, by: trader) == nil) }
-    #expect(try withdraw(market, 99, by: #require(Self.others.last)) == .dailyLimit)
+    let last = try #require(Self.others.last)
+    #expect(withdraw(market, 99, by: last) == (version == 1 ? .dailyLimit : nil))
+    // OUTFLOW-1: it waits instead, so it can be taken back.
+    if version == 2 { #expect(market.act(last, .cancelWithdrawal(number: 9)).rejection == nil) }
     // The next day begins with it, also on a node that has restarted.
     market.house.rebuildIndices()
     market.time = (market.time / Self.day + 1) * Self.day

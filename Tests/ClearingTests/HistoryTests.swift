@@ -9,7 +9,7 @@ import Testing
 import Wire
 
 @Suite struct HistoryTests {
-  /// A rule, record or event that changes on purpose changes these digests too: then put the new ones here.
+  /// Of protocol version 1, which is released: these digests never change.
   static let recorded: [UInt64: String] = [
     1: "490798752ed250ab3740b3e69290e4b04da9e36929bbaffba37c689cc404ee37",
     2: "bb89f2cdb43f576286b7a862f953689f3431044892ffd2461fe111acc0a49891",
@@ -21,8 +21,9 @@ import Wire
     var chaos = Chaos(seed: seed)
     (chaos.delegates, chaos.waits) = (seed == 2, seed == 3)
     let market = Market(
-      funds: 400_000, liquidation: seed % 2 == 0 ? .off : FuzzTests.rules,
-      trading: seed % 3 == 0 ? FuzzTests.trading : TradingRules())
+      Market.genesis(
+        funds: 400_000, liquidation: seed % 2 == 0 ? .off : FuzzTests.rules,
+        trading: seed % 3 == 0 ? FuzzTests.trading : TradingRules()), version: 1)
     chaos.time = market.time
     var tree = StateTree()
     tree.update(market.genesisChanges)

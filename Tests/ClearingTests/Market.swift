@@ -70,8 +70,8 @@ final class Market {
     self.init(Self.genesis(funds: funds, rate: rate, liquidation: liquidation, trading: trading), priced: priced)
   }
 
-  init(_ genesis: MarketGenesis, priced: Bool = true) {
-    house = ClearingHouse(genesis: genesis, chain: Self.chain)
+  init(_ genesis: MarketGenesis, priced: Bool = true, version: ProtocolVersion = newestProtocolVersion) {
+    house = ClearingHouse(genesis: genesis, chain: Self.chain, version: version)
     house.sealGenesis(into: &genesisChanges)
     if priced { price() }
   }

@@ -65,6 +65,7 @@ extension ClearingHouse {
       guard work > 0 else { return }
       work -= 1 + live.instruments[Int(number)].bids.orders + live.instruments[Int(number)].asks.orders
       endAuction(number)
+      beginCooldown(id, after: record.reason)
     }
   }
 

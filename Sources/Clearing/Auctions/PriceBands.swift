@@ -35,6 +35,10 @@ extension ClearingHouse {
     guard ofMark > 0 || ofIndex > 0 else { return (mark, .max / 2) }
     let index = live.index[live.instruments[Int(number)].underlying]
     let width = max(Int128(abs(mark)) * Int128(ofMark), Int128(index) * Int128(ofIndex)) / Self.million
-    return (mark, Int64(clamping: min(width, Int128(Limits.maxPrice))))
+    let whole: Price = Int64(clamping: min(width, Int128(Limits.maxPrice)))
+    // MARK-1: only the open share of the settlement price can still move.
+    guard let forecast = live.instruments[Int(number)].forecast else { return (mark, whole) }
+    let tick: Price = tables.instruments.read(slot: live.instruments[Int(number)].slot) { $0.tick }
+    return (mark, max(min(whole, tick), forecast.open(whole)))
   }
 }

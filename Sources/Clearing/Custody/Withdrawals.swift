@@ -134,7 +134,9 @@ extension ClearingHouse {
       last = number
       var all = outflow(SystemAccount.withdrawals.id)
       let sum = all.amount(on: today) + record.amount
-      if sum <= custody.networkDaily / 2 {
+      // OUTFLOW-1: a small amount that had to wait keeps its access to the half of the day that large ones cannot take.
+      let isSmall: Bool = rules.delaysWithdrawalsAcrossAccounts && record.amount < custody.largeFrom
+      if sum <= (isSmall ? custody.networkDaily : custody.networkDaily / 2) {
         record.payableFrom = totals.timestamp
         (all.amount, all.day) = (sum, today)
         tables.outflows.put(all, for: AccountKey(SystemAccount.withdrawals.id))
@@ -192,16 +194,21 @@ extension ClearingHouse {
   // MARK: Limits
 
   /// O5, O6: from when and until when a withdrawal may be paid.
-  private func payable(
+  private mutating func payable(
     _ amount: Amount, of owner: AccountID
   ) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
     guard let custody = genesis.custody else { return (totals.timestamp, .max) }
     guard amount >= custody.least else { throw Rejection(.tooSmall) }
     // Both are at most 1e18.
     let own = outflow(owner).amount(on: today) + amount
-    let waits = own >= custody.largeFrom && custody.delay > 0
+    var waits = own >= custody.largeFrom && custody.delay > 0
     let all = waits ? 2 * amount : outflow(SystemAccount.withdrawals.id).amount(on: today) + amount
-    guard own <= custody.accountDaily, all <= custody.networkDaily else { throw Rejection(.dailyLimit) }
+    // OUTFLOW-1: what others withdraw can make a withdrawal wait, but never has it refused.
+    let isShared: Bool = rules.delaysWithdrawalsAcrossAccounts && custody.delay > 0 && !waits
+    guard own <= custody.accountDaily, (isShared ? amount : all) <= custody.networkDaily else {
+      throw Rejection(.dailyLimit)
+    }
+    if isShared { waits = all > custody.networkDaily || !takeInstantOutflow(amount, under: custody) }
     let from = totals.timestamp + (waits ? custody.delay : 0)
     return (from, from + custody.lifetime)
   }

@@ -16,19 +16,44 @@ extension ClearingHouse {
   mutating func refreshMarks() {
     var changed = refreshIndex()
     for place in live.groups.indices {
+      refreshForecast(place)
       let key = live.groups[place].key
       let range = priceRange(key.underlying)
       guard let feed = effectiveFeed(key), feed != live.groups[place].source || range != live.groups[place].range else {
         continue
       }
       (live.groups[place].source, live.groups[place].range) = (feed, range)
-      let market = market(key, feed)
+      let forecast = live.groups[place].forecast
+      let market = market(key, feed, forecast: forecast)
       value(live.groups[place].instruments, market)
       changed = true
     }
     guard changed else { return }
     valueCombos()
     live.epoch += 1
+  }
+
+  /// MARK-1: derives a group's forecast once for each round of the index, and has its marks made again if it differs.
+  private mutating func refreshForecast(_ place: Int) {
+    let key: FeedKey = live.groups[place].key
+    guard rules.marksFollowSettlementMean, let index = tables.feeds[FeedKey(key.underlying)],
+      index != live.groups[place].forecastIndex
+    else { return }
+    live.groups[place].forecastIndex = index
+    let forecast: SettlementForecast? = settlementForecast(key, index: index)
+    guard forecast != live.groups[place].forecast else { return }
+    (live.groups[place].forecast, live.groups[place].source) = (forecast, nil)
+  }
+
+  /// MARK-1: whether this block activates a version that moves marks without a new round.
+  var isRemarkedByUpgrade: Bool {
+    tables.versions[SingletonKey()]?.since == totals.height && live.groups.contains { $0.forecast != nil }
+  }
+
+  /// MARK-1: the forecast that a listed instrument is marked on.
+  func forecast(of id: InstrumentID) -> SettlementForecast? {
+    guard let number = live.instrumentNumbers[id] else { return nil }
+    return live.instruments[Int(number)].forecast
   }
 
   private mutating func refreshIndex() -> Bool {
@@ -56,9 +81,10 @@ extension ClearingHouse {
   }
 
   /// What the instruments of an expiry are valued on.
-  func market(_ key: FeedKey, _ feed: FeedRecord) -> ExpiryMarket {
+  func market(_ key: FeedKey, _ feed: FeedRecord, forecast: SettlementForecast?) -> ExpiryMarket {
     ExpiryMarket(
-      feed, expiry: key.expiry, risk: genesis.risk, range: priceRange(key.underlying), surface: tables.surfaces[key])
+      feed, expiry: key.expiry, risk: genesis.risk, range: priceRange(key.underlying), surface: tables.surfaces[key],
+      forecast: forecast)
   }
 
   /// Rule 18: marks all series of an expiry.
@@ -68,6 +94,7 @@ extension ClearingHouse {
     for number in byStrike {
       let place = Int(number)
       let (id, isOption) = (live.instruments[place].id, live.instruments[place].kind.isOption)
+      live.instruments[place].forecast = market.forecast
       guard !isOption || !market.pillars.isEmpty else {
         live.instruments[place].mark = nil
         continue

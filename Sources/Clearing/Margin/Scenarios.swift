@@ -6,10 +6,16 @@ import Primitives
 
 /// One expiry's prices, prepared for all its series.
 struct ExpiryMarket {
+  /// The forward, or in the settlement window the expected settlement price (MARK-1).
   let forward: Price
+  let forecast: SettlementForecast?
   /// Time to expiry in nanoseconds; 0 after expiry.
   let remaining: Int64
-  /// Of that time, and of one day less.
+  /// The time that volatility acts over: `remaining`, or less in the settlement window.
+  let horizon: Int64
+  /// What a lot of the underlying changes by from a quarter of the range down to a quarter up; deltas are shares of it.
+  let deltaBase: Amount
+  /// Of the horizon, and of one day less.
   let root: YearRoot
   let rootTomorrow: YearRoot
   let lnForward: Int64
@@ -39,19 +45,28 @@ struct ExpiryMarket {
     (3_000_000, 46_000), (4_000_000, 35_000), (5_000_000, 28_000),
   ]
 
-  init(_ feed: FeedRecord, expiry: Timestamp, risk: RiskParameters, range: Int64, surface: SurfaceRecord?) {
-    forward = feed.price
-    remaining = max(0, expiry - feed.marketTime)
-    root = YearRoot(nanoseconds: remaining)
-    rootTomorrow = YearRoot(nanoseconds: remaining - Duration64.day)
+  init(
+    _ feed: FeedRecord, expiry: Timestamp, risk: RiskParameters, range: Int64, surface: SurfaceRecord?,
+    forecast: SettlementForecast?
+  ) {
+    self.forecast = forecast
+    forward = forecast?.price ?? feed.price
+    let left: Int64 = max(0, expiry - feed.marketTime)
+    remaining = left
+    horizon = forecast?.horizon(remaining: left) ?? left
+    let spot: Price = forecast?.index ?? feed.price
+    func moved(_ move: Int64) -> Price { Int64(Int128(spot) * Int128(1_000_000 + move) / 1_000_000) }
+    deltaBase = Valuation.perLot(moved(range / 4)) - Valuation.perLot(moved(-range / 4))
+    root = YearRoot(nanoseconds: horizon)
+    rootTomorrow = YearRoot(nanoseconds: horizon - Duration64.day)
     lnForward = FixedMath.lnQ56(forward)
     pillars = feed.volatilities
     let at = pillars.count == SurfaceQuote.pillars.count ? pillars[pillars.count / 2] : 0
     middle = root.totalVolatility(at * 1_000)
     let years = Int128(Black76.nanosecondsPerYear)
     basisWeight = Int64(min(1_000_000, Int128(risk.basis) * (years + 4 * Int128(remaining)) / years))
-    shock = VolatilityShock(nanoseconds: remaining)
-    tilt = SurfaceTilt(nanoseconds: remaining, shock: shock, skew: risk.skew, term: risk.term)
+    shock = VolatilityShock(nanoseconds: horizon)
+    tilt = SurfaceTilt(nanoseconds: horizon, shock: shock, skew: risk.skew, term: risk.term)
     self.surface = surface.flatMap { $0.isKnown ? $0 : nil }
     isDegraded = surface.map { $0.fault != .none } ?? false
     // A jump only waits for a second round that says the same.
@@ -59,7 +74,7 @@ struct ExpiryMarket {
     haircut = isInDoubt && remaining <= Limits.settlementWindow ? 1_000_000 : risk.haircut
     for slot in 0..<LiveState.slots {
       let (move, weight) = Self.move(slot, range: range)
-      let price = Int64(Int128(forward) * Int128(1_000_000 + move) / 1_000_000)
+      let price = forecast?.price(afterMove: move) ?? moved(move)
       shocked.append(price)
       lnShocked.append(FixedMath.lnQ56(price))
       weights.append(weight)
@@ -181,7 +196,7 @@ struct Valuation {
     }
     let mark = value(StrikePrices.now)
     for slot in 0..<LiveState.slots { changes[slot] = value(slot) - mark }
-    let quarter = Self.perLot(market.shocked[16]) - Self.perLot(market.shocked[10])
+    let quarter = market.deltaBase
     delta = quarter > 0 ? (changes[16] &- changes[10]) &* 1_000_000 / quarter : 0
     term = TermPart(expiry: id.expiry)
     term.down = Self.weigh(changes[10], market.basisWeight)

@@ -55,6 +55,7 @@ extension ClearingHouse {
     while taker.remaining > 0, !taker.stopped, reachesBest(taker), let (price, maker) = bestOpposite(taker) {
       // An own order gives way at any price (13): that is no trade.
       if let band, !band.contains(price), !isSameOwner(maker.account, taker.account) {
+        if cancelInCooldown(maker.id, beyond: band, in: taker.instrument) { continue }
         taker.isBarred = true
         return
       }

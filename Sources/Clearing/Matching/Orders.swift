@@ -69,9 +69,11 @@ extension ClearingHouse {
     return taker
   }
 
-  /// B2: the rest of the order would trade beyond the band. If it may stay it does so in an auction.
+  /// B2: the rest of the order would trade beyond the band. If it may stay it does so in an auction, but for AUCTION-1.
   private mutating func bar(_ taker: inout Taker, mayCall: Bool) {
-    guard mayCall, genesis.trading.volatilityAuction > 0 else { return taker.stopReason = .band }
+    guard mayCall, genesis.trading.volatilityAuction > 0, !isCoolingDown(taker.instrument) else {
+      return taker.stopReason = .band
+    }
     callAuction(taker.instrument, .volatility)
   }
 

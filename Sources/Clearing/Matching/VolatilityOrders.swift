@@ -130,9 +130,11 @@ extension ClearingHouse {
       let tick = tables.instruments[id]?.tick
     else { return nil }
     let left = max(0, id.expiry - feed.marketTime)
+    let forecast: SettlementForecast? = forecast(of: id)
+    let horizon: Int64 = forecast?.horizon(remaining: left) ?? left
     let exact = Black76.price(
-      kind == .call ? .call : .put, forward: feed.price, strike: id.strike,
-      totalVolatility: Black76.totalVolatility(volatility: volatility * 1_000, nanoseconds: left))
+      kind == .call ? .call : .put, forward: forecast?.price ?? feed.price, strike: id.strike,
+      totalVolatility: Black76.totalVolatility(volatility: volatility * 1_000, nanoseconds: horizon))
     return max(1, (exact + (side == .sell ? tick - 1 : 0)) / tick) * tick
   }
 

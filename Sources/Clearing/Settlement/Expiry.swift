@@ -31,6 +31,7 @@ extension ClearingHouse {
     tables.instruments.update(slot: slot) { $0.state = .settling }
     let id = live.instruments[Int(number)].id
     tables.auctions.remove(id)
+    tables.cooldowns.remove(id)
     emit(.stateChanged(id, .settling))
     let orders = bookOrders(number)
     cancelOrders(orders, isBook: true, .expiry)

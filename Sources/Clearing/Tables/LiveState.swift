@@ -172,6 +172,8 @@ struct LiveInstrument: Sendable {
   var sold = OptionCharge()
   var needs = LotNeeds()
   var priced = PricedTime()
+  /// MARK-1: what its mark stands on; nil for a combo, and outside the settlement window.
+  var forecast: SettlementForecast?
   /// Y4, of an option or of a leg.
   var isDegraded = false
   var trades: [TradeView] = []
@@ -199,6 +201,9 @@ struct ExpiryGroup: Sendable {
   /// The prices and the range that marks and scenarios were computed from.
   var source: FeedRecord?
   var range: Int64 = 0
+  /// MARK-1: the forecast that they were computed from, and the index record that it was derived for.
+  var forecast: SettlementForecast?
+  var forecastIndex: FeedRecord?
 }
 
 /// Risk of one account in one underlying, for as long as somebody needs it; the arrays are beside it in `LiveState`.

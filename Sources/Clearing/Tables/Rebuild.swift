@@ -46,9 +46,12 @@ extension ClearingHouse {
       guard let group = other.groups.firstIndex(where: { $0.key == key }) else { continue }
       live.groups[place].source = other.groups[group].source
       live.groups[place].range = other.groups[group].range
+      live.groups[place].forecast = other.groups[group].forecast
+      live.groups[place].forecastIndex = other.groups[group].forecastIndex
       for number in live.groups[place].instruments {
         guard let from = other.instrumentNumbers[live.instruments[Int(number)].id] else { continue }
         live.instruments[Int(number)].mark = other.instruments[Int(from)].mark
+        live.instruments[Int(number)].forecast = other.instruments[Int(from)].forecast
         live.instruments[Int(number)].delta = other.instruments[Int(from)].delta
         live.instruments[Int(number)].vega = other.instruments[Int(from)].vega
         live.instruments[Int(number)].term = other.instruments[Int(from)].term

@@ -50,6 +50,8 @@ public struct ClearingTables: StateTables {
   public var ranges = Table<FeedKey, RangeRecord>(id: TableID(54))
   public var activations = Table<VersionKey, ActivationRecord>(id: TableID(55), since: 2)
   public var parameters = Table<Parameter, ParameterRecord>(id: TableID(56), since: 2)
+  public var cooldowns = Table<InstrumentID, CooldownRecord>(id: TableID(57), since: 2)
+  public var instantOutflow = Table<SingletonKey, InstantOutflowRecord>(id: TableID(58), limit: 1, since: 2)
 
   public init() {}
 
@@ -100,6 +102,8 @@ public struct ClearingTables: StateTables {
     visitor.visit(&ranges)
     visitor.visit(&activations)
     visitor.visit(&parameters)
+    visitor.visit(&cooldowns)
+    visitor.visit(&instantOutflow)
   }
 }
 
@@ -111,7 +115,7 @@ struct TableMarks {
   var health, standbys: Int
   var triggers, links, icebergs: Int
   var subAccounts, acceptances, turnovers, volatilities: Int
-  var attestations, sources, outflows, listingRules: Int
+  var attestations, sources, outflows, instantOutflow, listingRules: Int
 
   init(_ tables: inout ClearingTables) {
     accounts = tables.accounts.mark()
@@ -145,6 +149,7 @@ struct TableMarks {
     attestations = tables.attestations.mark()
     sources = tables.sources.mark()
     outflows = tables.outflows.mark()
+    instantOutflow = tables.instantOutflow.mark()
     listingRules = tables.listingRules.mark()
   }
 
@@ -180,6 +185,7 @@ struct TableMarks {
     tables.attestations.rollback(to: attestations)
     tables.sources.rollback(to: sources)
     tables.outflows.rollback(to: outflows)
+    tables.instantOutflow.rollback(to: instantOutflow)
     tables.listingRules.rollback(to: listingRules)
   }
 }

@@ -66,7 +66,7 @@ extension ClearingHouse {
     settleExpiries()
     pruneInstruments()
     listByRules()
-    if totals.rounds != rounds || totals.settledInstruments != settled { checkMargins() }
+    if totals.rounds != rounds || totals.settledInstruments != settled || isRemarkedByUpgrade { checkMargins() }
     if totals.rounds != rounds { followVolatilities() }
   }
 

@@ -7,7 +7,7 @@ public import Primitives
 /// Of 1.0 contract, bought.
 public struct InstrumentGreeks: Hashable, Sendable {
   public var instrument: InstrumentID
-  /// Index or forward that it is valued on.
+  /// Index, forward or expected settlement price (MARK-1) that it is valued on.
   public var forward: Price
   /// A year, in 1e-9, at its strike; 0 for a future.
   public var volatility: Int64
@@ -46,18 +46,30 @@ extension ClearingHouse {
     guard !id.isCombo, let kind = id.kind, let record = tables.instruments[id], !record.state.hasExpired,
       let feed = tables.feeds[FeedKey(id.underlying, id.expiry)] ?? tables.feeds[FeedKey(id.underlying)]
     else { return nil }
-    let market = market(FeedKey(id.underlying, id.expiry), feed)
+    let market = market(FeedKey(id.underlying, id.expiry), feed, forecast: forecast(of: id))
     guard kind.isOption else {
       return InstrumentGreeks(
-        instrument: id, forward: feed.price, volatility: 0, remaining: market.remaining, values: .forward(feed.price))
+        instrument: id, forward: market.forward, volatility: 0, remaining: market.remaining,
+        values: Self.byIndex(.forward(market.forward), market.forecast))
     }
     guard !market.pillars.isEmpty else { return nil }
     let volatility = market.volatility(lnStrike: FixedMath.lnQ56(id.strike))
+    let values = TheoreticalPrice.evaluate(
+      kind == .call ? .call : .put, forward: market.forward, strike: id.strike, nanoseconds: market.horizon,
+      volatility: volatility)
     return InstrumentGreeks(
-      instrument: id, forward: feed.price, volatility: volatility, remaining: market.remaining,
-      values: TheoreticalPrice.evaluate(
-        kind == .call ? .call : .put, forward: feed.price, strike: id.strike, nanoseconds: market.remaining,
-        volatility: volatility))
+      instrument: id, forward: market.forward, volatility: volatility, remaining: market.remaining,
+      values: Self.byIndex(values, market.forecast))
+  }
+
+  /// MARK-1: turns sensitivities to the expected settlement price and its horizon into those to the index and to time.
+  private static func byIndex(_ values: TheoreticalPrice, _ forecast: SettlementForecast?) -> TheoreticalPrice {
+    guard let forecast else { return values }
+    var values: TheoreticalPrice = values
+    values.delta = forecast.open(values.delta)
+    values.gamma = forecast.open(forecast.open(values.gamma))
+    values.thetaPerYear = forecast.open(forecast.open(values.thetaPerYear))
+    return values
   }
 
   /// Nil if there is no such account.

@@ -139,8 +139,25 @@ extension ClearingHouse {
     }
     for trade in question.trades { scratch.take(trade.instrument, from: tables) }
     for order in question.orders { scratch.take(order.instrument, from: tables) }
+    for underlying in Set(question.moves.map(\.underlying)) {
+      scratch.takeHistory(of: underlying, for: question, from: self)
+    }
     scratch.rebuildIndices(marks: live)
     return scratch
+  }
+
+  /// MARK-1: copies the index history, if the moves can end inside the settlement window of an instrument that is here.
+  private mutating func takeHistory(of underlying: UnderlyingID, for question: WhatIf, from other: ClearingHouse) {
+    guard other.rules.marksFollowSettlementMean, let index = tables.feeds[FeedKey(underlying)] else { return }
+    var reach: Timestamp = index.marketTime + forecastReach
+    for move in question.moves where move.underlying == underlying { reach = reach.saturatingAdding(move.time) }
+    guard tables.instruments.sortedKeys().contains(where: { $0.underlying == underlying && $0.expiry < reach }) else {
+      return
+    }
+    for round in other.live.history[Int(underlying)] {
+      let key: HistoryKey = HistoryKey(underlying, round)
+      if let record = other.tables.history[key] { tables.history.load(record, for: key) }
+    }
   }
 
   /// Copies an instrument, its legs and the prices of all of them; nothing if it is not listed, or here already.
@@ -215,6 +232,8 @@ extension ClearingHouse {
       if key.expiry == 0 { record.price = record.price / Limits.pricePerLot * Limits.pricePerLot }
       record.volatilities = record.volatilities.map { min(20_000_000, max(10_000, $0 + move.volatility)) }
       record.marketTime = record.marketTime.saturatingAdding(move.time)
+      // MARK-1: as the next round after that time, until which the present index counts towards the settlement price.
+      if key.expiry == 0 { record.round &+= UInt64((move.time + roundSpan - 1) / roundSpan) }
       tables.feeds.put(record, for: key)
       // As if it had been so for long.
       if tables.surfaces.contains(key) {

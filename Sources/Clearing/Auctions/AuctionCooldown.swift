@@ -1,0 +1,42 @@
+// AUCTION-1: after a volatility auction an instrument trades continuously for a multiple of the auction's length.
+//
+// The cooldown does not depend on who called the auction or on what it traded: keys are free, and so is a trade of one lot
+// between them. The band holds throughout, so nothing trades at a price that the auction would have guarded against.
+
+public import Ledger
+public import Primitives
+public import Wire
+
+/// The cooldown after an instrument's latest volatility auction. It is removed when the instrument expires.
+public struct CooldownRecord: TableRecord, Hashable {
+  /// Real time from which an order may call the next volatility auction.
+  public var until: Timestamp
+
+  init(until: Timestamp) { self.until = until }
+  public func encode(to writer: inout WireWriter) { writer.write(until) }
+  public init(from reader: inout WireReader) throws(WireError) { until = try reader.read() }
+}
+
+extension ClearingHouse {
+  /// Called when an auction ends, which no transaction does.
+  mutating func beginCooldown(_ id: InstrumentID, after reason: AuctionReason) {
+    guard rules.coolsDownAfterAuctions, reason == .volatility, !Mutant.has(.auctionHeldForFree) else { return }
+    let span: Timestamp = genesis.trading.volatilityAuction * parameter(.auctionCooldownFactor)
+    tables.cooldowns.put(CooldownRecord(until: totals.timestamp.saturatingAdding(span)), for: id)
+  }
+
+  func isCoolingDown(_ instrument: Int32) -> Bool {
+    guard let record = tables.cooldowns[live.instruments[Int(instrument)].id] else { return false }
+    return totals.timestamp < record.until
+  }
+
+  /// Cancels a resting bid above the band, or offer below it, that a taker meets during a cooldown. No auction can trade such an
+  /// order away then, and it would block its side of the book. Returns whether it is gone.
+  mutating func cancelInCooldown(_ id: OrderID, beyond band: ClosedRange<Price>, in instrument: Int32) -> Bool {
+    guard isCoolingDown(instrument), let record = tables.orders[OrderKey(id)],
+      record.side == .buy ? record.price > band.upperBound : record.price < band.lowerBound
+    else { return false }
+    cancelOrder(id, record, .band)
+    return true
+  }
+}

@@ -1,0 +1,69 @@
+// MARK-1: the expected settlement price of an expiry whose averaging window has begun.
+//
+// The forecast is the mean of rule 27 if the index stayed where it is and a round completed every second. It is a function of the
+// index record and the index history, so a restarted node derives the same one. It ignores the expiry's forward: a feeder that
+// already blends the mean into its forward would otherwise have the move damped twice, and the margin with it.
+
+import Ledger
+import Primitives
+
+struct SettlementForecast: Equatable, Sendable {
+  /// The expected settlement price, rounded down like the real one.
+  let price: Price
+  /// The index that stands in for the rest of the window.
+  let index: Price
+  /// The weight of the rest of the window in the mean, in 1e-6, rounded up, and at least `openShareMin`.
+  let openShare: Int64
+
+  /// Without a floor, margin would round to nothing in the last seconds, although missing rounds can still change the mean.
+  static let openShareMin: Int64 = 50_000
+
+  /// The expected settlement price if the index moves now by `move`, in 1e-6.
+  func price(afterMove move: Int64) -> Price {
+    let change: Int128 = Int128(index) * Int128(openShare) * Int128(move) / 1_000_000_000_000
+    return max(Limits.pricePerLot, price + Int64(change))
+  }
+
+  /// The time over which the index would accumulate the variance that is left in the mean: volatility counts by the open share.
+  func horizon(remaining: Int64) -> Int64 {
+    Int64(Int128(remaining) * Int128(openShare) * Int128(openShare) / 1_000_000_000_000)
+  }
+
+  /// The open share of a value.
+  func open(_ value: Int64) -> Int64 { Int64(Int128(value) * Int128(openShare) / 1_000_000) }
+}
+
+extension ClearingHouse {
+  /// Market time between two rounds.
+  var roundSpan: Timestamp { genesis.clockRate * Limits.roundLength }
+
+  /// No part of the mean is fixed earlier than this before an expiry, in market time.
+  var forecastReach: Timestamp { max(Limits.settlementWindow, Int64(Limits.settlementRounds) * roundSpan) }
+
+  /// Nil while no part of the mean is fixed, and once all of it is. Reads at most a window's rounds.
+  func settlementForecast(_ key: FeedKey, index: FeedRecord) -> SettlementForecast? {
+    let left: Timestamp = key.expiry - index.marketTime
+    guard left > 0, left < forecastReach else { return nil }
+    let window: Timestamp = key.expiry - Limits.settlementWindow
+    // The present round and those to come count towards the rounds that the mean takes at least.
+    var rounds: Int = Int((left + roundSpan - 1) / roundSpan)
+    var (start, next): (Timestamp, Round) = (index.marketTime, index.round)
+    var sum: Int128 = Int128(left) * Int128(index.price)
+    for round in live.history[Int(key.underlying)].reversed() where round < index.round {
+      guard start > window || rounds < Limits.settlementRounds, next <= round.saturatingAdding(Limits.settlementGap),
+        let record = tables.history[HistoryKey(key.underlying, round)]
+      else { break }
+      rounds += 1
+      let from: Timestamp = rounds > Limits.settlementRounds ? max(record.marketTime, window) : record.marketTime
+      sum += Int128(start - from) * Int128(record.price)
+      (start, next) = (from, round)
+    }
+    guard start < index.marketTime else { return nil }
+    let span: Int128 = Int128(key.expiry - start)
+    let mean: Price = Mutant.has(.settlementMeanIgnored) ? index.price : Int64(sum / span)
+    let share: Int64 = Int64((Int128(left) * 1_000_000 + span - 1) / span)
+    return SettlementForecast(
+      price: mean / Limits.pricePerLot * Limits.pricePerLot, index: index.price,
+      openShare: max(SettlementForecast.openShareMin, share))
+  }
+}

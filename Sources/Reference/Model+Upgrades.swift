@@ -1,0 +1,98 @@
+// Protocol upgrades and parameter changes by a quorum of the genesis validators: V1, V2, V4, V5, V10 to V13 and VER-8.
+
+import Clearing
+import Primitives
+
+/// A proposed upgrade or parameter change that is not in force yet.
+struct Motion {
+  enum Subject {
+    case upgrade(Upgrade)
+    case parameter(ParameterValue)
+  }
+
+  var subject: Subject
+  var proposer: PublicKey
+  var proposedAt: Height
+  var approvals: Set<PublicKey>
+}
+
+extension Model {
+  var protocolRules: ProtocolRules { ProtocolRules(version: state.version) }
+
+  func parameter(_ parameter: Parameter) -> Int64 { state.parameters[parameter] ?? parameter.terms.initial }
+
+  private func isDecided(_ motion: Motion) -> Bool {
+    let count: Int = genesis.validators.count
+    return motion.approvals.count >= (count + (count - 1) / 3) / 2 + 1
+  }
+
+  /// At the start of a block. Returns whether it activates another version.
+  mutating func enactMotions() -> Bool {
+    let former: ProtocolVersion = state.version
+    for (id, motion) in state.motions where isDecided(motion) {
+      switch motion.subject {
+      case .upgrade(let upgrade): if upgrade.from <= state.height { state.version = upgrade.version }
+      case .parameter(let new): (state.parameters[new.parameter], state.motions[id]) = (new.value, nil)
+      }
+    }
+    for (id, motion) in state.motions {
+      guard case .upgrade(let upgrade) = motion.subject else { continue }
+      let isHalfOver: Bool = 2 * (state.height - motion.proposedAt) >= upgrade.from - motion.proposedAt
+      if upgrade.version <= state.version || isHalfOver && !isDecided(motion) { state.motions[id] = nil }
+    }
+    return state.version != former
+  }
+
+  mutating func propose(_ change: ValidatorChange, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
+    let subject: Motion.Subject
+    switch change {
+    case .upgrade(let upgrade): subject = .upgrade(upgrade)
+    case .parameter(let new): subject = .parameter(new)
+    // Changes of the committee are not modelled.
+    default: throw Rejection(.malformed)
+    }
+    try requireValidator(signer, account)
+    let open: Int = state.motions.values.count { $0.proposer == signer && !isDecided($0) }
+    guard open < max(1, min(4, 32 / genesis.validators.count)) else { throw Rejection(.limitReached) }
+    let id: ChangeID = state.nextMotion
+    state.nextMotion += 1
+    state.motions[id] = Motion(subject: subject, proposer: signer, proposedAt: state.height, approvals: [])
+    try approve(id, signer, account)
+  }
+
+  mutating func approve(_ id: ChangeID, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
+    try requireValidator(signer, account)
+    guard var motion = state.motions[id] else { throw Rejection(.unknownChange) }
+    guard motion.approvals.insert(signer).inserted else { throw Rejection(.changeClosed) }
+    switch motion.subject {
+    case .upgrade(let upgrade):
+      guard upgrade.version == state.version + 1, upgrade.from > state.height else { throw Rejection(.badUpgrade) }
+    case .parameter(let new):
+      guard new.parameter.terms.range.contains(new.value) else { throw Rejection(.badTerms) }
+    }
+    if isDecided(motion) {
+      state.motions = state.motions.filter { !isDecided($0.value) || !Self.isRival($0.value.subject, motion.subject) }
+    }
+    state.motions[id] = motion
+  }
+
+  mutating func withdrawMotion(_ id: ChangeID, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
+    try requireValidator(signer, account)
+    guard let motion = state.motions[id] else { throw Rejection(.unknownChange) }
+    guard motion.proposer == signer else { throw Rejection(.notAuthorized) }
+    state.motions[id] = nil
+  }
+
+  /// Whether deciding one replaces the other.
+  private static func isRival(_ one: Motion.Subject, _ other: Motion.Subject) -> Bool {
+    switch (one, other) {
+    case (.upgrade, .upgrade): true
+    case (.parameter(let a), .parameter(let b)): a.parameter == b.parameter
+    default: false
+    }
+  }
+
+  private func requireValidator(_ signer: PublicKey, _ account: AccountID) throws(Rejection) {
+    guard genesis.validators.contains(signer), account.words == signer.words else { throw Rejection(.notAuthorized) }
+  }
+}

@@ -1,0 +1,171 @@
+// Marks, margin and bands while the settlement price is being averaged: MARK-1.
+
+import Clearing
+import Ledger
+import Pricing
+import Primitives
+import Testing
+
+@Suite struct SettlementMarkTests {
+  private let future: InstrumentID = Market.future()
+  private let call: InstrumentID = Market.option(100_000)
+
+  /// Alice has 22,000 and is long one future from 100,000. The index has been 100,000 until `left` seconds before the expiry.
+  private func market(
+    version: ProtocolVersion = 2, left: Int64, trading: TradingRules = TradingRules()
+  ) -> Market {
+    var genesis: MarketGenesis = Market.genesis(liquidation: LiquidationParameters(), trading: trading)
+    genesis.accounts[0].amount = usd(22_000)
+    let market: Market = Market(genesis, version: version)
+    market.order(Market.bob, .sell, future, 1_000, at: 100_000)
+    #expect(market.order(Market.alice, .buy, future, 1_000, at: 100_000)?.state == .filled)
+    market.time = Market.friday - 1_900 * second
+    while market.time < Market.friday - left * second {
+      market.price(after: min(10 * second, Market.friday - left * second - market.time))
+    }
+    return market
+  }
+
+  private func mark(_ market: Market, _ id: InstrumentID) -> Price? { market.house.instrument(id)?.markPrice }
+
+  private func wasLiquidated(_ market: Market) -> Bool { market.house.statistics.liquidations > 0 }
+
+  @Test(arguments: [1, 2] as [ProtocolVersion])
+  func `MARK-1: a late fall that costs little liquidates under version 1 only`(version: ProtocolVersion) {
+    let market: Market = market(version: version, left: 61)
+    for _ in 0..<5 { market.price(88_000) }
+    #expect(wasLiquidated(market) == (version == 1))
+    #expect(mark(market, future) == usd(version == 1 ? 88_000 : 99_600))
+    while market.time < Market.friday { market.price(88_000) }
+    // The fall of 12,000 lasted a thirtieth of the window.
+    #expect(market.house.instrument(future)?.settlementPrice == usd(99_600))
+  }
+
+  @Test func `MARK-1: an early fall counts almost in full, and still liquidates`() {
+    let market: Market = market(left: 1_711)
+    for _ in 0..<5 { market.price(88_000) }
+    #expect(mark(market, future) == usd(88_600) && wasLiquidated(market))
+  }
+
+  @Test(arguments: [(1_800, 19_050), (900, 9_512), (180, 1_900), (90, 950), (1, 950)] as [(Int64, Int64)])
+  func `MARK-1: margin covers the open share, and never less than a twentieth`(left: Int64, dollars: Int64) {
+    let initial: Amount? = market(left: left).account(Market.alice)?.margin.initial
+    #expect(initial.map { $0 / usd(1) } == dollars)
+  }
+
+  /// The mark is a promise about the settlement price, so it must hold at any clock rate and across gaps in prices.
+  @Test(arguments: [1, 7, 60, 400, 3_600] as [Int64], [1, 2, 3] as [UInt64])
+  func `MARK-1: an expiry settles at its mark if the index stays`(rate: Int64, seed: UInt64) throws {
+    var random: SeededRandom = SeededRandom(seed: seed)
+    let market: Market = Market(rate: rate)
+    market.checks = false
+    let end: Timestamp = start + (4 * 86_400 + rate - 1) / rate * second
+    let stop: Timestamp = end - Int64(2 + random.below(20)) * second
+    market.time = max(market.time, end - 2_500 * second)
+    var index: Int64 = 100_000
+    while market.time < stop {
+      index += Int64(random.below(2_001)) - 1_000
+      let gap: Int64 = random.below(8) == 0 ? Int64(1 + random.below(UInt64(400 / min(rate, 100)))) : 1
+      market.price(index, after: min(gap * second, stop - market.time))
+    }
+    let expected: Price = try #require(mark(market, future))
+    #expect(expected != usd(index))
+    while market.time < end { market.price(index) }
+    #expect(market.house.instrument(future)?.settlementPrice == expected)
+  }
+
+  @Test func `MARK-1: prices from before a long stop fix nothing`() {
+    let market: Market = market(left: 1_890)
+    market.price(120_000, after: 1_870 * second)
+    #expect(mark(market, future) == usd(120_000))
+    // Ten of the twenty seconds that the mean now has are fixed.
+    market.price(130_000, after: 10 * second)
+    #expect(mark(market, future) == usd(125_000))
+  }
+
+  @Test func `MARK-1: a forward that is blended already is not damped again`() {
+    let market: Market = market(left: 901)
+    market.time += second
+    var said: Observation = market.observation(110_000, 4_000)
+    said.surfaces[0].forward = usd(105_000)
+    market.block(Market.validators.map { market.input(market.transaction($0, [.observe(said)])) })
+    #expect(mark(market, future) == usd(105_000))
+  }
+
+  @Test func `MARK-1: a hedge in the expiring future loses its credit as it is fixed`() throws {
+    let later: InstrumentID = Market.future(expiry: Market.friday + 7 * Duration64.day)
+    func initial(version: ProtocolVersion) throws -> Amount {
+      let market: Market = market(version: version, left: 180)
+      market.act(Market.authority, .list([Listing(instrument: later, tick: 500_000, lot: 1)]))
+      market.order(Market.carol, .sell, later, 1_000, at: 100_000)
+      #expect(market.order(Market.bob, .buy, later, 1_000, at: 100_000)?.state == .filled)
+      return try #require(market.account(Market.bob)?.margin.initial)
+    }
+    // Nine tenths of the later future are uncovered.
+    #expect(try initial(version: 1) < usd(5_000) && initial(version: 2) > usd(17_000))
+  }
+
+  @Test func `MARK-1: time value, Greeks and orders in volatility follow the open share`() throws {
+    let (old, new): (Market, Market) = (market(version: 1, left: 900), market(left: 900))
+    let (whole, half): (Price, Price) = (try #require(mark(old, call)), try #require(mark(new, call)))
+    #expect(whole > usd(100) && abs(whole - 2 * half) <= 2_000)
+    #expect(new.house.greeks(future)?.values.delta == 500_000_000_000)
+    new.price(100_100)
+    let expected: Price = try #require(mark(new, call))
+    let greeks: InstrumentGreeks = try #require(new.house.greeks(call))
+    #expect(abs(greeks.values.price - expected) <= 500 && greeks.forward == mark(new, future))
+    let order: PlaceOrder = PlaceOrder(instrument: call, side: .buy, quantity: 100, price: 0)
+    let bid: Action = .placeInVolatility(VolatilityOrder(order: order, volatility: greeks.volatility / 1_000))
+    let price: Price = try #require(new.act(Market.carol, bid).orders.first?.price)
+    #expect(abs(price - expected) <= 11_000)
+  }
+
+  @Test func `MARK-1: bands narrow around the expected settlement price`() {
+    var trading: TradingRules = TradingRules()
+    trading.limitOfIndex = 10_000
+    let market: Market = market(left: 901, trading: trading)
+    market.price(110_000)
+    // Half of 1 % of the index above 105,000.
+    #expect(market.order(Market.carol, .buy, future, 1, at: 105_551)?.error == .outsideBand)
+    #expect(market.order(Market.carol, .buy, future, 1, at: 105_550)?.state == .open)
+  }
+
+  @Test(arguments: [(901, 1), (1_850, 0), (1_850, 9), (1_850, 950)] as [(Int64, Int64)])
+  func `MARK-1: a what-if answer is what the next round brings`(left: Int64, seconds: Int64) throws {
+    let market: Market = market(left: left)
+    var question: WhatIf = WhatIf()
+    question.moves = [WhatIf.Move(underlying: 0, spot: -20_000, time: seconds * second)]
+    let view: WhatIfView = try market.house.whatIf(AccountID(Market.bob), question)
+    #expect(view.before == market.account(Market.bob))
+    market.price(98_000, after: max(1, seconds) * second)
+    #expect(view.after.margin == market.account(Market.bob)?.margin)
+  }
+
+  @Test func `MARK-1: a restart and a rollback give the same marks and margin`() {
+    let market: Market = market(left: 600)
+    market.price(97_000)
+    let before: AccountView? = market.account(Market.alice)
+    market.house.rebuildIndices()
+    #expect(market.account(Market.alice) == before)
+    market.time += second
+    let said: Action = .observe(market.observation(120_000, 4_000))
+    market.block(Market.validators.map { market.input(market.transaction($0, [said])) }, release: false)
+    #expect(market.account(Market.alice) != before)
+    var changes: [RecordChange] = []
+    market.house.rollbackBlock(into: &changes)
+    #expect(market.account(Market.alice) == before)
+  }
+
+  @Test func `MARK-1: an upgrade inside the window moves marks and ends margin calls in its block`() {
+    let market: Market = market(version: 1, left: 61)
+    let from: Height = market.scheduleUpgrade()
+    while market.height < from - 2 { market.block([]) }
+    market.price(91_000)
+    #expect(market.account(Market.alice)?.margin.mode == .marginCall)
+    market.block([], release: false)
+    #expect(mark(market, future) == usd(99_700) && market.account(Market.alice)?.margin.mode == .standard)
+    var changes: [RecordChange] = []
+    market.house.rollbackBlock(into: &changes)
+    #expect(mark(market, future) == usd(91_000))
+  }
+}
