@@ -7,7 +7,7 @@ import Testing
 import Wire
 
 @Suite struct UpgradeTests {
-  let market = Market(priced: false)
+  let market = Market(Market.genesis(), priced: false, version: 1)
   var validators: [PublicKey] { Market.validators }
 
   func propose(_ version: ProtocolVersion, from: Height, by place: Int = 0) -> RejectionCode? {

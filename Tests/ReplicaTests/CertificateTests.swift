@@ -12,7 +12,8 @@ import Wire
   @Test func aCertificateWithItsHeaderFitsIn420Bytes() {
     var header = Header(
       epoch: 1, view: 2, height: 3, parentHash: .zero, parentView: 1, cutHash: .zero, executedHeight: 1,
-      executedRoot: .zero, timestamp: 4, validatorSetHash: .zero, frostPlanHash: .zero, historyRoot: .zero, leader: 0)
+      executedRoot: .zero, timestamp: 4, validatorSetHash: .zero, frostPlanHash: .zero, extensionSlot: nil,
+      historyRoot: .zero, leader: 0)
     let statement = CertificateStatement(
       chain: .zero, epoch: 1, view: 2, height: 3, headerHash: .zero, stateRoot: .zero)
     let stored = GroupCertificate(statement, signature: .zero).wireBytes.count

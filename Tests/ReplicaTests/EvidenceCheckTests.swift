@@ -52,7 +52,7 @@ import Wire
 
   func verdict(_ a: Vote, _ b: Vote) -> EvidenceVerdict? { verdict(.doubleVote, Evidence.votes(a, b).wireBytes) }
 
-  var guilty: EvidenceVerdict { EvidenceVerdict(offender: Self.keys[1], place: 9) }
+  var guilty: EvidenceVerdict { EvidenceVerdict(offender: Self.keys[1], place: 9, versions: [2]) }
 
   @Test func `J3: votes that no honest validator signs both, in either order`() {
     let pairs = [
@@ -62,6 +62,8 @@ import Wire
       (vote(.finalize, 1), vote(.fallback, nil)), (vote(.finalize, 1), vote(.fallback, 1)),
     ]
     for (a, b) in pairs {
+      var guilty = guilty
+      if a.kind == .finalize, b.kind == .finalize { guilty.versions = [1, 2] }
       #expect(verdict(a, b) == guilty)
       #expect(verdict(b, a) == guilty)
     }
@@ -125,7 +127,7 @@ import Wire
     func judge(_ a: SignedHeader, _ b: SignedHeader) -> EvidenceVerdict? {
       verdict(.doubleProposal, Evidence.headers(a, b).wireBytes)
     }
-    #expect(judge(header(1), header(2)) == EvidenceVerdict(offender: leader, place: 9))
+    #expect(judge(header(1), header(2)) == EvidenceVerdict(offender: leader, place: 9, versions: [2]))
     #expect(judge(header(1), header(1)) == nil, "the same, sent again")
     #expect(judge(header(1), header(2, view: 9 + 4)) == nil, "its next view")
     // C12, E2: views are counted on, so it may lead this view in two committees.

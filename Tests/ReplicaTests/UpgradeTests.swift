@@ -11,9 +11,15 @@ import Wire
 @Suite struct UpgradeTests {
   static let second = Duration64.second
 
+  private static var released: ReplicaSettings {
+    var settings = ReplicaSettings()
+    settings.newestVersion = 1
+    return settings
+  }
+
   /// Four validators that run version 1 and have decided on version 2, so many blocks later.
   private func network(after blocks: Height) throws -> (cluster: Cluster, from: Height) {
-    let cluster = Cluster()
+    let cluster = Cluster(settings: Self.released, version: 1)
     #expect(cluster.run(for: 20 * Self.second) { cluster.heights.allSatisfy { $0 > 2 } })
     let from = try #require(cluster.heights.max()) + blocks
     #expect(SuccessionTests.propose(.upgrade(Upgrade(version: 2, from: from)), 1, in: cluster))
@@ -66,7 +72,7 @@ import Wire
 
   /// It fetches what it missed, where the group's signatures stand for the lists of votes; its ledger needs the last of these.
   @Test func `V14: who was away stops in front of the upgrade as well`() throws {
-    let cluster = Cluster(epochBlocks: 80)
+    let cluster = Cluster(settings: Self.released, epochBlocks: 80, version: 1)
     #expect(cluster.run(for: 60 * Self.second) { cluster.nodes.allSatisfy { $0.certified > 0 } })
     let from = try #require(cluster.heights.max()) + 40
     #expect(SuccessionTests.propose(.upgrade(Upgrade(version: 2, from: from)), 1, in: cluster))

@@ -34,8 +34,9 @@ struct CertifiedState {
     var votes: Certificate?
     if let text = document["certificate"], text != .null, let genesis = verifier.genesis {
       let list: Certificate = try Self.decode(document, "certificate", "vote list")
-      let committee = genesis.committee
-      guard header.epoch == committee.epoch, header.validatorSetHash == committee.setHash else {
+      // VER-3: an upgrade gives the validators of the genesis a later number.
+      let committee = Committee(chain: chain, epoch: header.epoch, keys: genesis.committee.keys)
+      guard header.validatorSetHash == committee.setHash else {
         throw ProofFault(
           "the header is of another committee than the genesis names: check its 64-byte certificate, which needs no more than the group key"
         )
