@@ -5,14 +5,12 @@ import threading
 import time
 from dataclasses import dataclass
 
-from network import Key, Node
+from network import Key, Node, Receipt
 
 
 @dataclass(frozen=True)
 class Acknowledgement:
-    transaction: str
-    height: int
-    state_root: str
+    receipt: Receipt
     # Monotonic seconds.
     sent: float
     heard: float
@@ -39,8 +37,7 @@ class Clients:
             for node in itertools.islice(itertools.cycle(self.nodes), first, None):
                 status, answer = node.submit(transaction)
                 if status == 200:
-                    receipt = (answer["transaction"], answer["height"], answer["stateRoot"])
-                    self.acknowledged.append(Acknowledgement(*receipt, sent, time.monotonic()))
+                    self.acknowledged.append(Acknowledgement(Receipt.of(answer), sent, time.monotonic()))
                 elif status not in (0, 429, 503):
                     self.refused.append(f"{node.name} answered {status}: {answer}")
                 elif not self.over.wait(0.02):
@@ -57,8 +54,8 @@ class Clients:
         """The longest time in which no client heard of a new final block, and the height at which it began."""
         news = [(self.began, 0)]
         for one in sorted(self.acknowledged, key=lambda one: one.heard):
-            if one.height > news[-1][1]:
-                news.append((one.heard, one.height))
+            if one.receipt.height > news[-1][1]:
+                news.append((one.heard, one.receipt.height))
         news.append((self.ended, 0))
         return max((later[0] - earlier[0], earlier[1]) for earlier, later in itertools.pairwise(news))
 

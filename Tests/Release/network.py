@@ -11,7 +11,7 @@ import subprocess
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from nacl.signing import SigningKey
 
@@ -134,6 +134,19 @@ class Program:
             )
 
 
+class Receipt(NamedTuple):
+    """What an acknowledgement promises."""
+
+    transaction: str
+    status: str
+    height: int
+    state_root: str
+
+    @classmethod
+    def of(cls, document: Any) -> "Receipt":
+        return cls(*(document.get(name) for name in ("transaction", "status", "height", "stateRoot")))
+
+
 class Node:
     """The API of the node in a home directory."""
 
@@ -186,6 +199,9 @@ class Node:
     def height_above(self, height: int) -> int:
         wait(f"{self.name} to get beyond block {height}", lambda: self.height() > height, 120)
         return self.height()
+
+    def receipt(self, transaction: str) -> Receipt:
+        return Receipt.of(self.get(f"/v1/transactions/{transaction}?consistency=local"))
 
     def root(self, height: int) -> str:
         """The state root after a block, once the node has stored it."""

@@ -20,7 +20,8 @@ from typing import Any
 
 from clients import Clients
 from journal import append_to_lane
-from network import Failure, Key, Node, Program, digest, free_port, require, say, wait
+from network import Failure, Key, Node, Program, Receipt, digest, free_port, require, say, wait
+from tap import Tap
 
 GAP_LIMIT = 2.0
 PARAMETER = ("epochSeconds", 45)
@@ -40,6 +41,7 @@ class Upgrade:
         self.nodes = [*self.validators, Node(self.folder / "observer0")]
         self.running = dict.fromkeys(self.nodes, self.old)
         self.children: list[subprocess.Popen[bytes]] = []
+        self.taps: list[Tap] = []
         self.chain, self.group_key = b"", ""
         self.failures: list[str] = []
 
@@ -62,7 +64,8 @@ class Upgrade:
         """Starts the released network, and the released executable's replay on it."""
         data, seconds = self.options.data, self.options.seconds
         source = [data, "--duration", seconds] if data.is_dir() else ["--tape", 1]
-        replay = ["replay", *source, "--dir", self.folder]
+        tapped = self.scratch / "tapped"
+        replay = ["replay", *source, "--dir", tapped]
         advice = self.old.attempt(*replay).stderr
         clock = re.search(r"--clock-start (\S+) --clock-rate (\d+)", advice)
         if clock is None:
@@ -70,8 +73,14 @@ class Upgrade:
         rate = clock[2] if data.is_dir() else max(600, TAPE_SECONDS // seconds)
         say(f"starting four validators and an observer of {self.old.path}")
         shape = ["--observers", 1, "--clock-start", clock[1], "--clock-rate", rate]
-        self.chain = bytes.fromhex(self.old.ask("devnet", "up", "--dir", self.folder, "--detach", *shape)["chainId"])
-        self.group_key = self.nodes[0].status()["groupKey"]
+        devnet = self.old.ask("devnet", "up", "--dir", self.folder, "--detach", *shape)
+        self.chain, self.group_key = bytes.fromhex(devnet["chainId"]), self.nodes[0].status()["groupKey"]
+        # The replay finds the nodes' sockets in this document.
+        tapped.mkdir()
+        for node, entry in zip(self.nodes, devnet["nodes"], strict=True):
+            entry["socket"] = str(tapped / node.name)
+            self.taps.append(Tap(tapped / node.name, node))
+        (tapped / "devnet.json").write_text(json.dumps(devnet))
         say(f"replaying {data if data.is_dir() else 'the generated tape'} for about {seconds} s")
         self.children.append(self.old.spawn(self.scratch / "replay.log", *replay, "--json"))
         wait("the replay's first trades", lambda: self.nodes[0].status()["totals"]["trades"], 60 + seconds)
@@ -257,8 +266,8 @@ class Upgrade:
 
     # Results
 
-    def check_replay(self, replay: subprocess.Popen[bytes]) -> int:
-        """Waits for the replay's end; gives the number of trades that it was told of."""
+    def check_replay(self, replay: subprocess.Popen[bytes]) -> list[Receipt]:
+        """Waits for the replay's end; gives the receipts that it got."""
         while replay.poll() is None:
             say(f"the replay goes on at height {self.nodes[0].height()}")
             deadline = time.monotonic() + 15
@@ -270,12 +279,13 @@ class Upgrade:
         for warning in report["warnings"]:
             if "too late to be compared" not in warning:
                 say(f"the replay warns: {warning}")
+        receipts = [receipt for tap in self.taps for receipt in tap.receipts]
         self.check(
-            report["unknown"] == 0,
+            report["unknown"] == 0 and len(set(receipts)) == report["transactions"],
             f"the replay sent {report['transactions']} transactions, made {report['trades']} trades, saw "
-            f"{len(report['settlements'])} expiries settle, and has no final answer for {report['unknown']}",
+            f"{len(report['settlements'])} expiries settle, and got {len(set(receipts))} receipts",
         )
-        return int(report["trades"])
+        return receipts
 
     def start_fresh_node(self) -> Node:
         fresh = Node(self.scratch / "fresh")
@@ -285,14 +295,14 @@ class Upgrade:
         self.children.append(self.new.start(fresh.home))
         return fresh
 
-    def check_chain(self, clients: Clients, trades: int) -> None:
+    def check_chain(self, clients: Clients, replayed: list[Receipt]) -> None:
         height = max(node.height() for node in self.nodes)
         roots = {node.root(height) for node in self.nodes}
         self.check(len(roots) == 1, f"all five nodes have the state root {' '.join(roots)} at height {height}")
         gap, since = clients.longest_gap()
         self.check(gap <= GAP_LIMIT, f"the longest gap in finality is {gap:.2f} s (limit 2 s), after block {since}")
         slowest = clients.slowest()
-        say(f"the slowest transfer took {slowest.heard - slowest.sent:.2f} s, in block {slowest.height}")
+        say(f"the slowest transfer took {slowest.heard - slowest.sent:.2f} s, in block {slowest.receipt.height}")
         keys = {node.status()["groupKey"] for node in self.nodes}
         wait(
             "new certificates",
@@ -306,21 +316,16 @@ class Upgrade:
             time.sleep(3)
             seen = fresh.height_above(seen)
             say(f"it is at height {min(height, seen)} of {height}")
-        replayed = {fresh.root(height)} == roots and fresh.get("/v1/blocks/1?consistency=local")
-        self.check(replayed, f"a fresh node replays from genesis to the same root at height {height}")
-        lost = [
-            (node.name, one)
-            for node in [*self.nodes, fresh]
-            for one in clients.acknowledged
-            for found in [node.get(f"/v1/transactions/{one.transaction}?consistency=local")]
-            if [found.get(name) for name in ("status", "height", "stateRoot")] != ["final", one.height, one.state_root]
-        ]
-        self.check(
-            not lost, f"{len(clients.acknowledged)} acknowledged transfers are on all six nodes {lost[:3] or ''}"
-        )
-        self.check(not clients.refused, f"no transfer was refused {clients.refused[:3] or ''}")
-        kept = len(self.old.run("export", "trades", "--socket", fresh.socket).splitlines()) - 1
-        self.check(kept >= trades, f"the chain has {kept} trades; {trades} were acknowledged to the replay")
+        same = {fresh.root(height)} == roots and fresh.get("/v1/blocks/1?consistency=local")
+        self.check(same, f"a fresh node replays from genesis to the same root at height {height}")
+        self.check(not clients.refused, f"{len(clients.refused)} transfers were refused {''.join(clients.refused[:1])}")
+        receipts = replayed + [one.receipt for one in clients.acknowledged]
+        for node in [*self.nodes, fresh]:
+            lost = [one for one in receipts if node.receipt(one.transaction) != one]
+            first = f", such as {lost[0]}" if lost else ""
+            self.check(
+                not lost, f"{node.name} has lost {len(lost)} of {len(receipts)} acknowledged transactions{first}"
+            )
 
     def run(self) -> None:
         replay = self.start()
@@ -332,10 +337,10 @@ class Upgrade:
             self.check(replay.poll() is None, "the nodes were replaced and version 2 activated during the replay")
             self.change_parameter()
             self.use_released_client(activation)
-            trades = self.check_replay(replay)
+            replayed = self.check_replay(replay)
         finally:
             clients.stop()
-        self.check_chain(clients, trades)
+        self.check_chain(clients, replayed)
 
 
 def main() -> None:
