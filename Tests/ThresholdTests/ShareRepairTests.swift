@@ -142,8 +142,9 @@ extension RepairAttempt {
     #expect(attempt.awaited == [1, 3] && attempt.openShare == nil)
   }
 
-  /// Each liar disputes one honest helper per attempt, which tells the requester the least.
-  @Test(arguments: [(7, 5, 1, 3)])
+  /// Each liar disputes one honest helper per attempt, which tells the requester the least. With s spare helpers a liar
+  /// is out after s + 1 disputes.
+  @Test(arguments: [(7, 5, 1, 3), (10, 7, 2, 7), (13, 9, 3, 13)])
   func `SHARE-4 disputing liars are left out within a few attempts`(
     _ n: Int, _ t: Int, _ liars: Int, _ attemptsMax: Int
   ) throws {

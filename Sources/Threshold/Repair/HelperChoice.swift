@@ -1,6 +1,9 @@
 // SHARE-4: which validators to ask for a share repair, given how earlier attempts failed.
 
 public struct HelperChoice: Sendable {
+  /// Enough for an exhaustive search with up to six spare candidates.
+  private static let searchStepsMax: Int = 128
+
   /// Helpers that lied or stayed silent.
   private var excluded: Set<Participant> = []
   private var disputes: Set<RepairDispute> = []
@@ -19,27 +22,29 @@ public struct HelperChoice: Sendable {
     guard count > 0, candidates.count >= count else { return nil }
     turn = (turn + 1) % candidates.count
     let rotated: [Participant] = Array(candidates[turn...] + candidates[..<turn])
-    var chosen: [Participant] = withoutDisputes(rotated.filter { !excluded.contains($0) })
-    if chosen.count < count {
-      (excluded, disputes, chosen) = ([], [], rotated)
+    var steps: Int = Self.searchStepsMax
+    guard let chosen = undisputed(count, of: rotated.filter { !excluded.contains($0) }, steps: &steps) else {
+      (excluded, disputes) = ([], [])
+      return rotated.prefix(count).sorted()
     }
     return chosen.prefix(count).sorted()
   }
 
-  /// Drops whoever has the most disputes until none is left. Honest helpers never dispute each other.
-  private func withoutDisputes(_ candidates: [Participant]) -> [Participant] {
-    var kept: [Participant] = candidates
-    var open: Set<RepairDispute> = disputes.filter { kept.contains($0.lower) && kept.contains($0.higher) }
-    while !open.isEmpty {
-      var counts: [Participant: Int] = [:]
-      for dispute in open {
-        counts[dispute.lower, default: 0] += 1
-        counts[dispute.higher, default: 0] += 1
-      }
-      guard let worst = kept.max(by: { counts[$0, default: 0] < counts[$1, default: 0] }) else { break }
-      kept.removeAll { $0 == worst }
-      open = open.filter { !$0.involves(worst) }
+  /// At least `count` candidates with no dispute among them, by a bounded search for a vertex cover: either the one with
+  /// the most disputes goes, or all its opponents do. Honest helpers never dispute each other.
+  private func undisputed(_ count: Int, of candidates: [Participant], steps: inout Int) -> [Participant]? {
+    guard candidates.count >= count, steps > 0 else { return nil }
+    steps -= 1
+    let present: Set<Participant> = Set(candidates)
+    var opponents: [Participant: Set<Participant>] = [:]
+    for dispute in disputes where present.contains(dispute.lower) && present.contains(dispute.higher) {
+      opponents[dispute.lower, default: []].insert(dispute.higher)
+      opponents[dispute.higher, default: []].insert(dispute.lower)
     }
-    return kept
+    guard let worst = candidates.max(by: { opponents[$0]?.count ?? 0 < opponents[$1]?.count ?? 0 }),
+      let accused = opponents[worst]
+    else { return candidates }
+    if let found = undisputed(count, of: candidates.filter { $0 != worst }, steps: &steps) { return found }
+    return undisputed(count, of: candidates.filter { !accused.contains($0) }, steps: &steps)
   }
 }

@@ -12,8 +12,6 @@ public struct RepairDispute: Hashable, Sendable {
     lower = min(one, other)
     higher = max(one, other)
   }
-
-  func involves(_ helper: Participant) -> Bool { helper == lower || helper == higher }
 }
 
 public struct RepairAttempt {
