@@ -46,6 +46,26 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} does not vote since its journal was lost"
+      - alert: NovationShareMissing
+        expr: novation_share_missing == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} has no usable share of the group key, and the others have not repaired it"
+          description: "A repair needs a quorum of other holders. Start those that are down, and stop no validator."
+      - alert: NovationNoSpareShareHolder
+        expr: novation_share_no_spare == 1
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} knows of no spare holder of a share of the group key"
+          description: "One more lost disk can lose the key. See the SHARE column of `novation validator status`."
+      - alert: NovationStaleCertificates
+        expr: novation_certificate_age_seconds > 30
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The newest certificate at {{ $labels.instance }} is {{ $value }} s old: proofs and withdrawals wait"
       - alert: NovationOutdated
         expr: novation_outdated == 1
         labels: { severity: ticket }

@@ -934,7 +934,7 @@ paths:
     get:
       operationId: getReadiness
       tags: [operation]
-      summary: "Whether the node has a quorum in reach and is not behind"
+      summary: "Whether the node has a quorum in reach, is not behind and, as a validator, holds its share of the group key"
       responses:
         "200":
           description: "It is ready."
@@ -1261,9 +1261,41 @@ components:
           type: integer
         from:
           type: integer
+    Shares:
+      type: object
+      description: "Shares of the group key, as this node sees them now."
+      required: [own, holders, threshold, noSpare, certificateAgeSeconds, certificatesStale]
+      properties:
+        own:
+          type: ["string", "null"]
+          description: "held or missing; null for a node that needs no share."
+        holders:
+          type: [integer, "null"]
+          description: "Validators known to hold a share, this one included; null on an observer or a node that is behind."
+        threshold:
+          type: [integer, "null"]
+          description: "Shares that make a signature."
+        noSpare:
+          type: boolean
+          description: "Losing one more holder would stop certificates, or they have stopped."
+        certificateAgeSeconds:
+          type: [integer, "null"]
+          description: "Since the newest certificate reached this node, or since its start; null without a group key."
+        certificatesStale:
+          type: boolean
+          description: "Blocks have become final for 10 s without a certificate."
+    SafeToStop:
+      type: object
+      description: "Whether the other validators keep the voting quorum and the signing threshold without this node."
+      required: [safe, reason]
+      properties:
+        safe:
+          type: boolean
+        reason:
+          type: string
     Status:
       type: object
-      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, warnings, consistency]
+      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, shares, safeToStop, warnings, consistency]
       properties:
         chainId:
           $ref: "#/components/schemas/Hash"
@@ -1336,6 +1368,10 @@ components:
         newestProtocolVersion:
           type: integer
           description: "The newest that this node runs."
+        shares:
+          $ref: "#/components/schemas/Shares"
+        safeToStop:
+          $ref: "#/components/schemas/SafeToStop"
         upgrade:
           description: "The version that the validators have decided on, and the first block that follows it; null for none."
           oneOf:
@@ -2711,7 +2747,7 @@ components:
           description: "linearizable or local"
     Validator:
       type: object
-      required: [index, name, publicKey, address, operatorName, network, country, version, protocolVersion, state, connected, health, silentMilliseconds, roundTripMilliseconds, pathsMilliseconds, leader, proposed, votes, share, record, bond, jailed, jailedThrough, offences]
+      required: [index, name, publicKey, address, operatorName, network, country, version, protocolVersion, state, connected, health, silentMilliseconds, roundTripMilliseconds, pathsMilliseconds, leader, proposed, votes, share, shareState, record, bond, jailed, jailedThrough, offences]
       properties:
         index:
           type: integer
@@ -2761,7 +2797,10 @@ components:
           description: "Certificates with its vote; only votes that came in time to be needed are in one."
         share:
           type: [boolean, "null"]
-          description: "Whether it holds a share of the group key; null before there is one."
+          description: "Whether it holds a share of the group key; where shareState is unknown, whether it was dealt one. Null before there is a key."
+        shareState:
+          type: string
+          description: "held, missing or unknown (not connected, not reporting, asked on an observer, or no key yet)."
         record:
           $ref: "#/components/schemas/HealthRecord"
         bond:

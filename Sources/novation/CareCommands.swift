@@ -4,21 +4,21 @@ import Primitives
 import ArgumentParser
 import Node
 
-struct DoctorCommand: ParsableCommand {
+struct DoctorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "doctor", abstract: "Look for what keeps a node from starting or voting, and for damage.",
     discussion: """
       Reads configuration, genesis, key file, disk, every checksum and root of the ledger, its newest certificate, the \
-      journal and the clock. Changes nothing. The node may run; its journal is then left out. Fails if the node would not \
-      start or not vote, or if something of its ledger is damaged.
+      share of the group key, the journal and the clock. Changes nothing. The node may run; its journal is then left \
+      out. Fails if the node would not start or not vote, or if something of its ledger is damaged.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
   @OptionGroup var json: JSONFlag
 
-  func run() throws {
+  func run() async throws {
     let progress = Progress("doctor")
-    let diagnosis: Diagnosis
+    var diagnosis: Diagnosis
     do {
       diagnosis = try Doctor.examine(configurationPath: config) { progress.update($0) }
     } catch {
@@ -26,6 +26,7 @@ struct DoctorCommand: ParsableCommand {
       throw CommandFailure(.failed, "\(error)")
     }
     progress.finish()
+    await diagnosis.askRunningNode(configurationPath: config)
     if json.json {
       Terminal.output.line(JSONText.render(diagnosis))
     } else {

@@ -34,6 +34,7 @@ enum StatusView {
     facts.add("view, epoch", "\(status.text("view")), \(status.text("epoch"))")
     facts.add("state root", status["stateRoot"]?.string)
     facts.add("group key", status["groupKey"]?.string)
+    facts.add("shares", shares(status["shares"]))
     facts.add("peers", peers(status))
     facts.add("finality", finality(status))
     addTotals(status, to: &facts)
@@ -51,6 +52,13 @@ enum StatusView {
     guard let present = status["protocolVersion"]?.integer else { return nil }
     guard let next = status["upgrade"], next["version"] != nil else { return "version \(present)" }
     return "version \(present), and \(next.text("version")) from block \(next.text("from")) on"
+  }
+
+  /// Nil for a node that needs no share.
+  private static func shares(_ shares: JSONValue?) -> String? {
+    guard let shares, let own = shares["own"]?.string else { return nil }
+    guard let holders = shares["holders"]?.integer else { return "own \(own)" }
+    return "own \(own); \(holders) holders, \(shares.text("threshold")) must sign"
   }
 
   private static func role(_ status: JSONValue) -> String {

@@ -11,7 +11,7 @@ struct ValidatorCommand: AsyncParsableCommand {
       shares of the group key are made for the new set; it decides from the epoch after, and the old one until then.
       """,
     subcommands: [
-      List.self, Status.self, Propose.self, Approve.self, Withdraw.self, Retire.self, RotateKey.self,
+      List.self, Status.self, SafeToStop.self, Propose.self, Approve.self, Withdraw.self, Retire.self, RotateKey.self,
       Nominate.self, Dismiss.self, Rejoin.self, Bond.self,
     ])
 
@@ -61,16 +61,16 @@ enum ValidatorView {
   static func list(_ document: JSONValue, _ style: Style) -> String {
     var table = TextTable([
       .init("INDEX", .right), .init("NAME"), .init("STATE"), .init("BOND", .decimal), .init("JAIL"),
-      .init("PROTOCOL", .right), .init("ADDRESS"), .init("KEY"),
+      .init("PROTOCOL", .right), .init("ADDRESS"), .init("KEY"), .init("SHARE"),
     ])
     for validator in document["validators"]?.array ?? [] {
       table.add(
         ["index", "name", "state", "bond"].map { cell(validator, $0) } + [jail(validator), runs(validator, document)]
-          + ["address", "publicKey"].map { cell(validator, $0) })
+          + [cell(validator, "address"), cell(validator, "publicKey"), share(validator)])
     }
     for standby in document["standbys"]?.array ?? [] {
       table.add(
-        ["", "name", "state", "", "", "", "address", "publicKey"].map {
+        ["", "name", "state", "", "", "", "address", "publicKey", ""].map {
           TextTable.Cell($0.isEmpty ? "" : standby.text($0))
         }
       )
@@ -90,12 +90,21 @@ enum ValidatorView {
         cell(validator, "index"), cell(validator, "name"), cell(validator, "state"),
         TextTable.Cell(health, health == "disconnected" ? .red : health == "silent" ? .yellow : .green),
         time(validator, "roundTripMilliseconds"), time(validator, "silentMilliseconds"), cell(validator, "proposed"),
-        cell(validator, "votes"), cell(validator, "share"), faults(validator), cell(validator, "address"),
+        cell(validator, "votes"), share(validator), faults(validator), cell(validator, "address"),
         TextTable.Cell(HumanText.short(validator.text("publicKey"))),
       ])
     }
     return facts(document).render(style: style) + "\n" + table.render(style: style) + standbys(document, style)
       + changes(document, style)
+  }
+
+  /// SHARE-6. A node of a version 1 release knows only who was dealt a share.
+  private static func share(_ validator: JSONValue) -> TextTable.Cell {
+    switch validator["shareState"]?.string {
+    case "held": TextTable.Cell("yes")
+    case "missing": TextTable.Cell("no", .red)
+    default: validator["share"]?.bool == nil ? TextTable.Cell("") : TextTable.Cell("unknown", .yellow)
+    }
   }
 
   /// As every node computes them from final blocks.

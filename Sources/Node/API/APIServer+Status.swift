@@ -14,7 +14,8 @@ extension APIServer {
       let sizes = replica.clearing.sizes
       let statistics = replica.consensus.statistics
       let behind = replica.isBehind || !host.isStarted
-      let warnings = NodeWarnings.all(replica, host, info)
+      let shares: ShareReport = ShareReport(replica, host)
+      let warnings = NodeWarnings.all(replica, host, info) + shares.warnings
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
         height: replica.finalHeight, view: replica.consensus.view, epoch: replica.keyEpoch ?? 0,
@@ -41,7 +42,7 @@ extension APIServer {
         uptimeSeconds: (Clock.monotonic - info.startedAt) / Duration64.second, version: NodeProcess.version,
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
-        warnings: warnings, consistency: "local")
+        shares: shares.document, safeToStop: shares.safeToStop, warnings: warnings, consistency: "local")
     }
   }
 

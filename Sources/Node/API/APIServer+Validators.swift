@@ -35,11 +35,14 @@ extension APIServer {
         let roundTrips = measured.numbering == replica.committee.epoch ? measured.times : []
         let leader = replica.committee.leader(of: replica.consensus.view)
         let keys = replica.keySchedule
+        let shares: [ShareState]? = replica.readiness(at: now).active?.states
         return ValidatorsDocument(
           validators: members.enumerated().map { index, validator in
             let standing = replica.clearing.standing(of: validator.key)
             let heard = traffic.indices.contains(index) ? traffic[index].heardAt.map { now - $0 } : nil
             let health = Self.health(isOwn: index == own, isConnected: host.isConnected(index), silence: heard)
+            let share: ShareState = shares?[index] ?? .unknown
+            let wasDealt: Bool? = keys.active.map { $0.publicShare(of: Participant(index) + 1) != nil }
             return .init(
               index: index, name: validator.name, publicKey: validator.key.hex,
               address: SocketAddressText(host: validator.host, port: validator.port).description,
@@ -51,7 +54,7 @@ extension APIServer {
               roundTripMilliseconds: roundTrips.indices.contains(index) ? roundTrips[index].map(milliseconds) : nil,
               pathsMilliseconds: replica.roundTrips(of: index).map { $0.map(milliseconds) },
               leader: Int(leader) == index, proposed: led.each[index], votes: votes[index],
-              share: keys.active.map { $0.publicShare(of: Participant(index) + 1) != nil },
+              share: share == .unknown ? wasDealt : share == .held, shareState: share.rawValue,
               record: .init(of: validator.key, in: replica.clearing),
               bond: money(standing.bond), jailed: standing.isJailed, jailedThrough: standing.jailedThrough,
               offences: standing.offences)

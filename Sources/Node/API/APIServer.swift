@@ -174,6 +174,10 @@ struct APIServer: Sendable {
     let obstacle: String? = try await host.readSpeculative { [host] replica in
       if replica.isBehind { return "this node is catching up" }
       guard host.isInQuorum(replica) else { return "too few validators are connected" }
+      let readiness: CommitteeReadiness = replica.readiness(at: Clock.monotonic)
+      guard readiness.isInSync else { return "this node has not heard yet how far the network is" }
+      // SHARE-6: a rolling restart must not go on to the next validator.
+      if readiness.ownShare == .missing { return ShareReport.missingShare }
       return NodeWarnings.standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat)
     }
     if let obstacle {

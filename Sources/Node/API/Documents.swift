@@ -146,6 +146,9 @@ public struct StatusDocument: Codable, Sendable {
   public var protocolVersion: UInt32
   public var newestProtocolVersion: UInt32
   @Nullable public var upgrade: Upgrade?
+  /// Absent in the answers of a version 1 release, like `safeToStop`.
+  public var shares: SharesDocument?
+  public var safeToStop: SafeToStopDocument?
   public var warnings: [String]
   /// Always "local": a node says this of itself.
   public var consistency: String

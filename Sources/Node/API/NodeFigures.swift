@@ -35,6 +35,7 @@ struct NodeFigures: Sendable {
   private let observerTraffic: PeerTraffic
   private let streams: Int
   private let journalBytes: Int
+  private let shares: ShareReport
   private let now = Clock.wall
 
   /// On the host's loop.
@@ -65,10 +66,12 @@ struct NodeFigures: Sendable {
     connected = traffic.indices.map { host.isConnected($0) }
     streams = host.streams
     journalBytes = host.journalBytes
+    shares = ShareReport(replica, host)
   }
 
   func render(into text: inout PrometheusText) {
     renderConsensus(&text)
+    shares.render(into: &text)
     renderNetwork(&text)
     renderLanes(&text)
     renderEngine(&text)

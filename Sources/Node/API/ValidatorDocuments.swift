@@ -29,8 +29,10 @@ public struct ValidatorsDocument: Codable, Sendable {
     /// Of the latest `window` final blocks: those it proposed, and those whose certificate has its vote.
     public var proposed: Int
     public var votes: Int
-    /// Whether it holds a share of the group key; null before there is one.
+    /// Whether it holds a share of the group key; where that is unknown, whether it was dealt one. Null before there is a key.
     @Nullable public var share: Bool?
+    /// held | missing | unknown, by its own word to this node (SHARE-6); absent in the answers of a version 1 release.
+    public var shareState: String?
     /// As everybody computes it from final blocks (rules H1 to H7), unlike `health`.
     public var record: Record
     /// USD that it has posted, and whether its key is barred: through a block, or for ever where there is none.

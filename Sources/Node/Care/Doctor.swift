@@ -8,6 +8,7 @@ import Primitives
 import Replica
 import Sodium
 import Storage
+import Threshold
 import Wire
 
 /// One thing that was looked at.
@@ -157,6 +158,7 @@ public struct Doctor {
         "ledger",
         "\(found.blocks) blocks, \(found.records) records, \(found.transactions) transactions; the state root matches")
       try examineCertificate(store)
+      try examineShares(store, head: found.head)
       try examineEvents(store, progress)
       return found.head
     } catch let error as StoreError where error.kind == .missing {
@@ -196,6 +198,26 @@ public struct Doctor {
     }
     let signed = try store.latestCertificate().map { ", the group the one at \($0.height)" } ?? ""
     fine("certificate", "a quorum signed the state at height \(head.height)\(signed)")
+  }
+
+  private mutating func examineShares(_ store: LMDBStore, head: LedgerHead?) throws {
+    guard let head, let schedule = try ShareAudit.schedule(in: store), let loaded = try? node.loadIdentityFile() else {
+      return
+    }
+    let key: PublicKey = loaded.file.publicKey
+    if schedule.active != nil, schedule.holders.keys.contains(key) {
+      // The doctor asks for no password.
+      let opens: Bool = !loaded.file.isEncrypted || !node.configuration.identity.passwordFile.isEmpty
+      if opens, let identity = try? node.loadIdentity() {
+        let file: SecretsFile = SecretsFile(home: diagnosis.home, identity: identity, chain: node.genesis.chain)
+        if let finding = ShareAudit.share(in: file, of: key, schedule: schedule) { diagnosis.findings.append(finding) }
+      } else {
+        add(
+          "share", .warning, "not examined, for the identity key cannot be opened without its password",
+          "`novation status` tells whether the running node holds its share.")
+      }
+    }
+    if let finding = try ShareAudit.certificates(in: store, head: head) { diagnosis.findings.append(finding) }
   }
 
   private mutating func examineEvents(_ store: LMDBStore, _ progress: (String) -> Void) throws {

@@ -217,7 +217,8 @@ public struct NodeProcess: Sendable {
     opened.recovery.fetched = states.begun(above: head ?? genesis.base)
     let secrets = SecretsFile(home: configuration.node.home, identity: identity, chain: genesis.chain)
     let host = ReplicaHost(
-      replica: makeReplica(opened, identity: identity, life: life, kept: try secrets.load(), log), store: opened.store,
+      replica: makeReplica(opened, identity: identity, life: life, kept: try secrets.loadOrQuarantine(log: log), log),
+      store: opened.store,
       journal: journal, loop: group.next(), workers: workers, writer: writer, secrets: secrets, states: states,
       metrics: metrics,
       keptBlocks: configuration.ledger.history == .pruned ? UInt64(configuration.ledger.keepBlocks) : nil,

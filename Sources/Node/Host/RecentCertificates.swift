@@ -14,6 +14,8 @@ final class RecentCertificates {
   private var waited: UInt64 = 0
   /// Highest height with a certificate.
   private(set) var height: Height
+  /// When `height` last grew, on the monotonic clock.
+  private(set) var grewAt: Instant = Clock.monotonic
 
   init(height: Height) { self.height = height }
 
@@ -23,6 +25,7 @@ final class RecentCertificates {
 
   func add(_ certificate: GroupCertificate) {
     certificates[certificate.height % Self.kept] = certificate
+    if certificate.height > height { grewAt = Clock.monotonic }
     height = max(height, certificate.height)
     let ready = waiters.prefix { $0.height <= height }
     waiters.removeFirst(ready.count)

@@ -167,6 +167,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   var streams: Int { hub.count }
   /// Highest height with a certificate.
   var provenHeight: Height { certificates.height }
+  /// Nanoseconds since a newer certificate came, or since the start.
+  var sinceLastCertificate: Int64 { Clock.monotonic - certificates.grewAt }
 
   /// To each validator of a committee, as the kernel measures it; nil where there is no session.
   func roundTrips() async -> (numbering: Epoch, times: [Int64?]) {

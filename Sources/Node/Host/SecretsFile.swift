@@ -1,6 +1,8 @@
 // What a validator keeps secret between its starts besides its identity: shares of the group key, sealed under a key that
 // only the identity opens. Lies in the home, outside the ledger, so no backup of the ledger holds it.
 
+import Glibc
+import Logging
 import Primitives
 import Sodium
 import Threshold
@@ -20,8 +22,21 @@ struct SecretsFile {
     context = chain.bytes
   }
 
-  /// What was kept; nothing where there is no file. A damaged one is refused: the validator could go on without its
-  /// share, but somebody should know why it lost it.
+  /// What was kept. A file that does not open is moved aside, and the other validators repair the share (SHARE-1). Throws
+  /// if this account may not read the file: it is probably whole, and the operator should correct its owner.
+  func loadOrQuarantine(log: Logger) throws -> ShareKeeper {
+    do {
+      return try load()
+    } catch {
+      guard access(path, R_OK) == 0 else { throw error }
+      let aside: String = "\(path).damaged-\(Clock.wall / Duration64.second)"
+      try FileAccess.move(path, to: aside)
+      log.warning("starts without its share", metadata: ["reason": "\(error)", "moved to": "\(aside)"])
+      return ShareKeeper()
+    }
+  }
+
+  /// What was kept; nothing where there is no file. Throws for a damaged one.
   func load() throws -> ShareKeeper {
     guard FileAccess.exists(path) else { return ShareKeeper() }
     let bytes = try FileAccess.read(path, limit: Self.limit)
@@ -32,9 +47,7 @@ struct SecretsFile {
         authenticating: context),
       let keeper = ShareKeeper(contents: contents)
     else {
-      throw NodeError(
-        "\(path) is damaged, or of another identity or chain; move it away, and the validator gets a new share at the next epoch"
-      )
+      throw NodeError("\(path) is damaged, or of another identity or chain")
     }
     return keeper
   }

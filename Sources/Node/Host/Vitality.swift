@@ -81,7 +81,11 @@ struct Heartbeat: Service {
       notifier.send("READY=1" + (notifier.watchdogMicroseconds.map { "\nWATCHDOG_USEC=\($0)" } ?? ""))
       let interval = min((notifier.watchdogMicroseconds ?? .max) / 3, 2_000_000)
       var saidAt = Clock.monotonic
+      var shareLog: ShareLog = ShareLog()
       while !Task.isCancelled {
+        if let report = try? await host.readSpeculative({ [host] in ShareReport($0, host) }) {
+          shareLog.note(report, in: log)
+        }
         if let vitality = try? await host.vitality() {
           notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line)
           if Clock.monotonic - saidAt >= Self.minute {

@@ -9,6 +9,7 @@ enum MessageKind: Int, CaseIterable, Sendable {
   case batch, solicit, ack, proof, getBatches, batches, laneEvidence, getTip, laneTip
   case readProbe, readAnswer, tip, getBlocks, blocks, nonces, groupCertificate, share
   case transaction, echo, echoed, overlay
+  case repair
   case other
 
   private static let consensus: [MessageKind] = [
@@ -37,6 +38,7 @@ enum MessageKind: Int, CaseIterable, Sendable {
       switch said.first {
       case 1: pick(Self.consensus, second)
       case 2: pick(Self.lane, second)
+      case 20: .repair
       case let first?: pick(Self.node, Int(first) - 3)
       case nil: .other
       }
