@@ -17,7 +17,7 @@ extension Replica {
         guard own != nil, isInSync else { return .unknown }
         // A node of version 1 cannot repair, so one that signs has also kept what it was dealt for the next epoch.
         if let epoch = keyEpoch, roster.signsWithoutStatus(peer, in: epoch, at: now) {
-          return keys.publicShares[peer] == nil ? .missing : .held
+          return keys.publicShare(of: Participant(peer + 1)) == nil ? .missing : .held
         }
         return roster.share(of: peer, in: sharing.group.hash, at: now)
       }
