@@ -178,8 +178,9 @@ public struct ExportedState: Sendable, WireCodable {
     switch anchor {
     case .genesis(let genesis):
       guard genesis.chain == chain else { return "it is a state of chain \(chain.hex), and the genesis of another one" }
-      let committee = genesis.committee
-      guard votes.epoch == committee.epoch else {
+      // VER-3: an upgrade gives the validators of the genesis a later number.
+      let committee = Committee(chain: chain, epoch: votes.epoch, keys: genesis.committee.keys)
+      guard votes.epoch == genesis.committee.epoch || committee.setHash == proposal.header.validatorSetHash else {
         return "it was certified by a later committee than that of the genesis, which cannot say who that is: give the "
           + "group key, or a ledger of your own"
       }

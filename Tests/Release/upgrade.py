@@ -170,7 +170,7 @@ class Upgrade:
 
     def activate(self) -> int:
         """Schedules version 2, and kills a validator as soon as it has executed the migrating block."""
-        victim, first = self.validators[3], self.nodes[0]
+        victim, first, observer = self.validators[3], self.nodes[0], self.nodes[4]
         self.wait_until_safe(victim)
         before = first.height()
         time.sleep(1)
@@ -183,6 +183,10 @@ class Upgrade:
         reached = next((event["height"] for _, event in blocks if event["height"] >= activation), None)
         self.signal(victim, signal.SIGKILL)
         require(reached == activation, f"{victim.name} did not report block {activation}")
+        killed = time.monotonic()
+        wait("a version 2 block on the observer", lambda: observer.height() > activation, 30, 0.02)
+        took = time.monotonic() - killed
+        self.check(took <= GAP_LIMIT, f"without it, the observer has a block of the new committee after {took:.2f} s")
         stored = self.new.ask("snapshot", "--config", victim.config, "--to", self.scratch / "killed")["height"]
         say(f"killed {victim.name} when it had executed block {activation}; its ledger ends at block {stored}")
         self.restart(victim)

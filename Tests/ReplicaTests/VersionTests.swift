@@ -55,6 +55,8 @@ import Wire
     let observer = cluster.addObserver()
     #expect(cluster.run(for: 60 * second) { cluster.heights[observer] > from + 2 })
     #expect(cluster.nodes[observer].finalized.first?.header.height == 1)
+    let exported = try ExportedState(of: cluster.nodes[0].store, chain: cluster.genesis.chain)
+    #expect(exported.votes.epoch == 1 && exported.fault(anchor: .genesis(cluster.genesis), scheme: .standIn) == nil)
     SuccessionTests.check(cluster)
   }
 

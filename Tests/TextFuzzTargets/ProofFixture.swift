@@ -26,7 +26,7 @@ package struct ProofFixture: Sendable {
   package let header: Header
   package let account = AccountID(words: (7, 7, 7, 7))
 
-  package init() throws {
+  package init(epoch: Epoch = 0) throws {
     keys = (1...4).compactMap { SigningKey(seed: [UInt8](repeating: UInt8($0), count: 32)) }
     group = try present(SigningKey(seed: [UInt8](repeating: 99, count: 32)))
     let time: Timestamp = 1_767_600_000 * Duration64.second
@@ -42,7 +42,7 @@ package struct ProofFixture: Sendable {
       validators: keys.enumerated().map {
         GenesisValidator(name: "v\($0.offset)", key: $0.element.publicKey, host: "host", port: 1)
       }, market: market)
-    committee = Committee(chain: genesis.chain, epoch: 0, keys: keys.map(\.publicKey))
+    committee = Committee(chain: genesis.chain, epoch: epoch, keys: keys.map(\.publicKey))
     var house = ClearingHouse(genesis: market, chain: genesis.chain)
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)
@@ -68,7 +68,7 @@ package struct ProofFixture: Sendable {
     for height in Height(3)...5 {
       headers.append(
         Header(
-          epoch: 0, view: height + 4, height: height, parentHash: headers.last?.hash(chain: genesis.chain) ?? .zero,
+          epoch: epoch, view: height + 4, height: height, parentHash: headers.last?.hash(chain: genesis.chain) ?? .zero,
           parentView: height + 3, cutHash: .zero, executedHeight: height == 5 ? 4 : 1, executedRoot: Self.rootAfter4,
           timestamp: time + Duration64.second, validatorSetHash: committee.setHash, historyRoot: .zero, leader: 1))
     }
@@ -110,16 +110,18 @@ package struct ProofFixture: Sendable {
     let hash = header.hash(chain: genesis.chain)
     let root = root ?? tree.root
     let statement = CertificateStatement(
-      chain: genesis.chain, epoch: 0, view: header.view, height: header.height, headerHash: hash, stateRoot: root)
+      chain: genesis.chain, epoch: header.epoch, view: header.view, height: header.height, headerHash: hash,
+      stateRoot: root)
     let signer = signer ?? group
     let votes = voters.map { voter -> Vote in
       Vote(
-        kind: .finalize, epoch: 0, view: header.view, block: hash, stateRoot: root, voter: ValidatorIndex(voter)
+        kind: .finalize, epoch: header.epoch, view: header.view, block: hash, stateRoot: root,
+        voter: ValidatorIndex(voter)
       ).signed(by: .ed25519(keys[forging ? 0 : voter]), committee: committee)
     }
     var writer = WireWriter()
     writer.write(CertificateKind.state.rawValue)
-    writer.write(Epoch(0))
+    writer.write(header.epoch)
     writer.write(header.view)
     writer.write(Digest?.some(hash))
     writer.write(root)

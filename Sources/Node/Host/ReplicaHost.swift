@@ -345,14 +345,15 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
         "node.role is \"observer\", but this node's key has become a validator's: make it \"validator\" and start again"
       )
     }
-    if numbering != replica.committee.epoch {
+    let isNewCommittee: Bool = numbering != replica.committee.epoch
+    if isNewCommittee {
       numbering = replica.committee.epoch
       committeeVersion.store(replica.committee.protocolRules.version, ordering: .relaxed)
       // What came while this turn's effects were performed is of the former numbers as well.
       inbox.removeAll(where: \.namesPeer)
       recent.succeed()
     }
-    network?.reconfigure(members, index: index.map(Int.init))
+    network?.reconfigure(members, index: index.map(Int.init), isNewCommittee: isNewCommittee)
   }
 
   private func schedule(_ at: Instant) {

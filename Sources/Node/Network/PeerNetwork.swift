@@ -251,8 +251,12 @@ public final class PeerNetwork: @unchecked Sendable {
   /// Another committee, or other addresses: on the loop. Sessions stay with their keys, and the delegate hears of each
   /// by its new number; those for which there is no place any more end. Where only addresses change, numbers mean the same
   /// as before and nothing is told: the next dial takes the new address.
-  public func reconfigure(_ members: [Validator], index: Int?) {
-    guard index != self.index || members.map(\.key) != self.members.map(\.key) else { return self.members = members }
+  ///
+  /// `isNewCommittee`: after an upgrade the keys are the same, but the replica has forgotten all sessions (VER-3).
+  public func reconfigure(_ members: [Validator], index: Int?, isNewCommittee: Bool = false) {
+    guard isNewCommittee || index != self.index || members.map(\.key) != self.members.map(\.key) else {
+      return self.members = members
+    }
     // A session that breaks while it is flushed has a number that will mean somebody else when the delegate looks at it.
     let told = delegate
     delegate = nil

@@ -32,10 +32,12 @@ struct CertifiedState {
       chain: chain, epoch: header.epoch, view: header.view, height: header.height, headerHash: hash, stateRoot: root)
     let certificate = GroupCertificate(statement, signature: signature)
     var votes: Certificate?
-    if let text = document["certificate"], text != .null, let genesis = verifier.genesis {
+    // VER-3: an upgrade gives the validators of the genesis a later number.
+    let committee: Committee? = verifier.genesis.map {
+      Committee(chain: chain, epoch: header.epoch, keys: $0.committee.keys)
+    }
+    if let text = document["certificate"], text != .null, let committee {
       let list: Certificate = try Self.decode(document, "certificate", "vote list")
-      // VER-3: an upgrade gives the validators of the genesis a later number.
-      let committee = Committee(chain: chain, epoch: header.epoch, keys: genesis.committee.keys)
       guard header.validatorSetHash == committee.setHash else {
         throw ProofFault(
           "the header is of another committee than the genesis names: check its 64-byte certificate, which needs no more than the group key"
@@ -65,8 +67,8 @@ struct CertifiedState {
     stateRoot = root
     voters = votes?.entries.count
     var expected = CertificateDocument(certificate, header: header, chain: chain, groupKey: printedKey)
-    if let votes, let genesis = verifier.genesis {
-      expected.add(votes, of: genesis.committee)
+    if let votes, let committee {
+      expected.add(votes, of: committee)
     }
     var members = JSONValue.members(of: expected)
     // Absent and null are the same to whoever prints documents.

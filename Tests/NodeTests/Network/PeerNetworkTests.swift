@@ -51,11 +51,11 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// Gives what is told at once.
-  @discardableResult func become(_ members: [Validator]) async throws -> [Event] {
+  @discardableResult func become(_ members: [Validator], isNewCommittee: Bool = false) async throws -> [Event] {
     let index = Self.place(of: key, members)
     return try await loop.submit { [self] () -> [Event] in
       told = []
-      network.reconfigure(members, index: index)
+      network.reconfigure(members, index: index, isNewCommittee: isNewCommittee)
       return told
     }.get()
   }
@@ -170,6 +170,15 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     #expect(try await first.sees(.heard(3, "still here")))
     #expect(try await leaver.hasLostNobody())
     #expect(try await leaver.become(next) == [.up(0), .up(1), .up(2)])
+    for station in stations { #expect(try await station.hasLostNobody()) }
+  }
+
+  @Test func `VER-3: a new committee of the same validators hears of every session again`() async throws {
+    let (members, stations) = try await network(3)
+    defer { for station in stations { station.stop() } }
+    try await meet(stations)
+    #expect(try await stations[0].become(members) == [])
+    #expect(try await stations[0].become(members, isNewCommittee: true) == [.up(1), .up(2)])
     for station in stations { #expect(try await station.hasLostNobody()) }
   }
 

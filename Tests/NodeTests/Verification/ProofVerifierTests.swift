@@ -51,6 +51,11 @@ import Wire
     #expect(report.unproven.map(\.field) == ["comment"])
   }
 
+  @Test func `VER-3: the genesis verifies votes of its validators after an upgrade`() throws {
+    let upgraded = try ProofFixture(epoch: 1)
+    #expect(try upgraded.strict.verify(upgraded.certificate(voters: [0, 1, 3]).bytes).voters == 3)
+  }
+
   @Test func t9VotesAreHeldAgainstTheGenesis() throws {
     let strict = try fixture.strict
     let whole = fixture.certificate(voters: [0, 1, 3])
