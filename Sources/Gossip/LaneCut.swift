@@ -92,6 +92,8 @@ public enum LaneCutFault: Hashable, Sendable {
   case badProof(ValidatorIndex)
   /// The batches on the way back from the tip do not have the sequences they should.
   case badChain(ValidatorIndex)
+  /// BOUND-1: the block would exceed the limits of `BlockLoad`.
+  case tooLarge
 }
 
 /// What a voter may say about a cut.

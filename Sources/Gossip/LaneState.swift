@@ -33,6 +33,10 @@ struct Lane: Sendable {
   var chain: LaneChain
   /// Highest sequence known to be order-final; at least the base's.
   var ordered: UInt64 = 0
+  /// `Lanes.orderedCuts` when `ordered` last grew. A full block serves the lanes that have waited longest (BOUND-1).
+  var lastAdvanced: UInt64 = 0
+  /// BOUND-1: how far beyond `ordered` a tip may be acknowledged.
+  private let proofWindow: UInt64
   /// D5: below this view, tips need proofs.
   var needsProofUntil: View = 0
   var isForked = false
@@ -50,10 +54,22 @@ struct Lane: Sendable {
   private var owedGap: Digest?
   var ackAllowedAt: Instant = .min
 
-  init(_ index: ValidatorIndex) { chain = LaneChain(lane: index) }
+  init(_ index: ValidatorIndex, proofWindow: UInt64) {
+    chain = LaneChain(lane: index)
+    self.proofWindow = proofWindow
+  }
+
+  /// The highest sequence that may be acknowledged now.
+  var provableEnd: UInt64 { ordered.saturatingAdding(proofWindow) }
+
+  /// What the owner asks acknowledgements for: its tip, or as much of the way there as may be acknowledged.
+  var provableTip: LanePoint { chain.point(at: provableEnd) ?? chain.tip }
 
   /// Whether the solicited tip may be acknowledged, as far as is known without a walk.
-  var mayOweAck: Bool { owedAck != nil && owedGap.map { chain.contains($0) } ?? true }
+  var mayOweAck: Bool {
+    guard let owed = owedAck, owed.sequence <= provableEnd else { return false }
+    return owedGap.map { chain.contains($0) } ?? true
+  }
 
   /// The solicited tip, if all of the way to it is here. Of a fork too: an owner that lost its disk knows no other branch than
   /// its new one.

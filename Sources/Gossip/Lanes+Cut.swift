@@ -10,16 +10,47 @@ extension Lanes {
 
   /// What this node would propose on a block whose cut is `parent`: equal to it if there is nothing to order.
   public func cut(over parent: LaneCut) -> LaneCut {
+    var tips: [LaneTip?] = lanes.indices.map { nextTip(of: $0, after: parent.tip(of: ValidatorIndex($0))) }
+    if rules.boundsBlockSize { tips = fitting(tips, over: parent) }
     var cut = LaneCut()
     for lane in lanes.indices {
-      let before = parent.tip(of: ValidatorIndex(lane))
-      if let tip = nextTip(of: lane, after: before) {
+      if let tip = tips[lane] {
         cut.append(tip)
-      } else if let before {
+      } else if let before = parent.tip(of: ValidatorIndex(lane)) {
         cut.append(LaneTip(point: before.point))
       }
     }
     return cut
+  }
+
+  /// BOUND-1: as much of the wanted tips, by lane, as one block holds. Lanes that have waited longest come first. Optimistic
+  /// tips go before proven ones, which a faulty lane can make costly, and leave room for one of those.
+  private func fitting(_ wanted: [LaneTip?], over parent: LaneCut) -> [LaneTip?] {
+    let queue: [LaneTip] = wanted.compactMap { $0 }.sorted {
+      (lanes[Int($0.lane)].lastAdvanced, $0.lane) < (lanes[Int($1.lane)].lastAdvanced, $1.lane)
+    }
+    let reserved: BlockLoad = queue.contains { $0.proof != nil } ? .proven(batches: BlockLoad.provenBatchesMax) : .zero
+    var tips: [LaneTip?] = Array(repeating: nil, count: wanted.count)
+    var load: BlockLoad = .zero
+    func addOptimistic(upTo end: LanePoint, leaving reserved: BlockLoad) {
+      let after: UInt64 = parent.sequence(of: end.lane)
+      guard case .complete(let path) = lanes[Int(end.lane)].chain.walk(to: end, after: after) else { return }
+      for held in path {
+        guard (load + .held(held) + reserved).fits else { return }
+        load = load + .held(held)
+        tips[Int(end.lane)] = LaneTip(point: LanePoint(lane: end.lane, sequence: held.batch.sequence, hash: held.hash))
+      }
+    }
+    for tip in queue where tip.proof == nil { addOptimistic(upTo: tip.point, leaving: reserved) }
+    for tip in queue where tip.proof != nil {
+      let next: BlockLoad = load + .proven(batches: tip.sequence - parent.sequence(of: tip.lane))
+      if next.fits {
+        (load, tips[Int(tip.lane)]) = (next, tip)
+      } else if let end = optimisticTip(of: Int(tip.lane), after: parent.tip(of: tip.lane)) {
+        addOptimistic(upTo: end, leaving: .zero)
+      }
+    }
+    return tips
   }
 
   /// Whether `cut(over:)` would name anything new.
@@ -39,8 +70,9 @@ extension Lanes {
   private func nextTip(of lane: Int, after before: LaneTip?) -> LaneTip? {
     let sequence = before?.sequence ?? 0
     let optimistic = optimisticTip(of: lane, after: before)
+    let reach: UInt64 = rules.boundsBlockSize ? BlockLoad.provenBatchesMax : LaneLimits.batchesPerCut
     guard let proof = lanes[lane].proof, proof.point.sequence > max(sequence, optimistic?.sequence ?? 0),
-      proof.point.sequence - sequence <= LaneLimits.batchesPerCut,
+      proof.point.sequence - sequence <= reach,
       // A held tip that is further than this lane's share of the cut can wait.
       optimistic == nil || !lanes[lane].chain.isMain(proof.point)
     else { return optimistic.map { LaneTip(point: $0) } }
@@ -80,16 +112,24 @@ extension Lanes {
   ) -> LaneVerdict {
     if let fault = fault(of: cut, over: parent) { return .invalid(fault) }
     var missing: [MissingBatch] = []
-    for tip in cut.tips where tip.proof == nil {
+    var load: BlockLoad = .zero
+    for tip in cut.tips {
       let after = parent.sequence(of: tip.lane)
+      guard tip.proof == nil else {
+        load = load + .proven(batches: tip.sequence - after)
+        continue
+      }
       switch lanes[Int(tip.lane)].chain.walk(to: tip.point, after: after) {
-      case .complete: break
+      case .complete(let path): load = path.reduce(load) { $0 + .held($1) }
       case .missing(let point): missing.append(MissingBatch(point: point, after: after))
       case .broken: return .invalid(.badChain(tip.lane))
       }
     }
+    // BOUND-1: missing batches can only add to the load.
+    if rules.boundsBlockSize, !load.fits, !Mutant.has(.blockSizeUnchecked) { return .invalid(.tooLarge) }
     if !missing.isEmpty { return .missing(missing) }
-    if let lane = omission(in: cut, view: view, leader: leader) { return .omission(lane) }
+    if rules.boundsBlockSize, load.isCrowded { return .available }
+    if let lane = omission(in: cut, over: parent, view: view, leader: leader) { return .omission(lane) }
     return .available
   }
 
@@ -113,10 +153,13 @@ extension Lanes {
     return nil
   }
 
-  private func omission(in cut: LaneCut, view: View, leader: ValidatorIndex) -> ValidatorIndex? {
+  private func omission(in cut: LaneCut, over parent: LaneCut, view: View, leader: ValidatorIndex) -> ValidatorIndex? {
     guard view == self.view, leader != index else { return nil }
     for lane in lanes.indices where !lanes[lane].isForked {
-      if lanes[lane].omissionFloor > cut.sequence(of: ValidatorIndex(lane)) { return ValidatorIndex(lane) }
+      let sequence: UInt64 = cut.sequence(of: ValidatorIndex(lane))
+      // BOUND-1: a leader that gives each lane a share of the block may stop short of a proof.
+      if rules.boundsBlockSize, sequence > parent.sequence(of: ValidatorIndex(lane)) { continue }
+      if lanes[lane].omissionFloor > sequence { return ValidatorIndex(lane) }
     }
     return nil
   }

@@ -43,14 +43,9 @@ extension Lanes {
   mutating func suspendOwnLane(into effects: inout [Effect]) {
     guard index != nil else { return }
     if own.memory.isWhole { effects.append(.persist(.remembers(false))) }
+    // ANSWER-1: the open batch stays and is sealed afterwards. It may hold transactions that were sealed before, on a branch that
+    // can still be ordered, so none of it may be refused.
     own.memory = .suspended
-    for transaction in own.open {
-      let digest = Blake2b.hash(transaction)
-      own.remembered.remove(digest)
-      effects.append(.refused(transaction: digest, .noLane))
-    }
-    own.open = []
-    own.openBytes = 0
   }
 
   mutating func resumeOwnLane() {

@@ -23,7 +23,7 @@ extension Lanes {
     let lane = lanes[Int(index)]
     own.solicitAt = now.saturatingAdding(own.solicitPause)
     own.solicitPause = min(own.solicitPause * 2, settings.solicitAtMost)
-    let tip = lane.chain.tip
+    let tip = lane.provableTip
     if let proof = lane.proof, proof.point == tip {
       effects.append(.broadcast(.proof(proof)))  // Some peer did not get it, or the leaders ignore it.
       return
@@ -58,7 +58,7 @@ extension Lanes {
     own.proving = nil
     own.vouchers = []
     learn(proof, at: now, into: &effects)
-    if lanes[Int(point.lane)].chain.tip != point { own.solicitAt = now }
+    if lanes[Int(point.lane)].provableTip != point { own.solicitAt = now }
   }
 
   // MARK: - The others' part (D3)

@@ -1,6 +1,6 @@
 // The own lane: submissions, sealing (D1, D2), back-pressure (D9).
 
-import Primitives
+public import Primitives
 import Sodium
 
 extension Lanes {
@@ -16,6 +16,23 @@ extension Lanes {
 
   /// Whether the own lane would refuse this as a repetition (D8).
   public func hasTaken(_ transaction: [UInt8]) -> Bool { own.remembered.contains(Blake2b.hash(transaction)) }
+
+  /// The same by the transaction's hash.
+  public func hasTaken(hash: Digest) -> Bool { own.remembered.contains(hash) }
+
+  /// Whether the own lane holds this transaction and has not had it ordered. Goes through all such transactions.
+  public func isPending(_ transaction: [UInt8]) -> Bool {
+    guard let index else { return false }
+    let lane: Lane = lanes[Int(index)]
+    return own.open.contains(transaction)
+      || lane.chain.main.contains { hash in
+        lane.chain[hash].map { $0.batch.sequence > lane.ordered && $0.batch.transactions.contains(transaction) }
+          ?? false
+      }
+  }
+
+  /// Lets the own lane take this transaction once more.
+  public mutating func allowRepetition(of transaction: Digest) { own.remembered.remove(transaction) }
 
   /// What the own lane holds beyond a cut, sealed or not, oldest first: for the lanes that come after these.
   public func unordered(after cut: LaneCut) -> [[UInt8]] {
@@ -78,7 +95,10 @@ extension Lanes {
     guard let index, !own.open.isEmpty, ownLaneIsWhole(index),
       lanes[Int(index)].chain.main.count < settings.batchesAhead
     else { return nil }
-    return isOpenBatchFull || !isInFlight ? now : own.openSince.saturatingAdding(sealDelay)
+    if isOpenBatchFull || !isInFlight { return now }
+    // BOUND-1: proofs advance a lane by a limited number of batches, so a lane that needs them fills the later ones.
+    let isBeyondProofs: Bool = lanes[Int(index)].chain.tip.sequence >= lanes[Int(index)].provableEnd
+    return view < own.eagerUntil && isBeyondProofs ? nil : own.openSince.saturatingAdding(sealDelay)
   }
 
   /// D2: a quarter of the time that ordering takes at present. A leader takes what there is once a view, so that more

@@ -53,7 +53,7 @@ public struct Lanes: Sendable {
     case enteredView(View, leader: ValidatorIndex, nullifiedInARow: Int, delay: Int64 = Duration64.second)
     /// The host found that these lanes made a view slow.
     case viewSlow(View, lanes: [ValidatorIndex])
-    /// This node may have forgotten what it signed: the own lane seals nothing more.
+    /// This node may have forgotten what it signed: the own lane seals nothing more, and keeps its open batch for later.
     case suspendOwnLane
     /// Agreement trusts this node again: the own lane asks the others for its end, then goes on (D1).
     case resumeOwnLane
@@ -83,12 +83,15 @@ public struct Lanes: Sendable {
   let signer: Signer
   let scheme: SignatureScheme
   let settings: LaneSettings
+  let rules: ProtocolRules
 
   var lanes: [Lane]
   var own = OwnLane()
   var wants: [Want] = []
   var view: View = 0
   var nullifiedInARow = 0
+  /// Counts the cuts that this node was told are ordered.
+  var orderedCuts: UInt64 = 0
   var answered: [AnswerBudget]
   var timerAt: Instant?
   public internal(set) var statistics = LaneStatistics()
@@ -100,7 +103,8 @@ public struct Lanes: Sendable {
   ///     what it asks then, for a batch of an already used sequence would be a fork.
   public init(
     chain: Digest, keys: [PublicKey], f: Int, index: ValidatorIndex?, signer: Signer, scheme: SignatureScheme,
-    settings: LaneSettings = LaneSettings(), recovered: [LaneJournalEntry] = [], suspended: Bool = false
+    settings: LaneSettings = LaneSettings(), recovered: [LaneJournalEntry] = [], suspended: Bool = false,
+    rules: ProtocolRules = .newest
   ) {
     precondition(!keys.isEmpty && keys.count <= LaneLimits.lanes && f >= 0 && f < keys.count)
     precondition(index.map { Int($0) < keys.count } ?? true, "an index is one of the keys'")
@@ -111,7 +115,9 @@ public struct Lanes: Sendable {
     self.signer = signer
     self.scheme = scheme
     self.settings = settings
-    lanes = keys.indices.map { Lane(ValidatorIndex($0)) }
+    self.rules = rules
+    let window: UInt64 = rules.boundsBlockSize ? BlockLoad.provenBatchesMax : ordinalLimit
+    lanes = keys.indices.map { Lane(ValidatorIndex($0), proofWindow: window) }
     answered = Array(repeating: AnswerBudget(), count: keys.count + 1)
     recover(recovered)
     if suspended { own.memory = .suspended }
@@ -176,8 +182,10 @@ public struct Lanes: Sendable {
 
   private mutating func ordered(_ cut: LaneCut, at now: Instant) {
     var ownProgress = false
+    orderedCuts &+= 1
     for tip in cut.tips where Int(tip.lane) < lanes.count && tip.sequence > lanes[Int(tip.lane)].ordered {
       lanes[Int(tip.lane)].noteOrdered(tip.sequence)
+      lanes[Int(tip.lane)].lastAdvanced = orderedCuts
       guard tip.lane == index else { continue }
       ownProgress = true
       own.noteOrdered(tip.sequence, at: now)

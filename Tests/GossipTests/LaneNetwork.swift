@@ -23,6 +23,7 @@ struct LaneNetwork {
   let n: Int
   let f: Int
   let settings: LaneSettings
+  let rules: ProtocolRules
   var nodes: [Lanes] = []
   var journals: [[LaneJournalEntry]]
   var timers: [Instant?]
@@ -45,8 +46,12 @@ struct LaneNetwork {
   var isCut: (_ from: Int, _ to: Int, _ message: LaneMessage) -> Bool = { _, _, _ in false }
 
   /// The last `observers` of the `n` + `observers` nodes have no lane.
-  init(n: Int, observers: Int = 0, settings: LaneSettings = LaneSettings(), seed: UInt64 = 1) {
+  init(
+    n: Int, observers: Int = 0, settings: LaneSettings = LaneSettings(), seed: UInt64 = 1,
+    rules: ProtocolRules = .newest
+  ) {
     self.n = n
+    self.rules = rules
     f = (n - 1) / 3
     self.settings = settings
     random = SeededRandom(seed: seed)
@@ -59,7 +64,7 @@ struct LaneNetwork {
   func make(_ index: Int) -> Lanes {
     Lanes(
       chain: Self.chain, keys: (0..<n).map(Self.key), f: f, index: index < n ? ValidatorIndex(index) : nil,
-      signer: Self.signer(index), scheme: .standIn, settings: settings, recovered: journals[index])
+      signer: Self.signer(index), scheme: .standIn, settings: settings, recovered: journals[index], rules: rules)
   }
 
   mutating func restart(_ index: Int, final: LaneCut? = nil) {

@@ -172,11 +172,12 @@ private let ms = Duration64.millisecond
     #expect(network.reports.map(\.fault) == [.badRelay])
   }
 
-  @Test func d1AmnesiaWhileRunningStopsTheLaneAndRefusesWhatItCollects() throws {
+  @Test func d1AmnesiaWhileRunningStopsTheLane() throws {
     var network = LaneNetwork(n: 4)
     network.step(0, .submit(transaction: number(0)))
     network.step(0, .submit(transaction: number(1)))
     network.step(0, .suspendOwnLane)
+    network.step(0, .submit(transaction: number(2)))
     #expect(network.refusals.map(\.refusal) == [.noLane])
     try network.run(for: 100 * ms)
     #expect(network.nodes[1].tip(of: 0)?.sequence == 1)
