@@ -1,6 +1,6 @@
 // A state in chunks. The records whose paths in the state tree begin with the same bits are a chunk; the hashes of the tree
 // at that depth are the manifest. They fold to the state root, so the manifest is proven by what proves the root, and each
-// chunk by the manifest, alone and in any order.
+// chunk by the manifest, alone and in any order. A chunk that is too large is split by further bits (BOUND-2).
 
 public import Primitives
 import Sodium
@@ -61,6 +61,8 @@ public struct StateManifest: Hashable, Sendable, WireCodable {
 
   /// By chunk: a power of two.
   public let subtrees: [Subtree]
+  /// BOUND-2: split `i` replaces a chunk by those numbered `subtrees.count + 2 * i` and the next. Usually there are none.
+  public private(set) var splits: [ChunkSplit] = []
 
   /// Nil unless there are as many as a depth has, and records alone stand where they belong. So a state has one manifest of
   /// each depth with chunks that can be proven.
@@ -72,7 +74,45 @@ public struct StateManifest: Hashable, Sendable, WireCodable {
     }
   }
 
+  /// Nil unless each split divides an earlier chunk, once, into halves that hash to it.
+  public init?(_ subtrees: [Subtree], splits: [ChunkSplit]) {
+    guard splits.count <= ChunkSplit.countMax else { return nil }
+    self.init(subtrees)
+    var divided: Set<Int> = []
+    var depths: [Int] = Array(repeating: depth, count: subtrees.count)
+    for split in splits {
+      let chunk: Int = Int(split.chunk)
+      guard chunk < depths.count, depths[chunk] < ChunkSplit.depthMax, divided.insert(chunk).inserted,
+        case .many = subtree(of: chunk), Subtree.above(split.left, split.right) == subtree(of: chunk)
+      else { return nil }
+      self.splits.append(split)
+      depths += [depths[chunk] + 1, depths[chunk] + 1]
+    }
+  }
+
   public var depth: Int { subtrees.count.trailingZeroBitCount }
+
+  /// The numbers of the chunks that together hold every record once, ascending.
+  public var chunks: [Int] {
+    let divided: Set<Int> = Set(splits.map { Int($0.chunk) })
+    return (0..<subtrees.count + 2 * splits.count).filter { !divided.contains($0) }
+  }
+
+  /// The one of `chunks` that holds the record with this path.
+  public func chunk(of path: Digest) -> Int {
+    var (chunk, bit): (Int, Int) = (Self.chunk(of: path, depth: depth), depth)
+    for (place, split) in splits.enumerated() where Int(split.chunk) == chunk {
+      chunk = subtrees.count + 2 * place + (path.bit(bit) ? 1 : 0)
+      bit += 1
+    }
+    return chunk
+  }
+
+  private func subtree(of chunk: Int) -> Subtree {
+    guard chunk >= subtrees.count else { return subtrees[chunk] }
+    let (place, side): (Int, Int) = (chunk - subtrees.count).quotientAndRemainder(dividingBy: 2)
+    return side == 0 ? splits[place].left : splits[place].right
+  }
 
   /// The same for everybody who cuts the same state.
   public static func depth(records: Int, perChunk: Int = recordsPerChunk) -> Int {
@@ -100,9 +140,15 @@ public struct StateManifest: Hashable, Sendable, WireCodable {
 
   /// Whether these bytes are all records of a chunk and no others (`RecordCoding`).
   public func holds(_ bytes: [UInt8], as chunk: Int) -> Bool {
-    guard subtrees.indices.contains(chunk) else { return false }
+    guard (0..<subtrees.count + 2 * splits.count).contains(chunk) else { return false }
     // The root of a tree that has nothing else.
-    var alone = subtrees[chunk]
+    var alone = subtree(of: chunk)
+    var chunk: Int = chunk
+    while chunk >= subtrees.count {
+      let (place, side): (Int, Int) = (chunk - subtrees.count).quotientAndRemainder(dividingBy: 2)
+      alone = side == 1 ? .above(.empty, alone) : .above(alone, .empty)
+      chunk = Int(splits[place].chunk)
+    }
     for level in 0..<depth {
       alone = (chunk >> level) & 1 == 1 ? .above(.empty, alone) : .above(alone, .empty)
     }
@@ -118,10 +164,29 @@ public struct StateManifest: Hashable, Sendable, WireCodable {
     return builder.finish().root == alone.hash
   }
 
-  public func encode(to writer: inout WireWriter) { writer.write(subtrees) }
+  /// Without splits these are the bytes of protocol version 1. With splits they begin with an empty list, which no manifest of
+  /// that version does.
+  public func encode(to writer: inout WireWriter) {
+    guard !splits.isEmpty else { return writer.write(subtrees) }
+    writer.write([Subtree]())
+    writer.write(subtrees)
+    writer.write(splits)
+  }
+
+  /// Whether the manifest that the reader is at has splits, without decoding it.
+  public static func hasSplits(_ reader: inout WireReader) throws(WireError) -> Bool {
+    try reader.read(UInt32.self) == 0
+  }
 
   public init(from reader: inout WireReader) throws(WireError) {
-    guard let manifest = Self(try reader.readArray(limit: 1 << Self.depthMax)) else { throw reader.invalid("manifest") }
+    var subtrees: [Subtree] = try reader.readArray(limit: 1 << Self.depthMax)
+    var splits: [ChunkSplit] = []
+    if subtrees.isEmpty {
+      subtrees = try reader.readArray(limit: 1 << Self.depthMax)
+      splits = try reader.readArray(limit: ChunkSplit.countMax)
+      guard !splits.isEmpty else { throw reader.invalid("manifest") }
+    }
+    guard let manifest = Self(subtrees, splits: splits) else { throw reader.invalid("manifest") }
     self = manifest
   }
 }
