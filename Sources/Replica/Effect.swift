@@ -78,7 +78,10 @@ public enum Effect: Sendable {
   indirect case adoptState(Checkpoint)
   /// The transaction of this ticket is final and executed. `isFast`: finality rests on first votes alone (C7).
   indirect case receipt(ticket: UInt64, Receipt, isFast: Bool)
+  /// The transaction of this ticket was not taken, and this node has not passed it on before (ANSWER-1). Or a read was not.
   case refused(ticket: UInt64, Refusal)
+  /// This node stops waiting for the transaction of this ticket, which may still execute (ANSWER-2).
+  case undecided(ticket: UInt64)
   /// The state now contains every write acknowledged before the read began.
   case readReady(ticket: UInt64)
   indirect case finalized(FinalizedBlock)
@@ -127,8 +130,6 @@ public struct Receipt: Sendable {
 public enum Refusal: Error, Sendable {
   /// The lane holds as much unordered data as it may (D9).
   case backPressure
-  /// The same bytes were submitted before and are not final yet, with more waiters than are kept.
-  case tooManyWaiters
   /// This node has no lane, and no validator is connected that would put the transaction in its own.
   case noLane
 }

@@ -188,19 +188,28 @@ extension FinalBlock {
 
   /// Consecutive blocks of `store` from `height` on, as many as one answer holds; empty when there is none. The oldest one is
   /// not given: a ledger that began with a state has no batches of it (S5).
-  public static func answer(from height: Height, store: any LedgerStore) -> [FinalBlock] {
+  public static func answer(from height: Height, store: any LedgerStore, blocksMax: Int = .max) -> [FinalBlock] {
     var blocks: [FinalBlock] = []
+    var hasOwnProof: Bool = false
     var room = Room()
     var next = height
     guard let first = try? store.firstHeight(), height > first else { return [] }
-    while !room.isFull, let stored = try? store.block(at: next),
+    while !room.isFull, blocks.count < blocksMax, let stored = try? store.block(at: next),
       room.take(stored.batches.reduce(stored.proposal.count) { $0 + $1.count }), var block = FinalBlock(stored)
     {
       if let certificate = try? store.certificate(at: next) {
         block.groupCertificate = try? WireReader.decode(GroupCertificate.self, from: certificate.bytes)
       }
+      hasOwnProof = hasOwnProof || block.certificate.block == stored.hash || block.stateCertificate != nil
       blocks.append(block)
       next += 1
+    }
+    // BOUND-3
+    if !hasOwnProof, let last = blocks.indices.last {
+      blocks[last].descendantProof = DescendantProof(above: next - 1, in: store)
+      // The run is too long to be proven. A node that is given no blocks turns to state sync (S3).
+      let isBeyondReach: Bool = ((try? store.head())?.height ?? 0) >= next + Height(DescendantProof.headersMax)
+      if blocks[last].descendantProof == nil, isBeyondReach { return [] }
     }
     return blocks
   }

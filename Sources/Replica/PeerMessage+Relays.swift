@@ -12,7 +12,8 @@ extension PeerMessage {
     case .lane(let message): message.own(of: peer).map { .lane($0) }
     case .readAnswer(let nonce, let view, _): .readAnswer(nonce: nonce, view: view, entry: nil)
     case .blocks(let blocks): blocks.isEmpty ? self : nil
-    case .certificate: nil
+    case .certificate, .ancestorBlocks: nil
+    case .splitCheckpoint: self
     case .repair: self
     case .bound(let epoch, let message): message.own(of: peer).map { .bound(epoch, $0) }
     case .readProbe, .tip, .getBlocks, .nonces, .share, .transaction, .overlay, .getState, .state, .echo, .echoed: self

@@ -37,6 +37,10 @@ public enum PeerMessage: Sendable {
   indirect case getState(StateQuery)
   /// What was asked for; nil where the sender does not have it (yet).
   indirect case state(StateQuery, [UInt8]?)
+  /// BOUND-3: as `blocks`, where none of them has a certificate of its own.
+  indirect case ancestorBlocks([FinalBlock], DescendantProof)
+  /// BOUND-2: as `state` for the newest checkpoint, where some of its chunks are split.
+  case splitCheckpoint([UInt8])
   /// E3: what only the committee of this number may take for its own; committee 0 says it without a number.
   indirect case bound(Epoch, PeerMessage)
   /// H4: asks for the same number back, and gives it back when everything that the sender promised before is durable.
@@ -86,7 +90,11 @@ public struct FinalBlock: Sendable, WireCodable {
   /// The group's signature on the state after it, where there is one.
   public var groupCertificate: GroupCertificate?
 
-  public static let batchesMax = 4096
+  /// BOUND-3: set on the last block of an answer in which none has a certificate of its own. It is not part of the encoding, and
+  /// travels beside the blocks.
+  public var descendantProof: DescendantProof? = nil
+
+  public static let batchesMax: Int = BlockLoad.batchesMax
 
   public init(
     proposal: Proposal, batches: [LaneBatch], certificate: Certificate, stateCertificate: Certificate?,
@@ -138,6 +146,8 @@ extension PeerMessage {
       .share, .transaction, .overlay, .echo, .getState, .state:
       .none
     case .repair: .none
+    case .ancestorBlocks: .votes
+    case .splitCheckpoint: .none
     case .echoed: .unhurried
     case .bound(_, let message): message.promise
     case .consensus, .lane, .readAnswer: .binding
@@ -154,6 +164,7 @@ extension PeerMessage {
       .transaction, .overlay, .getState, .state, .echo, .echoed:
       1
     case .repair: RepairMessage.minimumVersion
+    case .ancestorBlocks, .splitCheckpoint: 2
     case .bound(_, let message): message.minimumVersion
     }
   }
@@ -233,6 +244,13 @@ extension PeerMessage: WireCodable {
     case .repair(let message):
       writer.write(UInt8(20))
       writer.write(message)
+    case .ancestorBlocks(let blocks, let proof):
+      writer.write(UInt8(26))
+      writer.write(blocks)
+      writer.write(proof)
+    case .splitCheckpoint(let bytes):
+      writer.write(UInt8(27))
+      writer.write(bytes: bytes)
     case .getState(let query):
       writer.write(UInt8(18))
       writer.write(query)
@@ -248,6 +266,7 @@ extension PeerMessage: WireCodable {
   var isOfCommittee: Bool {
     switch self {
     case .consensus, .lane, .nonces, .share, .repair, .echo: true
+    case .ancestorBlocks, .splitCheckpoint: false
     case .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .certificate, .transaction, .overlay, .bound, .echoed,
       .getState, .state:
       false
@@ -284,6 +303,8 @@ extension PeerMessage: WireCodable {
       let bytes = try reader.readBytes(limit: Self.stateBytesMax)
       guard isThere || bytes.isEmpty else { throw reader.invalid("part of a state") }
       self = .state(query, isThere ? bytes : nil)
+    case 26: self = .ancestorBlocks(try reader.readArray(limit: Self.blocksMax), try DescendantProof(from: &reader))
+    case 27: self = .splitCheckpoint(try reader.readBytes(limit: Self.stateBytesMax))
     default: throw reader.invalid("peer message kind")
     }
   }

@@ -132,7 +132,7 @@ extension Replica {
     }
     let lastHash = last.proposal.header.hash(chain: chain)
     // O2: Q validators say that this block is final, and with it all that its hash stands for.
-    let claimed = ownProof(of: last)
+    let claimed = ownProof(of: last) ?? last.descendantProof?.certificate(above: lastHash, chain: chain)  // BOUND-3
     guard let finality = claimed, finality.provesFinality,
       finality.verify(committee: committee, scheme: scheme) || Mutant.has(.blocksUnproven)
     else {

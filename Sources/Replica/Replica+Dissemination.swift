@@ -4,7 +4,7 @@ import Clearing
 import Consensus
 import Gossip
 import Ledger
-import Primitives
+public import Primitives
 import Threshold
 import Wire
 
@@ -14,16 +14,50 @@ extension Replica {
     into effects: inout [Effect]
   ) {
     if isNew(input.hash, ticket: ticket, into: &effects) {
-      guard index != nil else { return forward(bytes, input.hash, ticket: ticket, at: now, into: &effects) }
-      if tickets.count < Self.waitingTransactionsMax, lanes.canAccept(bytes: bytes.count) {
+      let isRepeated: Bool = lanes.hasTaken(hash: input.hash)
+      let hasRoom: Bool = tickets.count < Self.waitingTransactionsMax
+      if isRepeated || index == nil, let answer = uncommittedReceipt(of: input.hash, for: ticket) {
+        effects.append(answer)
+      } else if index == nil {
+        return forward(bytes, input.hash, ticket: ticket, at: now, into: &effects)
+      } else if hasRoom, isRepeated, lanes.isPending(bytes) {
+        // ANSWER-1: it came from an observer, or before a restart.
+        tickets[input.hash] = [ticket]
+      } else if hasRoom, lanes.canAccept(bytes: bytes.count) {
+        // One that is in the ledger is ordered once more, and its receipt says that the nonce was used (D8).
+        if isRepeated { lanes.allowRepetition(of: input.hash) }
         tickets[input.hash] = [ticket]
         submitted[input.hash] = input
         return stepLanes(.submit(transaction: bytes, isMoreComing: isMoreComing), at: now)
+      } else {
+        effects.append(decline(input.hash, ticket: ticket, .backPressure))
       }
-      effects.append(.refused(ticket: ticket, .backPressure))
     }
     // The lane waits for the last of those that came together, which this may be.
     if !isMoreComing, index != nil { stepLanes(.tick, at: now) }
+  }
+
+  /// ANSWER-1: whether this node took the transaction before, so that it may execute or have executed.
+  public func mayExecute(_ transaction: Digest) -> Bool {
+    tickets[transaction] != nil || released.contains(transaction) || lanes.hasTaken(hash: transaction)
+  }
+
+  /// ANSWER-1: the answer to a submission that this node does not take. Every refusal of a transaction comes from here.
+  func decline(_ transaction: Digest, ticket: UInt64, _ refusal: Refusal) -> Effect {
+    mayExecute(transaction) ? .undecided(ticket: ticket) : .refused(ticket: ticket, refusal)
+  }
+
+  /// ANSWER-2: the receipt of a transaction that is final here, where the host cannot find it in the ledger yet.
+  private func uncommittedReceipt(of transaction: Digest, for ticket: UInt64) -> Effect? {
+    for hash in finalChain {
+      guard let block = blocks[hash], block.header.height <= finalHeight, let executed = block.executed else { break }
+      guard let place = executed.result.outcomes.firstIndex(where: { $0.hash == transaction }) else { continue }
+      let receipt: Receipt = Receipt(
+        transaction: transaction, height: block.header.height, index: UInt32(truncatingIfNeeded: place),
+        stateRoot: executed.stateRoot, outcome: executed.result.outcomes[place])
+      return .receipt(ticket: ticket, receipt, isFast: block.certificate?.kind == .fastFinal)
+    }
+    return nil
   }
 
   /// Nobody waits for this transaction yet; who does now waits with the others.
@@ -33,17 +67,21 @@ extension Replica {
       waiting.append(ticket)
       tickets[transaction] = waiting
     } else {
-      effects.append(.refused(ticket: ticket, .tooManyWaiters))
+      effects.append(.undecided(ticket: ticket))
     }
     return false
   }
 
   /// D1, E4: what has lost its place goes into the lane again, as there is room. It is not refused, for it may yet be ordered
   /// where it was; the engine executes nothing twice (D8).
-  mutating func sealStranded(at now: Moment) {
+  mutating func sealStranded(at now: Moment, into effects: inout [Effect]) {
     guard !stranded.isEmpty else { return }
     while let bytes = stranded.first, lanes.canAccept(bytes: bytes.count) {
       stranded.removeFirst()
+      if Mutant.has(.resealedTransactionRefused) {
+        let waiting: [UInt64] = tickets.removeValue(forKey: TransactionCheck.hash(of: bytes)) ?? []
+        effects += waiting.map { .refused(ticket: $0, .backPressure) }
+      }
       if !lanes.hasTaken(bytes) { stepLanes(.submit(transaction: bytes, isMoreComing: true), at: now) }
     }
     if stranded.isEmpty { stranded = [] }
@@ -53,7 +91,7 @@ extension Replica {
   mutating func refuse(_ transaction: Digest, into effects: inout [Effect]) {
     submitted[transaction] = nil
     for ticket in tickets.removeValue(forKey: transaction) ?? [] {
-      effects.append(.refused(ticket: ticket, .backPressure))
+      effects.append(decline(transaction, ticket: ticket, .backPressure))
     }
   }
 

@@ -4,8 +4,10 @@
 import Clearing
 import Consensus
 import Gossip
+import Ledger
 import Primitives
 import Threshold
+import Wire
 
 /// Who feeds an observer.
 struct Feed: Sendable {
@@ -58,6 +60,8 @@ struct Outbox: Sendable {
   /// Without a receipt for this long another validator gets it as well; at most one executes it (D8).
   static let patience: Instant = Duration64.second
   static let attemptsMax = 16
+  /// Validators drop a transaction of an account that does not exist. The second attempt is for one that was just funded.
+  static let attemptsWithoutAccount: Int = 2
 
   struct Entry: Sendable {
     var hash: Digest
@@ -83,9 +87,11 @@ struct Outbox: Sendable {
     return waiting
   }
 
-  /// Those that are due, counted as attempted. What is over, by `isOver` or by too many attempts, is forgotten; `given`
-  /// is told of the latter.
-  mutating func due(at now: Instant, isOver: (Digest) -> Bool, given: inout [Digest]) -> [[UInt8]] {
+  /// Those that are due, counted as attempted. What is over, by `isOver`, by `isFutile` or by too many attempts, is
+  /// forgotten; `given` is told of the last two.
+  mutating func due(at now: Instant, isOver: (Digest) -> Bool, isFutile: (Entry) -> Bool, given: inout [Digest])
+    -> [[UInt8]]
+  {
     var due: [[UInt8]] = []
     var kept: [Entry] = []
     for var entry in entries {
@@ -94,7 +100,7 @@ struct Outbox: Sendable {
         continue
       }
       if entry.next <= now {
-        guard entry.attempts < Self.attemptsMax else {
+        guard entry.attempts < Self.attemptsMax, !isFutile(entry) else {
           bytes -= entry.bytes.count
           given.append(entry.hash)
           continue
@@ -136,7 +142,7 @@ extension Replica {
     let ordered = orderedHeight
     if let peer = feed.peer, certifier.connected.indices.contains(Int(peer)), certifier.connected[Int(peer)] {
       // Only now may more come: memory is bounded by what is not executed and not in the ledger.
-      guard ordered < finalHeight + Feed.unexecutedMax, ordered < committed + Height(settings.uncommittedMax) else {
+      guard ordered < finalHeight + Feed.unexecutedMax, mayHoldBlock(after: ordered) else {
         return feed.moved(at: now)
       }
       if !feed.isTurnOver(isNear: validatorHeight <= ordered + Feed.near, at: now) {
@@ -149,6 +155,13 @@ extension Replica {
     }
     guard let peer = feed.change(among: certifier.connected, at: now) else { return }
     ask(peer, from: ordered + 1, at: now, into: &effects)
+  }
+
+  /// BOUND-3: the ledger takes blocks only up to a certified state, so a run without one may be longer than the usual bound.
+  private func mayHoldBlock(after ordered: Height) -> Bool {
+    if ordered < committed + Height(settings.uncommittedMax) { return true }
+    return ordered < committed + Height(settings.uncommittedMax + DescendantProof.headersMax)
+      && !finalChain.contains { blocks[$0]?.stateCertificate != nil }
   }
 
   private mutating func ask(
@@ -164,10 +177,10 @@ extension Replica {
     _ bytes: [UInt8], _ hash: Digest, ticket: UInt64, at now: Moment, into effects: inout [Effect]
   ) {
     guard certifier.connected.contains(true) || !overlay.links.isEmpty else {
-      return effects.append(.refused(ticket: ticket, .noLane))
+      return effects.append(decline(hash, ticket: ticket, .noLane))
     }
     guard tickets.count < Self.waitingTransactionsMax, outbox.add(hash, bytes, at: now.monotonic) else {
-      return effects.append(.refused(ticket: ticket, .backPressure))
+      return effects.append(decline(hash, ticket: ticket, .backPressure))
     }
     tickets[hash] = [ticket]
     sendOut(at: now.monotonic, into: &effects)
@@ -177,10 +190,25 @@ extension Replica {
     guard !outbox.entries.isEmpty else { return }
     let waiting = tickets
     var given: [Digest] = []
-    let due = outbox.due(at: now, isOver: { waiting[$0] == nil }, given: &given)
-    // Nobody put it in a lane: what its clients are told is that the outcome is unknown.
-    for hash in given { tickets[hash] = nil }
+    var remaining: Outbox = outbox
+    let due = remaining.due(at: now, isOver: { waiting[$0] == nil }, isFutile: { isFutile($0) }, given: &given)
+    outbox = remaining
+    // ANSWER-2: a validator may hold it all the same, so its clients are told that the outcome is unknown.
+    for hash in given {
+      released.insert(hash)
+      refuse(hash, into: &effects)
+    }
     for transaction in due { passOn(transaction, from: nil, into: &effects) }
+  }
+
+  /// ANSWER-2: whether this node's own state shows that validators drop the transaction (O5).
+  private func isFutile(_ entry: Outbox.Entry) -> Bool {
+    guard entry.attempts > 0, let transaction = try? WireReader.decode(Transaction.self, from: entry.bytes) else {
+      return false
+    }
+    if transaction.expiry < finalBlock.header.timestamp { return true }
+    return entry.attempts >= Outbox.attemptsWithoutAccount && !isBehind
+      && !clearing.tables.accounts.contains(AccountKey(transaction.account))
   }
 
   /// To the next validator, or to the next neighbour but the one that it came from.

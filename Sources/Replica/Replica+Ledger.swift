@@ -95,12 +95,16 @@ extension Replica {
       blocks[block.header.parentHash] = nil
       // D1, for every block: the next one may go on with the own branch above what this one has passed by.
       let passed = lanes.abandonBranch(beside: block.cut)
-      for bytes in passed where tickets[TransactionCheck.hash(of: bytes)] != nil { stranded.append(bytes) }
+      for bytes in passed {
+        let transaction: Digest = TransactionCheck.hash(of: bytes)
+        released.insert(transaction)  // ANSWER-1
+        if tickets[transaction] != nil { stranded.append(bytes) }
+      }
       if finalChain.isEmpty || block.header.height == height || !passed.isEmpty {
         stepLanes(.final(block.cut), at: now)
       }
     }
-    sealStranded(at: now)
+    sealStranded(at: now, into: &effects)
     makeCheckpoint(at: height, now: now.monotonic, into: &effects)
     prune()
     forgetUnordered()

@@ -44,7 +44,7 @@ extension Replica {
       return strike(observer, Audience.strikesOfForbidden, "sends what only validators may", into: &effects)
     }
     // N8: what a former source still had on its way is not worth decoding.
-    guard kind != PeerMessage.kindOfBlocks || overlay.isSource(observer) else { return }
+    guard !PeerMessage.kindsOfBlocks.contains(kind) || overlay.isSource(observer) else { return }
     guard let message = try? PeerMessage(bytes, newestVersion: settings.newestVersion) else {
       counters.malformedMessages &+= 1
       return strike(observer, Audience.strikesOfForbidden, "sends malformed messages", into: &effects)
@@ -66,6 +66,9 @@ extension Replica {
     case .blocks(let blocks) where blocks.isEmpty: noteMissingBlocks(at: observer)
     case .blocks(let blocks): takeOwn(blocks, from: observer, at: now, into: &effects)
     case .state(let query, let bytes): take(bytes, for: query, from: observer, at: now.monotonic, into: &effects)
+    case .ancestorBlocks(let blocks, let proof):
+      takeOwn(blocks.ending(with: proof), from: observer, at: now, into: &effects)
+    case .splitCheckpoint(let bytes): take(bytes, for: .newest, from: observer, at: now.monotonic, into: &effects)
     default: break
     }
   }
@@ -112,7 +115,7 @@ extension Replica {
     for place in blocks.indices where blocks[place].groupCertificate == nil {
       blocks[place].groupCertificate = certifier.certificate(at: blocks[place].proposal.header.height)
     }
-    effects.append(.send(to: observer, .blocks(blocks)))
+    effects.append(.send(to: observer, .answer(blocks)))
     audience.answered(observer, upTo: last + 1, at: now)
   }
 
@@ -265,9 +268,9 @@ extension PeerMessage {
   static func isForValidators(_ kind: UInt8) -> Bool { [3, 6, 11, 16, 18].contains(kind) }
 
   /// What observers say to each other. A probe of one that takes this node for a validator means no harm.
-  static func isForNeighbours(_ kind: UInt8) -> Bool { [3, 5, 6, kindOfBlocks, 9, 11, 16, 18, 19].contains(kind) }
+  static func isForNeighbours(_ kind: UInt8) -> Bool { [3, 5, 6, 7, 9, 11, 16, 18, 19, 26, 27].contains(kind) }
 
-  static let kindOfBlocks: UInt8 = 7
+  static let kindsOfBlocks: [UInt8] = [7, 26]
 
   /// What validators alone say to each other, or `bound`, and tell whoever is connected of their tips and certificates.
   static func isOfCommittee(_ kind: UInt8) -> Bool { [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20].contains(kind) }
@@ -275,7 +278,7 @@ extension PeerMessage {
   /// O2: what an observer listens to. It takes no part in agreement or lanes.
   var isForObservers: Bool {
     switch self {
-    case .readAnswer, .tip, .blocks, .certificate, .overlay, .state: true
+    case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint: true
     case .repair: false
     case .consensus, .lane, .readProbe, .getBlocks, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
       false

@@ -145,7 +145,8 @@ extension Replica {
       bootId: consensus.bootNumber)
     lanes = Lanes(
       chain: laneChain, keys: keys, f: committee.f, index: index, signer: signer, scheme: scheme,
-      settings: settings.lanes, recovered: remembered.lanes, suspended: consensus.isAmnesiac)
+      settings: settings.lanes, recovered: remembered.lanes, suspended: consensus.isAmnesiac,
+      rules: committee.protocolRules)
     isLaneSuspended = consensus.isAmnesiac
     recentRoots = roots
     certifier.succeed(index: index, validators: keys.count)
@@ -190,9 +191,10 @@ extension Replica {
 
   /// E4
   private mutating func resubmit(_ transactions: [[UInt8]], at now: Moment, into effects: inout [Effect]) {
+    for bytes in transactions { released.insert(TransactionCheck.hash(of: bytes)) }  // ANSWER-1
     guard index == nil else {
       stranded = transactions[...]
-      return sealStranded(at: now)
+      return sealStranded(at: now, into: &effects)
     }
     for bytes in transactions {
       let hash = TransactionCheck.hash(of: bytes)

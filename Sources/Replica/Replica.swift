@@ -197,6 +197,7 @@ public struct Replica {
   var tickets: [Digest: [UInt64]] = [:]
   /// Transactions of a branch that finality passed by (D1) or of a former committee (E4), until the lane has room for them.
   var stranded: ArraySlice<[UInt8]> = []
+  var released: ReleasedTransactions = ReleasedTransactions()
 
   var reads: ReadIndex
   var roundTrips: RoundTrips
@@ -343,7 +344,8 @@ public struct Replica {
       bootId: bootId)
     lanes = Lanes(
       chain: Self.laneChain(chain, committee.epoch), keys: keys, f: committee.f, index: index, signer: signer,
-      scheme: scheme, settings: settings.lanes, recovered: records.lanes, suspended: consensus.isAmnesiac)
+      scheme: scheme, settings: settings.lanes, recovered: records.lanes, suspended: consensus.isAmnesiac,
+      rules: committee.protocolRules)
     // Also when the journal itself says so: a restart in between must not make the node forget that it forgot.
     isLaneSuspended = consensus.isAmnesiac
     recentRoots = recovery.recentRoots
@@ -535,6 +537,9 @@ public struct Replica {
       serve(peer, at: now.monotonic, into: &effects)
     case .blocks(let blocks) where blocks.isEmpty: noteMissingBlocks(at: peer)
     case .blocks(let blocks): takeOwn(blocks, from: peer, at: now, into: &effects)
+    case .ancestorBlocks(let blocks, let proof):
+      takeOwn(blocks.ending(with: proof), from: peer, at: now, into: &effects)
+    case .splitCheckpoint(let bytes): take(bytes, for: .newest, from: peer, at: now.monotonic, into: &effects)
     case .getState(let query):
       if query == .newest { wantCheckpoint(at: now.monotonic) }
       requests[Int(peer)].ask(for: query)

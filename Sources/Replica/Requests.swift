@@ -82,12 +82,13 @@ extension Replica {
       requests[Int(peer)].loadedBlocks(bytes: Self.bytes(of: blocks))
       serve(peer, at: now, into: &effects)
     }
-    effects.append(.send(to: peer, .blocks(blocks)))
+    effects.append(.send(to: peer, .answer(blocks)))
   }
 
   /// More or less.
   static func bytes(of blocks: [FinalBlock]) -> Int {
-    blocks.reduce(0) { sum, block in
+    // Each header of a proof through a descendant took reading a block.
+    blocks.reduce((blocks.last?.descendantProof?.headers.count ?? 0) * LaneLimits.sealBytes) { sum, block in
       block.batches.reduce(sum + 4096) { $1.transactions.reduce($0 + 256) { $0 + $1.count } }
     }
   }

@@ -38,8 +38,6 @@ struct Submission {
   let isRepeated: Bool
   /// Whose history it belongs to.
   let errand: Errand?
-  /// O5: an observer has passed it on, and may give up without a word.
-  var isForwarded: Bool
 }
 
 /// A client's linearizable read.

@@ -121,6 +121,7 @@ extension Simulation {
     case .verify(let batch, let transactions, let rules): verify(batch, transactions, rules, host)
     case .commit(let commit):
       host.commit = commit
+      if host.isHonest { checker.requireFetchable(commit, of: host, self) }
       if host.isHonest, let fault = oracle?.judge(commit) { violate("the model's clearing", fault) }
       let latency = options.disk.commitMin + diskRandom.exponential(options.disk.commitMean)
       schedule(.committed, for: host, after: latency)
@@ -141,6 +142,7 @@ extension Simulation {
         checker.sees(refused: refused.hash, by: host, self)
       }
       host.reads[ticket] = nil
+    case .undecided(let ticket): host.submissions[ticket] = nil
     case .readReady(let ticket): readReady(ticket, host)
     case .proven(let height, let certificate): if host.isHonest { checkProof(height, certificate, host) }
     case .certified(let certificate): if host.isHonest { checkCertificate(certificate, host) }

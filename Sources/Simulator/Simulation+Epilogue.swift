@@ -28,10 +28,10 @@ extension Simulation {
     }
   }
 
-  /// A validator that stayed up answers everything that it was asked, if only with a refusal.
+  /// ANSWER-2: a node that stayed up answers everything that it was asked, if only with a refusal or that it does not know.
   private func unanswered(upTo last: UInt64) -> Debt? {
     for host in honest {
-      if let sent = host.submissions.lazy.filter({ $0.key <= last && !$0.value.isForwarded }).map(\.value.at).min() {
+      if let sent = host.submissions.lazy.filter({ $0.key <= last }).map(\.value.at).min() {
         return ("every transaction is answered", "node \(host.number), sent after \(sent / Duration64.millisecond) ms")
       }
       if host.reads.keys.contains(where: { $0 <= last }) { return ("every read is answered", "node \(host.number)") }

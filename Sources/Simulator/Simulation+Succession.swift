@@ -65,7 +65,6 @@ extension Simulation {
     note(.committeeTookOver)
     if host.isUp, host.process?.replica.index == nil {
       note(.leaverFollowed)
-      for ticket in host.submissions.keys { host.submissions[ticket]?.isForwarded = true }
     }
     for peer in hosts where peer.number != host.number && peer.isUp {
       if links[link(host.number, peer.number)].isConnected {

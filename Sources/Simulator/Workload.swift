@@ -100,8 +100,7 @@ extension Simulation {
     if !KeyMessageEnvelope.isOne(bytes) {
       host.submissions[ticket] = Submission(
         hash: input.hash, at: now, after: after ?? checker.lastTold, isMarker: isMarker, isRepeated: after != nil,
-        errand: errand,
-        isForwarded: host.process?.replica.index == nil)
+        errand: errand)
     }
     step(host, .submit(bytes: bytes, input, ticket: ticket))
   }

@@ -21,6 +21,14 @@ extension FuzzTarget {
       let isHeld = StateManifest(of: Market.state.tree)?.holds(bytes, as: 0)
       precondition(isHeld == (bytes == chunk), "state-chunk: a manifest holds its chunk and no other")
     },
+    decoder("state-manifest", { splitManifests }) { manifest in
+      for number in manifest.chunks.suffix(2) { _ = manifest.holds([], as: number) }
+      precondition(
+        manifest.chunks.contains(manifest.chunk(of: manifest.root)), "state-manifest: a path without a chunk")
+    },
+    decoder("descendant-proof", { descendantProofs }) { proof in
+      _ = proof.certificate(above: proof.headers.first?.parentHash ?? .zero, chain: Market.chain)
+    },
     FuzzTarget("arriving", seeds: { (try? load(after: [])).map { [$0] } ?? [] }) { _ = try? load(after: $0) },
     decoder("evidence", { evidence }) { evidence in _ = evidence.verify(committee: committee, scheme: .standIn) },
     decoder(
@@ -39,6 +47,18 @@ extension FuzzTarget {
     decoder("own-ballot", { [OwnBallot(voter: 1, view: 9), OwnBallot(voter: 1, view: 9, epoch: 2)] }),
   ]
 
+  private static var splitManifests: [StateManifest] {
+    let archive = InMemoryArchive()
+    archive.append(chunk, to: 0)
+    let split = try? StateManifest(of: Market.state.tree)?.splitting([0], in: archive, bytesMax: chunk.count / 4)
+    return split.map { [$0] } ?? []
+  }
+
+  private static var descendantProofs: [DescendantProof] {
+    let blocks = Traffic.recorded.finalBlocks.prefix(3)
+    return blocks.suffix(1).map { DescendantProof(headers: blocks.map(\.proposal.header), certificate: $0.certificate) }
+  }
+
   /// Kinds that four validators in good health do not send.
   static var rareMessages: [PeerMessage] {
     let contacts = [4, 16].compactMap { NodeAddress(repeatElement(9, count: $0), port: 7470) }
@@ -46,8 +66,9 @@ extension FuzzTarget {
     return [
       .overlay(.neighbor(port: 7470, isUrgent: true)), .overlay(.shuffle(contacts)), .getState(.newest),
       .state(.newest, [1, 2]), .getBlocks(from: 1), .blocks(Array(Traffic.recorded.finalBlocks.prefix(1))),
-      .readAnswer(nonce: 1, view: 2, entry: Traffic.recorded.certificates.first),
-    ] + Traffic.recorded.consensusMessages.prefix(1).map { .bound(1, .consensus($0)) }
+      .readAnswer(nonce: 1, view: 2, entry: Traffic.recorded.certificates.first), .splitCheckpoint([1, 2]),
+    ] + descendantProofs.map { PeerMessage.ancestorBlocks([], $0) }
+      + Traffic.recorded.consensusMessages.prefix(1).map { .bound(1, .consensus($0)) }
   }
 
   static var blockEvents: BlockEvents {

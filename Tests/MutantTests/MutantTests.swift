@@ -96,6 +96,8 @@ extension Mutant {
     case .blocksUnproven: .strained(.adversary(.chainForger))
     case .seedNotRenewed: .resharing
     case .prematureActionAccepted: .upgrade(.none)
+    case .blockSizeUnchecked: .network(.adversary(.blockStuffer))
+    case .resealedTransactionRefused: .upgrade(.none)
     case .headerVersionUnchecked: .upgrade(.adversary(.versionForger))
     default: .network(.none)
     }

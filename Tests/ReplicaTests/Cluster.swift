@@ -31,6 +31,7 @@ final class Cluster {
     var store = InMemoryStore()
     var receipts: [UInt64: Receipt] = [:]
     var refusals: [UInt64: Refusal] = [:]
+    var undecided: Set<UInt64> = []
     var ready: Set<UInt64> = []
     var finalized: [FinalizedBlock] = []
     var proven: Height = 0
@@ -383,8 +384,8 @@ final class Cluster {
         node.halted = "\(error)"
       }
     case .loadBlocks(let peer, let from):
-      let blocks = FinalBlock.answer(from: from, store: node.store).prefix(16)
-      push(index, .loaded(for: peer, Array(blocks)), after: 100_000)
+      let blocks = FinalBlock.answer(from: from, store: node.store, blocksMax: 16)
+      push(index, .loaded(for: peer, blocks), after: 100_000)
     case .makeCheckpoint(let manifest):
       let archive = InMemoryArchive()
       do {
@@ -401,6 +402,7 @@ final class Cluster {
     case .adoptState(let checkpoint): adopt(checkpoint, index, node)
     case .receipt(let ticket, let receipt, _): node.receipts[ticket] = receipt
     case .refused(let ticket, let refusal): node.refusals[ticket] = refusal
+    case .undecided(let ticket): node.undecided.insert(ticket)
     case .readReady(let ticket): node.ready.insert(ticket)
     case .finalized(let block): node.finalized.append(block)
     case .proven(let height, _): node.proven = max(node.proven, height)

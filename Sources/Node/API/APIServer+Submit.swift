@@ -26,16 +26,28 @@ extension APIServer {
         hint: "Split the batch.")
     }
     let input = TransactionCheck.run(bytes, chain: info.chain, scheme: .ed25519, rules: host.rules)
-    try check(input, bytes)
-    if let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
-    if wait == .accepted {
+    // ANSWER-1: what has executed gets its receipt, however late it comes again. The ledger's time is read first, so that a
+    // transaction without a receipt is in no block up to that time.
+    let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
+    if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
+    do {
+      try check(input, bytes)
       // Nobody hears what becomes of it, so it is not taken where nothing can.
-      guard try await isInQuorum() else {
+      if wait == .accepted, try await !isInQuorum() {
         throw APIError(
           .serviceUnavailable, "noQuorum", "too few validators are connected, so nothing becomes final",
           hint: "Send it again when `novation status` shows enough peers: the same bytes execute at most once.")
       }
-      if let refusal = await host.hand(bytes, input, timeout: Self.submitTimeout) { throw Self.error(refusal) }
+    } catch {
+      if try await mayExecute(input, after: ledgerTime) { throw Self.unknown(input.hash) }
+      throw error
+    }
+    if wait == .accepted {
+      switch await host.hand(bytes, input, timeout: Self.submitTimeout) {
+      case .refused(let refusal)?: throw Self.error(refusal)
+      case .unknown?: throw Self.unknown(input.hash)
+      case .final?, nil: break
+      }
       return APIResponse.json(ReceiptDocument(accepted: input.hash), status: .accepted)
     }
     switch await host.submit(bytes, input, timeout: timeout) {
@@ -51,8 +63,18 @@ extension APIServer {
       }
       return try await respond(ReceiptDocument(receipt, underlyings: info.genesis.market.underlyings), wait: wait)
     case .refused(let refusal): throw Self.error(refusal)
-    case .unknown: throw Self.unknown(input.hash)
+    case .unknown:
+      // ANSWER-2: it may have reached the ledger between the look there and the submission.
+      guard let known = try storedReceipt(input.hash) else { throw Self.unknown(input.hash) }
+      return try await respond(known, wait: wait)
     }
+  }
+
+  /// ANSWER-1: whether this node took the transaction before, and a block after `ledgerTime` can still execute it.
+  private func mayExecute(_ input: TransactionInput, after ledgerTime: Timestamp) async throws -> Bool {
+    guard input.signatureValid, let expiry = input.transaction?.expiry, expiry > ledgerTime else { return false }
+    let hash: Digest = input.hash
+    return try await host.readSpeculative { $0.mayExecute(hash) }
   }
 
   private static func unknown(_ hash: Digest) -> APIError {

@@ -22,7 +22,7 @@ import Wire
 public enum SubmitOutcome: Sendable {
   case final(Receipt)
   case refused(Refusal)
-  /// Not final within the time the client gave; it may still become final.
+  /// Not final within the time the client gave, or the node has stopped waiting for it; it may still become final.
   case unknown
 }
 
@@ -315,6 +315,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       reliability.refuse(ticket)
       if let read = reads.removeValue(forKey: ticket) { read.fail(ReadFailure.overloaded) }
       answer(ticket, .refused(refusal))
+    case .undecided(let ticket): answer(ticket, .unknown)
     case .readReady(let ticket): reads.removeValue(forKey: ticket)?.succeed()
     case .finalized(let block): finalized(block)
     case .proven: break
@@ -520,25 +521,26 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     (try? await onLoop { [self] in begin(bytes, input, timeout: timeout) }) ?? .unknown
   }
 
-  /// The same without waiting: says why the replica does not take it, or nil when it is on its way.
-  func hand(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> Refusal? {
-    let refusal = loop.flatSubmit { [self] () -> EventLoopFuture<Refusal?> in
+  /// The same without waiting: the outcome if the replica has one at once, or nil when the transaction is on its way.
+  func hand(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome? {
+    let outcome = loop.flatSubmit { [self] () -> EventLoopFuture<SubmitOutcome?> in
       // The first answer counts, and the turn that takes the transaction comes before what is queued now.
-      let known = loop.makePromise(of: Refusal?.self)
-      begin(bytes, input, timeout: timeout).whenSuccess { outcome in
-        if case .refused(let refusal) = outcome { known.succeed(refusal) }
-      }
+      let known = loop.makePromise(of: SubmitOutcome?.self)
+      begin(bytes, input, timeout: timeout).whenSuccess { known.succeed($0) }
       loop.execute { known.succeed(nil) }
       return known.futureResult
     }
-    return (try? await refusal.get()) ?? nil
+    do { return try await outcome.get() } catch { return .unknown }
   }
 
   /// On the loop.
   private func begin(
     _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64
   ) -> EventLoopFuture<SubmitOutcome> {
-    guard isStarted else { return loop.makeSucceededFuture(.refused(.noLane)) }
+    guard isStarted, !isHalted else {
+      // ANSWER-1: the journal may hold it from before.
+      return loop.makeSucceededFuture(replica.mayExecute(input.hash) ? .unknown : .refused(.noLane))
+    }
     let promise = loop.makePromise(of: SubmitOutcome.self)
     nextTicket += 1
     let ticket = nextTicket

@@ -22,6 +22,8 @@ public struct Checkpoint: Sendable, WireCodable {
   static let interval: UInt64 = 16
   /// Under which number an archive keeps the checkpoint itself.
   public static let place = UInt32.max
+  /// BOUND-2: a larger chunk does not fit into a message, and is split.
+  public static let chunkBytesMax: Int = PeerMessage.stateBytesMax
 
   public var proposal: Proposal
   /// Of a quorum, for the state after the block.
@@ -62,7 +64,7 @@ public struct Checkpoint: Sendable, WireCodable {
   /// The chunk whose records say who voted.
   var committeeChunk: UInt32 {
     let path = StateTree.path(table: ClearingTables().committees.id, key: CommitteeKey(votes.epoch).wireBytes)
-    return UInt32(truncatingIfNeeded: StateManifest.chunk(of: path, depth: manifest.depth))
+    return UInt32(truncatingIfNeeded: manifest.chunk(of: path))
   }
 
   /// Whether the votes are those of the committee that the records of `committeeChunk` name.
@@ -94,6 +96,20 @@ public struct Checkpoint: Sendable, WireCodable {
     history = try HistoryTree(from: &reader)
     manifest = try StateManifest(from: &reader)
   }
+
+  /// BOUND-2: whether an encoded checkpoint has split chunks, which nodes of protocol version 1 cannot decode.
+  static func hasSplits(_ bytes: [UInt8]) -> Bool {
+    var reader: WireReader = WireReader(bytes)
+    do throws(WireError) {
+      _ = try Proposal(from: &reader)
+      _ = try Certificate(from: &reader)
+      _ = try reader.readOptional(of: GroupCertificate.self)
+      _ = try HistoryTree(from: &reader)
+      return try StateManifest.hasSplits(&reader)
+    } catch {
+      return false
+    }
+  }
 }
 
 // MARK: - From a ledger, and into one
@@ -104,7 +120,8 @@ extension Checkpoint {
   /// S2: cuts the state after the newest block of `store`, which has this manifest, into `archive`, which is empty. The store
   /// must not go on before `begun` is called, which happens once, also where this fails.
   public init(
-    of store: any LedgerStore, manifest: StateManifest, into archive: any StateArchive, begun: () -> Void
+    of store: any LedgerStore, manifest: StateManifest, into archive: any StateArchive,
+    chunkBytesMax: Int = Self.chunkBytesMax, begun: () -> Void
   ) throws(StoreError) {
     var hasBegun = false
     func begin() {
@@ -135,7 +152,9 @@ extension Checkpoint {
     }
     if let failure { throw failure }
     try pieces.finish()
-    (proposal, self.votes, history, self.manifest) = (block.proposal, votes, earlier, manifest)
+    let oversized: [Int] = pieces.sizes.indices.filter { pieces.sizes[$0] > chunkBytesMax }
+    self.manifest = try manifest.splitting(oversized, in: archive, bytesMax: chunkBytesMax)
+    (proposal, self.votes, history) = (block.proposal, votes, earlier)
     try archive.append(wireBytes, to: Self.place)
   }
 
@@ -183,11 +202,14 @@ private struct Pieces {
   let archive: any StateArchive
   private var writers: [WireWriter]
   private let pieceBytes: Int
+  /// Bytes written, by chunk.
+  private(set) var sizes: [Int]
 
   init(archive: any StateArchive, count: Int) {
     self.archive = archive
     pieceBytes = min(1 << 20, Self.bytesMax / count)
     writers = Array(repeating: WireWriter(), count: count)
+    sizes = Array(repeating: 0, count: count)
   }
 
   mutating func add(
@@ -199,6 +221,7 @@ private struct Pieces {
 
   private mutating func flush(_ chunk: Int) throws(StoreError) {
     try archive.append(writers[chunk].bytes, to: UInt32(truncatingIfNeeded: chunk))
+    sizes[chunk] += writers[chunk].bytes.count
     writers[chunk].bytes.removeAll(keepingCapacity: true)
   }
 

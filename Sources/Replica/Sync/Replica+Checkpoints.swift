@@ -37,6 +37,9 @@ extension Replica {
       requests[Int(peer)].loadedState(bytes: bytes?.count ?? 0)
       serve(peer, at: now, into: &effects)
     }
+    if query == .newest, let bytes, bytes.count <= PeerMessage.stateBytesMax, Checkpoint.hasSplits(bytes) {
+      return effects.append(.send(to: peer, .splitCheckpoint(bytes)))  // BOUND-2
+    }
     effects.append(.send(to: peer, .state(query, bytes.flatMap { $0.count <= PeerMessage.stateBytesMax ? $0 : nil })))
   }
 }

@@ -58,6 +58,8 @@ struct StateFetch {
   /// An honest one offers the same: nobody alone is to blame when it takes too long.
   private(set) var isShared: Bool
   let name: Digest
+  /// Chunks of the checkpoint.
+  let total: Int
   /// Whether the votes are known to be those of the committee in the state.
   private var isVoted: Bool
   /// The last one is asked for first.
@@ -84,16 +86,17 @@ struct StateFetch {
     self.isShared = isShared
     name = checkpoint.manifest.name
     let first = checkpoint.committeeChunk
-    missing = checkpoint.manifest.subtrees.indices.map { UInt32(truncatingIfNeeded: $0) }
+    let chunks: [Int] = checkpoint.manifest.chunks
+    total = chunks.count
+    missing = chunks.map { UInt32(truncatingIfNeeded: $0) }
       .filter { $0 != first && !has($0) }
     // It was kept only if the votes were those of its committee.
     self.isVoted = isVoted || has(first)
     if !has(first) { missing.append(first) }
-    kept = checkpoint.manifest.subtrees.count - missing.count
+    kept = total - missing.count
     restsUntil = Array(repeating: .min, count: peers)
   }
 
-  var total: Int { checkpoint.manifest.subtrees.count }
   var isComplete: Bool { kept == total }
 
   func isOf(_ other: Checkpoint) -> Bool { checkpoint.height == other.height && name == other.manifest.name }

@@ -47,18 +47,44 @@ public struct StateLoading: Sendable {
       }
       reached = arriving.last
     }
-    // Records come into chunks by hashes of their keys. So any chunk shows how all keys lie, and how many bytes there
-    // are.
-    let sample = try Self.read(0, in: archive)
-    var keys: [RecordChange] = []
-    try Self.scan(sample, 0) { table, key, _ in
-      keys.append(RecordChange(table: table, key: Array(key), value: nil))
-      return true
+    let (samples, bytes): ([Sample], Int) = try Self.sample(archive, of: checkpoint.manifest, every: bytesMax / 1024)
+    let parts: Int = max(1, (bytes + bytesMax - 1) / max(1, bytesMax))
+    var found: [RecordChange?] = []
+    var covered: Int = 0
+    for sample in samples where found.count + 1 < parts {
+      covered += sample.bytes
+      if covered >= bytes / parts * (found.count + 1) { found.append(sample.key) }
     }
-    let bytes = sample.count * checkpoint.manifest.subtrees.count
-    let parts = max(1, min(keys.count, (bytes + bytesMax - 1) / max(1, bytesMax)))
-    ends = (1..<parts).map { keys[keys.count * $0 / parts] } + [nil]
+    ends = (found + [nil])[...]
     partBytes = bytes / parts + bytes / parts / 8
+  }
+
+  /// A key that stands for so many bytes of records.
+  private struct Sample {
+    let key: RecordChange
+    let bytes: Int
+  }
+
+  /// Keys at every `step` bytes of the state, ascending, and the bytes of the state. BOUND-2: users decide what a single chunk
+  /// holds, so all of them are read.
+  private static func sample(
+    _ archive: any StateArchive, of manifest: StateManifest, every step: Int
+  ) throws(StoreError) -> ([Sample], Int) {
+    var samples: [Sample] = []
+    var (total, unsampled): (Int, Int) = (0, 0)
+    for chunk in manifest.chunks {
+      let records: [UInt8] = try read(chunk, in: archive)
+      total += records.count
+      try scan(records, chunk) { table, key, value in
+        // A table number and two lengths precede key and value.
+        unsampled += 9 + key.count + value.count
+        guard unsampled >= step else { return true }
+        samples.append(Sample(key: RecordChange(table: table, key: Array(key), value: nil), bytes: unsampled))
+        unsampled = 0
+        return true
+      }
+    }
+    return (samples.sorted { RecordCoding.precedes($0.key, $1.key.table, $1.key.key) }, total)
   }
 
   /// Nil after the last one.
@@ -84,7 +110,7 @@ public struct StateLoading: Sendable {
   private mutating func gather(upTo end: RecordChange?) throws(StoreError) {
     let after = reached
     var next = RecordPile(bytes: partBytes)
-    for chunk in checkpoint.manifest.subtrees.indices {
+    for chunk in checkpoint.manifest.chunks {
       try Self.scan(try Self.read(chunk, in: archive), chunk) { table, key, value in
         if let after, !RecordCoding.precedes(after, table, key) { return true }
         if let end, RecordCoding.precedes(end, table, key) { return false }

@@ -16,6 +16,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case badDealer, falseComplainer, staleDealer
   case chainForger, laneForker, readLiar
   case versionForger, stateLiar
+  case blockStuffer
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -49,6 +50,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .chainForger: ChainForger(tools)
     case .laneForker: LaneForker(tools)
     case .readLiar: ReadLiar(tools)
+    case .blockStuffer: BlockStuffer(tools)
     case .versionForger: VersionForger(tools)
     case .stateLiar: StateLiar(tools)
     }

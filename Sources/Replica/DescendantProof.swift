@@ -1,0 +1,85 @@
+// Proof that a block is final through a descendant that is not in the same answer (BOUND-3 of docs/spec/bounds.md).
+
+public import Consensus
+import Ledger
+public import Primitives
+public import Wire
+
+/// The headers from a block's child up to a descendant that has a certificate of finality, and that certificate.
+public struct DescendantProof: Sendable, WireCodable {
+  /// As many as fit into the smallest message limit beside a full answer.
+  public static let headersMax: Int = 4096
+
+  public var headers: [Header]
+  public var certificate: Certificate
+
+  public init(headers: [Header], certificate: Certificate) {
+    self.headers = headers
+    self.certificate = certificate
+  }
+
+  /// For the block at `height` of a ledger; nil if no descendant within reach has a certificate of its own.
+  init?(above height: Height, in store: any LedgerStore) {
+    var headers: [Header] = []
+    while headers.count < Self.headersMax {
+      guard let stored = try? store.block(at: height + Height(headers.count) + 1),
+        let proposal = try? WireReader.decode(Proposal.self, from: stored.proposal)
+      else { return nil }
+      headers.append(proposal.header)
+      if let certificate = Self.ownCertificate(of: stored) {
+        self.init(headers: headers, certificate: certificate)
+        return
+      }
+    }
+    return nil
+  }
+
+  /// The certificate of finality or of state that names this block itself.
+  private static func ownCertificate(of stored: StoredBlock) -> Certificate? {
+    guard let held = try? WireReader.decode(Certificates.self, from: stored.certificates) else { return nil }
+    return held.final.block == stored.hash ? held.final : held.state
+  }
+
+  /// The certificate, if the headers lead from `block` to the block that it names. Its signatures are not checked here.
+  public func certificate(above block: Digest, chain: Digest) -> Certificate? {
+    var current: Digest = block
+    for header in headers {
+      guard header.parentHash == current else { return nil }
+      current = header.hash(chain: chain)
+    }
+    return certificate.block == current ? certificate : nil
+  }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(headers)
+    writer.write(certificate)
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    headers = try reader.readArray(limit: Self.headersMax)
+    certificate = try Certificate(from: &reader)
+  }
+}
+
+extension PeerMessage {
+  /// The message for what `FinalBlock.answer` gave.
+  static func answer(_ blocks: [FinalBlock]) -> PeerMessage {
+    guard let proof = blocks.last?.descendantProof else { return .blocks(blocks) }
+    var blocks: [FinalBlock] = blocks
+    // A final block does not need the certificates that its leader attached, and the headers need their room.
+    for place in blocks.indices {
+      blocks[place].proposal.parentCertificate = nil
+      blocks[place].proposal.nullifications = []
+    }
+    return .ancestorBlocks(blocks, proof)
+  }
+}
+
+extension [FinalBlock] {
+  /// The blocks of `PeerMessage.ancestorBlocks` as `FinalBlock.answer` gave them.
+  func ending(with proof: DescendantProof) -> [FinalBlock] {
+    var blocks: [FinalBlock] = self
+    if let last = blocks.indices.last { blocks[last].descendantProof = proof }
+    return blocks
+  }
+}

@@ -1,0 +1,50 @@
+// ANSWER-1 and ANSWER-2 at the API of real nodes.
+
+import Clearing
+import Foundation
+import Glibc
+import Primitives
+import Sodium
+import Testing
+import Wire
+
+extension NetworkTests {
+  @Suite(.serialized) struct ClientAnswerTests {
+    private func cancellation(_ devnet: Devnet, by key: SigningKey, lifetime: Int64) throws -> [UInt8] {
+      let now = Timestamp(Date().timeIntervalSince1970 * 1e9)
+      var transaction = Transaction(
+        chain: try #require(Digest(hex: devnet.chain)), signer: key.publicKey, nonce: Nonce.make(time: now, random: 1),
+        expiry: now + lifetime * Duration64.second, actions: [.cancel(.all)])
+      transaction.signature = key.sign(transaction.signingBytes)
+      return transaction.wireBytes
+    }
+
+    @Test func answer1_answer2_nodesRefuseOnlyWhatCannotExecute() throws {
+      let devnet = try Devnet(["--observers", "1"], nodes: 5)
+      defer { devnet.tearDown() }
+      func send(_ bytes: [UInt8], to node: Int, _ query: String = "timeout=60") -> Answer {
+        devnet.api(node).post("/v1/transactions?\(query)", type: "application/octet-stream", bytes)
+      }
+      let alice = try SigningKey.read(devnet.keyPath("alice"))
+      let executed = try cancellation(devnet, by: alice, lifetime: 2)
+      let first = send(executed, to: 0)
+      #expect(first.status == 200, first.summary)
+
+      // The observer answers long before the client's timeout, and by then the first transaction has expired.
+      let nobody = try #require(SigningKey(seed: [UInt8](repeating: 77, count: 32)))
+      let dropped = send(try cancellation(devnet, by: nobody, lifetime: 60), to: 4)
+      #expect(dropped.status == 503 && dropped.json["error"]["code"].text == "unknown", dropped.summary)
+      let again = send(executed, to: 0)
+      #expect(again.status == 200 && again.json["height"] == first.json["height"], again.summary)
+      #expect(send(try cancellation(devnet, by: alice, lifetime: -1), to: 0).status == 409)
+
+      // Without a quorum, what is in the lane is not refused.
+      devnet.signal(SIGKILL, 2, 3)
+      let pending = try cancellation(devnet, by: alice, lifetime: 60)
+      #expect(send(pending, to: 0, "timeout=1").json["error"]["code"].text == "unknown")
+      #expect(send(pending, to: 0, "wait=accepted").json["error"]["code"].text == "unknown")
+      let fresh = send(try cancellation(devnet, by: alice, lifetime: 60), to: 0, "wait=accepted")
+      #expect(fresh.json["error"]["code"].text == "noQuorum", fresh.summary)
+    }
+  }
+}
