@@ -135,7 +135,8 @@ package struct ProofFixture: Sendable {
       "height": .integer(Int64(header.height)), "header": .string(Hex.encode(header.wireBytes)),
       "headerHash": .string(hash.hex), "stateRoot": .string(root.hex),
       "message": .string(Hex.encode(statement.message)), "signature": .string(signer.sign(statement.message).hex),
-      "groupKey": .string(signer.publicKey.hex), "chainId": .string(genesis.chain.hex), "epoch": 0,
+      "groupKey": .string(signer.publicKey.hex), "chainId": .string(genesis.chain.hex),
+      "epoch": .integer(Int64(header.epoch)),
       "view": .integer(Int64(header.view)), "receipt": .null,
       "certificate": votes.isEmpty ? .null : .string(Hex.encode(writer.bytes)),
       "votes": .array(
