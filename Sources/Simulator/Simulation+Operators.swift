@@ -11,21 +11,60 @@ extension Simulation {
   func change() {
     schedule(.change, after: faultRandom.exponential(options.changeEvery) + options.changeEvery / 4)
     let voters = hosts.filter { $0.isUp && $0.process?.replica.index != nil }
-    guard let proposer = pick(voters), let clearing = proposer.process?.replica.clearing else { return }
-    if options.operatorsPropose, clearing.changes.count < 6, let change = someChange(voters) {
+    let acting: [SimulatedHost] = voters.filter(isUpToDate)
+    guard let proposer = pick(acting), let clearing = proposer.process?.replica.clearing else { return }
+    if options.operatorsPropose, clearing.changes.count < 6, let change = someChange(voters),
+      fits(change, clearing) || faultRandom.below(8) == 0
+    {
       report.changes += 1
       order(.proposeChange(change), by: proposer)
     }
-    for voter in voters {
-      for (id, record) in voter.process?.replica.clearing.changes ?? []
-      where record.approvedAt == nil && !record.approvals.contains(voter.signer.publicKey) {
-        order(.approveChange(id), by: voter)
-      }
-    }
-    attendToStandbys(voters, clearing)
+    for voter in acting { review(by: voter) }
+    attendToStandbys(acting, clearing)
     // Where health is to decide one ails at a time, so that the others go on through epochs without it.
     let isDue = options.operatorsPropose ? faultRandom.below(6) == 0 : now >= ailingUntil
     if !isHealed, isDue, let victim = pick(voters) { ail(victim) }
+  }
+
+  /// An operator whose node has had no block for a while would only repeat itself.
+  private func isUpToDate(_ host: SimulatedHost) -> Bool {
+    genesis.market.time + now - (host.process?.replica.clearing.timestamp ?? 0) < 2 * Duration64.second
+  }
+
+  /// V3, roughly: no other open change is about the same keys, and four validators remain.
+  private func fits(_ change: ValidatorChange, _ clearing: ClearingHouse, before id: ChangeID = .max) -> Bool {
+    let others: [ValidatorChange] = clearing.changes.filter {
+      $0.id != id && ($0.id < id || $0.record.approvedAt != nil)
+    }
+    .map(\.record.change)
+    let taken: [PublicKey] = others.flatMap(Self.keys)
+    guard !Self.keys(in: change).contains(where: taken.contains) else { return false }
+    guard case .remove = change else { return true }
+    return clearing.validators.count - others.count { if case .remove = $0 { true } else { false } } > 4
+  }
+
+  private static func keys(in change: ValidatorChange) -> [PublicKey] {
+    switch change {
+    case .add(let validator): [validator.key]
+    case .remove(let key): [key]
+    case .replaceKey(let old, let new): [old, new]
+    default: []
+    }
+  }
+
+  /// Approves what fits, and withdraws its own proposals that do not.
+  private func review(by voter: SimulatedHost) {
+    var actions: [Action] = []
+    if let clearing = voter.process?.replica.clearing {
+      for (id, record) in clearing.changes where record.approvedAt == nil {
+        if !fits(record.change, clearing, before: id) {
+          if record.proposer == voter.signer.publicKey { actions.append(.withdrawChange(id)) }
+        } else if !record.approvals.contains(voter.signer.publicKey) {
+          actions.append(.approveChange(id))
+        }
+      }
+    }
+    for action in actions { order(action, by: voter) }
   }
 
   private func pick(_ from: [SimulatedHost]) -> SimulatedHost? {

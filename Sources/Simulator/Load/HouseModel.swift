@@ -14,6 +14,7 @@ struct HouseModel {
   private let accounts: [AccountID]
   private let options: LoadOptions
   private var lastReference: UInt64 = 0
+  private var lastClosed: UInt64 = 0
   /// The latest expiry that was listed, in hours after the genesis, and when.
   private var listedHours: Int64 = 8
   private var listedAt: Timestamp = 0
@@ -35,9 +36,11 @@ struct HouseModel {
         reference: Digest(words: (0, 0, 1, lastReference))))
   }
 
-  /// Pays or refuses an open withdrawal; nil if there is none.
+  /// Pays or refuses the next open withdrawal; nil if there is none. Now and then it looks for those that it has missed.
   mutating func closeWithdrawal(in market: MarketSnapshot) -> Action? {
-    guard let open = random.element(of: market.clearing.withdrawals(from: 0, limit: 8)) else { return nil }
+    let first: UInt64 = random.below(16) == 0 ? 0 : lastClosed + 1
+    guard let open = market.clearing.withdrawals(from: first, limit: 1).first else { return nil }
+    lastClosed = max(lastClosed, open.number)
     return .closeWithdrawal(number: open.number, paid: random.below(3) != 0)
   }
 

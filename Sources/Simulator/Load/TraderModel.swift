@@ -30,7 +30,7 @@ struct TraderModel {
       switch random.below(32) {
       case 0: cancelAll(&account)
       case 1: nil
-      case 2, 3: cancelOrder(&account)
+      case 2, 3: cancelOrder(&account, market)
       case 4...6: amend(&account, market, index)
       case 7, 8: transfer(&account, market)
       case 9: withdraw(&account, market)
@@ -52,16 +52,15 @@ struct TraderModel {
     return .cancel(.instrument(instrument))
   }
 
-  private mutating func takeOrder(_ account: inout AccountView, _ market: MarketSnapshot? = nil) -> OrderView? {
-    guard let order = random.element(of: account.orders), market?.tradable.contains(order.instrument) ?? true else {
-      return nil
-    }
+  /// Only where prices are fresh: a node whose prices are old may also show orders that are gone.
+  private mutating func takeOrder(_ account: inout AccountView, _ market: MarketSnapshot) -> OrderView? {
+    guard let order = random.element(of: account.orders), market.tradable.contains(order.instrument) else { return nil }
     account.orders.removeAll { $0.id == order.id }
     return order
   }
 
-  private mutating func cancelOrder(_ account: inout AccountView) -> Action? {
-    takeOrder(&account)?.clientID.map { .cancel(.client($0)) }
+  private mutating func cancelOrder(_ account: inout AccountView, _ market: MarketSnapshot) -> Action? {
+    takeOrder(&account, market)?.clientID.map { .cancel(.client($0)) }
   }
 
   /// A smaller quantity, at the same price or at a new one.

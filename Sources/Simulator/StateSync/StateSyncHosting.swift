@@ -11,12 +11,15 @@ import Threshold
 final class StateSyncHosting {
   /// An absent node comes back this many blocks after the others have pruned the one that it needs.
   private static let surplus: Height = 24
-  private static let absenceMax: Instant = 40 * Duration64.second
+  /// It comes back sooner if the others make no block for this long without it.
+  private static let stallMax: Instant = 4 * Duration64.second
 
   private let options: StateSyncOptions
   private var random: SeededRandom
-  /// The machine that is kept down, and the height or time at which it may start again.
-  private var absence: (host: Int, height: Height, time: Instant)?
+  /// The machine that is kept down, and the height at which it may start again.
+  private var absence: (host: Int, height: Height)?
+  /// The chain's height, and since when.
+  private var progress: (height: Height, since: Instant) = (0, 0)
   /// The group key in the operators' configuration files.
   private var groupKey: PublicKey?
 
@@ -50,10 +53,10 @@ final class StateSyncHosting {
     }
   }
 
-  /// S4. Now and then the host crashes in the middle of the fetch.
+  /// S4. Now and then the host crashes in the middle of the fetch, also during a healing, when many fetches take place.
   func keep(_ part: StateQuery, _ bytes: [UInt8], at host: SimulatedHost, _ simulation: Simulation) {
     host.fetched.keep(bytes, as: part.chunk)
-    guard !simulation.isHealed, host.fetched.chunks == 4, random.below(2) == 0 else {
+    guard simulation.options.faultPhase > 0, host.fetched.chunks == 3, random.below(3) == 0 else {
       return simulation.schedule(.stateKept(part), for: host, after: simulation.options.disk.syncMin)
     }
     simulation.note(.crashDuringFetch)
@@ -95,13 +98,13 @@ final class StateSyncHosting {
         simulation.crash(host, for: 100 * Duration64.millisecond)
       }
     }
+    if simulation.checker.height > progress.height { progress = (simulation.checker.height, simulation.now) }
+    let isStalled: Bool = simulation.now - progress.since >= Self.stallMax
     if let absence {
-      guard simulation.checker.height >= absence.height || simulation.now >= absence.time || simulation.isHealed else {
-        return
-      }
+      guard progress.height >= absence.height || isStalled || simulation.isHealed else { return }
       self.absence = nil
       simulation.schedule(.restart(absence.host), after: 0)
-    } else if !simulation.isHealed, random.below(24) == 0 {
+    } else if !simulation.isHealed, !isStalled, random.below(16) == 0 {
       beginAbsence(simulation)
     }
   }
@@ -109,8 +112,9 @@ final class StateSyncHosting {
   private func beginAbsence(_ simulation: Simulation) {
     guard simulation.hosts.allSatisfy(\.isUp), let host = random.element(of: simulation.honest) else { return }
     let height: Height = simulation.checker.height
-    if height > options.keptBlocks + Self.surplus, random.below(2) == 0, simulation.loseDisk(of: host) { return }
+    guard height > options.keptBlocks + Self.surplus || random.below(4) == 0 else { return }
+    if height > options.keptBlocks, random.below(2) == 0, simulation.loseDisk(of: host) { return }
     simulation.crash(host)
-    absence = (host.number, height + options.keptBlocks + Self.surplus, simulation.now + Self.absenceMax)
+    absence = (host.number, height + options.keptBlocks + Self.surplus)
   }
 }

@@ -53,6 +53,7 @@ extension SimulationOptions {
     }
     options.upgrade = plan
     if random.below(3) == 0 { options.stateSync = StateSyncOptions(&random) }
+    options.hasOracle = options.isKnownToModel && options.stateSync == nil
     return options
   }
 
@@ -65,7 +66,7 @@ extension SimulationOptions {
     options.family = family
     options.heartbeat = random.between(100, 300) * Duration64.millisecond
     options.faultPhase = random.between(20, 45) * Duration64.second
-    options.faultEvery = random.between(3_000, 15_000) * Duration64.millisecond
+    options.faultEvery = random.between(5_000, 25_000) * Duration64.millisecond
     options.network.draw(&random)
     options.network.loss /= 4
     options.disk.draw(&random)
