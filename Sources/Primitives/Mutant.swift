@@ -30,6 +30,8 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case voidBlockNotFinalized, lateVotersCounted, backdatedFallbackAtOnce
   // Bounds and answers to clients.
   case blockSizeUnchecked, resealedTransactionRefused
+  // State sync.
+  case renumberedCommitteeUnknown, stalledChainNotCut
   // Share repair.
   case repairedShareUnchecked
   // Epochs and key succession.

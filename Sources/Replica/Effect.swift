@@ -68,7 +68,8 @@ public enum Effect: Sendable {
   case loadBlocks(for: ValidatorIndex, from: Height)
   /// S2: cut the state after the ledger's newest block, which has this manifest, into a checkpoint, in place of the oldest
   /// of two. The next commit waits only until a view of the ledger was taken.
-  indirect case makeCheckpoint(StateManifest)
+  /// SYNC-2: without a manifest the host makes it of the ledger's records.
+  indirect case makeCheckpoint(StateManifest?)
   /// Read a part of a checkpoint that is served, or the newest one, and answer with `.stateLoaded`.
   indirect case loadState(for: ValidatorIndex, StateQuery)
   /// S4: keep a part of the state that is fetched, and answer with `.stateKept`. `Checkpoint.place` begins another state

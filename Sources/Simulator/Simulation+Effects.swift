@@ -74,7 +74,7 @@ extension Simulation {
     schedule(.restart(host.number), after: faultRandom.between(100, 5_000) * Duration64.millisecond)
   }
 
-  private func makeCheckpoint(_ manifest: StateManifest, _ host: SimulatedHost) {
+  private func makeCheckpoint(_ manifest: StateManifest?, _ host: SimulatedHost) {
     let archive = InMemoryArchive()
     do throws(StoreError) {
       host.shelf.add(try Checkpoint(of: host.store, manifest: manifest, into: archive) {}, in: archive)

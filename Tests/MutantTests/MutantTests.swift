@@ -19,6 +19,8 @@ enum Help: Sendable {
   case adversary(AdversaryKind)
   /// Journals are lost, rewritten all the time, or there are many reads.
   case lostJournals, smallJournals, reads
+  /// Honest validators without a group key prune their ledgers.
+  case prunedWithoutKey
 
   func apply(to options: inout SimulationOptions) {
     switch self {
@@ -32,6 +34,10 @@ enum Help: Sendable {
       options.journalBytesMax = 1 << 10
       options.faults = [.crashAll, .stall]
       options.faultEvery = 300 * Duration64.millisecond
+    case .prunedWithoutKey:
+      (options.epochBlocks, options.joiners, options.changeEvery) = (0, 0, 0)
+      (options.adversaries, options.hasOracle, options.stateSync) = ([], false, StateSyncOptions())
+      options.faultPhase = 12 * Duration64.second
     case .reads:
       options.load.reads = 20_000
       options.adversaries = []
@@ -46,6 +52,7 @@ enum Arena: Sendable {
   case strained(Help), resharing
   /// A network of version 1 that is upgraded.
   case upgrade(Help)
+  case stateSync(Help)
   case market
 
   var unhelped: Arena {
@@ -53,6 +60,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
+    case .stateSync: .stateSync(.none)
     case .resharing, .market: self
     }
   }
@@ -71,6 +79,7 @@ enum Arena: Sendable {
     case .network(let help): return violation(.storm(seed: seed), help)
     case .strained(let help): return violation(.strained(seed: seed, duration: Duration64.minute), help)
     case .resharing: return violation(.resharing(seed: seed, duration: Duration64.minute), .none)
+    case .stateSync(let help): return violation(.stateSync(seed: seed), help)
     case .upgrade(let help): return violation(.upgrade(seed: seed), help)
     case .market:
       var run = Differential(seed: seed)
@@ -95,6 +104,8 @@ extension Mutant {
     case .readViewUnproven: .strained(.adversary(.readLiar))
     case .blocksUnproven: .strained(.adversary(.chainForger))
     case .seedNotRenewed: .resharing
+    case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)
+    case .stalledChainNotCut: .stateSync(.prunedWithoutKey)
     case .prematureActionAccepted: .upgrade(.none)
     case .blockSizeUnchecked: .network(.adversary(.blockStuffer))
     case .resealedTransactionRefused: .upgrade(.none)

@@ -87,7 +87,7 @@ final class StateKeeper: @unchecked Sendable {
 
   /// S2: of the state after the block at `height`, with which the ledger ends. `writer`: where commits run, one after the
   /// other; the next one waits until this has its view of the ledger.
-  func cut(_ manifest: StateManifest, at height: Height, before writer: NIOThreadPool) {
+  func cut(_ manifest: StateManifest?, at height: Height, before writer: NIOThreadPool) {
     let path = ledger + "/checkpoint.new"
     let needed = UInt64(max(0, FileAccess.size(of: store.path))) + DiskSpace.wanted
     // The writer would wait for the slow thread.

@@ -47,11 +47,19 @@ public struct Checkpoint: Sendable, WireCodable {
     guard votes.kind == .state, votes.block == block, votes.stateRoot == root else {
       return "the votes of a checkpoint are for another block or state"
     }
-    if votes.epoch == committee.epoch {
-      return votes.verify(committee: committee, scheme: scheme) ? nil : "a checkpoint without the votes of a quorum"
+    if let voters = voters(knowing: committee) {
+      return votes.verify(committee: voters, scheme: scheme) ? nil : "a checkpoint without the votes of a quorum"
     }
     return isSigned(by: groupKey, chain: committee.chain)
       ? nil : "a checkpoint that neither a known committee nor the group signed"
+  }
+
+  /// SYNC-1: the committee that voted, if it is `known` or a later one with the same keys, as after an upgrade.
+  func voters(knowing known: Committee) -> Committee? {
+    guard votes.epoch > known.epoch else { return votes.epoch == known.epoch ? known : nil }
+    // Votes on a state are signed alike in all versions (VER-5).
+    let later: Committee = Committee(chain: known.chain, epoch: votes.epoch, keys: known.keys)
+    return later.setHash == proposal.header.validatorSetHash && !Mutant.has(.renumberedCommitteeUnknown) ? later : nil
   }
 
   /// Whether `group` is what this key signed for this state.

@@ -1,6 +1,7 @@
 // What a node does for others who begin with a state: rule S2.
 
 import Clearing
+import Consensus
 import Ledger
 import Primitives
 
@@ -28,9 +29,29 @@ extension Replica {
     effects.append(.makeCheckpoint(making.manifest))
   }
 
+  /// Somebody has asked for the newest checkpoint, and the host has answered with `offer`. Cuts or requests another one where
+  /// the schedule of S2 would leave that node without a usable state.
+  private mutating func renewCheckpoint(after offer: [UInt8]?, at now: Instant, into effects: inout [Effect]) {
+    // SYNC-3
+    if let offer, let made = sync.made, now - made.at >= Checkpoint.signaturePatience,
+      certifier.highestCertified > made.height, !Checkpoint.hasGroupCertificate(offer)
+    {
+      sync.made = nil
+    }
+    // SYNC-2. The genesis has no state certificate, so no checkpoint either.
+    guard sync.isWanted, committing == committed, now - commitBegan >= Checkpoint.stallMin, !isBehind,
+      blocks.values.contains(where: { $0.header.height == committed && $0.stateCertificate != nil }),
+      !Mutant.has(.stalledChainNotCut)
+    else { return }
+    (sync.made, sync.isWanted) = ((committed, now), false)
+    // The state tree may be ahead of the ledger, and final blocks cannot be undone.
+    effects.append(.makeCheckpoint(nil))
+  }
+
   mutating func loaded(
     _ bytes: [UInt8]?, _ query: StateQuery, for peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
   ) {
+    if query == .newest { renewCheckpoint(after: bytes, at: now, into: &effects) }
     if isObserver(peer) {
       guard audience.loadedState(peer, bytes: bytes?.count ?? 0) else { return }
     } else if requests.indices.contains(Int(peer)) {

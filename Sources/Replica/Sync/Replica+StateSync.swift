@@ -138,7 +138,7 @@ extension Replica {
       best.isShared == isShared ? checkpoint.height > best.checkpoint.height : isShared
     }
     if isBetter ?? true, checkpoint.height > finalHeight, checkpoint.height + Checkpoint.age > networkHeight {
-      if checkpoint.votes.epoch != committee.epoch {
+      if checkpoint.voters(knowing: committee) == nil {
         if trustedKey == nil { sync.search?.ofOthers.insert(peer) }
         // The group may not have signed it yet.
         guard trustedKey != nil, checkpoint.group != nil else { return }
