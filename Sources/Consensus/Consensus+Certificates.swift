@@ -149,6 +149,8 @@ extension Consensus {
     workSince = hasWork ? now.monotonic : nil
     wantProposalSent = nil
     clockWait = nil
+    graceSince = nil
+    branchAwaited = nil
     resend = Resend()
     progressAt = now.monotonic
     statistics.viewsEntered += 1

@@ -34,6 +34,7 @@ extension Consensus {
         waitForClock(timestamp, now)
         continue
       }
+      guard isFallbackDue(for: block, in: state, now) else { continue }
       cast(.fallback, in: view, for: hash, now, &effects)
     }
   }

@@ -73,6 +73,9 @@ extension Consensus {
     let keep = header.view.subtracting(ConsensusLimits.viewsRetained) ?? 0
     for old in views.prune(below: keep) { viewOf[old] = nil }
     fetches.removeAll { $0.view <= header.view }
+    lastBlocks.removeAll { $0.view < header.view }
+    // C15: a vote may have waited for this root.
+    if branchAwaited != nil { markDirty(view) }
   }
 
   /// The host executed a block.

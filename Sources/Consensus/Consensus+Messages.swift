@@ -177,7 +177,10 @@ extension Consensus {
     self.record(vote)
     if vote.kind.carriesRoot, peer == vote.voter { effects.append(.stateVote(vote, isCounted: true)) }
     peers[Int(vote.voter)].note(vote)
-    if vote.kind == .first { measure(vote, now) }
+    if Mutant.has(.lateVotersCounted), vote.kind == .first, let block = vote.block, let received = held(block)?.received
+    {
+      delay.add(now.monotonic - received.monotonic, leader: committee.leader(of: vote.view))
+    }
     // C4: the voter must have the header.
     if let block = vote.block, held(block)?.$header == nil {
       want(block, vote.view, content: false, from: peer)
@@ -203,11 +206,5 @@ extension Consensus {
   private mutating func noteActivity(_ peer: ValidatorIndex, _ view: View) {
     let place = Int(peer)
     peers[place].activeView = max(peers[place].activeView, min(view, self.view + 1))
-  }
-
-  /// D: how long after the proposal this vote came.
-  private mutating func measure(_ vote: Vote, _ now: Moment) {
-    guard vote.view + 1 >= view, let block = vote.block, let received = held(block)?.received else { return }
-    delay.add(now.monotonic - received.monotonic)
   }
 }

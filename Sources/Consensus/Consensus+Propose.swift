@@ -72,7 +72,7 @@ extension Consensus {
     }
     let height = parentHeader.height + 1
     // C15: leaders stop while executed state lags order; asked again when more is executed.
-    guard executedHeight < height, executedHeight + ConsensusLimits.executionLag >= height else { return }
+    guard executedHeight < height, mayName(executedHeight, over: parent, at: height) else { return }
     let header = Header(
       epoch: committee.epoch, view: view, height: height, parentHash: parent, parentView: parentHeader.view,
       cutHash: Proposal.hash(ofCut: cut), executedHeight: executedHeight, executedRoot: executedRoot,

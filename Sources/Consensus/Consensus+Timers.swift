@@ -3,46 +3,6 @@
 
 import Primitives
 
-/// D: 1.5 x the 95th percentile of vote arrival after receipt of the proposal, within bounds.
-struct DelayEstimate: Sendable {
-  private static let samplesMax = 128
-  private static let samplesMin = 8
-  private let minimum: Instant
-  private let maximum: Instant
-  private var samples: [Instant] = []
-  private var next = 0
-  private var base: Instant
-
-  init(settings: ConsensusSettings) {
-    minimum = settings.delayMin
-    maximum = settings.delayMax
-    base = settings.delayInitial
-  }
-
-  mutating func add(_ sample: Instant) {
-    let sample = min(max(sample, 0), maximum)
-    if samples.count < Self.samplesMax { samples.append(sample) } else { samples[next] = sample }
-    next = (next + 1) % Self.samplesMax
-    guard samples.count >= Self.samplesMin, next % Self.samplesMin == 0 else { return }
-    let sorted = samples.sorted()
-    let percentile = sorted[(sorted.count - 1) * 95 / 100]
-    base = min(max(percentile * 3 / 2, minimum), maximum)
-  }
-
-  /// Views without finality after which D goes beyond eight times what was measured.
-  static let patience: UInt64 = 24
-
-  /// x 1.5 for each consecutive view that did not become final, up to 8 x. Where `patience` such views have not been enough, messages
-  /// may take longer than they ever did, and nobody measures that as long as proposals come too late: on to 8 x the maximum.
-  func current(nonFinalViews: UInt64) -> Instant {
-    var delay = base
-    for _ in 0..<min(nonFinalViews, 6) { delay = delay * 3 / 2 }
-    delay = min(delay, base * 8)
-    for _ in 0..<min(nonFinalViews.subtracting(Self.patience) ?? 0, 16) { delay = delay * 3 / 2 }
-    return min(delay, maximum * 8)
-  }
-}
-
 /// tCert: when to send the own votes of the current view again, at growing intervals.
 struct Resend: Sendable {
   var at: Instant?
@@ -99,6 +59,7 @@ extension Consensus {
       resendVotes(of: view, &effects)
       wantMissingHeaders(of: view)
     }
+    resendLastBlockVotes(now, &effects)
     if statusAt <= time { sendStatus(now, &effects) }
     if time - progressAt >= standstillPatience, standstillAt <= time { standstill(now, &effects) }
   }
@@ -116,6 +77,7 @@ extension Consensus {
       if committee.leader(of: view) == index, heartbeat > time { next = min(next, heartbeat) }
     }
     next = min(next, min(resend.at ?? .max, min(clockWait ?? .max, nextFetch ?? .max)))
+    next = min(next, lastBlockResend.at ?? .max)
     next = min(next, max(standstillAt, progressAt + standstillPatience))
     next = max(next, time)
     guard next != timerAt else { return }

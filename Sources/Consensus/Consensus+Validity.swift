@@ -25,12 +25,19 @@ extension Consensus {
     guard isObjectivelyValid(header, parent: parent) else { return .invalid }
     guard block.$proposal != nil else { return .waiting }
     if block.verdict == .invalid { return .invalid }
+    // C15: a root beyond the lag is wrong unless the block is void, which only the execution of its branch tells.
+    guard mayName(header.executedHeight, over: header.parentHash, at: header.height) else {
+      let isKnown: Bool =
+        header.parentHash == head.hash || held(header.parentHash)?.root != nil
+        || lastBlock(atOrBelow: header.parentHash) != nil
+      return isKnown ? .invalid : awaitBranch(of: header)
+    }
     // C15: a vote for a root that others can refute could leave a view without any quorum, so an unknown one is waited
     // for like data: by own execution or by the certificate of that state.
     if let root = root(at: header.executedHeight, below: header.parentHash) {
       guard root == header.executedRoot || Mutant.has(.executedRootUnchecked) else { return .invalid }
     } else if header.executedHeight > rootsKnownFrom {
-      return .waiting
+      return awaitBranch(of: header)
     }
     // C3: the parent is notarised, and every view between is nullified.
     let isLinked = Mutant.has(.viewsBetweenUnchecked) || nullifications(from: header.parentView, to: header.view) != nil
@@ -39,7 +46,28 @@ extension Consensus {
       return .waiting
     }
     guard case .available(let omission)? = block.verdict else { return .waiting }
-    return omission || isLate(block) ? .objectionable : .ready
+    // ASYNC-10: a void block orders nothing, so it omits nothing.
+    let omits: Bool = omission && lastBlock(atOrBelow: header.parentHash) == nil
+    return omits || isLate(block, now) ? .objectionable : .ready
+  }
+
+  /// C15: a header names a state at most 16 heights below its own. ASYNC-10: a void block may name the last block's.
+  func mayName(_ executedHeight: Height, over parent: Digest, at height: Height) -> Bool {
+    if executedHeight + ConsensusLimits.executionLag >= height { return true }
+    guard let last = lastBlock(atOrBelow: parent) else { return false }
+    return last.allowsUnlimitedVoidBlocks && last.height == executedHeight
+  }
+
+  /// ASYNC-10: the host follows the highest notarised block, but a proposal may build on another one. A parent that C3 allows
+  /// descends from every final block (Lemma 3), so it can always be executed.
+  private mutating func awaitBranch(of header: Header) -> Readiness {
+    if branchAwaited == nil, header.view == view, isNotarized(header.parentHash),
+      nullifications(from: header.parentView, to: header.view) != nil,
+      held(header.parentHash)?.root == nil, lastBlock(atOrBelow: header.parentHash) == nil
+    {
+      branchAwaited = header.parentHash
+    }
+    return .waiting
   }
 
   private func isObjectivelyValid(_ header: Header, parent: Header) -> Bool {
@@ -53,19 +81,12 @@ extension Consensus {
     }
     // C14: time never runs backwards.
     guard header.timestamp > parent.timestamp || Mutant.has(.timestampUnchecked) else { return false }
-    // C15: state at most 16 heights behind.
     return header.executedHeight < header.height
-      && header.executedHeight + ConsensusLimits.executionLag >= header.height
-  }
-
-  /// C14: more than 2 s behind the clock when it came.
-  private func isLate(_ block: BlockState) -> Bool {
-    guard let timestamp = block.header?.header.timestamp, let received = block.received?.wall else { return false }
-    return (received.subtracting(timestamp) ?? .max) > settings.latenessMax
   }
 
   /// The root after `height` on the chain that ends in `hash`, computed here or certified; nil if neither.
   private func root(at height: Height, below hash: Digest) -> Digest? {
+    if let last = lastBlock(atOrBelow: hash), last.height == height { return last.stateRoot }
     var current = hash
     for _ in 0...ConsensusLimits.executionLag {
       if current == head.hash || current == lastFinal.hash { break }

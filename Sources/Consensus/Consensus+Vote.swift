@@ -54,13 +54,16 @@ extension Consensus {
 
   /// C5: Finalize after a first notarize and nothing else. C8: Attest for a block known to be final otherwise.
   mutating func castState(in view: View, _ now: Moment, _ effects: inout [Effect]) {
-    guard mayVote(in: view), !hasVotedOnState(in: view), let state = views[view] else { return }
+    guard mayVote(in: view) || mayAttestLastBlock(in: view), !hasVotedOnState(in: view), let state = views[view] else {
+      return
+    }
     for block in state.blocks where block.$notarization != nil || block.isFinal {
-      guard let root = block.root else { continue }
+      // ASYNC-10: a void block is never executed. Its Finalize counts for the order alone and has no share.
+      guard let root = block.root ?? orderOnlyRoot(for: block) else { continue }
       let own = own(in: view)
       guard own.$finalize == nil, own.$attest == nil else { return }
       let isPure = own.fallbacks.isEmpty || Mutant.has(.finalizeAfterFallback)
-      if own.first?.block == block.hash, isPure, block.$notarization != nil {
+      if own.first?.block == block.hash, isPure, block.$notarization != nil, mayVote(in: view) {
         cast(.finalize, in: view, for: block.hash, root: root, share: block.frostShare, now, &effects)
       } else if block.isFinal {
         cast(.attest, in: view, for: block.hash, root: root, share: block.frostShare, now, &effects)
@@ -73,7 +76,7 @@ extension Consensus {
     _ kind: VoteKind, in view: View, for block: Digest?, root: Digest = .zero, share: [UInt8] = [],
     _ now: Moment, _ effects: inout [Effect]
   ) {
-    guard let index, mayVote(in: view) else { return }
+    guard let index, mayVote(in: view) || kind == .attest && mayAttestLastBlock(in: view) else { return }
     let own = own(in: view)
     // C10: the callers have checked; a vote that gets here against the rule is a bug of ours, and is not cast.
     let allowed =

@@ -8,6 +8,7 @@
 //   C4 headers, evidence: +Messages   C5-C8 certificates: +Certificates, +Finality
 //   C9 fallback: +Fallback, VoteRules C11 standstill: +Status        C12 leaders: Committee
 //   C14, C15 validity: +Validity      amnesia, restart: +Recovery
+//   ASYNC-10 void blocks: +LastBlock  TUNE-5 D: DelayEstimate        TIME-1 old timestamps: +Backdating
 //
 // SAFETY, per view. If h is fast-final, at most p honest and f Byzantine validators first-voted otherwise. Each fallback
 // threshold of C9 is one above what those can muster (f+p without known equivocation, f+p-1 non-leaders with it), so no
@@ -55,6 +56,11 @@ public struct Consensus: Sendable {
   var finalRoots: [(height: Height, root: Digest)] = []
   /// Height of the ledger's head at the start: the states before it may be unknown for good, so they are not waited for.
   let rootsKnownFrom: Height
+  /// ASYNC-10: executed blocks that end the committee, and when the own state votes for them are sent again.
+  var lastBlocks: [LastBlock] = []
+  var lastBlockResend: Resend = Resend()
+  /// ASYNC-10: a notarised block that the host should execute, because a vote of the current view waits for a root on its branch.
+  public internal(set) var branchAwaited: Digest?
 
   var views: ViewTable
   /// View of every block held: for lookups only.
@@ -70,8 +76,10 @@ public struct Consensus: Sendable {
   var workSince: Instant?
   var wantProposalSent: (view: View, parent: Digest)?
   var resend = Resend()
-  /// Waiting for the clock to reach a header's timestamp (C14).
+  /// Waiting for the clock to reach a header's timestamp (C14), or for the end of a grace period (TIME-1).
   var clockWait: Instant?
+  /// TIME-1: when C9 first allowed a fallback to a late block of the current view.
+  var graceSince: Instant?
   /// Last moment at which anything advanced (C11).
   var progressAt: Instant = 0
   var standstillAt: Instant = 0
@@ -100,6 +108,7 @@ public struct Consensus: Sendable {
 
     var view: View { $header.value.view }
     var height: Height { $header.value.height }
+    var epoch: Epoch { $header.value.epoch }
   }
 
   public init(
@@ -122,7 +131,7 @@ public struct Consensus: Sendable {
     finalRoots = [(proposal.header.height, recovered.genesisRoot)]
     rootsKnownFrom = proposal.header.height
     views = ViewTable(validators: committee.n)
-    delay = DelayEstimate(settings: settings)
+    delay = DelayEstimate(settings: settings, rules: committee.rules, own: index)
     peers = [PeerState](repeating: PeerState(budget: settings.answerBytesPerSecond), count: committee.n)
     if let certificate = recovered.head?.certificate {
       entry = certificate
@@ -148,6 +157,8 @@ public struct Consensus: Sendable {
         frostPlan: plan, now, &effects)
     case .verdict(let block, let verdict): take(verdict, on: block)
     case .executed(let block, let root, let share): executed(block, root, share, &effects)
+    case .lastBlock(let proposal, let root, let isFinal, let rules):
+      noteLastBlock(proposal, root: root, isFinal: isFinal, rules: rules, now)
     case .finalRoot(let height, let root):
       note(root: root, at: height)
       markDirty(from: head.view)
@@ -177,7 +188,9 @@ public struct Consensus: Sendable {
   /// What the rules say about one view.
   private mutating func evaluate(_ view: View, _ now: Moment, _ effects: inout [Effect]) {
     guard view > head.view, views.place(of: view) != nil else { return }
+    if view == self.view { branchAwaited = nil }
     tellHost(of: view, &effects)
+    measureDelay(in: view, now)
     formCertificates(in: view, now, &effects)
     guard view > head.view else { return }
     castFirst(in: view, now, &effects)

@@ -26,6 +26,8 @@ public struct ConsensusSettings: Sendable {
   public var skip: UInt64 = 8
   /// C14: a header this far behind the clock is not voted for first.
   public var latenessMax: Timestamp = 2 * Duration64.second
+  /// TIME-1: the least time that a fallback to a late block waits.
+  public var graceMin: Instant = 500 * Duration64.millisecond
   public var statusInterval: Instant = Duration64.second
   /// C11: the least time without progress that counts as standstill.
   public var standstillMin: Instant = 2 * Duration64.second
@@ -112,6 +114,9 @@ extension Consensus {
     /// The block and all its ancestors were executed. `frostShare`: this node's share of the signature on the state
     /// after it, for its Finalize or Attest; empty where it has none.
     indirect case executed(block: Digest, stateRoot: Digest, frostShare: [UInt8] = [])
+    /// This block ends the committee (E1): said after `.executed`, and again when the host knows it to be final. `rulesAfter`
+    /// are those in force once it is executed.
+    indirect case lastBlock(Proposal, stateRoot: Digest, isFinal: Bool, rulesAfter: ProtocolRules)
     /// The state after the final block of this height, from execution or the ledger: for blocks that came through
     /// catch-up or before a restart, which headers may still name (C15).
     case finalRoot(height: Height, stateRoot: Digest)

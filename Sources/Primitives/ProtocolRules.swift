@@ -31,11 +31,9 @@ public let newestProtocolVersion: ProtocolVersion = 2
   /// VER-5: what Finalize and Attest votes begin with. Proofs contain these votes, so released verifiers depend on it.
   public var stateVoteDomain: String { "novation/vote/v1" }
 
-  /// ASYNC-10: blocks above a committee's last one get Finalize votes that count for order only.
-  @inlinable public var finalizesVoidBlocks: Bool { includes(2) }
-
-  /// TIME-1: the fallback vote for a backdated block waits.
-  @inlinable public var delaysBackdatedFallback: Bool { includes(2) }
+  /// ASYNC-10: void blocks order nothing and may name the last block's root at any distance. Read from the rules in force after
+  /// that block, so it covers the block that activates version 2.
+  @inlinable public var voidBlocksAreUnlimited: Bool { includes(2) }
 
   // MARK: Dissemination
 

@@ -117,6 +117,7 @@ extension Replica {
   /// stays open and is answered when execution has caught up.
   mutating func propose(in view: View, over parent: Digest, at now: Moment) {
     proposalWanted = (view, parent)
+    insertAncestors(through: parent)
     answerProposal(at: now)
   }
 
@@ -126,13 +127,15 @@ extension Replica {
       proposalWanted = nil
       return
     }
-    guard let (height, root) = executedAncestor(of: parent) else { return }
+    // ASYNC-10: a void block repeats its parent's cut and plans no signature.
+    let last: LastBlock? = consensus.lastBlock(atOrBelow: parent).flatMap { $0.allowsUnlimitedVoidBlocks ? $0 : nil }
+    guard let (height, root) = executedAncestor(of: parent) ?? last.map({ ($0.height, $0.stateRoot) }) else { return }
     proposalWanted = nil
-    let cut = lanes.cut(over: parentBlock.cut)
+    let cut = last == nil ? lanes.cut(over: parentBlock.cut) : parentBlock.cut.repeated
     stepConsensus(
       .proposalContent(
         view: view, parent: parent, cut: cut.wireBytes, executedHeight: height, executedRoot: root,
-        historyRoot: parentBlock.history.root, frostPlan: signingPlan(for: view)), at: now)
+        historyRoot: parentBlock.history.root, frostPlan: last == nil ? signingPlan(for: view) : []), at: now)
   }
 
   /// C15: the state that a child of `hash` names. The last certified one, which every voter can check without executing
@@ -206,9 +209,12 @@ extension Replica {
   /// needs it asks again when the parent has come.
   mutating func insert(_ hash: Digest, _ proposal: Proposal, batches: [HeldBatch]? = nil) -> Bool {
     if blocks[hash] != nil { return true }
+    // What is this far ahead of the ledger is fetched when the ledger has caught up. ASYNC-10: a ledger that has every certified
+    // state cannot catch up, and the next certificate needs this block.
+    let isFar: Bool = proposal.header.height > committed.saturatingAdding(Height(4 * settings.uncommittedMax))
+    if isFar, max(committing, consensus.lastStateFinalHeight) > committed { return true }
+    insertAncestors(through: proposal.header.parentHash)
     guard let parent = blocks[proposal.header.parentHash] else { return true }
-    // What is this far ahead of the ledger is fetched when the ledger has caught up.
-    guard proposal.header.height <= committed.saturatingAdding(Height(4 * settings.uncommittedMax)) else { return true }
     // Else a made-up height would keep the block from being forgotten.
     guard proposal.header.height == parent.header.height + 1 else { return false }
     guard let cut = LaneCut(canonical: proposal.cut) else { return false }
@@ -218,6 +224,20 @@ extension Replica {
       hash: hash, proposal: proposal, cut: cut, history: history, batches: batches, executed: nil, certificate: nil,
       stateCertificate: nil)
     return true
+  }
+
+  /// ASYNC-10: consensus announces a block once. Those that were left out while the ledger was behind are taken from it again.
+  private mutating func insertAncestors(through hash: Digest) {
+    var missing: [(hash: Digest, proposal: Proposal)] = []
+    var current: Digest = hash
+    while blocks.index(forKey: current) == nil {
+      guard let proposal = consensus.proposal(current), proposal.header.height > committed else { return }
+      missing.append((current, proposal))
+      current = proposal.header.parentHash
+    }
+    for (hash, proposal) in missing.reversed() {
+      guard insert(hash, proposal), blocks.index(forKey: hash) != nil else { return }
+    }
   }
 
   /// C1, C13: tells consensus whether there is something to order that the next parent's cut lacks, or a read that
@@ -232,7 +252,7 @@ extension Replica {
     // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
     let reached = committee.quorum == 1 ? consensus.lastFinalView : finalView
     let wanted = reads.viewWanted.map { $0 > reached } ?? false
-    let work = lacking || wanted
+    let work = consensus.isHandOverBlockDue(over: parent) ?? (lacking || wanted)
     if work != workTold {
       workTold = work
       stepConsensus(.work(work), at: now)

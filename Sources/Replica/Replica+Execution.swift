@@ -74,10 +74,11 @@ extension Replica {
 
   /// Executes towards `target` as far as data and signatures are there, after undoing what is not on its chain.
   mutating func execute(at now: Moment, into effects: inout [Effect]) {
-    if target == speculative.last ?? finalTip.hash { return }
+    let goal: Digest = branchAwaited ?? target
+    if goal == speculative.last ?? finalTip.hash { return }
     if hasReaders, speculative.isEmpty || journalWanted != nil { return }
     var path: [Digest] = []
-    var current = target
+    var current = goal
     while current != finalTip.hash {
       guard let block = blocks[current] else { return }
       path.append(current)
@@ -87,8 +88,20 @@ extension Replica {
     let shared = zip(speculative, path).prefix { $0 == $1 }.count
     if shared < speculative.count { undo(downTo: shared) }
     for hash in path.dropFirst(shared) {
-      guard speculative.count < settings.uncommittedMax, executeOne(hash, at: now, into: &effects) else { return }
+      // ASYNC-10: it pauses only for final blocks that are about to be released. Without execution there is no Finalize.
+      let isFull: Bool =
+        speculative.count >= settings.uncommittedMax && speculative.first.flatMap { blocks[$0]?.certificate } != nil
+      guard !isFull, executeOne(hash, at: now, into: &effects) else { return }
     }
+  }
+
+  /// ASYNC-10: a block beside `target` without whose execution this node cannot vote or propose in the current view.
+  private var branchAwaited: Digest? {
+    let own: Digest? = proposalWanted.flatMap { $0.view == consensus.view ? $0.parent : nil }
+    guard let hash = consensus.branchAwaited ?? own, hash != target, !isAncestor(hash, of: target),
+      isAncestor(finalChain.last ?? finalTip.hash, of: hash)
+    else { return nil }
+    return hash
   }
 
   private mutating func executeOne(_ hash: Digest, at now: Moment, into effects: inout [Effect]) -> Bool {
@@ -152,10 +165,17 @@ extension Replica {
     }
     stepConsensus(
       .executed(block: hash, stateRoot: tree.root, frostShare: block.share?.bytes ?? []), at: now)
+    tellIfLast(block, isFinal: false, at: now)
     sendLateShare(of: block, into: &effects)
     certify(hash, into: &effects)
     if proposalWanted != nil { answerProposal(at: now) }
     return true
+  }
+
+  /// ASYNC-10. Nothing is executed above a last block, so the engine's rules are those in force after it.
+  private mutating func tellIfLast(_ block: Block, isFinal: Bool, at now: Moment) {
+    guard block.$executed?.value.endsCommittee == true, let root = block.executed?.stateRoot else { return }
+    stepConsensus(.lastBlock(block.proposal, stateRoot: root, isFinal: isFinal, rulesAfter: clearing.rules), at: now)
   }
 
   public var hasSpeculation: Bool { !speculative.isEmpty }
@@ -196,6 +216,7 @@ extension Replica {
       rejoin(at: block.header.height, now, into: &effects)
       prosecute(at: block.header.height, now)
       stepConsensus(.finalRoot(height: block.header.height, stateRoot: executed.stateRoot), at: now)
+      tellIfLast(block, isFinal: true, at: now)
       stepLanes(.ordered(block.cut), at: now)
       var bytes = 0
       for held in block.batches ?? [] {

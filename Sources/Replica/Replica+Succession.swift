@@ -137,8 +137,11 @@ extension Replica {
     let place = isEarlier ? nil : keys.firstIndex(of: signer.publicKey)
     index = place.map { ValidatorIndex(truncatingIfNeeded: $0) }
     isForgetful = index == nil && (mayForget || remembered.saysAmnesiac)
+    // TUNE-5: the network is much the same as before.
+    var timers: ConsensusSettings = settings.consensus
+    timers.delayInitial = consensus.measuredDelay
     consensus = Consensus(
-      committee: committee, index: index, signer: signer, scheme: scheme, settings: settings.consensus,
+      committee: committee, index: index, signer: signer, scheme: scheme, settings: timers,
       recovered: Recovered(
         entries: remembered.consensus, amnesiac: mayForget,
         head: RecoveredHead(proposal: last.proposal, certificate: nil), genesisRoot: executed.stateRoot),

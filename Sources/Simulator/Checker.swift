@@ -195,7 +195,7 @@ struct Checker {
     requireWritten(vote, by: host, simulation)
     guard vote.view >= prunedBelow else { return }
     if vote.view <= host.forgotten {
-      if host.admitsLoss, (vote.epoch, vote.view) <= host.latestForgotten {
+      if host.admitsLoss, (vote.epoch, vote.view) <= host.latestForgotten, !attestsLastBlock(vote, host) {
         simulation.violate(
           "amnesia: no vote where one may be forgotten", "validator \(vote.voter) in view \(vote.view)")
       }
@@ -232,6 +232,12 @@ struct Checker {
       known.attest = vote
     }
     ballots[slot] = known
+  }
+
+  /// ASYNC-10: the one vote that is allowed below the vote floor.
+  private func attestsLastBlock(_ vote: Vote, _ host: SimulatedHost) -> Bool {
+    guard vote.kind == .attest, let block = vote.block else { return false }
+    return host.epoch > vote.epoch || host.process?.replica.consensus.lastBlock(atOrBelow: block)?.hash == block
   }
 
   /// Durable before sending: nothing leaves a node, and nothing is shown as final there, before its own votes in it are on its
