@@ -1,0 +1,168 @@
+// Attacks on the rules of docs/spec/liveness.md. Those rules promise something only while the network is synchronous, so each
+// scenario runs on a calm network and adds its own checks to those of `Checker`.
+
+import Clearing
+import Consensus
+import Primitives
+import Replica
+import Sodium
+import Threshold
+
+public enum LivenessScenario: CaseIterable, Sendable {
+  /// ASYNC-10: two of seven validators stop, and the network keeps a committee's last block and up to 19 more from finality.
+  case deadEnd
+  /// TUNE-5: f validators vote late.
+  case lateVoters
+  /// TIME-1: f leaders backdate their blocks.
+  case backdating
+
+  /// The seed chooses the committee's size or the length of the dead end. No violation is what is expected.
+  public func run(seed: UInt64) -> SimulationReport {
+    let simulation: Simulation = Simulation(options(seed: seed))
+    switch self {
+    case .deadEnd: DeadEnd(simulation, length: 1 + seed % 20).run()
+    case .lateVoters: watchDelay(simulation)
+    case .backdating: watchTimestamps(simulation)
+    }
+    return simulation.finish()
+  }
+
+  private func options(seed: UInt64) -> SimulationOptions {
+    let validators: Int = self == .deadEnd ? 7 : 4 + Int(seed % 6)
+    var options: SimulationOptions = .calm(seed: seed, validators: validators)
+    options.network.latencyMean = Duration64.millisecond / 2
+    options.network.isOrdered = false
+    options.clock.skew = Duration64.millisecond
+    (options.load.rate, options.load.reads, options.load.oracleEvery) = (0, 0, 0)
+    switch self {
+    case .deadEnd: (options.joiners, options.epochBlocks, options.heartbeat) = (1, 64, 20 * Duration64.millisecond)
+    case .lateVoters: break
+    // A parent must be more than 2 s old for its child to be late.
+    case .backdating: options.heartbeat = 3 * Duration64.second
+    }
+    return options
+  }
+
+  /// Makes f validators faulty.
+  private func corrupt(_ simulation: Simulation, as make: (AdversaryTools) -> any Adversary) {
+    for host in (0..<simulation.options.f).map({ simulation.hosts[2 * $0 + 1] }) {
+      host.adversary = make(
+        AdversaryTools(
+          index: host.identity, committee: simulation.committee, signer: host.signer,
+          random: SeededRandom(seed: simulation.options.seed)))
+    }
+  }
+
+  /// Once every leader has had three turns, D is within ten times the links' latency at every honest node.
+  private func watchDelay(_ simulation: Simulation) {
+    let bound: Instant = 10 * simulation.options.network.latencyMin
+    corrupt(simulation) { _ in LateVoter() }
+    simulation.begin()
+    for second in stride(from: 3 * simulation.options.validators, through: 60, by: 1) {
+      simulation.advance(until: Instant(second) * Duration64.second)
+      for host in simulation.honest {
+        guard let delay = host.process?.replica.consensus.measuredDelay, delay > bound else { continue }
+        return simulation.violate("TUNE-5: faulty validators do not inflate D", "node \(host.number): \(delay) ns")
+      }
+    }
+  }
+
+  /// A block is notarised within milliseconds here, so one that is more than 2 s old by then was backdated.
+  private func watchTimestamps(_ simulation: Simulation) {
+    corrupt(simulation) { BackdatingLeader($0) }
+    var seen: Set<Digest> = []
+    simulation.isBlocked = { [unowned simulation] from, _, message in
+      let host: SimulatedHost = simulation.hosts[from]
+      guard host.isHonest, case .consensus(.certificate(let certificate)) = message, let block = certificate.block,
+        seen.insert(block).inserted, let header = host.process?.replica.consensus.proposal(block)?.header
+      else { return false }
+      let age: Timestamp = host.clock.wall(at: simulation.now) - header.timestamp
+      if age > 2 * Duration64.second {
+        simulation.violate("TIME-1: no backdated block is notarised", "view \(header.view): \(age) ns old")
+      }
+      return false
+    }
+    simulation.begin()
+    simulation.advance(until: simulation.options.duration)
+  }
+}
+
+/// Adds a validator, and keeps the blocks around the hand-over from becoming final by their own votes.
+private struct DeadEnd {
+  private static let patience: Instant = 60 * Duration64.second
+  private let simulation: Simulation
+  private let length: Height
+
+  init(_ simulation: Simulation, length: Height) {
+    self.simulation = simulation
+    self.length = length
+  }
+
+  private var replica: Replica? { simulation.hosts[0].process?.replica }
+
+  private var hasSharesForSuccessors: Bool {
+    guard let schedule = replica?.keySchedule else { return false }
+    return schedule.successors != nil && schedule.pending != nil
+  }
+
+  func run() {
+    let hosts: [SimulatedHost] = simulation.hosts
+    let epoch: Height = simulation.options.epochBlocks
+    let joiner: Validator = Validator(name: "joiner", key: hosts[7].signer.publicKey, host: "joiner", port: 1)
+    simulation.begin()
+    guard reach("a group key", { replica?.groupKey != nil }) else { return }
+    order(.proposeChange(.add(joiner)), by: hosts[0])
+    guard reach("a proposed change", { replica?.clearing.changes.isEmpty == false }) else { return }
+    for host in hosts[1..<7] { order(.approveChange(1), by: host) }
+    guard reach("new shares", { hasSharesForSuccessors }) else { return }
+    let last: Height = (simulation.checker.height / epoch + 1) * epoch
+    for host in hosts[5...6] { simulation.crash(host) }
+    simulation.isBlocked = { [unowned simulation = simulation, length = length] from, to, message in
+      Self.check(message, from: simulation.hosts[from], simulation)
+      return Self.withholds(message, from: simulation.hosts[to], at: last..<last + length)
+    }
+    _ = reach("ASYNC-10: the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
+    guard simulation.report.violations.isEmpty, let block = simulation.checker.entry(at: last) else { return }
+    let facts: ViewFacts? = simulation.checker.facts[Checker.ViewKey(epoch: 0, view: block.view)]
+    if block.epoch != 0 || simulation.checker.entry(at: last + 1)?.epoch != 1 || facts?.isFinalByItself != false {
+      simulation.violate("the scenario meets a last block that is not final", "height \(last)")
+    }
+  }
+
+  /// One of the five remaining validators gets the proposal only after its first vote, so four at most send Finalize.
+  private static func withholds(_ message: PeerMessage, from host: SimulatedHost, at heights: Range<Height>) -> Bool {
+    guard case .consensus(.proposal(let proposal)) = message, heights.contains(proposal.header.height),
+      host.number == (proposal.header.leader == 0 ? 1 : 0)
+    else { return false }
+    return (host.process?.replica.consensus.highestVotedView ?? 0) < proposal.header.view
+  }
+
+  /// A vote for a void block counts for the order alone.
+  private static func check(_ message: PeerMessage, from host: SimulatedHost, _ simulation: Simulation) {
+    func isVoid(_ block: Digest?) -> Bool {
+      guard let block, let last = host.process?.replica.consensus.lastBlock(atOrBelow: block) else { return false }
+      return last.hash != block
+    }
+    switch message {
+    case .consensus(.vote(let vote)) where (vote.kind == .attest || !vote.frostShare.isEmpty) && isVoid(vote.block):
+      simulation.violate("ASYNC-10: a void block gets no Attest and no share", "view \(vote.view)")
+    case .consensus(.certificate(let certificate)) where certificate.kind == .state && isVoid(certificate.block):
+      simulation.violate("ASYNC-10: a void block has no state certificate", "view \(certificate.view)")
+    default: break
+    }
+  }
+
+  private func order(_ action: Action, by host: SimulatedHost) {
+    simulation.submit(simulation.transaction(by: host.signer, [action]), to: host)
+  }
+
+  /// Runs until `isReached`, which is asked every 10 ms. Not reaching it in time is a violation of `rule`.
+  private func reach(_ rule: String, _ isReached: () -> Bool) -> Bool {
+    let deadline: Instant = simulation.now + Self.patience
+    while simulation.report.violations.isEmpty, !isReached() {
+      if simulation.now >= deadline { simulation.violate(rule, "height \(simulation.checker.height)") }
+      simulation.advance(until: simulation.now + 10 * Duration64.millisecond)
+    }
+    return simulation.report.violations.isEmpty
+  }
+}
