@@ -27,7 +27,7 @@ extension Simulation {
     host.toldHeight = state.head?.proposal.header.height ?? 0
     host.toldHash = state.head?.proposal.header.hash(chain: chain) ?? chain
     var mixer = SeededRandom(seed: UInt64(host.number) << 32 | UInt64(host.life))
-    let kept = host.secrets.flatMap { ShareKeeper(contents: $0) } ?? ShareKeeper()
+    let kept = keptSecrets(of: host, activeKeys: state.system.finalKeys.active)
     var (settings, recovery) = (settings, state.recovery(journal: journal, amnesiac: amnesiac))
     settings.newestVersion = host.newestVersion
     stateSync?.prepare(host, &settings, &recovery)

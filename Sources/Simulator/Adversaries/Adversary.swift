@@ -17,6 +17,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case chainForger, laneForker, readLiar
   case versionForger, stateLiar
   case blockStuffer
+  case badRepairHelper
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -43,6 +44,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .silentSigner: SilentSigner()
     case .selectiveSigner: SelectiveSigner(tools)
     case .commitmentForger: CommitmentForger(tools)
+    case .badRepairHelper: BadRepairHelper(tools)
     case .badDealer: BadDealer(tools)
     case .falseComplainer: FalseComplainer(tools)
     case .staleDealer: StaleDealer(tools)
