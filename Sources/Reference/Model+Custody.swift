@@ -73,7 +73,8 @@ extension Model {
   /// O5, O6: from when and until when it may be paid.
   mutating func payable(_ amount: Amount, _ owner: AccountID) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
     guard let custody = genesis.custody else { return (state.timestamp, .max) }
-    guard amount >= custody.least else { throw Rejection(.tooSmall) }
+    let doublings = protocolRules.delaysWithdrawalsAcrossAccounts ? state.withdrawals.count / 10_000 : 0
+    guard amount >> doublings >= custody.least else { throw Rejection(.tooSmall) }
     let own = state.requests.values.filter { $0.owner == owner && $0.time / Self.day == state.timestamp / Self.day }
       .reduce(Int128(amount)) { $0 + $1.amount }
     guard own <= Int128(custody.accountDaily) else { throw Rejection(.dailyLimit) }

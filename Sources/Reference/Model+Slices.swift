@@ -44,7 +44,7 @@ extension Model {
     guard let best = state.best(id, against: side)?.price, let tick = state.instruments[id]?.tick else { return nil }
     let part = Int128(abs(held)) * Int128(rules.sliceShare) / Self.million
     let lots = wholeLots(max(1, part, Int128(rules.sliceAmount) / max(1, index / 1_000)), id, held)
-    let band = min(Int128(mark) * Int128(rules.bandOfMark), index * Int128(rules.bandOfIndex)) / Self.million
+    let band = min(Int128(mark) * Int128(rules.bandOfMark), openIndex(id) * Int128(rules.bandOfIndex)) / Self.million
     for away in [Int64(band), 0] {
       let limit =
         side == .buy
@@ -58,6 +58,11 @@ extension Model {
       return Slice(order: order, freed: freed, cost: max(1, Int128(loss) * Int128(lots)))
     }
     return nil
+  }
+
+  /// MARK-1: the part of the index that can still move the instrument.
+  private func openIndex(_ id: InstrumentID) -> Int128 {
+    Int128(index(underlying(id))) * (state.sources[id]?.expectation?.open ?? 1_000_000) / 1_000_000
   }
 
   /// So many lots of a position, up to whole lots of the instrument.
@@ -83,7 +88,7 @@ extension Model {
     // L5.
     let (rules, id) = (genesis.liquidation, order.instrument)
     let lots = Int128(order.quantity - order.remaining)
-    var fee = Int128(index(underlying(id))) * lots * Int128(rules.fee) / (1_000 * Self.million)
+    var fee = openIndex(id) * lots * Int128(rules.fee) / (1_000 * Self.million)
     if Terms(id)?.kind != .future {
       let premium = state.outcome.fills.reduce(Int128(0)) { $0 + Int128($1.price / 1_000) * Int128($1.quantity) }
       fee = min(fee, premium * Int128(rules.feeCap) / Self.million)

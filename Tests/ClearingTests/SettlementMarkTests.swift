@@ -141,6 +141,34 @@ import Testing
     #expect(view.after.margin == market.account(Market.bob)?.margin)
   }
 
+  @Test(arguments: [60, 10] as [Int64])
+  func `MARK-1: a what-if move from days before sees the same window as one from inside it`(left: Int64) throws {
+    func margin(from seconds: Int64) throws -> MarginView {
+      var question: WhatIf = WhatIf()
+      question.moves = [WhatIf.Move(underlying: 0, spot: -120_000, time: (seconds - left) * second)]
+      let market: Market = market(left: 1_900)
+      for gone in stride(from: 1_890 as Int64, through: seconds, by: -10) {
+        market.price(after: Market.friday - gone * second - market.time)
+      }
+      return try market.house.whatIf(AccountID(Market.alice), question).after.margin
+    }
+    let (far, near): (MarginView, MarginView) = (try margin(from: 4 * 86_400 - 1), try margin(from: 100))
+    #expect(far == near && far.equity > usd(21_000))
+  }
+
+  @Test func `MARK-1, L4, L5: a late slice costs the open share of its limit and its fee`() {
+    let market: Market = market(left: 91)
+    let spare: Amount = market.account(Market.alice)?.margin.excess ?? 0
+    #expect(market.act(Market.alice, .transfer(to: AccountID(Market.bob), amount: spare)).rejection == nil)
+    // Of 950 the fall takes 400, which leaves less than the maintenance margin.
+    market.price(92_000)
+    market.order(Market.carol, .buy, future, 1_000, at: 99_560)
+    for _ in 0..<3 { market.price(92_000) }
+    #expect(market.position(Market.alice, future) == 0)
+    // A twentieth of 0.5 % of the index.
+    #expect(market.house.funds().insurance == usd(23))
+  }
+
   @Test func `MARK-1: a restart and a rollback give the same marks and margin`() {
     let market: Market = market(left: 600)
     market.price(97_000)

@@ -1,7 +1,7 @@
 // OUTFLOW-1: withdrawals that do not wait share one allowance for the whole network.
 //
 // The engine cannot tell who is behind a key, and value moves between keys by any trade. A limit per owner therefore binds nobody
-// who opens more accounts. The shared allowance never refuses a withdrawal: one that does not fit waits like a large one.
+// who opens more accounts. The shared allowance itself refuses no withdrawal: one that does not fit waits like a large one.
 
 public import Ledger
 public import Primitives
@@ -36,6 +36,13 @@ public struct InstantOutflowRecord: TableRecord, Hashable {
 }
 
 extension ClearingHouse {
+  /// The least withdrawal doubles with each tenth of the places that is taken. Requests that wait can be cancelled and renewed
+  /// for ever, so at a fixed minimum a modest sum would keep every place occupied.
+  func leastWithdrawal(under custody: CustodyTerms) -> Int128 {
+    guard rules.delaysWithdrawalsAcrossAccounts else { return Int128(custody.least) }
+    return Int128(custody.least) << (10 * tables.withdrawals.count / Limits.maxPendingWithdrawals)
+  }
+
   /// Takes `amount` from the allowance if it fits. Otherwise nothing changes, and the withdrawal has to wait.
   mutating func takeInstantOutflow(_ amount: Amount, under custody: CustodyTerms) -> Bool {
     let wanted: Int128 = Int128(custody.largeFrom) * Int128(parameter(.instantOutflowPercent)) / 100

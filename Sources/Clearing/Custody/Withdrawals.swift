@@ -198,12 +198,12 @@ extension ClearingHouse {
     _ amount: Amount, of owner: AccountID
   ) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
     guard let custody = genesis.custody else { return (totals.timestamp, .max) }
-    guard amount >= custody.least else { throw Rejection(.tooSmall) }
+    guard Int128(amount) >= leastWithdrawal(under: custody) else { throw Rejection(.tooSmall) }
     // Both are at most 1e18.
     let own = outflow(owner).amount(on: today) + amount
     var waits = own >= custody.largeFrom && custody.delay > 0
     let all = waits ? 2 * amount : outflow(SystemAccount.withdrawals.id).amount(on: today) + amount
-    // OUTFLOW-1: what others withdraw can make a withdrawal wait, but never has it refused.
+    // OUTFLOW-1: the sums that others withdraw can make a withdrawal wait, but do not have it refused.
     let isShared: Bool = rules.delaysWithdrawalsAcrossAccounts && custody.delay > 0 && !waits
     guard own <= custody.accountDaily, (isShared ? amount : all) <= custody.networkDaily else {
       throw Rejection(.dailyLimit)

@@ -98,10 +98,16 @@ extension ClearingHouse {
     tables.instruments.read(slot: live.instruments[Int(number)].slot) { max(1, $0.lot) }
   }
 
+  /// MARK-1: the index, or its open share in the settlement window. A slice's cost must shrink with the margin that it frees.
+  private func openIndex(_ number: Int32) -> Price {
+    let index: Price = live.index[live.instruments[Int(number)].underlying]
+    return live.instruments[Int(number)].forecast?.open(index) ?? index
+  }
+
   private func band(_ number: Int32) -> Price {
     let rules = genesis.liquidation
     let mark = Int128((live.instruments[Int(number)].mark ?? 0) * Limits.pricePerLot)
-    let index = Int128(live.index[live.instruments[Int(number)].underlying])
+    let index = Int128(openIndex(number))
     let band = min(mark * Int128(rules.bandOfMark), index * Int128(rules.bandOfIndex)) / Self.million
     return Int64(clamping: band)
   }
@@ -136,7 +142,7 @@ extension ClearingHouse {
   /// L5: for the insurance fund; never more than the equity that there is.
   private mutating func chargeFee(_ account: Int32, _ number: Int32, lots: Quantity, premium: Int128) {
     let rules = genesis.liquidation
-    let index = Int128(live.index[live.instruments[Int(number)].underlying])
+    let index = Int128(openIndex(number))
     var fee = index * Int128(lots) * Int128(rules.fee) / (Self.million * Int128(Limits.lotsPerContract))
     if live.instruments[Int(number)].kind.isOption { fee = min(fee, premium * Int128(rules.feeCap) / Self.million) }
     fee = min(fee, Int128(max(0, requirement(account).equity)))

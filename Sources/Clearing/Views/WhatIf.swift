@@ -221,19 +221,35 @@ extension ClearingHouse {
     indexOrder(next, record)
   }
 
+  /// MARK-1: the present index counts towards the settlement price until the move. Adds as many of the rounds in between as rule 27
+  /// can tell apart, without a gap that it would cut at. Returns the round of the move.
+  private mutating func supposeRounds(repeating index: FeedRecord, of underlying: UnderlyingID, for time: Int64)
+    -> Round
+  {
+    let span: Timestamp = roundSpan
+    let passed: Round = min(Limits.settlementGap, Round((time + span - 1) / span))
+    guard rules.marksFollowSettlementMean, passed > 1 else { return index.round + passed }
+    for before in (1...min(passed - 1, Round(Limits.settlementRounds))).reversed() {
+      let round: Round = index.round + passed - before
+      let marketTime: Timestamp = index.marketTime + time - Int64(before) * span
+      tables.history.put(HistoryRecord(marketTime: marketTime, price: index.price), for: HistoryKey(underlying, round))
+      live.history[Int(underlying)].append(round)
+    }
+    return index.round + passed
+  }
+
   private mutating func suppose(_ move: WhatIf.Move) throws(WhatIfFault) {
     guard Int(move.underlying) < genesis.underlyings.count, WhatIf.spotRange.contains(move.spot),
       move.volatility.magnitude <= WhatIf.volatilityMax.magnitude, (0...WhatIf.timeMax).contains(move.time)
     else { throw .badMove(move.underlying) }
     for key in tables.feeds.sortedKeys() where key.underlying == move.underlying {
       guard var record = tables.feeds[key] else { continue }
+      if key.expiry == 0 { record.round = supposeRounds(repeating: record, of: key.underlying, for: move.time) }
       let price = Int128(record.price) * Int128(1_000_000 + move.spot) / 1_000_000
       record.price = min(Limits.maxPrice, max(Limits.pricePerLot, Int64(clamping: price)))
       if key.expiry == 0 { record.price = record.price / Limits.pricePerLot * Limits.pricePerLot }
       record.volatilities = record.volatilities.map { min(20_000_000, max(10_000, $0 + move.volatility)) }
       record.marketTime = record.marketTime.saturatingAdding(move.time)
-      // MARK-1: as the next round after that time, until which the present index counts towards the settlement price.
-      if key.expiry == 0 { record.round &+= UInt64((move.time + roundSpan - 1) / roundSpan) }
       tables.feeds.put(record, for: key)
       // As if it had been so for long.
       if tables.surfaces.contains(key) {
