@@ -34,29 +34,21 @@ public enum LivenessScenario: CaseIterable, Sendable {
     options.network.isOrdered = false
     options.clock.skew = Duration64.millisecond
     (options.load.rate, options.load.reads, options.load.oracleEvery) = (0, 0, 0)
+    let faulty: [Int] = (0..<options.f).map { 2 * $0 + 1 }
     switch self {
     case .deadEnd: (options.joiners, options.epochBlocks, options.heartbeat) = (1, 64, 20 * Duration64.millisecond)
-    case .lateVoters: break
-    // A parent must be more than 2 s old for its child to be late.
-    case .backdating: options.heartbeat = 3 * Duration64.second
+    case .lateVoters: options.adversaries = faulty.map { AdversaryAssignment(validator: $0, kind: .lateVoter) }
+    case .backdating:
+      options.adversaries = faulty.map { AdversaryAssignment(validator: $0, kind: .backdatingLeader) }
+      // A parent must be more than 2 s old for its child to be late.
+      options.heartbeat = 3 * Duration64.second
     }
     return options
-  }
-
-  /// Makes f validators faulty.
-  private func corrupt(_ simulation: Simulation, as make: (AdversaryTools) -> any Adversary) {
-    for host in (0..<simulation.options.f).map({ simulation.hosts[2 * $0 + 1] }) {
-      host.adversary = make(
-        AdversaryTools(
-          index: host.identity, committee: simulation.committee, signer: host.signer,
-          random: SeededRandom(seed: simulation.options.seed)))
-    }
   }
 
   /// Once every leader has had three turns, D is within ten times the links' latency at every honest node.
   private func watchDelay(_ simulation: Simulation) {
     let bound: Instant = 10 * simulation.options.network.latencyMin
-    corrupt(simulation) { _ in LateVoter() }
     simulation.begin()
     for second in stride(from: 3 * simulation.options.validators, through: 60, by: 1) {
       simulation.advance(until: Instant(second) * Duration64.second)
@@ -69,7 +61,6 @@ public enum LivenessScenario: CaseIterable, Sendable {
 
   /// A block is notarised within milliseconds here, so one that is more than 2 s old by then was backdated.
   private func watchTimestamps(_ simulation: Simulation) {
-    corrupt(simulation) { BackdatingLeader($0) }
     var seen: Set<Digest> = []
     simulation.isBlocked = { [unowned simulation] from, _, message in
       let host: SimulatedHost = simulation.hosts[from]

@@ -18,6 +18,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case versionForger, stateLiar
   case blockStuffer
   case badRepairHelper
+  case lateVoter, backdatingLeader
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -55,6 +56,8 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .blockStuffer: BlockStuffer(tools)
     case .versionForger: VersionForger(tools)
     case .stateLiar: StateLiar(tools)
+    case .lateVoter: LateVoter()
+    case .backdatingLeader: BackdatingLeader(tools)
     }
   }
 }
