@@ -1,0 +1,190 @@
+// Today's executable on the directories, backups, states and proofs that a released one wrote.
+
+import Clearing
+import Foundation
+import Primitives
+import Testing
+
+extension NetworkTests {
+  @Suite(.serialized) struct FrozenNodeTests {
+    /// One of the validators was killed during a key generation, and one observer began with a fetched state.
+    @Test(arguments: FrozenRelease.versions) func aNetworkGoesOnReplaysAndUpgrades(version: ProtocolVersion) throws {
+      let frozen: FrozenNetwork = try FrozenRelease(version).market
+      let network: RevivedNetwork = try RevivedNetwork(frozen)
+      defer { network.stop() }
+      try network.start(frozen.nodes)
+      for node in frozen.nodes {
+        #expect(try network.root(of: node, at: frozen.head(of: node).height) == frozen.head(of: node).stateRoot)
+      }
+      try network.expectNewCertificates()
+      try expectAnswers("live", of: network)
+      try expectMetrics(of: network)
+      try network.startFresh("fresh", identity: ("keys/sealed.key", "keys/sealed.password"))
+      try expectReplay(by: "fresh", of: network)
+      for next in (version...newestProtocolVersion).dropFirst() { try upgrade(network, to: next) }
+    }
+
+    @Test(arguments: FrozenRelease.versions) func aCustodiansNetworkGoesOnAndReplays(version: ProtocolVersion) throws {
+      let network: RevivedNetwork = try RevivedNetwork(FrozenRelease(version).custodian)
+      defer { network.stop() }
+      try network.start(["node0"])
+      try network.startFresh("fresh", identity: ("keys/frank.key", ""))
+      try expectReplay(by: "fresh", of: network)
+      try network.expectNewCertificates()
+    }
+
+    @Test(arguments: FrozenRelease.versions) func aResumedNetworkGoesOn(version: ProtocolVersion) throws {
+      let network: RevivedNetwork = try RevivedNetwork(FrozenRelease(version).resumed)
+      defer { network.stop() }
+      try network.start(["node0"])
+      try network.expectNewCertificates()
+    }
+
+    /// A validator without a quorum stays at its recorded state, so it has to answer what the release answered.
+    @Test(arguments: FrozenRelease.versions) func everyAnswerKeepsItsKeys(version: ProtocolVersion) throws {
+      let network: RevivedNetwork = try RevivedNetwork(FrozenRelease(version).market)
+      defer { network.stop() }
+      try network.start(["node0"])
+      try expectAnswers("state", of: network)
+      let events: JSON = network.frozen.json("answers/stream.json")
+      let topics: String = "blocks,trades,books,orders,marks,settlements,margin,liquidations"
+      let socket: Socket = try #require(Socket(unix: network.api("node0").socket))
+      socket.send("GET /v1/stream?topics=\(topics)&from=1 HTTP/1.0\r\n\r\n")
+      let end: Data = Data("id: \(network.frozen.head(of: "node0").height)".utf8)
+      let stream: [UInt8] = socket.receive(seconds: 60) { Data($0.suffix(70_000)).range(of: end) != nil }.bytes
+      let lines: [String] = stream.split(separator: 0x0a).map { String(decoding: $0, as: UTF8.self) }
+      #expect(!events.keys.isEmpty)
+      for name in events.keys {
+        // The last one of each name was recorded; the very last line may be cut off.
+        let data: JSON? = lines.indices.filter { lines[$0] == "event: " + name }.suffix(2).compactMap { place in
+          lines[place...].first { $0.hasPrefix("data: ") }.flatMap { JSON.parse(String($0.dropFirst(6))) }
+        }.last
+        #expect(keyPaths(events[name]).subtracting(keyPaths(data ?? .null)) == [], "\(name)")
+      }
+    }
+
+    @Test(arguments: FrozenRelease.versions) func doctorFindsNothing(version: ProtocolVersion) throws {
+      let frozen: FrozenNetwork = try FrozenRelease(version).market
+      for node in ["node0", "node1", "observer1"] {
+        let result: Program.Result = Program.run(["doctor", "--config", frozen.configuration(of: node), "--json"])
+        let findings: [JSON] = result.json["findings"].list
+        // This machine's clock may be before the recording.
+        let bad: [JSON] = findings.filter { $0["state"].text == "bad" && $0["check"].text != "clock" }
+        #expect(bad.isEmpty, result.summary)
+        #expect(findings.contains { $0["check"].text == "ledger" && $0["state"].text == "fine" }, result.summary)
+      }
+    }
+
+    /// The second backup shares its history with the first.
+    @Test(arguments: FrozenRelease.versions) func backupsAreRestored(version: ProtocolVersion) throws {
+      let frozen: FrozenNetwork = try FrozenRelease(version).market
+      let network: RevivedNetwork = try RevivedNetwork(frozen)
+      defer { network.stop() }
+      let backups: [String] = try frozen.names(in: "backups").filter { $0 != "history" }
+      try #require(backups.count == 2)
+      for (backup, node) in zip(backups, ["node1", "node2"]) {
+        try FileManager.default.removeItem(atPath: frozen.path(node + "/ledger"))
+        try frozen.ask([
+          "restore", "--config", frozen.configuration(of: node), "--from", frozen.path("backups/" + backup),
+        ])
+        try network.start([node])
+        let manifest: JSON = frozen.json("backups/\(backup)/backup.json")
+        #expect(try network.root(of: node, at: manifest["height"].integer) == manifest["stateRoot"].text)
+        #expect(try network.root(of: node, at: 1).count == 64)
+        network.stop()
+      }
+    }
+
+    @Test(arguments: FrozenRelease.versions) func anExportedStateIsResumed(version: ProtocolVersion) throws {
+      let frozen: FrozenNetwork = try FrozenRelease(version).market
+      let (state, resumed, head) = (frozen.path("state"), frozen.path("resumed.json"), frozen.head(of: "node0"))
+      let trust: [String] = ["--chain", frozen.recorded["chain"].text, "--config", frozen.configuration(of: "node0")]
+      #expect(try frozen.ask(["verify", state] + trust)["stateRoot"].text == head.stateRoot)
+      let network: RevivedNetwork = try RevivedNetwork(frozen)
+      defer { network.stop() }
+      try frozen.configure("node0", ["genesis": "\"../resumed.json\"", "peers": "[]"])
+      let key: String = frozen.recorded["nodes"]["node0"]["key"].text
+      for command in [
+        ["genesis", "resume", resumed, "--from", state, "--former", frozen.path("genesis.json")],
+        ["genesis", "add", resumed, "--validator", "node0", "--key", key, "--address", network.address(of: "node0")],
+        ["restore", "--config", frozen.configuration(of: "node0"), "--state", state],
+      ] {
+        let result: Program.Result = Program.run(command, home: frozen.directory)
+        try #require(result.code == 0, result.summary)
+      }
+      try network.start(["node0"])
+      #expect(try network.root(of: "node0", at: head.height + 3).count == 64)
+      let account: JSON = frozen.json("proofs/account.json")
+      let now: JSON = network.api("node0").get("/v1/accounts/\(account["account"].text)?consistency=local").json
+      #expect(
+        !account["delegations"].list.isEmpty && now["delegations"].list.count == account["delegations"].list.count)
+    }
+
+    @Test(arguments: FrozenRelease.versions) func proofsVerify(version: ProtocolVersion) throws {
+      let frozen: FrozenNetwork = try FrozenRelease(version).market
+      let proofs: [String] = try frozen.names(in: "proofs").map { frozen.path("proofs/" + $0) }
+      try #require(!proofs.isEmpty)
+      let otherKey: [String] = frozen.trust.dropLast() + [frozen.release.custodian.recorded["groupKey"].text]
+      for proof in proofs {
+        try frozen.ask(["verify", proof] + frozen.trust)
+        #expect(Program.run(["verify", proof] + otherKey).code == 1, "\(proof)")
+      }
+      let byVotes: [String] = ["--chain", frozen.recorded["chain"].text, "--genesis", frozen.path("genesis.json")]
+      try frozen.ask(["verify", frozen.path("proofs/votes.json")] + byVotes)
+    }
+
+    // MARK: Steps
+
+    /// The node has executed every recorded block: it has the first one, and the recorded root after the last.
+    private func expectReplay(by node: String, of network: RevivedNetwork) throws {
+      let head: (height: Int, stateRoot: String) = network.frozen.head(of: "node0")
+      #expect(try network.root(of: node, at: head.height) == head.stateRoot)
+      #expect(try network.root(of: node, at: 1).count == 64)
+    }
+
+    private func upgrade(_ network: RevivedNetwork, to version: ProtocolVersion) throws {
+      let activation: Int = try network.transfer() + 60
+      let proposal: Action = .proposeChange(.upgrade(Upgrade(version: version, from: Height(activation))))
+      try network.submit(proposal, keyFile: "node0/keys/identity.key")
+      let changes: [JSON] = network.api("node0").get("/v1/validators").json["changes"].list
+      let change: JSON = try #require(changes.first { $0["kind"].text == "upgrade" })
+      for node in ["node1", "node2"] {
+        try network.submit(.approveChange(ChangeID(change["id"].integer)), keyFile: node + "/keys/identity.key")
+      }
+      while try network.transfer() < activation {}
+      try network.expectNewCertificates()
+      for node in network.frozen.nodes { #expect(network.api(node).status["protocolVersion"].integer == version) }
+    }
+
+    private func expectAnswers(_ name: String, of network: RevivedNetwork) throws {
+      let (api, answers) = (network.api("node0"), network.frozen.json("answers/\(name).json").list)
+      #expect(!answers.isEmpty)
+      for answer in answers {
+        let command: [String] = answer["command"].list.map(\.text)
+        let today: JSON =
+          command.isEmpty
+          ? api.get(answer["path"].text).json : try network.frozen.ask(command + ["--socket", api.socket])
+        let missing: Set<String> = keyPaths(answer["document"]).subtracting(keyPaths(today))
+        #expect(missing.sorted() == [], "\(answer["path"].text) \(command)")
+      }
+    }
+
+    private func expectMetrics(of network: RevivedNetwork) throws {
+      let released: Exposition = try Exposition(network.frozen.text("answers/metrics.txt"))
+      let today: Exposition = try Exposition(network.api("node0").get("/metrics").body)
+      #expect(!released.families.isEmpty)
+      #expect(released.families.filter { today.families[$0.key]?.kind != $0.value.kind }.keys.sorted() == [])
+    }
+
+    /// Such as ".orders[].price", of every member at any depth.
+    private func keyPaths(_ value: JSON, under path: String = "") -> Set<String> {
+      var paths: Set<String> = []
+      for element in value.list { paths.formUnion(keyPaths(element, under: path + "[]")) }
+      for key in value.keys {
+        paths.insert("\(path).\(key)")
+        paths.formUnion(keyPaths(value[key], under: "\(path).\(key)"))
+      }
+      return paths
+    }
+  }
+}
