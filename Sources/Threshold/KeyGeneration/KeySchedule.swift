@@ -103,6 +103,12 @@ public struct KeySchedule: Sendable {
   public private(set) var lastFailure: KeyGenerationFailure?
   /// Height at which the first key is tried again.
   public private(set) var retryAt: Height?
+  public private(set) var clock: EpochClock = EpochClock()
+  public private(set) var replacement: KeyReplacement = KeyReplacement()
+  /// Resharings that start at or above this height accept dealings from repaired shares.
+  private var repairedSharesDealFrom: Height?
+  /// Every replacement of the group key, oldest first.
+  public private(set) var successions: [ActivatedSuccession] = []
 
   /// - Parameters:
   ///   - committee: the first one.
@@ -119,10 +125,11 @@ public struct KeySchedule: Sendable {
   }
 
   private mutating func start(epoch: Epoch, at height: Height) {
-    let source = active.map { Ceremony.Source.resharing($0) } ?? .fresh
+    let source = replacement.isUnderWay ? .fresh : active.map { Ceremony.Source.resharing($0) } ?? .fresh
+    let failures: UInt32 = active == nil ? failuresInARow : replacement.failedAttempts
     let windows =
-      active == nil
-      ? settings.windows.firstKey(failures: failuresInARow, atMost: Self.longestWindow)
+      source == .fresh
+      ? settings.windows.firstKey(failures: failures, atMost: Self.longestWindow)
       : CeremonyWindows(resharingWithin: blocksLeft(after: height))
     runningSince = height
     retryAt = nil
@@ -130,11 +137,12 @@ public struct KeySchedule: Sendable {
     running = Ceremony(
       chain: chain, epoch: epoch, attempt: failuresInARow, source: source, dealers: holders.keys,
       recipients: recipients.keys, threshold: Int(recipients.threshold), windows: windows,
-      excused: holders.keys.filter { key in missed.count { $0 == key } >= Self.patience }
+      excused: holders.keys.filter { key in missed.count { $0 == key } >= Self.patience },
+      dealsFromRepairedShares: repairedSharesDealFrom.map { height >= $0 } ?? false
     ).map { KeyGeneration($0, scheme: scheme, startingAt: height) }
   }
 
-  /// Blocks until the next epoch begins; a whole epoch where one does.
+  /// Blocks until the next multiple of `epochBlocks`, where the next epoch begins at the earliest.
   private func blocksLeft(after height: Height) -> UInt64 {
     settings.isOn ? settings.epochBlocks - height % settings.epochBlocks : 0
   }
@@ -144,57 +152,131 @@ public struct KeySchedule: Sendable {
     running == nil ? .wrongPhase : running?.apply(message)
   }
 
+  /// REKEY-2: a validator's signature on the proposed succession, from the chain. Anything invalid is ignored.
+  public mutating func endorse(_ endorsement: KeySuccession.Endorsement) {
+    replacement.endorse(endorsement, chain: chain, scheme: scheme)
+  }
+
   /// After the last message of the block at this height. `next`: the committee that is to succeed this one.
-  @discardableResult public mutating func endBlock(_ height: Height, next: KeyCommittee? = nil) -> [Step] {
+  @discardableResult public mutating func endBlock(
+    _ height: Height, next: KeyCommittee? = nil, terms: KeyScheduleTerms = KeyScheduleTerms()
+  ) -> [Step] {
+    guard settings.isOn else { return [] }
+    if let minimum = terms.minimumEpoch {
+      clock.tick(height: height, time: terms.time, minimum: minimum, epochBlocks: settings.epochBlocks)
+    }
+    if terms.dealsFromRepairedShares, repairedSharesDealFrom == nil { repairedSharesDealFrom = height }
     var steps: [Step] = []
-    var isFirstKey = false
+    let formerKey: PublicKey? = active?.groupKey
     running?.endBlock(height)
     switch running?.phase {
-    case .done(let keys):
-      running = nil
-      failuresInARow = 0
-      missed = []
-      lastFailure = nil
-      // The first key signs from its own block on; there is nobody to hand over to it.
-      isFirstKey = active == nil
-      if isFirstKey { active = keys } else { pending = keys }
-    case .failed(let failure):
-      missed += (running?.missed ?? []).filter(holders.keys.contains)
-      running = nil
-      failuresInARow = failuresInARow.saturatingAdding(1)
-      lastFailure = failure
-      if successors != nil {
-        successors = nil
-        steps.append(.failed)
-      }
-      // Without any key there is no epoch to wait for, but whoever is missing needs time to come back.
-      if active == nil {
-        retryAt = height.saturatingAdding(min(Self.pause << UInt64(min(failuresInARow, 10)), settings.epochBlocks))
-      }
+    case .done(let keys): complete(with: keys, at: height)
+    case .failed(let failure): steps = fail(failure, at: height, terms)
     case .keys, .dealing, .complaints, .life, nil: break
     }
     if let due = retryAt, height >= due { start(epoch: height / settings.epochBlocks, at: height) }
-    guard settings.isOn, let active else { return steps }
-    let blocksLeft = blocksLeft(after: height)
-    if blocksLeft == settings.epochBlocks {
-      if let keys = pending {
-        self.active = keys
-        pending = nil
-        if let committee = successors {
-          holders = committee
-          successors = nil
-          steps.append(.adopted)
-        }
-      }
-      // T10: a resharing is over before its epoch is.
-      successors = next
-      if next != nil { steps.append(.scheduled) }
-      start(epoch: height / settings.epochBlocks + 1, at: height)
-    } else if isFirstKey, active.publicShares.contains(nil), blocksLeft >= settings.epochBlocks / 2 {
-      // T10: whoever missed the first key is one too few already, so it does not wait for the next epoch.
-      start(epoch: height / settings.epochBlocks + 1, at: height)
+    activateReplacement(at: height)
+    // REKEY-2: no other key generation begins during a replacement.
+    guard let active, !replacement.isUnderWay else { return steps }
+    if clock.startsEpoch(height, epochBlocks: settings.epochBlocks) {
+      steps += beginEpoch(at: height, next: terms.rekeyAfter != nil && isKeyInDoubt ? nil : next)
+    } else if active.groupKey != formerKey, active.publicShares.contains(nil),
+      blocksLeft(after: height) >= settings.epochBlocks / 2
+    {
+      // T10: whoever missed a new key is one too few already, so it does not wait for the next epoch.
+      start(epoch: nextEpoch(at: height), at: height)
     }
     return steps
+  }
+
+  private mutating func complete(with keys: GroupKeys, at height: Height) {
+    running = nil
+    failuresInARow = 0
+    missed = []
+    lastFailure = nil
+    // The first key signs from its own block on; there is nobody to hand over to it.
+    guard let oldKey = active?.groupKey else { return active = keys }
+    if replacement.isUnderWay {
+      let succession: KeySuccession = KeySuccession(
+        generation: generation.saturatingAdding(1), oldKey: oldKey, newKey: keys.groupKey, height: height,
+        committee: holders.keys)
+      replacement.propose(succession, for: keys)
+    } else {
+      pending = keys
+      replacement = KeyReplacement()
+    }
+  }
+
+  private mutating func fail(_ failure: KeyGenerationFailure, at height: Height, _ terms: KeyScheduleTerms) -> [Step] {
+    let steps: [Step] = successors == nil ? [] : [.failed]
+    let absent: [PublicKey] = running?.missed ?? []
+    // REKEY-1: a failure that is blamed on an absent validator cannot repeat for ever. Any other one can.
+    let suggestsLoss: Bool = failure == .tooFewDealings || (isPatienceSpent && successors == nil && absent.isEmpty)
+    missed += absent.filter(holders.keys.contains)
+    running = nil
+    failuresInARow = failuresInARow.saturatingAdding(1)
+    lastFailure = failure
+    successors = nil
+    if active == nil {
+      // Without any key there is no epoch to wait for, but whoever is missing needs time to come back.
+      retryAt = height.saturatingAdding(min(Self.pause << UInt64(min(failuresInARow, 10)), settings.epochBlocks))
+    } else if replacement.isUnderWay {
+      replacement.generationFailed()
+    } else if let patience = terms.rekeyAfter, suggestsLoss {
+      replacement.strike(at: terms.time, patience: patience)
+      if replacement.isUnderWay { start(epoch: nextEpoch(at: height), at: height) }
+    }
+    return steps
+  }
+
+  /// REKEY-2
+  private mutating func activateReplacement(at height: Height) {
+    guard let (keys, succession) = replacement.endorsed(quorum: Int(holders.threshold)) else { return }
+    assert(pending == nil && successors == nil && running == nil, "nothing else runs during a replacement")
+    active = keys
+    successions.append(ActivatedSuccession(succession, activatedAt: height))
+    replacement = KeyReplacement()
+  }
+
+  private mutating func beginEpoch(at height: Height, next: KeyCommittee?) -> [Step] {
+    var steps: [Step] = []
+    if let keys = pending {
+      active = keys
+      pending = nil
+      if let committee = successors {
+        holders = committee
+        successors = nil
+        steps.append(.adopted)
+      }
+    }
+    // T10: a resharing is over before its epoch is.
+    successors = next
+    if next != nil { steps.append(.scheduled) }
+    start(epoch: nextEpoch(at: height), at: height)
+    return steps
+  }
+
+  /// The number of shares whose generation starts now. A replacement key may already have taken the usual one.
+  private func nextEpoch(at height: Height) -> Epoch {
+    max(height / settings.epochBlocks, active?.epoch ?? 0).saturatingAdding(1)
+  }
+
+  /// More resharings have failed in a row than absent holders can account for.
+  private var isPatienceSpent: Bool { Int(failuresInARow) >= Self.patience * holders.keys.count }
+
+  /// REKEY-1: validator changes wait, so that they neither use up their attempts nor hide the loss behind other failures.
+  public var isKeyInDoubt: Bool { replacement.strikes > 0 || isPatienceSpent }
+
+  /// How often the group key has been replaced.
+  public var generation: UInt32 { UInt32(truncatingIfNeeded: successions.count) }
+
+  /// The key that certifies the block at `height`, as far as this schedule knows.
+  public func groupKey(at height: Height) -> PublicKey? { successions.groupKey(at: height) ?? active?.groupKey }
+
+  /// The height up to which `groupKey(at:)` is certain, for a schedule that has seen the block at `height`. A replacement
+  /// takes three failed resharings, and the second and third start at least `epochBlocks` apart.
+  public func keyHorizon(after height: Height) -> Height {
+    replacement.strikes == 0 ? height.saturatingAdding(settings.epochBlocks) : height
   }
 
   private static let longestWindow: UInt64 = 1024
@@ -274,9 +356,46 @@ public struct KeySchedule: Sendable {
 
   public var record: Record { Record(self) }
 
+  /// The state that protocol version 2 adds. It is stored apart because the layout of `Record` is fixed.
+  public struct Supplement: Hashable, Sendable, WireCodable {
+    var clock: EpochClock = EpochClock()
+    var replacement: KeyReplacement = KeyReplacement()
+    var repairedSharesDealFrom: Height?
+
+    /// Its value throughout protocol version 1.
+    public init() {}
+
+    public func encode(to writer: inout WireWriter) {
+      writer.write(clock)
+      writer.write(replacement)
+      writer.write(repairedSharesDealFrom != nil)
+      if let repairedSharesDealFrom { writer.write(repairedSharesDealFrom) }
+    }
+
+    public init(from reader: inout WireReader) throws(WireError) {
+      clock = try EpochClock(from: &reader)
+      replacement = try KeyReplacement(from: &reader)
+      repairedSharesDealFrom = try reader.readBool() ? try reader.readOrdinal() : nil
+    }
+  }
+
+  public var supplement: Supplement {
+    var supplement: Supplement = Supplement()
+    supplement.clock = clock
+    supplement.replacement = replacement
+    supplement.repairedSharesDealFrom = repairedSharesDealFrom
+    return supplement
+  }
+
   /// As it was when `record` was taken, but for a key generation under way, which is at its start: then come the
-  /// messages and the ends of all blocks after `runningSince`.
-  public mutating func restore(_ record: Record) {
+  /// messages and `replayEnd` of all blocks after `runningSince`.
+  public mutating func restore(
+    _ record: Record, supplement: Supplement = Supplement(), successions: [ActivatedSuccession] = []
+  ) {
+    clock = supplement.clock
+    replacement = supplement.replacement
+    repairedSharesDealFrom = supplement.repairedSharesDealFrom
+    self.successions = successions
     holders = record.holders
     successors = record.successors
     active = record.active
@@ -288,6 +407,9 @@ public struct KeySchedule: Sendable {
     if let kept = record.running { start(epoch: kept.epoch, at: kept.since) }
     retryAt = record.retryAt
   }
+
+  /// After `restore`: ends a past block for the key generation under way. Everything else has already seen that block.
+  public mutating func replayEnd(of height: Height) { running?.endBlock(height) }
 }
 
 extension KeyGenerationFailure: WireCodable {
