@@ -25,8 +25,7 @@ extension LedgerState {
     guard try store.head() == nil else { throw StoreError(.invalidCommit, "The ledger is not empty.") }
     var state = ClearingHouse(restoring: genesis.market, chain: genesis.chain)
     var kept: [RecordChange] = []
-    let system = SystemTables()
-    let own = [system.blocks.id, system.keys.id, system.keyMessages.id]
+    let own = SystemTables().ids
     for record in exported.records where !own.contains(record.table) {
       var loader = LoadRecord(table: record.table, key: record.key, value: record.value ?? [])
       state.visitTables(&loader)

@@ -12,7 +12,7 @@ extension PeerMessage {
     case .lane(let message): message.own(of: peer).map { .lane($0) }
     case .readAnswer(let nonce, let view, _): .readAnswer(nonce: nonce, view: view, entry: nil)
     case .blocks(let blocks): blocks.isEmpty ? self : nil
-    case .certificate, .ancestorBlocks: nil
+    case .certificate, .ancestorBlocks, .successions: nil
     case .splitCheckpoint: self
     case .repair: self
     case .bound(let epoch, let message): message.own(of: peer).map { .bound(epoch, $0) }

@@ -46,6 +46,8 @@ public enum PeerMessage: Sendable {
   /// H4: asks for the same number back, and gives it back when everything that the sender promised before is durable.
   indirect case echo(Echo)
   case echoed(Instant)
+  /// REKEY-3: the latest replacements of the group key, oldest first, sent before a checkpoint.
+  case successions([KeySuccession])
   /// Which shares of the group key the sender holds, and the repair of a lost one.
   indirect case repair(RepairMessage)
 }
@@ -149,6 +151,7 @@ extension PeerMessage {
     case .ancestorBlocks: .votes
     case .splitCheckpoint: .none
     case .echoed: .unhurried
+    case .successions: .none
     case .bound(_, let message): message.promise
     case .consensus, .lane, .readAnswer: .binding
     }
@@ -164,6 +167,7 @@ extension PeerMessage {
       .transaction, .overlay, .getState, .state, .echo, .echoed:
       1
     case .repair: RepairMessage.minimumVersion
+    case .successions: 2
     case .ancestorBlocks, .splitCheckpoint: 2
     case .bound(_, let message): message.minimumVersion
     }
@@ -178,6 +182,7 @@ extension PeerMessage {
 
 extension PeerMessage: WireCodable {
   public static let blocksMax = 64
+  static let successionsMax: Int = 16
   /// Of a chunk or a checkpoint; below what every channel takes.
   static let stateBytesMax = 7 << 20
 
@@ -244,6 +249,9 @@ extension PeerMessage: WireCodable {
     case .repair(let message):
       writer.write(UInt8(20))
       writer.write(message)
+    case .successions(let successions):
+      writer.write(UInt8(24))
+      writer.write(successions)
     case .ancestorBlocks(let blocks, let proof):
       writer.write(UInt8(26))
       writer.write(blocks)
@@ -266,6 +274,7 @@ extension PeerMessage: WireCodable {
   var isOfCommittee: Bool {
     switch self {
     case .consensus, .lane, .nonces, .share, .repair, .echo: true
+    case .successions: false
     case .ancestorBlocks, .splitCheckpoint: false
     case .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .certificate, .transaction, .overlay, .bound, .echoed,
       .getState, .state:
@@ -303,6 +312,7 @@ extension PeerMessage: WireCodable {
       let bytes = try reader.readBytes(limit: Self.stateBytesMax)
       guard isThere || bytes.isEmpty else { throw reader.invalid("part of a state") }
       self = .state(query, isThere ? bytes : nil)
+    case 24: self = .successions(try reader.readArray(limit: Self.successionsMax))
     case 26: self = .ancestorBlocks(try reader.readArray(limit: Self.blocksMax), try DescendantProof(from: &reader))
     case 27: self = .splitCheckpoint(try reader.readBytes(limit: Self.stateBytesMax))
     default: throw reader.invalid("peer message kind")

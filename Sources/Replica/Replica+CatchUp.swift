@@ -161,7 +161,9 @@ extension Replica {
       }
       if let certificate = block.groupCertificate, certificate.headerHash == hash {
         audience.certified(peer, certificate.height)
-        if !take(certificate, into: &effects) { blameForForgery(peer, at: now.monotonic, into: &effects) }
+        if !take(certificate, inBlockAt: block.proposal.header.height, into: &effects) {
+          blameForForgery(peer, at: now.monotonic, into: &effects)
+        }
       }
       counters.caughtUpBlocks &+= 1
       // A vote of this node that others have in a certificate was durable before it left.

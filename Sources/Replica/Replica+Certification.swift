@@ -10,8 +10,8 @@ public import Threshold
 import Wire
 
 extension Replica {
-  /// The group key, once key generation has made it; the same for ever after.
-  public var groupKey: PublicKey? { certifier.groupKey }
+  /// The present group key, once key generation has made one. Only a succession changes it (REKEY-2).
+  public var groupKey: PublicKey? { system.finalKeys.active?.groupKey }
   /// The epoch of the shares that sign.
   public var keyEpoch: Epoch? { system.finalKeys.active?.epoch }
   /// Public shares and threshold of the shares that sign.
@@ -74,7 +74,9 @@ extension Replica {
     guard !block.proposal.frostPlan.isEmpty, header.view.saturatingAdding(Certifier.patience) > consensus.view,
       block.proposal.planMatchesHeader,
       let plan = try? WireReader.decode(SigningPlan.self, from: block.proposal.frostPlan),
-      let keys = certifier.keys(of: plan.keyEpoch)
+      let keys = certifier.keys(of: plan.keyEpoch),
+      // REKEY-2: a block is certified only under the key that the state after it names.
+      keys.groupKey == system.keys.active?.groupKey
     else { return [] }
     let statement = CertificateStatement(
       chain: chain, epoch: header.epoch, view: header.view, height: header.height, headerHash: block.hash,
@@ -160,12 +162,26 @@ extension Replica {
     effects.append(.broadcast(.certificate(newest)))
   }
 
-  /// A certificate that a peer sent, alone or in its block. False where the group has not signed it.
-  @discardableResult mutating func take(_ certificate: GroupCertificate, into effects: inout [Effect]) -> Bool {
+  /// A certificate that a validator sent alone. False if it is forged.
+  mutating func take(
+    _ certificate: GroupCertificate, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
+  ) -> Bool {
+    guard !certifier.pending.contains(certificate) else { return true }
+    let (schedule, height) = (system.finalKeys, finalHeight)
+    let verdict = certifier.screen.verdict(on: certificate, from: peer, by: schedule, finalHeight: height, at: now)
+    if verdict == .valid { keep(certificate, into: &effects) }
+    return verdict != .forged
+  }
+
+  /// A certificate that a peer sent in the final block at `height`. False if it is forged.
+  mutating func take(_ certificate: GroupCertificate, inBlockAt height: Height, into effects: inout [Effect]) -> Bool {
     // It may have come alone before its block.
-    guard let groupKey = certifier.groupKey, !certifier.pending.contains(certificate) else { return true }
-    guard certificate.verify(chain: chain, groupKey: groupKey) else { return false }
-    keep(certificate, into: &effects)
+    guard !certifier.pending.contains(certificate) else { return true }
+    switch CertificateScreen.verdict(on: certificate, by: system.finalKeys, finalHeight: finalHeight) {
+    case .valid: keep(certificate, into: &effects)
+    case .unknownKey: if height > finalHeight { certifier.screen.hold(certificate, forBlockAt: height) }
+    case .forged: return false
+    }
     return true
   }
 
@@ -215,9 +231,8 @@ extension Replica {
     let schedule = system.finalKeys
     guard let own = certifier.own, let active = schedule.active else { return }
     var epochs = [active.epoch]
-    let epochBlocks = schedule.settings.epochBlocks
     if let pending = schedule.pending, schedule.successors == nil,
-      height % epochBlocks + Certifier.preparationBlocks >= epochBlocks
+      schedule.blocksToNextEpoch(after: height) ?? .max <= Certifier.preparationBlocks
     {
       epochs.append(pending.epoch)
     }
@@ -232,6 +247,7 @@ extension Replica {
   mutating func takePart(at height: Height, _ now: Moment, into effects: inout [Effect]) {
     let schedule = system.finalKeys
     guard schedule.settings.isOn else { return }
+    followReplacement(in: schedule, at: height, now, into: &effects)
     guard let running = schedule.running else {
       certifier.party = nil
       certifier.said = nil
@@ -268,6 +284,23 @@ extension Replica {
       certifier.said = (running.phaseNumber, height)
       stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
     }
+  }
+
+  /// REKEY-2, after each final block: signs a proposed succession, wipes the shares of a key that was just replaced, and takes a
+  /// certificate that could not be checked before this block was executed.
+  private mutating func followReplacement(
+    in schedule: KeySchedule, at height: Height, _ now: Moment, into effects: inout [Effect]
+  ) {
+    if let certificate = certifier.screen.release(at: height, by: schedule) { keep(certificate, into: &effects) }
+    if schedule.successions.last?.activatedAt == height, let epoch = schedule.active?.epoch {
+      certifier.retire(before: epoch)
+      if certifier.keeper.certified(epoch: epoch) { effects.append(.keepSecrets(certifier.keeper.contents)) }
+    }
+    guard schedule.replacement.isUnderWay, let index, !isLaneSuspended, !isBehind,
+      let entry = certifier.successionVoter.vote(in: schedule, as: index, signer: signer, at: height)?.entry,
+      lanes.canAccept(bytes: entry.count)
+    else { return }
+    stepLanes(.submit(transaction: entry, isMoreComing: false), at: now)
   }
 
   /// To two validators, others each time: one may be Byzantine.
@@ -318,7 +351,7 @@ extension Replica {
     let hashes = sent.map { $0.proposal.header.hash(chain: chain) }
     let proven = sent.indices.last { sent[$0].certificate.block == hashes[$0] } ?? sent.endIndex - 1
     // V14: a node that is about to stop needs the list of the block where it does.
-    guard certifier.groupKey != nil, clearing.upgrade(beyond: settings.newestVersion) == nil,
+    guard groupKey != nil, clearing.upgrade(beyond: settings.newestVersion) == nil,
       let last = sent.prefix(proven + 1).lastIndex(where: { $0.stateCertificate != nil })
     else { return sent }
     var spared = sent
@@ -351,7 +384,7 @@ extension Replica {
 /// Key generation messages among the transactions of a lane.
 public enum KeyMessageEnvelope {
   /// No transaction begins with it.
-  private static let tag: UInt8 = 0xf0
+  static let tag: UInt8 = 0xf0
   /// In one batch at most: complaints about everybody, what else there is to say, and what others say through this lane.
   /// `SystemState` bounds those of a block.
   static func perBatchMax(validators: Int) -> Int { 2 * validators + 8 }

@@ -132,8 +132,13 @@ extension Replica {
         inputs.append(contentsOf: transactions)
       }
     }
+    let endorsements = system.keys.replacement.proposed.map {
+      SuccessionVote.endorsements(of: $0.generation, in: batches)
+    }
     let steps = system.advance(
-      height: header.height, messages: keyMessages, next: clearing.nextValidators?.map(\.key))
+      height: header.height, messages: keyMessages, endorsements: endorsements ?? [],
+      next: clearing.nextValidators?.map(\.key),
+      terms: KeyScheduleTerms(time: header.timestamp, rules: committee.protocolRules, clearing: clearing))
     let input = BlockInput(
       height: header.height, timestamp: header.timestamp, transactions: inputs, membership: steps,
       conduct: conduct(of: block, after: parent))

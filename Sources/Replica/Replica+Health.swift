@@ -22,7 +22,7 @@ extension Replica {
     let spoke = block.cut.tips.filter { $0.sequence > parent.cut.sequence(of: $0.lane) }.map(\.lane)
     return BlockConduct(
       leader: committee.leader(of: view), skipped: skipped, spoke: spoke,
-      endsEpoch: block.header.height.saturatingAdding(1).isMultiple(of: keys.epochBlocks))
+      endsEpoch: system.keys.blocksToNextEpoch(after: block.header.height) == 1)
   }
 
   // MARK: Whom this node finds late
@@ -81,10 +81,7 @@ extension Replica {
     }
   }
 
-  private func isTimeToSpeak(at height: Height) -> Bool {
-    let epoch = system.keys.settings.epochBlocks
-    return epoch > 0 && height % epoch == epoch / 4 * 3
-  }
+  private func isTimeToSpeak(at height: Height) -> Bool { system.finalKeys.opensLastQuarter(height) }
 
   /// A transaction of this node's own.
   private func word(_ action: Action, at height: Height, _ now: Moment) -> [UInt8] {

@@ -63,6 +63,7 @@ extension Replica {
     case .tip(let height): stepOverlay(.holds(observer, height), at: now.monotonic, into: &effects)
     case .certificate(let certificate):
       hear(certificate, fromNeighbour: observer, at: now.monotonic, into: &effects)
+    case .successions(let successions): take(successions, from: observer, at: now)
     case .blocks(let blocks) where blocks.isEmpty: noteMissingBlocks(at: observer)
     case .blocks(let blocks): takeOwn(blocks, from: observer, at: now, into: &effects)
     case .state(let query, let bytes): take(bytes, for: query, from: observer, at: now.monotonic, into: &effects)
@@ -268,7 +269,7 @@ extension PeerMessage {
   static func isForValidators(_ kind: UInt8) -> Bool { [3, 6, 11, 16, 18].contains(kind) }
 
   /// What observers say to each other. A probe of one that takes this node for a validator means no harm.
-  static func isForNeighbours(_ kind: UInt8) -> Bool { [3, 5, 6, 7, 9, 11, 16, 18, 19, 26, 27].contains(kind) }
+  static func isForNeighbours(_ kind: UInt8) -> Bool { [3, 5, 6, 7, 9, 11, 16, 18, 19, 24, 26, 27].contains(kind) }
 
   static let kindsOfBlocks: [UInt8] = [7, 26]
 
@@ -278,7 +279,8 @@ extension PeerMessage {
   /// O2: what an observer listens to. It takes no part in agreement or lanes.
   var isForObservers: Bool {
     switch self {
-    case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint: true
+    case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint, .successions:
+      true
     case .repair: false
     case .consensus, .lane, .readProbe, .getBlocks, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
       false

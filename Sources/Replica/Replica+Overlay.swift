@@ -108,14 +108,13 @@ extension Replica {
       return _ = stepOverlay(.certified(certificate.height, from: peer), at: now, into: &effects)
     }
     // Whoever sends the blocks also sends what these lacked.
-    guard isNew || overlay.isSource(peer), let groupKey = certifier.groupKey,
-      certifier.lacks(certificate.height, committed: committed)
-    else { return }
-    if certificate.verify(chain: chain, groupKey: groupKey) {
+    guard isNew || overlay.isSource(peer), certifier.lacks(certificate.height, committed: committed) else { return }
+    switch CertificateScreen.verdict(on: certificate, by: system.finalKeys, finalHeight: finalHeight) {
+    case .valid:
       stepOverlay(.certified(certificate.height, from: peer), at: now, into: &effects)
       keep(certificate, from: peer, into: &effects)
-    } else {
-      stepOverlay(.forged(peer), at: now, into: &effects)
+    case .forged: stepOverlay(.forged(peer), at: now, into: &effects)
+    case .unknownKey: break
     }
   }
 }

@@ -39,7 +39,7 @@ public struct ReplicaSettings: Sendable {
   public var observersMax = 64
   /// S3: how this node comes to the present when it is behind.
   public var catchUpBy = CatchUpBy.blocks
-  /// S1: whose signature proves a state to a node whose own does not name the group key yet.
+  /// S1: a group key confirmed out of band, for a node whose own state names none or one that has been replaced since.
   public var groupKey: PublicKey?
   public var overlay = OverlaySettings()
   /// H4: measures round trips to the other validators, and tells the chain once an epoch whom it found late.
@@ -552,7 +552,10 @@ public struct Replica {
       guard certificate.height > certifier.highestCertified || peer == feed.peer,
         certifier.lacks(certificate.height, committed: committed)
       else { return }
-      if !take(certificate, into: &effects) { chargeFalseRelay(to: peer, at: now.monotonic) }
+      if !take(certificate, from: peer, at: now.monotonic, into: &effects) {
+        chargeFalseRelay(to: peer, at: now.monotonic)
+      }
+    case .successions(let successions): take(successions, from: peer, at: now)
     case .share(let share): take(share, from: peer, into: &effects)
     case .overlay(let message): hear(message, fromValidator: peer, at: now.monotonic, into: &effects)
     case .transaction, .bound: break

@@ -4,6 +4,7 @@ import Clearing
 import Consensus
 import Ledger
 import Primitives
+import Threshold
 
 extension Replica {
   /// S2: somebody wants a checkpoint.
@@ -57,6 +58,10 @@ extension Replica {
     } else if requests.indices.contains(Int(peer)) {
       requests[Int(peer)].loadedState(bytes: bytes?.count ?? 0)
       serve(peer, at: now, into: &effects)
+    }
+    let successions = system.finalKeys.successions.suffix(PeerMessage.successionsMax)
+    if query == .newest, bytes != nil, !successions.isEmpty {
+      effects.append(.send(to: peer, .successions(successions.map(\.succession))))
     }
     if query == .newest, let bytes, bytes.count <= PeerMessage.stateBytesMax, Checkpoint.hasSplits(bytes) {
       return effects.append(.send(to: peer, .splitCheckpoint(bytes)))  // BOUND-2

@@ -27,15 +27,32 @@ extension Replica {
   /// S5: goes on with what an earlier start of this node had fetched.
   mutating func resumeFetch(of checkpoint: Checkpoint, in archive: any StateArchive) {
     guard settings.catchUpBy != .blocks, checkpoint.height > committed,
-      checkpoint.fault(committee: committee, groupKey: trustedKey, scheme: scheme) == nil
+      checkpoint.fault(committee: committee, groupKey: trustedSigner(of: checkpoint), scheme: scheme) == nil
     else { return }
     sync.fetch = StateFetch(
       checkpoint, from: nil, isShared: true, isVoted: checkpoint.votes.epoch == committee.epoch, peers: peerNumbers,
       has: archive.has)
   }
 
-  /// S1: the group key never changes.
-  private var trustedKey: PublicKey? { system.finalKeys.active?.groupKey ?? settings.groupKey }
+  /// REKEY-3: what this node's last final block says of the group key and the committee.
+  private var ownPin: KeyPin? {
+    guard let key = groupKey ?? settings.groupKey else { return nil }
+    return KeyPin(
+      chain: chain, groupKey: key, retiredKeys: system.finalKeys.successions.map(\.succession.oldKey),
+      committee: KeyCommittee(committee.keys), height: finalHeight, time: finalBlock.header.timestamp)
+  }
+
+  /// S1: the trusted group key that signed the checkpoint, if one did.
+  private func trustedSigner(of checkpoint: Checkpoint) -> PublicKey? {
+    guard let own = ownPin else { return nil }
+    return sync.trust.keys(own: own, configured: settings.groupKey).first { checkpoint.isSigned(by: $0, chain: chain) }
+  }
+
+  /// REKEY-3: once for each question about a checkpoint.
+  mutating func take(_ successions: [KeySuccession], from peer: ValidatorIndex, at now: Moment) {
+    guard sync.search?.askedForSuccessions.remove(peer) != nil, let own = ownPin else { return }
+    sync.trust.follow(successions, from: own, now: now.wall, scheme: scheme)
+  }
 
   private var peerNumbers: Int { committee.n + max(0, settings.observersMax) }
 
@@ -120,6 +137,7 @@ extension Replica {
     }
     let asked = givers.filter { search.offered[$0] == nil && !sync.distrusted.contains($0) }
     sync.search?.asked = Set(asked)
+    sync.search?.askedForSuccessions = Set(asked)
     for peer in asked { effects.append(.send(to: peer, .getState(.newest))) }
   }
 
@@ -138,16 +156,18 @@ extension Replica {
       best.isShared == isShared ? checkpoint.height > best.checkpoint.height : isShared
     }
     if isBetter ?? true, checkpoint.height > finalHeight, checkpoint.height + Checkpoint.age > networkHeight {
-      if checkpoint.voters(knowing: committee) == nil {
-        if trustedKey == nil { sync.search?.ofOthers.insert(peer) }
-        // The group may not have signed it yet.
-        guard trustedKey != nil, checkpoint.group != nil else { return }
+      let trustedKey = trustedSigner(of: checkpoint)
+      if checkpoint.voters(knowing: committee) == nil, trustedKey == nil {
+        // No fault of the peer: the group may not have signed it yet, or with a key that this node does not know.
+        if ownPin == nil || checkpoint.group != nil { sync.search?.ofOthers.insert(peer) }
+        return
       }
+      sync.search?.ofOthers.remove(peer)
       if let fault = checkpoint.fault(committee: committee, groupKey: trustedKey, scheme: scheme) {
         return accuse(peer, of: fault, at: now, into: &effects)
       }
       // What this node cannot check it does not keep for others.
-      if !checkpoint.isSigned(by: trustedKey, chain: chain) { checkpoint.group = nil }
+      if trustedKey == nil { checkpoint.group = nil }
       sync.search?.best = StateSync.Offer(checkpoint: checkpoint, peer: peer, isShared: isShared)
     }
     sync.search?.offered[peer] = name

@@ -21,7 +21,7 @@ public struct StateProgress: Sendable, Hashable {
   /// Chunks.
   public var kept = 0
   public var total = 0
-  /// Those who vote by now are not the validators that this node knows, and it was not told the group key.
+  /// Those who vote by now are not the validators that this node knows, and it was not told the present group key.
   public var needsGroupKey = false
 }
 
@@ -43,6 +43,8 @@ struct StateSync {
     var since: Instant
     /// Who has not answered the last question.
     var asked: Set<ValidatorIndex> = []
+    /// Who may still send successions with its answer to the last question.
+    var askedForSuccessions: Set<ValidatorIndex> = []
     /// The name of the manifest that each one has offered.
     var offered: [ValidatorIndex: Digest] = [:]
     /// Who has offered one of a committee that this node cannot hold it against.
@@ -77,6 +79,7 @@ struct StateSync {
   /// Whose checkpoints were false or led nowhere.
   var distrusted: Set<ValidatorIndex> = []
   var fetch: StateFetch?
+  var trust: SyncTrust = SyncTrust()
   /// How often the time for a state was too short though nobody alone is to blame: it is doubled each time.
   var extensions = 0
   /// S5: the host has everything, and will start this node again from it.

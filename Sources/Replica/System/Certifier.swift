@@ -63,6 +63,8 @@ struct Certifier {
   /// Difference of the clocks at the last step: a jump may be a restored machine (T4).
   var clockOffset: Int64?
   var connected: [Bool]
+  var screen: CertificateScreen = CertificateScreen()
+  var successionVoter: SuccessionVoter = SuccessionVoter()
 
   init(secrets: ReplicaSecrets, index: ValidatorIndex?, validators: Int, bootId: UInt64) {
     own = index.map { Participant($0) + 1 }
@@ -84,9 +86,6 @@ struct Certifier {
     connected = Array(repeating: false, count: validators)
     (party, said, attendedTo) = (nil, nil, nil)
   }
-
-  /// The key that never changes, once there is one.
-  var groupKey: PublicKey? { keys.last?.groupKey }
 
   func keys(of epoch: Epoch) -> GroupKeys? { keys.last { $0.epoch == epoch } }
   func signer(of epoch: Epoch) -> ThresholdSigner? { signers.last { $0.keyEpoch == epoch } }

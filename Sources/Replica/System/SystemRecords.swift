@@ -81,6 +81,17 @@ public struct KeyScheduleRecord: TableRecord {
   }
 }
 
+extension KeySchedule.Supplement: TableRecord {}
+extension ActivatedSuccession: TableRecord {}
+
+/// The generation of the key that a succession introduced, from 1.
+public struct GenerationKey: TableKey {
+  public var generation: UInt32
+  public init(_ generation: UInt32) { self.generation = generation }
+  public func encode(to writer: inout WireWriter) { writer.write(generation) }
+  public init(from reader: inout WireReader) throws(WireError) { generation = try reader.read() }
+}
+
 /// Place of a message in the order of the chain, from the start of its key generation.
 public struct KeyMessageKey: TableKey {
   public var place: UInt32

@@ -13,6 +13,8 @@ public struct SystemTables: StateTables {
   public var blocks = Table<SystemKey, BlockRecord>(id: TableID(64), limit: 1)
   public var keys = Table<SystemKey, KeyScheduleRecord>(id: TableID(65), limit: 1)
   public var keyMessages = Table<KeyMessageKey, KeyMessageRecord>(id: TableID(66))
+  public var keySupplement = Table<SystemKey, KeySchedule.Supplement>(id: TableID(67), limit: 1, since: 2)
+  public var successions = Table<GenerationKey, ActivatedSuccession>(id: TableID(68), since: 2)
 
   public init() {}
 
@@ -20,7 +22,12 @@ public struct SystemTables: StateTables {
     visitor.visit(&blocks)
     visitor.visit(&keys)
     visitor.visit(&keyMessages)
+    visitor.visit(&keySupplement)
+    visitor.visit(&successions)
   }
+
+  /// The numbers of all these tables.
+  var ids: [TableID] { [blocks.id, keys.id, keyMessages.id, keySupplement.id, successions.id] }
 }
 
 public struct SystemState: Sendable {
@@ -56,7 +63,12 @@ public struct SystemState: Sendable {
   /// After all records were loaded: the key generation under way hears its messages again.
   public mutating func rebuild() {
     guard let record = tables.keys[SystemKey()], let top = tables.blocks[SystemKey()]?.height else { return }
-    keys.restore(record.schedule)
+    let successions: [ActivatedSuccession] = (0..<tables.successions.count).compactMap {
+      tables.successions[GenerationKey(UInt32(truncatingIfNeeded: $0 + 1))]
+    }
+    keys.restore(
+      record.schedule, supplement: tables.keySupplement[SystemKey()] ?? KeySchedule.Supplement(),
+      successions: successions)
     guard let since = record.schedule.running?.since, since < top else { return }
     var next: UInt32 = 0
     for height in (since + 1)...top {
@@ -64,18 +76,20 @@ public struct SystemState: Sendable {
         _ = keys.apply(kept.message)
         next &+= 1
       }
-      keys.endBlock(height)
+      keys.replayEnd(of: height)
     }
   }
 
   /// First of a block: its key generation messages, in the order of the chain. `next`: the committee that is to succeed
   /// the present one. Gives what the engine has to do about it before the block's transactions.
   public mutating func advance(
-    height: Height, messages: [LaneKeyMessage], next: [PublicKey]?
+    height: Height, messages: [LaneKeyMessage], endorsements: [KeySuccession.Endorsement] = [], next: [PublicKey]?,
+    terms: KeyScheduleTerms = KeyScheduleTerms()
   ) -> [ClearingHouse.MembershipStep] {
     earlier.append(keys)
     guard keys.settings.isOn else { return [] }
-    return applyKeys(height: height, messages, next: next.map { KeyCommittee($0) }).map { step in
+    for endorsement in endorsements { keys.endorse(endorsement) }
+    return applyKeys(height: height, messages, next: next.map { KeyCommittee($0) }, terms: terms).map { step in
       switch step {
       case .scheduled: .schedule
       case .adopted: .adopt
@@ -100,7 +114,7 @@ public struct SystemState: Sendable {
   }
 
   private mutating func applyKeys(
-    height: Height, _ messages: [LaneKeyMessage], next: KeyCommittee?
+    height: Height, _ messages: [LaneKeyMessage], next: KeyCommittee?, terms: KeyScheduleTerms
   ) -> [KeySchedule.Step] {
     let before = keys.record
     var count = tables.keys[SystemKey()]?.messages ?? 0
@@ -126,14 +140,26 @@ public struct SystemState: Sendable {
       default: continue
       }
     }
-    let steps = keys.endBlock(height, next: next)
+    let steps = keys.endBlock(height, next: next, terms: terms)
     if keys.record.running != before.running {
       for place in 0..<count { tables.keyMessages.remove(KeyMessageKey(place)) }
       count = 0
     }
     let record = KeyScheduleRecord(schedule: keys.record, messages: count)
     if tables.keys[SystemKey()] != record { tables.keys.put(record, for: SystemKey()) }
+    storeSupplement()
     return steps
+  }
+
+  /// Writes nothing under version 1 rules, where the supplement keeps its initial value and no key is replaced.
+  private mutating func storeSupplement() {
+    let supplement: KeySchedule.Supplement = keys.supplement
+    if supplement != tables.keySupplement[SystemKey()] ?? KeySchedule.Supplement() {
+      tables.keySupplement.put(supplement, for: SystemKey())
+    }
+    for activated in keys.successions.dropFirst(tables.successions.count) {
+      tables.successions.put(activated, for: GenerationKey(activated.succession.generation))
+    }
   }
 
   private struct Speaker: Hashable {
@@ -165,6 +191,17 @@ public struct LaneKeyMessage: Sendable {
   public init(lane: ValidatorIndex, message: KeyGenerationMessage) {
     self.lane = lane
     self.message = message
+  }
+}
+
+extension KeyScheduleTerms {
+  /// For a block with this timestamp, ordered under `rules`; `clearing` is the state before it.
+  init(time: Timestamp, rules: ProtocolRules, clearing: borrowing ClearingHouse) {
+    let (epoch, rekey): (Int64, Int64) = (clearing.parameter(.epochSeconds), clearing.parameter(.rekeySeconds))
+    self.init(
+      time: time, minimumEpoch: rules.epochsHaveMinimumLength ? epoch.multiplied(by: Duration64.second) ?? .max : nil,
+      rekeyAfter: rules.replacesLostGroupKey ? rekey.multiplied(by: Duration64.second) ?? .max : nil,
+      dealsFromRepairedShares: rules.dealsFromRepairedShares)
   }
 }
 
