@@ -16,7 +16,7 @@ simulate() {
   [ $# -eq 0 ] || shift
   [ -x .build/novation ] || refuse "no .build/novation: run make build first"
   # Percent of the hours; those of the last five cost four times as much.
-  for share in swarm:49 strained:46 storm:1 crisis:1 resharing:1 upgrade:1 state-sync:1; do
+  for share in swarm:48 strained:46 storm:1 crisis:1 resharing:1 rekey:1 upgrade:1 state-sync:1; do
     family="${share%:*}"
     part="$(awk -v hours="$hours" -v percent="${share#*:}" 'BEGIN { print hours * percent / 100 }')"
     say "simulated networks, $family, up to $part cluster-hours"

@@ -41,7 +41,8 @@ struct Identities {
         // Who leaves and comes back needs an address that nobody else has (V3).
         GenesisValidator(
           name: "v\($0.offset)", key: $0.element, host: options.joiners > 0 ? "v\($0.offset)" : "host", port: 1)
-      }, market: market, keys: KeyScheduleSettings(epochBlocks: options.epochBlocks), version: options.version)
+      }, market: market, keys: KeyScheduleSettings(epochBlocks: options.epochBlocks), version: options.version,
+      parameters: options.keyLoss?.parameters ?? [])
   }
 
   static func signer(_ number: UInt64, _ scheme: SignatureScheme) -> Signer {

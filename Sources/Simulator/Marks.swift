@@ -26,8 +26,7 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case stateAdopted, stateOfLaterCommitteeAdopted, stateOfLaterVersionAdopted
   case crashDuringFetch, fetchResumed, stateLieReported
   case healed
-  /// More shares of the group key are gone than it bears, so certificates need not return. Counted, and not asked for.
-  case sharesLost
+  case groupKeyReplaced
 }
 
 extension SimulationFamily {
@@ -40,6 +39,7 @@ extension SimulationFamily {
     case .calm: [.fastFinal, .receiptFast, .readServed]
     case .crisis: [.liquidated, .lossShared]
     case .resharing: ofKeys
+    case .rekey: [.groupKeyReplaced]
     case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
     case .upgrade:
       [
@@ -50,7 +50,7 @@ extension SimulationFamily {
       [.stateAdopted, .stateOfLaterCommitteeAdopted, .crashDuringFetch, .fetchResumed, .stateLieReported]
     case .swarm, .strained:
       Mark.allCases.filter { mark in
-        mark != .sharesLost && ![Self.succession, .crisis, .upgrade, .stateSync].contains { $0.marks.contains(mark) }
+        ![Self.succession, .crisis, .upgrade, .stateSync, .rekey].contains { $0.marks.contains(mark) }
       }
     case .storm: Self.swarm.marks.filter { !ofKeys.contains($0) }
     }

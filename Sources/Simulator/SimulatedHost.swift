@@ -146,7 +146,6 @@ final class SimulatedHost {
   /// What the next start would take it for.
   var isAmnesiacOnDisk = false
   var snapshot: (store: InMemoryStore, journal: SimulatedJournal, secrets: SecretBytes?)?
-  var hadOlderDisk = false
   var wasAmnesiac = false
   /// Most views entered in a life that is over.
   var pastViews: UInt64 = 0

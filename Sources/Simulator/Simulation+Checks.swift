@@ -22,6 +22,7 @@ extension Simulation {
       thresholdChecker.sees(keys, at: block.header.height, self)
       let needsShare = replica.index != nil
       thresholdChecker.sees(host.identity, holdsShare: !needsShare || replica.holdsShare, at: block.header.height)
+      if isNew { keyScheduleChecker.sees(block.header, replica.keySchedule, at: replica.finalHeight, self) }
     }
     guard isNew else { return }
     report.unpaid += UInt64(block.executed.result.outcomes.count { $0.rejection == .unknownAccount })
@@ -59,8 +60,8 @@ extension Simulation {
     note(.blockCertified)
     host.certifiedHeight = max(host.certifiedHeight, certificate.height)
     let executed = checker.entry(at: certificate.height)
-    thresholdChecker.sees(
-      certificate, executed: executed, key: host.process?.replica.groupKey, "node \(host.number)", self)
+    let key = host.process?.replica.keySchedule.groupKey(at: certificate.height)
+    thresholdChecker.sees(certificate, executed: executed, key: key, "node \(host.number)", self)
   }
 
   func acknowledged(_ ticket: UInt64, _ receipt: Receipt, isFast: Bool, _ host: SimulatedHost) {

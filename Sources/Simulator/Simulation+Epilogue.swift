@@ -12,6 +12,13 @@ extension Simulation {
 
   /// From the return of finality.
   private static let debtPatience = 5 * Duration64.minute
+  /// REKEY-1: added for certificates once a resharing has failed. It covers `rekeySeconds` and a dozen idle epochs.
+  private static let replacementPatience: Instant = Duration64.hour
+  private static let certificatesReturn: String = "certificates return after healing"
+
+  private var isResharingFailing: Bool {
+    honest.first?.process?.replica.keySchedule.lastFailure != nil
+  }
 
   func runEpilogue() {
     guard options.faultPhase > 0, report.violations.isEmpty else { return }
@@ -22,8 +29,10 @@ extension Simulation {
     }
     finishMaintenance()
     let (ticket, height, deadline) = (load.nextTicket, checker.height, now + Self.debtPatience)
+    var extra: Instant = 0
     while report.violations.isEmpty, let debt = unanswered(upTo: ticket) ?? uncertified(above: height) {
-      guard now < deadline else { return violate(debt.rule, debt.detail) }
+      if debt.rule == Self.certificatesReturn, isResharingFailing { extra = Self.replacementPatience }
+      guard now < deadline + extra else { return violate(debt.rule, debt.detail) }
       advance(until: now + 100 * Duration64.millisecond)
     }
   }
@@ -49,14 +58,8 @@ extension Simulation {
     }
     let lacking = validators.filter { $0.process?.replica.holdsShare != true }
     let threshold = Int(host.process?.replica.groupKeys?.threshold ?? 0)
-    // Shares do not come back as memories do: old disks and liars can take more of them than the key bears.
-    let takers = options.adversaries.count + lacking.count(where: \.hadOlderDisk)
-    if takers > presentCommittee.n - threshold {
-      note(.sharesLost)
-      return nil
-    }
     return (
-      "certificates return after healing",
+      Self.certificatesReturn,
       "node \(host.number) has none above height \(host.certifiedHeight) of \(checker.height); "
         + "\(validators.count - lacking.count) honest validators hold shares, \(threshold) sign"
     )

@@ -326,7 +326,6 @@ extension Simulation {
       host.store = snapshot.store
       host.journal = snapshot.journal
       host.secrets = snapshot.secrets
-      host.hadOlderDisk = true
       note(.olderDisk)
     }
     schedule(.restart(host.number), after: pause(10, 3_000))

@@ -14,10 +14,11 @@ extension Simulation {
   var isProbingLiveness: Bool { if case .liveness = phase { true } else { false } }
 
   func maintain() {
-    guard isMaintained else { return }
+    guard isMaintained || keyLoss != nil else { return }
     schedule(.maintain, after: Self.maintenancePause)
     rollout?.tick(self)
     stateSync?.tick(self)
+    keyLoss?.tick(self)
   }
 
   /// Crashes a machine if it is up, and then starts it again after `span`.
@@ -36,7 +37,7 @@ extension Simulation {
     checker.losesMemory(host.identity)
     host.journal.lose()
     (host.store, host.shelf, host.fetched) = (InMemoryStore(), CheckpointShelf(), FetchedState())
-    (host.secrets, host.hadOlderDisk) = (nil, true)
+    host.secrets = nil
     note(.diskLost)
     return true
   }

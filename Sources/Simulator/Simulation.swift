@@ -40,6 +40,8 @@ public final class Simulation {
   let versionChecker: VersionChecker
   let rollout: Rollout?
   let stateSync: StateSyncHosting?
+  let keyLoss: KeyLoss?
+  let keyScheduleChecker: KeyScheduleChecker = KeyScheduleChecker()
   var oracle: Oracle?
   var load: Workload
   var clients: Clients
@@ -104,6 +106,7 @@ public final class Simulation {
     checker = Checker(
       committee: committee, people: identities.validators.map(\.publicKey), scheme: options.signatures, chain: chain)
     versionChecker = VersionChecker(committee)
+    keyLoss = options.keyLoss.map { KeyLoss($0) }
     rollout = options.upgrade.map { Rollout($0, random: random) }
     stateSync = options.stateSync.map { StateSyncHosting($0, random: random) }
     oracle = options.hasOracle ? Oracle(genesis, scheme: options.signatures) : nil

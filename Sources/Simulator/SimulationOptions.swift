@@ -65,6 +65,8 @@ public struct SimulationOptions: Sendable {
   public var upgrade: UpgradeOptions?
   /// Pruned histories. Without them nodes catch up by blocks alone.
   public var stateSync: StateSyncOptions?
+  /// More shares of the group key are lost at once than it tolerates.
+  public var keyLoss: KeyLossOptions?
   /// A view may go by for each of these before finality has to return after healing, and one for each adversary.
   public var viewsToFinality: View
 
@@ -177,7 +179,9 @@ extension SimulationOptions: CustomStringConvertible {
       "faults every \(faultEvery / Duration64.millisecond) ms: \(faults.map(\.rawValue).joined(separator: ", "))",
       "adversaries: \(adversaries.map { "\($0.validator) \($0.kind.rawValue)" }.joined(separator: ", "))",
     ]
-    let versions: [String?] = ["protocol version \(version)", upgrade?.description, stateSync?.description]
+    let versions: [String?] = [
+      "protocol version \(version)", upgrade?.description, stateSync?.description, keyLoss?.description,
+    ]
     return (lines + versions.compactMap { $0 }).joined(separator: "\n")
   }
 }

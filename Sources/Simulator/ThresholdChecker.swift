@@ -20,7 +20,6 @@ struct ThresholdChecker {
   let chain: Digest
   private var plans: [Digest: SigningPlan] = [:]
   private var uses: [CommitmentEighths: Use] = [:]
-  private var groupKey: PublicKey?
   private(set) var certified: Set<Height> = []
   private(set) var sharesSeen: UInt64 = 0
   private(set) var keyEpochs: Set<Epoch> = []
@@ -81,14 +80,12 @@ struct ThresholdChecker {
     if uses.count > Self.usesMax { uses.removeAll(keepingCapacity: true) }
   }
 
-  /// T1: one group key for ever, and a certificate only of what everybody executed.
+  /// T1: a certificate is under the group key of its height, and only of what everybody executed.
   mutating func sees(
     _ certificate: GroupCertificate, executed: Checker.FinalEntry?, key: PublicKey?, _ who: String,
     _ simulation: Simulation
   ) {
     guard let key else { return simulation.violate("a certificate has a group key", who) }
-    if let groupKey, groupKey != key { simulation.violate("the group key never changes", who) }
-    groupKey = key
     certified.insert(certificate.height)
     if !certificate.verify(chain: chain, groupKey: key) { simulation.violate("T1: certificates verify", who) }
     guard let executed else { return }

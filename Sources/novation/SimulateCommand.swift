@@ -20,7 +20,7 @@ struct SimulateCommand: AsyncParsableCommand {
   @Option(help: "Validators, 1 to 31. (default: drawn from the seed)") var validators: Int?
   @Option(
     help:
-      "Virtual seconds of a run, 1 to 86400; large networks run shorter. (default: 600; storm, upgrade, state-sync 60; crisis, resharing, succession 120)"
+      "Virtual seconds of a run, 1 to 86400; large networks run shorter. (default: 600; storm, upgrade, state-sync 60; crisis, resharing, rekey, succession 120)"
   )
   var duration: Int64?
   @Flag(exclusivity: .exclusive) var family = SimulationFamily.swarm
@@ -95,6 +95,7 @@ struct SimulateCommand: AsyncParsableCommand {
     case .crisis: .crisis(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .resharing: .resharing(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .succession: .succession(seed: seed, validators: validators, duration: duration ?? 2 * minute)
+    case .rekey: .rekey(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .upgrade: .upgrade(seed: seed, validators: validators, duration: duration ?? minute)
     case .stateSync: .stateSync(seed: seed, validators: validators, duration: duration ?? minute)
     }
@@ -111,6 +112,7 @@ extension SimulationFamily: EnumerableFlag {
     case .crisis: "Traders at the limit of their margin under prices that jump, judged by the model."
     case .resharing: "The shares of the group key change all the time, among dishonest signers and dealers."
     case .succession: "Validators come and go, and change their keys, under the same faults."
+    case .rekey: "Too many validators lose their shares at once, so the group key has to be replaced."
     case .upgrade: "A network of protocol version 1 is upgraded node by node, with faults around the activation."
     case .stateSync: "Ledgers are pruned, so that nodes that were away or lost their disks have to fetch a state."
     }

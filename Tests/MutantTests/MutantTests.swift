@@ -53,6 +53,8 @@ enum Arena: Sendable {
   /// A network of version 1 that is upgraded.
   case upgrade(Help)
   case stateSync(Help)
+  /// A network that loses its group key.
+  case rekey
   case market
 
   var unhelped: Arena {
@@ -61,7 +63,7 @@ enum Arena: Sendable {
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
     case .stateSync: .stateSync(.none)
-    case .resharing, .market: self
+    case .resharing, .rekey, .market: self
     }
   }
 
@@ -81,6 +83,7 @@ enum Arena: Sendable {
     case .resharing: return violation(.resharing(seed: seed, duration: Duration64.minute), .none)
     case .stateSync(let help): return violation(.stateSync(seed: seed), help)
     case .upgrade(let help): return violation(.upgrade(seed: seed), help)
+    case .rekey: return violation(.rekey(seed: seed, duration: Duration64.minute), .none)
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
@@ -106,6 +109,7 @@ extension Mutant {
     case .seedNotRenewed: .resharing
     case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)
     case .stalledChainNotCut: .stateSync(.prunedWithoutKey)
+    case .successionWithoutQuorum, .epochIgnoresTime: .rekey
     case .prematureActionAccepted: .upgrade(.none)
     case .blockSizeUnchecked: .network(.adversary(.blockStuffer))
     case .resealedTransactionRefused: .upgrade(.none)
