@@ -19,7 +19,7 @@ public enum NodeWarnings {
         ? "catching up with the network"
         : standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat),
       replica.stateProgress?.needsGroupKey == true
-        ? "the validators are not those of the genesis: set ledger.group_key, so that their state can be verified"
+        ? "this node does not know the present validators or group key: set ledger.group_key to that key"
         : nil,
       replica.isBehind ? nil : clock(lead: host.clockLead),
       disk(free: DiskSpace.left(home: home)),

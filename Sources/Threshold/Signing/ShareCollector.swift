@@ -44,7 +44,7 @@ public struct ShareCollector: Sendable {
 
   private var blocks: [Digest: Gathered] = [:]
   private var coefficients = CoefficientCache()
-  /// The group key never changes, so its multiples are made once.
+  /// The group key hardly ever changes, so its multiples are kept.
   private var groupKey: (encoded: PublicKey, multiples: FixedBase)?
 
   public init(validators: Int) { blocksMax = validators * Self.blocksMaxPerValidator }
