@@ -530,6 +530,30 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/keys:
+    get:
+      operationId: getKeys
+      tags: [reads]
+      summary: "The group key, and the successions by which it replaced earlier keys"
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The keys."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GroupKeyHistory"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/validators/refusal:
     get:
       operationId: getRefusal
@@ -1295,7 +1319,7 @@ components:
           type: string
     Status:
       type: object
-      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, shares, safeToStop, warnings, consistency]
+      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, shares, safeToStop, warnings, consistency]
       properties:
         chainId:
           $ref: "#/components/schemas/Hash"
@@ -1316,6 +1340,9 @@ components:
         groupKey:
           type: ["string", "null"]
           description: "Null until the first group key exists."
+        groupKeyGeneration:
+          type: integer
+          description: "How often the group key has been replaced."
         role:
           type: string
           description: "validator or observer"
@@ -2697,6 +2724,69 @@ components:
         consistency:
           type: string
           description: "linearizable or local"
+    GroupKeyHistory:
+      type: object
+      required: [chainId, groupKey, generation, state, committee, successions, height, stateRoot, consistency]
+      properties:
+        chainId:
+          $ref: "#/components/schemas/Hash"
+        groupKey:
+          type: ["string", "null"]
+          description: "Null until the first key exists."
+        generation:
+          type: integer
+          description: "How often the group key has been replaced."
+        state:
+          type: string
+          enum: [none, active, failing, generating, endorsing]
+          description: "While failing, resharings lack shares. While generating and endorsing, the key is being replaced."
+        committee:
+          type: array
+          description: "Identity keys of the present validators, in their order."
+          items:
+            $ref: "#/components/schemas/Hash"
+        successions:
+          type: array
+          description: "Oldest first."
+          items:
+            $ref: "#/components/schemas/KeySuccession"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    KeySuccession:
+      type: object
+      required: [generation, oldKey, newKey, height, activatedAt, committee, signatures]
+      properties:
+        generation:
+          type: integer
+        oldKey:
+          $ref: "#/components/schemas/Hash"
+        newKey:
+          $ref: "#/components/schemas/Hash"
+        height:
+          type: integer
+          description: "The block in which the generation of newKey completed."
+        activatedAt:
+          type: integer
+          description: "The block in which newKey took over. It is not signed."
+        committee:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        signatures:
+          type: array
+          items:
+            type: object
+            required: [validator, signature]
+            properties:
+              validator:
+                type: integer
+                description: "Index into committee."
+              signature:
+                $ref: "#/components/schemas/Hex"
     Validators:
       type: object
       required: [validators, standbys, epoch, changes, neededProtocolVersion, view, quorum, fastQuorum, faulty, slow, keys, window, height, stateRoot, consistency]

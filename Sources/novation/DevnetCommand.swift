@@ -35,7 +35,11 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Market time at genesis, ISO 8601. (default: now)", valueName: "time"))
     var clockStart: String?
     @Option(help: "Market seconds in a real one, 1 to 100000. (default: 1)") var clockRate: Int64?
-    @Option(help: "Blocks after which the shares of the group key are renewed, at least 64. (default: 200)")
+    @Option(
+      help: """
+        Blocks after which the shares of the group key are renewed, at least 64. (default: the first multiple of 200 \
+        that makes an epoch last 30 seconds)
+        """)
     var epochBlocks: UInt64?
     @Option(help: "Protocol version of a new network; an older one lets you rehearse an upgrade. (default: the newest)")
     var protocolVersion: UInt32?

@@ -10,7 +10,8 @@ struct QueryCommand: AsyncParsableCommand {
     subcommands: [
       Account.self, Position.self, Margin.self, Greeks.self, Order.self, Book.self, Instrument.self, Trade.self,
       Block.self, TransactionQuery.self,
-      CertificateQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self, ListingRules.self,
+      CertificateQuery.self, KeysQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self,
+      ListingRules.self,
       ParametersQuery.self,
     ])
 

@@ -34,6 +34,7 @@ enum StatusView {
     facts.add("view, epoch", "\(status.text("view")), \(status.text("epoch"))")
     facts.add("state root", status["stateRoot"]?.string)
     facts.add("group key", status["groupKey"]?.string)
+    facts.add("key generation", status["groupKeyGeneration"]?.integer.flatMap { $0 > 0 ? String($0) : nil })
     facts.add("shares", shares(status["shares"]))
     facts.add("peers", peers(status))
     facts.add("finality", finality(status))

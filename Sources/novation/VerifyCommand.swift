@@ -15,22 +15,33 @@ struct VerifyCommand: ParsableCommand {
 
       PROOF may also be a file of `novation export-state`: the root of its records is recomputed and held against the \
       votes, by each of --genesis, --group-key and --config that is given.
+
+      With --trust the chain id and the group key come from a file that this command keeps up to date. The first run creates \
+      it from --chain and --group-key. With --successions (`novation query keys --json`) the file follows a replacement of \
+      the group key that a quorum of its pinned validators signed, if the pin is at most a day old. Otherwise confirm the new \
+      key out of band and pass it as --group-key. A custodian always does that.
       """)
 
   @Argument(help: "File with the printed document, or -.") var proof: String
-  @Option(help: "Chain id that you trust.") var chain: String
+  @Option(help: "Chain id that you trust. Required unless the --trust file exists.") var chain: String?
   @Option(help: "Group key that you trust: the one that every certificate of the chain names.") var groupKey: String?
   @Option(name: [.customLong("genesis"), .customLong("validators")], help: "The network's genesis.json.")
   var genesis: String?
   @Option(help: "For an exported state: configuration of a stopped node whose ledger you trust.") var config: String?
+  @Option(help: ArgumentHelp("File that pins the chain, its group key and its validators.", valueName: "file"))
+  var trust: String?
+  @Option(help: ArgumentHelp("What `novation query keys --json` printed. Needs --trust.", valueName: "file"))
+  var successions: String?
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
-    guard Digest(hex: chain) != nil else { throw ValidationError("--chain is not 64 hex digits") }
+    guard chain != nil || trust != nil else { throw ValidationError("Missing expected argument '--chain <chain>'") }
+    guard chain.map({ Digest(hex: $0) != nil }) ?? true else { throw ValidationError("--chain is not 64 hex digits") }
     guard groupKey.map({ PublicKey(hex: $0) != nil }) ?? true else {
       throw ValidationError("--group-key is not 64 hex digits")
     }
-    guard groupKey != nil || genesis != nil || config != nil else {
+    guard successions == nil || trust != nil else { throw ValidationError("--successions needs --trust") }
+    guard groupKey != nil || genesis != nil || config != nil || trust != nil else {
       throw ValidationError("give --group-key, or --genesis to check by the validators' votes")
     }
   }
@@ -41,15 +52,24 @@ struct VerifyCommand: ParsableCommand {
         ? try FileAccess.read(descriptor: 0, name: "standard input", limit: ProofVerifier.bytesMax)
         : try FileAccess.read(proof, limit: StateFile.isOne(path: proof) ? StateFile.bytesMax : ProofVerifier.bytesMax)
     }
-    if StateFile.isOne(bytes) { return try verifyState(bytes) }
+    let givenChain: Digest? = self.chain.flatMap { Digest(hex: $0) }
+    let givenKey: PublicKey? = self.groupKey.flatMap { PublicKey(hex: $0) }
+    var pin = try explained {
+      try trust.map { try StoredPin(at: $0, chain: givenChain, confirmedKey: givenKey, successions: successions) }
+    }
+    let (chain, groupKey) = (pin?.trust.chain ?? givenChain ?? .zero, pin?.trust.groupKey ?? givenKey)
+    if StateFile.isOne(bytes) {
+      try verifyState(bytes, chain: chain, groupKey: groupKey)
+      if var pin { try explained { try pin.save() } }
+      return
+    }
     guard groupKey != nil || genesis != nil else {
       throw CommandFailure(.usage, "--config is for an exported state, and this is none: give --group-key or --genesis")
     }
     let report = try explained {
       let verifier = try ProofVerifier(
-        chain: Digest(hex: chain) ?? .zero, groupKey: groupKey.flatMap { PublicKey(hex: $0) },
-        genesis: try genesis.map { try GenesisFile.read($0) })
-      return try verifier.verify(bytes)
+        chain: chain, groupKey: groupKey, genesis: try genesis.map { try GenesisFile.read($0) })
+      return try pin?.verify(bytes, with: verifier) ?? verifier.verify(bytes)
     }
     if json {
       Terminal.output.line(JSONText.render(report))
@@ -58,12 +78,11 @@ struct VerifyCommand: ParsableCommand {
     }
   }
 
-  private func verifyState(_ bytes: [UInt8]) throws {
+  private func verifyState(_ bytes: [UInt8], chain: Digest, groupKey: PublicKey?) throws {
     let report = try stated {
       try StateFile.verify(
-        bytes, name: proof, chain: Digest(hex: chain) ?? .zero,
-        genesis: try genesis.map { try GenesisFile.read($0) },
-        groupKey: groupKey.flatMap { PublicKey(hex: $0) }, configurationPath: config)
+        bytes, name: proof, chain: chain, genesis: try genesis.map { try GenesisFile.read($0) }, groupKey: groupKey,
+        configurationPath: config)
     }
     if json { return Terminal.output.line(JSONText.render(report)) }
     Terminal.output.write(report.render(style: Terminal.output.style))

@@ -89,6 +89,15 @@ extension FuzzTarget {
     reader("json", [#"{"a":[1,-2.5e3,18446744073709551615,null,true],"\u00e9\n":{"b":"\ud83d\ude00"}}"#]) { bytes in
       _ = try JSONText.read(JSONValue.self, strictly: bytes)
     },
+    reader("trust-file", [TrustFile(chain: .zero, groupKey: Sample.key.publicKey).text]) { bytes in
+      let text = try TrustFile(bytes).text
+      precondition((try? TrustFile(Array(text.utf8)).text) == text, "a trust file changed")
+    },
+    reader("successions", [Sample.successions]) { bytes in
+      var trust = TrustFile(chain: .zero, groupKey: Sample.key.publicKey)
+      try trust.follow(bytes, now: 0)
+      precondition(trust.groupKey == Sample.key.publicKey, "a pin without validators followed a succession")
+    },
     reader("genesis-file", Sample.geneses) { bytes in
       let file = try withFile(bytes) { try GenesisFile.load($0) }
       _ = file.render(style: Style(isOn: false))

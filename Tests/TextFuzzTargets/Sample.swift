@@ -144,6 +144,14 @@ enum Sample {
     #"{"underlying":"BTC","price":90000.5,"time":1767600000.25}"#, #"{\#(surface),"time":"2026-01-05T08:00:00Z"}"#,
   ]
 
+  /// One succession, which led to `key`.
+  static let successions: String = """
+    {"chainId":"\(Digest.zero.hex)","groupKey":"\(account)","generation":1,"state":"active","committee":["\(account)"],
+    "successions":[{"generation":1,"oldKey":"\(PublicKey.zero.hex)","newKey":"\(account)","height":7,"activatedAt":9,
+    "committee":["\(account)"],"signatures":[{"validator":0,"signature":"\(Signature.zero.hex)"}]}],
+    "height":9,"stateRoot":"\(Digest.zero.hex)","consistency":"local"}
+    """
+
   static let backup = """
     {"format":1,"chain":"\(account)","height":9,"block":"\(account)","stateRoot":"\(account)",
     "time":"2026-01-05T08:00:00Z","certifiedHeight":9,"records":20,

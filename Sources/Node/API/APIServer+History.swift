@@ -165,7 +165,7 @@ extension APIServer {
   func certificateDocument(_ certificate: GroupCertificate, withVotes: Bool = false) throws -> CertificateDocument {
     guard let block = try host.store.block(at: certificate.height),
       let proposal = try? WireReader.decode(Proposal.self, from: block.proposal),
-      let groupKey = try groupKey()
+      let groupKey = try LedgerCertificate.groupKey(at: certificate.height, in: host.store)
     else { throw damagedCertificate(certificate.height) }
     var document = CertificateDocument(
       certificate, header: proposal.header, chain: info.genesis.chain, groupKey: groupKey)
@@ -180,11 +180,6 @@ extension APIServer {
 
   private func damagedCertificate(_ height: Height) -> StoreError {
     StoreError(.damaged, "Certificate \(height) in the ledger is damaged.", advice: "Run novation doctor.")
-  }
-
-  /// From the ledger's records, once there is one.
-  func groupKey() throws -> PublicKey? {
-    try LedgerCertificate.groupKey(in: host.store)
   }
 
   /// The receipt's way to the certificate of exactly its height; without one the certificate of a later height, which

@@ -6,6 +6,7 @@ import Hummingbird
 import NIOCore
 import Primitives
 import Replica
+import Threshold
 
 extension APIServer {
   func status() async throws -> StatusDocument {
@@ -20,7 +21,8 @@ extension APIServer {
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
         height: replica.finalHeight, view: replica.consensus.view, epoch: replica.keyEpoch ?? 0,
         stateRoot: replica.finalRoot.hex,
-        groupKey: replica.groupKey?.hex, role: replica.index == nil ? "observer" : "validator",
+        groupKey: replica.groupKey?.hex, groupKeyGeneration: replica.keySchedule.generation,
+        role: replica.index == nil ? "observer" : "validator",
         index: replica.index.map(Int.init),
         standby: replica.standby.map {
           .init(state: $0.stateName, restEpochs: $0.restEpochs, rejoins: replica.rejoinsByItself)

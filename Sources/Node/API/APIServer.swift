@@ -135,6 +135,7 @@ struct APIServer: Sendable {
     router.get("/v1/liquidations") { request, _ in try await liquidations(request) }
     router.get("/v1/validators") { request, _ in try await validators(request) }
     router.get("/v1/validators/refusal") { request, _ in try await refusal(request) }
+    router.get("/v1/keys") { request, _ in try await keys(request) }
     router.get("/v1/reliability") { request, _ in try await reliability(request) }
     router.get("/v1/blocks/{height}") { request, context in try await block(request, context) }
     router.get("/v1/transactions/{hash}") { request, context in try await transaction(request, context) }

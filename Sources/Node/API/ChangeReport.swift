@@ -12,11 +12,15 @@ struct ChangeReport {
   private let quorum: Int
   private let keys: KeySchedule
   private let height: Height
+  /// EPOCH-1
+  private let mayExtendEpoch: Bool
 
   static func all(of replica: Replica) -> [ValidatorsDocument.Change] {
     let report = ChangeReport(
-      members: replica.members, quorum: replica.committee.quorum, keys: replica.keySchedule, height: replica.finalHeight
-    )
+      members: replica.members, quorum: replica.committee.quorum, keys: replica.keySchedule,
+      height: replica.finalHeight,
+      mayExtendEpoch: replica.committee.protocolRules.epochsHaveMinimumLength
+        && replica.clearing.parameter(.epochSeconds) > 0)
     return replica.clearing.changes.map { report.document($0.id, $0.record) }
   }
 
@@ -55,6 +59,7 @@ struct ChangeReport {
       if let upgrade { return ("approved", "block \(upgrade.from)") }
       if case .parameter = record.change { return ("approved", "the next block") }
       guard keys.active != nil else { return ("approved", "the group's first key") }
+      if keys.replacement.strikes > 0 { return ("approved", "a successful resharing, or a new group key") }
       return ("approved", "\(boundary), where shares for the new set begin to be made")
     }
     let silent = members.filter { !record.approvals.contains($0.key) }.map(\.name)
@@ -67,8 +72,8 @@ struct ChangeReport {
 
   /// The next one; an empty epoch length never gets here, for then there is no change.
   private var boundary: String {
-    let length = max(1, keys.settings.epochBlocks)
-    return "block \((height / length).saturatingAdding(1).multipliedReportingOverflow(by: length).partialValue)"
+    let isCertain = !mayExtendEpoch || keys.blocksToNextEpoch(after: height) != nil
+    return "block \(keys.earliestNextEpoch(after: height) ?? 0)\(isCertain ? "" : " at the earliest")"
   }
 
   private var phase: String {

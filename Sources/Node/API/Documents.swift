@@ -119,6 +119,8 @@ public struct StatusDocument: Codable, Sendable {
   public var stateRoot: String
   /// Null until the first group key exists.
   @Nullable public var groupKey: String?
+  /// How often the group key has been replaced. Nil only in the answer of a version 1 node.
+  public var groupKeyGeneration: UInt32?
   public var role: String
   @Nullable public var index: Int?
   /// Null for a validator, and for an observer that is not to become one.

@@ -11,10 +11,18 @@ import Threshold
 import Wire
 
 enum LedgerCertificate {
-  /// The group key in a ledger's records; nil before key generation is through.
-  static func groupKey(in store: LMDBStore) throws -> PublicKey? {
+  /// The group key that certifies a block of the ledger; nil before key generation is through.
+  static func groupKey(at height: Height, in store: LMDBStore) throws -> PublicKey? {
     guard let bytes = try store.record(table: SystemTables().keys.id, key: SystemKey().wireBytes) else { return nil }
-    return try? WireReader.decode(KeyScheduleRecord.self, from: bytes).schedule.active?.groupKey
+    // Read second, so that a succession committed between the two reads is among them.
+    var successions: [ActivatedSuccession] = []
+    try store.records(of: SystemTables().successions.id) { _, value in
+      if let activated = try? WireReader.decode(ActivatedSuccession.self, from: value) { successions.append(activated) }
+      return true
+    }
+    successions.sort { $0.activatedAt < $1.activatedAt }
+    return successions.groupKey(at: height)
+      ?? (try? WireReader.decode(KeyScheduleRecord.self, from: bytes))?.schedule.active?.groupKey
   }
 
   /// The validators that signed as this committee; nil for one that the ledger does not know.
@@ -57,7 +65,9 @@ enum LedgerCertificate {
     guard certificate.headerHash == block.hash, certificate.stateRoot == block.stateRoot else {
       return "the certificate at height \(height) is of another block or state"
     }
-    guard let key = try groupKey(in: store) else { return "a block is certified, but the records hold no group key" }
+    guard let key = try groupKey(at: height, in: store) else {
+      return "a block is certified, but the records hold no group key"
+    }
     guard certificate.verify(chain: genesis.chain, groupKey: key) else {
       return "the signature of the certificate at height \(height) is not the group's"
     }

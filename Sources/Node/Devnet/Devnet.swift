@@ -117,6 +117,10 @@ public struct Devnet: Sendable {
       liquidation: options.isProtected ? funds : nil,
       keys: options.epochBlocks.map { .init(epochBlocks: $0) }, trading: options.isProtected ? bands : nil,
       protocolVersion: options.protocolVersion)
+    // EPOCH-1: a length that was given in blocks has no minimum in time, even where it equals the default.
+    if options.epochBlocks != nil, ProtocolRules(version: options.protocolVersion).epochsHaveMinimumLength {
+      file.parameters = [Parameter.epochSeconds.name: 0]
+    }
     if options.listInstruments {
       file.instruments = SyntheticListing.instruments(from: start).map {
         GenesisFile.Instrument(name: $0.name, tick: $0.tick, lot: $0.lot)

@@ -43,6 +43,12 @@ public struct ProofReport: Codable, Sendable, Equatable {
   /// Paths of the fields that were recomputed and found equal.
   public var proven: [String]
   public var unproven: [Unproven]
+  /// The header that the group signed. It is not printed.
+  var certifiedHeader: Header?
+
+  private enum CodingKeys: String, CodingKey {
+    case kind, chainId, height, stateRoot, timestamp, groupKey, voters, proven, unproven
+  }
 }
 
 public struct ProofVerifier: Sendable {
@@ -187,7 +193,8 @@ public struct ProofVerifier: Sendable {
     return ProofReport(
       kind: kind, chainId: chain.hex, height: certified.header.height, stateRoot: certified.stateRoot.hex,
       timestamp: ISO8601.format(certified.header.timestamp), groupKey: groupKey?.hex,
-      voters: certified.voters, proven: comparison.proven, unproven: comparison.unproven + also)
+      voters: certified.voters, proven: comparison.proven, unproven: comparison.unproven + also,
+      certifiedHeader: certified.header)
   }
 }
 

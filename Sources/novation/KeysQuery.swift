@@ -1,0 +1,37 @@
+// `novation query keys`: the group key and its successions.
+
+import ArgumentParser
+import Node
+
+struct KeysQuery: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "keys", abstract: "The group key, and the successions by which it replaced earlier keys.",
+    discussion: "With --json it prints what `novation verify --successions` reads.")
+
+  @OptionGroup var query: QueryOptions
+
+  func run() async throws { query.print(try await query.read(RequestPath("keys")), Self.render) }
+
+  private static func render(_ keys: JSONValue, _ style: Style) -> String {
+    var facts: Facts = Facts()
+    facts.add("group key", keys["groupKey"]?.string)
+    facts.add("generation", keys.text("generation"))
+    facts.add("state", keys.text("state"))
+    let successions: [JSONValue] = keys["successions"]?.array ?? []
+    guard !successions.isEmpty else { return facts.render(style: style) }
+    var table: TextTable = TextTable([
+      .init("GENERATION", .right), .init("ACTIVATED AT", .right), .init("SIGNED BY"), .init("OLD KEY"),
+      .init("NEW KEY"),
+    ])
+    for succession in successions {
+      let signers: String =
+        "\(succession["signatures"]?.array?.count ?? 0) of \(succession["committee"]?.array?.count ?? 0)"
+      let cells: [String] = [
+        succession.text("generation"), succession.text("activatedAt"), signers,
+        HumanText.short(succession.text("oldKey")), succession.text("newKey"),
+      ]
+      table.add(cells.map { TextTable.Cell($0) })
+    }
+    return facts.render(style: style) + "\n" + table.render(style: style)
+  }
+}
