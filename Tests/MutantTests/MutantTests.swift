@@ -95,7 +95,8 @@ extension Mutant {
   var arena: Arena {
     switch self {
     case .tradeAtTakerPrice, .feeRoundedDown, .futureGainUnpaid, .openInterestOneSided, .marginUnchecked,
-      .marginCallTooEarly, .settlementUnrounded, .medianTooHigh, .lastComeFirstServed, .withdrawalNotSetAside:
+      .marginCallTooEarly, .settlementUnrounded, .medianTooHigh, .lastComeFirstServed, .withdrawalNotSetAside,
+      .settlementMeanIgnored, .auctionHeldForFree, .outflowCountedPerAccount:
       .market
     case .voteUnverified, .certificateUnverified, .headerUnverified, .executedRootUnchecked, .timestampUnchecked:
       .network(.adversary(.fieldMutator))
