@@ -55,6 +55,7 @@ enum Arena: Sendable {
   case stateSync(Help)
   /// A network that loses its group key.
   case rekey
+  case liveness(LivenessScenario)
   case market
 
   var unhelped: Arena {
@@ -62,6 +63,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
+    case .liveness: self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .market: self
     }
@@ -84,6 +86,7 @@ enum Arena: Sendable {
     case .stateSync(let help): return violation(.stateSync(seed: seed), help)
     case .upgrade(let help): return violation(.upgrade(seed: seed), help)
     case .rekey: return violation(.rekey(seed: seed, duration: Duration64.minute), .none)
+    case .liveness(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
@@ -115,6 +118,9 @@ extension Mutant {
     case .blockSizeUnchecked: .network(.adversary(.blockStuffer))
     case .resealedTransactionRefused: .upgrade(.none)
     case .headerVersionUnchecked: .upgrade(.adversary(.versionForger))
+    case .voidBlockNotFinalized: .liveness(.deadEnd)
+    case .lateVotersCounted: .liveness(.lateVoters)
+    case .backdatedFallbackAtOnce: .liveness(.backdating)
     default: .network(.none)
     }
   }
