@@ -93,8 +93,9 @@ extension Simulation {
   }
 
   /// Every other time one machine of those that may fail stays away until finality is back: what the others have must do.
+  /// With pruned histories one stays away every time, so that the quorum may need a node that lacks the state (SYNC-2).
   private var machineToRest: Int? {
-    guard options.joiners == 0, report.healings % 2 == 1 else { return nil }
+    guard options.joiners == 0, report.healings % 2 == 1 || stateSync != nil else { return nil }
     let sure = hosts.filter { !$0.isUnsure && $0.process?.replica.lanes.remembersOwnLane == true }
     guard hosts.count - sure.count < options.f else { return nil }
     return sure[Int(report.healings / 2) % sure.count].number
@@ -108,6 +109,8 @@ extension Simulation {
     if let time = checker.finals.last?.timestamp, honest.allSatisfy({ $0.clock.wall(at: now) < time }) {
       healing.view = highestView
     }
+    // Views count from when the nodes that need a state have it.
+    if stateSync != nil, live.contains(where: { $0.1.replica.isBehind }) { healing.view = highestView }
     if !healing.hasFinality { countViews(since: healing) }
     let isDone =
       live.allSatisfy { host, process in

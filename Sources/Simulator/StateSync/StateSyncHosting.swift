@@ -115,6 +115,7 @@ final class StateSyncHosting {
     guard height > options.keptBlocks + Self.surplus || random.below(4) == 0 else { return }
     if height > options.keptBlocks, random.below(2) == 0, simulation.loseDisk(of: host) { return }
     simulation.crash(host)
-    absence = (host.number, height + options.keptBlocks + Self.surplus)
+    // Every other absence lasts until the next healing.
+    absence = (host.number, random.below(2) == 0 ? .max : height + options.keptBlocks + Self.surplus)
   }
 }
