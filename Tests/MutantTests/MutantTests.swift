@@ -55,6 +55,8 @@ enum Arena: Sendable {
   case stateSync(Help)
   /// A network that loses its group key.
   case rekey
+  /// A validator that loses its shares, and a helper that lies.
+  case lostShares
   case liveness(LivenessScenario)
   case market
 
@@ -65,7 +67,7 @@ enum Arena: Sendable {
     case .upgrade: .upgrade(.none)
     case .liveness: self
     case .stateSync: .stateSync(.none)
-    case .resharing, .rekey, .market: self
+    case .resharing, .rekey, .lostShares, .market: self
     }
   }
 
@@ -86,6 +88,7 @@ enum Arena: Sendable {
     case .stateSync(let help): return violation(.stateSync(seed: seed), help)
     case .upgrade(let help): return violation(.upgrade(seed: seed), help)
     case .rekey: return violation(.rekey(seed: seed, duration: Duration64.minute), .none)
+    case .lostShares: return violation(.lostShares(seed: seed), .none)
     case .liveness(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .market:
       var run = Differential(seed: seed)
@@ -111,6 +114,7 @@ extension Mutant {
     case .readViewUnproven: .strained(.adversary(.readLiar))
     case .blocksUnproven: .strained(.adversary(.chainForger))
     case .seedNotRenewed: .resharing
+    case .repairedShareUnchecked: .lostShares
     case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)
     case .stalledChainNotCut: .stateSync(.prunedWithoutKey)
     case .successionWithoutQuorum, .epochIgnoresTime: .rekey

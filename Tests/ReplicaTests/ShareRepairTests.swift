@@ -136,6 +136,25 @@ extension Cluster {
     SuccessionTests.check(cluster)
   }
 
+  /// The first validator dies right after the repair, so a resharing needs the dealing of the fourth.
+  @Test(arguments: [1, 2] as [ProtocolVersion])
+  func `SHARE-5 a validator without a public share deals from version 2 on`(version: ProtocolVersion) throws {
+    let cluster = Cluster(seed: 11, epochBlocks: 64, version: version)
+    try #require(cluster.certifies())
+    cluster.stop(3)
+    #expect(cluster.hurry { cluster.nodes[1].replica?.groupKeys?.publicShares[3] == nil })
+    let before = try #require(cluster.nodes[1].replica?.groupKeys)
+    cluster.start(3)
+    #expect(cluster.repairs(3))
+    cluster.stop(0)
+    // Two resharings wait for the dead one in vain.
+    let goal = cluster.nodes[1].height + 5 * 64
+    #expect(cluster.hurry { cluster.nodes[1].height >= goal }, "\(cluster.heights)")
+    let after = try #require(cluster.nodes[1].replica?.groupKeys)
+    #expect((after.epoch > before.epoch) == (version == 2), "epoch \(before.epoch), then \(after.epoch)")
+    #expect(after.groupKey == before.groupKey && cluster.certifies())
+  }
+
   @Test func `SHARE-5 a validator that missed the first key gets a share of it`() throws {
     let cluster = Cluster(seed: 11, epochBlocks: 2_000)
     cluster.stop(3)
