@@ -91,13 +91,7 @@ final class StateSyncHosting {
 
   /// Called a few times a second.
   func tick(_ simulation: Simulation) {
-    for host in simulation.honest where host.isUp {
-      groupKey = groupKey ?? host.process?.replica.groupKeys?.groupKey
-      // S1: the node tells its operator that it needs `ledger.group_key`.
-      if groupKey != nil, host.process?.replica.stateProgress?.needsGroupKey == true {
-        simulation.crash(host, for: 100 * Duration64.millisecond)
-      }
-    }
+    configureGroupKey(simulation)
     if simulation.checker.height > progress.height { progress = (simulation.checker.height, simulation.now) }
     let isStalled: Bool = simulation.now - progress.since >= Self.stallMax
     if let absence {
@@ -106,6 +100,17 @@ final class StateSyncHosting {
       simulation.schedule(.restart(absence.host), after: 0)
     } else if !simulation.isHealed, !isStalled, random.below(16) == 0 {
       beginAbsence(simulation)
+    }
+  }
+
+  /// S1: operators copy the key of the most advanced node, and restart a node that says that it needs `ledger.group_key`.
+  private func configureGroupKey(_ simulation: Simulation) {
+    let running: [SimulatedHost] = simulation.honest.filter(\.isUp)
+    groupKey = running.max { $0.toldHeight < $1.toldHeight }?.process?.replica.groupKeys?.groupKey ?? groupKey
+    for host in running where host.process?.replica.stateProgress?.needsGroupKey == true {
+      if host.process?.replica.settings.groupKey != groupKey {
+        simulation.crash(host, for: 100 * Duration64.millisecond)
+      }
     }
   }
 
