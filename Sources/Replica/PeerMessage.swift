@@ -312,9 +312,15 @@ extension PeerMessage: WireCodable {
       let bytes = try reader.readBytes(limit: Self.stateBytesMax)
       guard isThere || bytes.isEmpty else { throw reader.invalid("part of a state") }
       self = .state(query, isThere ? bytes : nil)
-    case 24: self = .successions(try reader.readArray(limit: Self.successionsMax))
-    case 26: self = .ancestorBlocks(try reader.readArray(limit: Self.blocksMax), try DescendantProof(from: &reader))
-    case 27: self = .splitCheckpoint(try reader.readBytes(limit: Self.stateBytesMax))
+    case 24:
+      try reader.require(version: 2)
+      self = .successions(try reader.readArray(limit: Self.successionsMax))
+    case 26:
+      try reader.require(version: 2)
+      self = .ancestorBlocks(try reader.readArray(limit: Self.blocksMax), try DescendantProof(from: &reader))
+    case 27:
+      try reader.require(version: 2)
+      self = .splitCheckpoint(try reader.readBytes(limit: Self.stateBytesMax))
     default: throw reader.invalid("peer message kind")
     }
   }
@@ -322,13 +328,15 @@ extension PeerMessage: WireCodable {
   /// A message of `isOfCommittee`; nil for another kind.
   private static func bindable(_ kind: UInt8, _ reader: inout WireReader) throws(WireError) -> PeerMessage? {
     switch kind {
-    case 1: .consensus(try ConsensusMessage(from: &reader))
-    case 2: .lane(try LaneMessage(from: &reader))
-    case 8: .nonces(try NonceBatch(from: &reader))
-    case 10: .share(try LateShare(from: &reader))
-    case 13: .echo(try Echo(from: &reader))
-    case 20: .repair(try RepairMessage(from: &reader))
-    default: nil
+    case 1: return .consensus(try ConsensusMessage(from: &reader))
+    case 2: return .lane(try LaneMessage(from: &reader))
+    case 8: return .nonces(try NonceBatch(from: &reader))
+    case 10: return .share(try LateShare(from: &reader))
+    case 13: return .echo(try Echo(from: &reader))
+    case 20:
+      try reader.require(version: RepairMessage.minimumVersion)
+      return .repair(try RepairMessage(from: &reader))
+    default: return nil
     }
   }
 }
