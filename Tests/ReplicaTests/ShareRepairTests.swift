@@ -165,21 +165,27 @@ extension Cluster {
     #expect(cluster.certifies())
   }
 
-  enum Helper: CaseIterable { case down, silent, lying }
+  enum Helper: CaseIterable { case down, silent, withdrawing, lying }
 
   @Test(arguments: Helper.allCases) func `SHARE-4 one faulty helper of six is left out`(helper: Helper) throws {
     let cluster = try Cluster.signing(validators: 7)
-    var isAsked = false
-    cluster.forge = { message, from, _ in
+    let held = [try #require(cluster.nodes[0].replica?.groupKeys).hash]
+    var asked = 0
+    cluster.forge = { [unowned cluster] message, from, _ in
       guard from == 2, case .repair(.answer(var answer)) = message else { return message }
-      isAsked = true
+      asked += 1
+      if helper == .withdrawing {
+        let back = PeerMessage.repair(.status(ShareStatus(held: held, isVoting: true)))
+        cluster.push(6, .message(from: 2, back.wireBytes), after: 10 * Duration64.millisecond)
+        return .repair(.status(ShareStatus(held: [], isVoting: true)))
+      }
       answer.contribution = .zero
       return helper == .silent ? nil : .repair(.answer(answer))
     }
     if helper == .down { cluster.stop(2) }
     cluster.restart(6, withSecrets: nil)
     #expect(cluster.repairs(6))
-    #expect(isAsked == (helper != .down))
+    #expect(asked == (helper == .down ? 0 : 1))
     let blamed = cluster.nodes[6].reports.filter { $0.hasSuffix("share repair") }
     #expect(blamed == (helper == .lying ? ["2: a wrong contribution to a share repair"] : []))
   }
@@ -198,6 +204,28 @@ extension Cluster {
       cluster.run(for: 100 * Duration64.millisecond)
       #expect(cluster.nodes[0].replica?.counters.repairsAnswered == (peer == observer ? 0 : 4))
     }
+  }
+
+  /// Four requests of each of six peers take 120 products, which is more than a burst allows.
+  @Test func `SHARE-2 all peers together get a bounded rate, and each gets its turn`() throws {
+    let cluster = try Cluster.signing(validators: 7)
+    let keys = try #require(cluster.nodes[0].replica?.groupKeys)
+    var answers = [Int](repeating: 0, count: 7)
+    cluster.forge = { message, from, to in
+      if from == 0, case .repair(.answer) = message { answers[to] += 1 }
+      return message
+    }
+    for peer in 1...6 {
+      let helpers = Array((1...7).filter { $0 != peer + 1 }.prefix(5)).map { Participant($0) }
+      let request = RepairRequest(keys: keys.hash, helpers: helpers, ephemeral: EdwardsPoint.base.encoding)
+      for _ in 0..<4 {
+        cluster.push(0, .message(from: ValidatorIndex(peer), PeerMessage.repair(.request(request)).wireBytes), after: 0)
+      }
+    }
+    cluster.run(for: Duration64.millisecond)
+    #expect(answers == [0, 4, 4, 4, 4, 4, 1])
+    cluster.run(for: Self.second)
+    #expect(answers == [0, 4, 4, 4, 4, 4, 2])
   }
 
   @Test func `SHARE-6 and SHARE-7 a missing share is seen by all and forbids the others to stop`() throws {
@@ -228,6 +256,18 @@ extension Cluster {
       #expect(cluster.readiness(0)?.active?.states[3] == state)
       #expect((cluster.readiness(0)?.obstacleToStopping == nil) == (state == .held))
     }
+  }
+
+  @Test func `SHARE-7 a peer without a status counts for the next sharing only until it restarts`() throws {
+    let cluster = Cluster(seed: 11, epochBlocks: 128)
+    cluster.dropRepairMessages { _, from, to in from == 3 || to == 3 }
+    try #require(cluster.certifies())
+    let older = cluster.nodes[3].secrets
+    #expect(cluster.hurry { cluster.nodes.allSatisfy { $0.replica?.keySchedule.pending != nil } })
+    #expect(cluster.run(for: 2 * Self.second) { cluster.readiness(0)?.obstacleToStopping == nil })
+    cluster.restart(3, withSecrets: older)
+    cluster.run(for: 5 * Self.second)
+    #expect(cluster.readiness(0)?.obstacleToStopping == .tooFewHolders(needed: 3, lacking: [3], ofNextEpoch: true))
   }
 
   @Test func `SHARE-7 without a group key only votes count, and an observer may always stop`() {

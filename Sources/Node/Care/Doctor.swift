@@ -130,6 +130,11 @@ public struct Doctor {
     } else {
       fine("disk", text)
     }
+    for name in FileAccess.names(in: diagnosis.home) where name.hasPrefix(SecretsFile.name + ".damaged-") {
+      add(
+        "quarantine", .warning, "\(diagnosis.home)/\(name) is a file of shares that did not open",
+        "Delete it: the identity key may still decrypt old shares in it, which must not outlive their epoch.")
+    }
     for name in Quarantine.contents(of: ledger) {
       add(
         "quarantine", .warning, "\(ledger)/\(name) is a ledger that was found damaged and put aside",

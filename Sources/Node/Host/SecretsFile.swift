@@ -31,7 +31,9 @@ struct SecretsFile {
       guard access(path, R_OK) == 0 else { throw error }
       let aside: String = "\(path).damaged-\(Clock.wall / Duration64.second)"
       try FileAccess.move(path, to: aside)
-      log.warning("starts without its share", metadata: ["reason": "\(error)", "moved to": "\(aside)"])
+      log.warning(
+        "starts without its share; delete the damaged file, which may still hold secrets",
+        metadata: ["reason": "\(error)", "moved to": "\(aside)"])
       return ShareKeeper()
     }
   }

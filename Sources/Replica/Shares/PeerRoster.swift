@@ -14,6 +14,8 @@ struct PeerRoster {
     var votedAt: Instant?
     /// The last two key epochs for which it announced nonces, which only a holder does.
     var nonceEpochs: [Epoch] = []
+    /// It was signing in this session when the next sharing was made, so it has not restarted from an older disk since.
+    var sawNextSharing: Bool = false
   }
 
   private var peers: [Peer]
@@ -41,6 +43,12 @@ struct PeerRoster {
       if !known.nonceEpochs.contains(epoch) { known.nonceEpochs = known.nonceEpochs.suffix(1) + [epoch] }
     }
   }
+
+  mutating func noteNewSharing() {
+    for peer in peers.indices { peers[peer].sawNextSharing = !peers[peer].nonceEpochs.isEmpty }
+  }
+
+  func sawNextSharing(_ peer: Int) -> Bool { peers[peer].sawNextSharing }
 
   /// It voted recently and does not report that it has stopped.
   func isVoting(_ peer: Int, at now: Instant) -> Bool {

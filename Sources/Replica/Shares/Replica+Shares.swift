@@ -15,8 +15,10 @@ extension Replica {
       let states: [ShareState] = committee.keys.indices.map { peer in
         if peer == own { return sharing.isHeld ? .held : .missing }
         guard own != nil, isInSync else { return .unknown }
-        // A node of version 1 cannot repair, so one that signs has also kept what it was dealt for the next epoch.
-        if let epoch = keyEpoch, roster.signsWithoutStatus(peer, in: epoch, at: now) {
+        if roster.signsWithoutStatus(peer, in: keys.epoch, at: now) { return .held }
+        // Nonces for the next sharing come only near the epoch's end. Until then a peer has kept what it was dealt
+        // unless it has restarted.
+        if let epoch = keyEpoch, roster.signsWithoutStatus(peer, in: epoch, at: now), roster.sawNextSharing(peer) {
           return keys.publicShare(of: Participant(peer + 1)) == nil ? .missing : .held
         }
         return roster.share(of: peer, in: sharing.group.hash, at: now)
@@ -54,6 +56,7 @@ extension Replica {
     }
     var actions: [ShareRepair.Action] = []
     repair.announce(isVoting: isVoting, at: now, into: &actions)
+    repair.answer(at: now, into: &actions)
     repair.request(seeds: certifier.source, at: now, into: &actions)
     perform(actions, into: &effects)
   }
@@ -65,10 +68,7 @@ extension Replica {
     switch message {
     case .status(let status): repair.roster.note(status, from: peer, at: now)
     case .answer(let answer): repair.take(answer, from: peer, into: &actions)
-    case .request(let request):
-      guard let answer = repair.answer(request, from: peer, at: now) else { return }
-      counters.repairsAnswered &+= 1
-      actions.append(.send(.answer(answer), to: peer))
+    case .request(let request): repair.take(request, from: peer, at: now)
     }
     perform(actions, into: &effects)
     attendToShares(at: now, into: &effects)
@@ -87,7 +87,9 @@ extension Replica {
   private mutating func perform(_ actions: [ShareRepair.Action], into effects: inout [Effect]) {
     for action in actions {
       switch action {
-      case .send(let message, let peer): effects.append(.send(to: peer, bound(.repair(message))))
+      case .send(let message, let peer):
+        if case .answer = message { counters.repairsAnswered &+= 1 }
+        effects.append(.send(to: peer, bound(.repair(message))))
       case .broadcast(let message): effects.append(.broadcast(bound(.repair(message))))
       case .blame(let peer): effects.append(.report(peer, "a wrong contribution to a share repair"))
       case .restored:

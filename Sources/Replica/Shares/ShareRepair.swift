@@ -21,8 +21,6 @@ struct ShareRepair {
     var isHeld: Bool = false
   }
 
-  /// SHARE-2: requests answered per peer and second.
-  private static let answersPerSecond: Int = 4
   /// SHARE-4: between the starts of two attempts; within the helpers' rate limit.
   private static let attemptInterval: Instant = 300 * Duration64.millisecond
   /// SHARE-4: the wait for answers doubles after every second timeout, within these bounds.
@@ -43,7 +41,7 @@ struct ShareRepair {
   private var attemptsBegun: Int = 0
   private var timeouts: Int = 0
   private var nextAttemptAt: Instant = .min
-  private var answered: [(windowEnd: Instant, count: Int)]
+  private var queue: RepairQueue
   private var told: (status: ShareStatus, at: Instant)?
 
   /// - Parameter index: nil for an observer, which does nothing here.
@@ -53,7 +51,7 @@ struct ShareRepair {
     self.heartbeat = heartbeat
     own = index.map { Participant($0) + 1 }
     roster = PeerRoster(validators: validators, heartbeat: heartbeat)
-    answered = Array(repeating: (.min, 0), count: validators)
+    queue = RepairQueue(validators: validators)
   }
 
   /// A committee begins: nothing that was known by the indices of the former one holds.
@@ -65,6 +63,7 @@ struct ShareRepair {
 
   /// After each final block: this committee's sharings in the final state.
   mutating func follow(active activeKeys: GroupKeys?, next nextKeys: GroupKeys?) {
+    if nextKeys != next?.group.keys { roster.noteNewSharing() }
     (active, next) = (activeKeys.map { sharing(of: $0) }, nextKeys.map { sharing(of: $0) })
     if let group = attempt?.state.group, !sharings.contains(where: { $0.group === group && !$0.isHeld }) {
       attempt = nil
@@ -122,9 +121,13 @@ struct ShareRepair {
       timeouts += 1
       choice.exclude(state.awaited)
       attempt = nil
-    } else if !Set(state.awaited).isSubset(of: helpers(for: state.group, at: now)) {
-      attempt = nil
+      return
     }
+    // Withdrawing counts as silence, or a helper could end every attempt and be back for the next.
+    let withdrawn: Set<Participant> = Set(state.awaited).subtracting(helpers(for: state.group, at: now))
+    guard !withdrawn.isEmpty else { return }
+    choice.exclude(withdrawn.sorted())
+    attempt = nil
   }
 
   /// SHARE-3: with the last answer the share is verified and kept, or those who spoiled it are avoided.
@@ -146,20 +149,23 @@ struct ShareRepair {
 
   // MARK: Helping
 
-  /// SHARE-2: an answer for the index of the session's peer, if this node holds a share of the sharing and the peer is
-  /// within its rate limit.
-  mutating func answer(_ request: RepairRequest, from peer: ValidatorIndex, at now: Instant) -> RepairAnswer? {
-    guard let own, let group = sharings.first(where: { $0.isHeld && $0.group.hash == request.keys })?.group,
-      admit(Int(peer), at: now), let share = keeper.share(of: group.keys.epoch)
-    else { return nil }
-    return group.answer(request, from: Participant(peer) + 1, as: own, share: share)
+  /// SHARE-2: queues a request for a sharing of which this node holds a share.
+  mutating func take(_ request: RepairRequest, from peer: ValidatorIndex, at now: Instant) {
+    guard let group = heldGroup(request.keys), request.helpers.count == Int(group.keys.threshold) else { return }
+    queue.add(request, from: peer, at: now)
   }
 
-  private mutating func admit(_ peer: Int, at now: Instant) -> Bool {
-    guard answered.indices.contains(peer) else { return false }
-    if now >= answered[peer].windowEnd { answered[peer] = (now + Duration64.second, 0) }
-    guard answered[peer].count < Self.answersPerSecond else { return false }
-    answered[peer].count += 1
-    return true
+  /// SHARE-2: answers what the budget allows, each for the index of its session's peer.
+  mutating func answer(at now: Instant, into actions: inout [Action]) {
+    while let (peer, request) = queue.next(at: now) {
+      guard let own, let group = heldGroup(request.keys), let share = keeper.share(of: group.keys.epoch),
+        let answer = group.answer(request, from: Participant(peer) + 1, as: own, share: share)
+      else { continue }
+      actions.append(.send(.answer(answer), to: peer))
+    }
+  }
+
+  private func heldGroup(_ hash: Digest) -> RepairGroup? {
+    sharings.first { $0.isHeld && $0.group.hash == hash }?.group
   }
 }

@@ -1,5 +1,6 @@
 // Reports its share truthfully, so that it is asked, and then spoils repairs: its contribution is wrong, one of its mask
-// points is, or it stays silent. The requester must keep no wrong share (SHARE-3) and turn to other helpers (SHARE-4).
+// points is, it stays silent, or it withdraws until its next status. The requester must keep no wrong share (SHARE-3) and
+// turn to other helpers (SHARE-4).
 
 import Primitives
 import Replica
@@ -17,8 +18,9 @@ final class BadRepairHelper: Adversary {
 
   private func spoiled(_ message: PeerMessage) -> PeerMessage? {
     guard case .repair(.answer(var answer)) = message else { return message }
-    let kind: UInt64 = tools.random.below(4)
+    let kind: UInt64 = tools.random.below(5)
     guard kind > 0 else { return nil }
+    guard kind < 4 else { return .repair(.status(ShareStatus(held: [], isVoting: true))) }
     // A low bit, so that what the requester decrypts is still a scalar.
     let words: (UInt64, UInt64, UInt64, UInt64) = answer.contribution.words
     answer.contribution = Bytes32(words: (words.0 ^ 1, words.1, words.2, words.3))
