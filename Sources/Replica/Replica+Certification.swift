@@ -175,11 +175,13 @@ extension Replica {
 
   /// A certificate that a peer sent in the final block at `height`. False if it is forged.
   mutating func take(_ certificate: GroupCertificate, inBlockAt height: Height, into effects: inout [Effect]) -> Bool {
+    // Its height selects the key, so a false one would bring a replaced key back.
+    guard certificate.height == height else { return false }
     // It may have come alone before its block.
     guard !certifier.pending.contains(certificate) else { return true }
     switch CertificateScreen.verdict(on: certificate, by: system.finalKeys, finalHeight: finalHeight) {
     case .valid: keep(certificate, into: &effects)
-    case .unknownKey: if height > finalHeight { certifier.screen.hold(certificate, forBlockAt: height) }
+    case .unknownKey: if height > finalHeight { certifier.screen.hold(certificate) }
     case .forged: return false
     }
     return true
@@ -189,7 +191,7 @@ extension Replica {
     _ certificate: GroupCertificate, from peer: ValidatorIndex? = nil, into effects: inout [Effect]
   ) {
     guard certifier.keep(certificate) else { return }
-    blocks[certificate.headerHash]?.groupCertificate = certificate
+    attach(certificate)
     // Of a committee without this node: the shares that it had in a former one are of no more use, to anybody.
     if index == nil, committee.epoch > 0, certificate.epoch == committee.epoch, let active = system.finalKeys.active,
       certifier.keeper.certified(epoch: active.epoch)
@@ -198,6 +200,11 @@ extension Replica {
     }
     effects.append(.certified(certificate))
     tellFollowers(certificate, except: peer, into: &effects)
+  }
+
+  private mutating func attach(_ certificate: GroupCertificate) {
+    guard blocks[certificate.headerHash]?.header.height == certificate.height else { return }
+    blocks[certificate.headerHash]?.groupCertificate = certificate
   }
 
   // MARK: Duties
@@ -291,11 +298,13 @@ extension Replica {
   private mutating func followReplacement(
     in schedule: KeySchedule, at height: Height, _ now: Moment, into effects: inout [Effect]
   ) {
-    if let certificate = certifier.screen.release(at: height, by: schedule) { keep(certificate, into: &effects) }
     if schedule.successions.last?.activatedAt == height, let epoch = schedule.active?.epoch {
+      certifier.forgetCertificates(from: height)
+      for hash in blocks.filter({ $0.value.header.height >= height }).keys { blocks[hash]?.groupCertificate = nil }
       certifier.retire(before: epoch)
       if certifier.keeper.certified(epoch: epoch) { effects.append(.keepSecrets(certifier.keeper.contents)) }
     }
+    if let certificate = certifier.screen.release(at: height, by: schedule) { keep(certificate, into: &effects) }
     guard schedule.replacement.isUnderWay, let index, !isLaneSuspended, !isBehind,
       let entry = certifier.successionVoter.vote(in: schedule, as: index, signer: signer, at: height)?.entry,
       lanes.canAccept(bytes: entry.count)
@@ -366,7 +375,8 @@ extension Replica {
   /// Why the state after a block that goes into the ledger is not what others have signed; nil if nobody has signed another.
   func divergence(at block: Block, _ executed: ExecutedBlock) -> String? {
     var signed = [block.stateCertificate?.stateRoot]
-    signed.append(certifier.pending.first { $0.headerHash == block.hash }?.stateRoot)
+    signed.append(
+      certifier.pending.first { $0.headerHash == block.hash && $0.height == block.header.height }?.stateRoot)
     guard let other = signed.compactMap({ $0 }).first(where: { $0 != executed.stateRoot }) else { return nil }
     return "state at height \(block.header.height) is \(executed.stateRoot.hex), certified \(other.hex)"
   }
@@ -376,7 +386,7 @@ extension Replica {
     let ready = certifier.pending.filter { $0.height <= height }
     certifier.pending.removeAll { $0.height <= height }
     // One that came before its block: that may be passed on from memory until the commit is done.
-    for certificate in ready { blocks[certificate.headerHash]?.groupCertificate = certificate }
+    for certificate in ready { attach(certificate) }
     return ready.map { StoredCertificate(height: $0.height, bytes: $0.wireBytes) }
   }
 }

@@ -42,7 +42,7 @@ struct StoredPin {
   }
 
   mutating func verify(_ proof: [UInt8], with verifier: ProofVerifier) throws -> ProofReport {
-    let report: ProofReport = try trust.verify(proof, with: verifier)
+    let report: ProofReport = try trust.verify(proof, with: verifier, now: Clock.wall)
     try save()
     if !trust.hasCommittee {
       Terminal.error.line(
@@ -51,7 +51,7 @@ struct StoredPin {
     return report
   }
 
-  mutating func save() throws {
+  private mutating func save() throws {
     let text: String = trust.text
     guard text != stored else { return }
     try FileAccess.write(Array(text.utf8), to: path, mode: FileAccess.mode(of: path) ?? 0o644, isNew: stored == nil)

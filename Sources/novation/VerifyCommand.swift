@@ -58,11 +58,7 @@ struct VerifyCommand: ParsableCommand {
       try trust.map { try StoredPin(at: $0, chain: givenChain, confirmedKey: givenKey, successions: successions) }
     }
     let (chain, groupKey) = (pin?.trust.chain ?? givenChain ?? .zero, pin?.trust.groupKey ?? givenKey)
-    if StateFile.isOne(bytes) {
-      try verifyState(bytes, chain: chain, groupKey: groupKey)
-      if var pin { try explained { try pin.save() } }
-      return
-    }
+    if StateFile.isOne(bytes) { return try verifyState(bytes, chain: chain, groupKey: groupKey) }
     guard groupKey != nil || genesis != nil else {
       throw CommandFailure(.usage, "--config is for an exported state, and this is none: give --group-key or --genesis")
     }

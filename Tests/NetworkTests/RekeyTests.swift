@@ -93,6 +93,12 @@ extension NetworkTests {
       expectRefusal(verify(oldProof, trust: pin), "not under the trusted")
       expectRefusal(verify(oldProof, trust: pin, "--group-key", oldKey), "has been replaced")
 
+      // A pin that never knew the old key cannot be moved back to it either.
+      let late: String = devnet.folder.path("late.json")
+      #expect(verify(proof, trust: late, "--chain", devnet.chain, "--group-key", newKey).code == 0)
+      expectRefusal(verify(oldProof, trust: late, "--group-key", oldKey), "above the pinned height")
+      #expect(verify(proof, trust: late).code == 0)
+
       let stale: String = try write(
         oldPin.replacing(/\d{4}-\d\d-\d\dT/, with: "2020-01-01T"), as: "stale.json")
       expectRefusal(verify(proof, trust: stale, "--successions", keys), "more than a day ago")

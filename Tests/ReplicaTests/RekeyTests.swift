@@ -69,7 +69,7 @@ import Wire
     trade(cluster) { schedule(cluster)?.active?.epoch != 0 }
     #expect((cluster.now - began >= 3 * Self.second) == (version == 2), "\(cluster.now - began) ns")
     let changed: Height = cluster.heights[2]
-    #expect(changed % 64 < 4)
+    #expect(schedule(cluster)?.runningSince == changed / 64 * 64)
     trade(cluster) { cluster.nodes.allSatisfy { $0.certified > changed + 2 } }
     #expect(cluster.nodes.allSatisfy { $0.certified > changed + 2 })
     SuccessionTests.check(cluster)
@@ -151,6 +151,70 @@ import Wire
       let key: PublicKey = try #require(schedule(cluster, observer)?.groupKey(at: certificate.height))
       #expect(certificate.verify(chain: cluster.genesis.chain, groupKey: key))
     }
+    SuccessionTests.check(cluster)
+  }
+
+  /// A certificate with a false state root, made by whoever kept three shares of the first key.
+  private func forge(_ header: Header, claiming height: Height, shares: [SecretBytes], _ keys: GroupKeys, chain: Digest)
+    throws -> GroupCertificate
+  {
+    let statement: CertificateStatement = CertificateStatement(
+      chain: chain, epoch: header.epoch, view: header.view, height: height, headerHash: header.hash(chain: chain),
+      stateRoot: .zero)
+    var signers: [ThresholdSigner] = []
+    var entries: [SigningPlan.Entry] = []
+    for index in 0..<3 {
+      guard let share = ShareKeeper(contents: shares[index])?.share(of: keys.epoch) else { throw MissingShare() }
+      let signer: ThresholdSigner = ThresholdSigner(
+        keyEpoch: keys.epoch, participant: Participant(index + 1), threshold: 3, participants: 4,
+        groupKey: keys.groupKey, share: share, seed: SecretBytes(count: 32), bootId: 1)
+      let commitment: CommitmentEighths = try #require(signer.prepare(header.view))
+      signers.append(signer)
+      entries.append(SigningPlan.Entry(participant: Participant(index + 1), bootId: 1, commitment: commitment))
+    }
+    let plan: SigningPlan = SigningPlan(keyEpoch: keys.epoch, view: header.view, entries: entries)
+    var collector: ShareCollector = ShareCollector(validators: 4)
+    collector.prepare(statement, plan: plan, isFair: true, keys: keys, session: nil)
+    for (index, signer) in signers.enumerated() {
+      let share: [UInt8] = try signer.sign(statement, plan: plan, isInHeader: true, headerView: header.view).get().share
+        .bytes.bytes
+      _ = collector.take(share, of: Participant(index + 1), root: .zero, block: statement.headerHash, view: header.view)
+    }
+    guard case .certificate(let certificate, _) = collector.certify(statement.headerHash) else { throw MissingShare() }
+    return certificate
+  }
+
+  private struct MissingShare: Error {}
+
+  /// The forger names either a height that the old key did certify, or the block's own to a node that is still before the replacement.
+  @Test(arguments: [true, false])
+  func `REKEY-2 shares of a replaced key cannot halt a node`(claimsOldHeight: Bool) throws {
+    let cluster: Cluster = try network(ParameterValue(.rekeySeconds, 1))
+    let observer: Int = cluster.addObserver()
+    try #require(cluster.run(for: 30 * Self.second) { cluster.nodes[observer].certified > 0 })
+    cluster.run(for: 3 * Self.second)
+    cluster.crash(observer)
+    let (shares, keys): ([SecretBytes], GroupKeys) = (
+      cluster.nodes.compactMap(\.secrets), try #require(schedule(cluster)?.active)
+    )
+    let activated: ActivatedSuccession = try replaceKey(cluster)
+    let header: Header = try #require(cluster.nodes[2].finalized.last).header
+    let forged: GroupCertificate = try forge(
+      header, claiming: claimsOldHeight ? activated.activatedAt - 1 : header.height, shares: shares, keys,
+      chain: cluster.genesis.chain)
+    cluster.forge = { message, sender, _ in
+      guard sender == 0, case .blocks(var blocks) = message else { return message }
+      for index in blocks.indices where blocks[index].proposal.header == header {
+        blocks[index].groupCertificate = forged
+      }
+      return .blocks(blocks)
+    }
+    cluster.start(observer)
+    cluster.push(observer, .message(from: 0, PeerMessage.certificate(forged).wireBytes), after: 1)
+    #expect(
+      cluster.run(for: 60 * Self.second) { cluster.nodes[observer].replica?.committedHeight ?? 0 > header.height + 5 })
+    let kept: [GroupCertificate] = try certificates(cluster, observer, through: header.height)
+    #expect(!kept.contains { $0.height == header.height && $0.stateRoot == .zero })
     SuccessionTests.check(cluster)
   }
 

@@ -274,5 +274,11 @@ private final class ReplacementChain {
     let isConfirmed: Bool = replayed.confirm(pin.groupKey)
     replayed.refresh(committee: KeyCommittee(keys: [], threshold: 0), height: pin.height, time: 1)
     #expect(replayed == followed && !isConfirmed)
+
+    // The committee that the old key vouched for cannot replace a key that was confirmed out of band.
+    var confirmed: KeyPin = pin
+    let isTaken: Bool = confirmed.confirm(successions[0].newKey)
+    #expect(isTaken)
+    #expect(throws: SuccessionRefusal.otherCommittee) { try confirmed.follow(successions, now: 0, scheme: .ed25519) }
   }
 }

@@ -21,8 +21,10 @@ public struct TrustFile: Sendable {
   public static let bytesMax: Int = 4 << 20
 
   private var pin: KeyPin
-  /// The identity keys that the successions document lists as present. Untrusted until a certified header names them.
-  private var claimedCommittee: [PublicKey] = []
+  /// Lists of identity keys that may be the present committee. Untrusted until a certified header names one.
+  private var candidates: [[PublicKey]] = []
+  /// `confirm` has changed the key, and no proof has shown yet that it is the later one.
+  private var isKeyUnproven: Bool = false
 
   public var chain: Digest { pin.chain }
   public var groupKey: PublicKey { pin.groupKey }
@@ -65,6 +67,8 @@ public struct TrustFile: Sendable {
 
   /// Takes a group key that was confirmed out of band.
   public mutating func confirm(_ key: PublicKey) throws(ProofFault) {
+    candidates.append(pin.committee.keys)
+    if key != pin.groupKey { isKeyUnproven = true }
     guard pin.confirm(key) else {
       throw ProofFault("the group key \(key.hex) has been replaced by \(pin.groupKey.hex): leave --group-key out")
     }
@@ -78,7 +82,7 @@ public struct TrustFile: Sendable {
     guard Digest(hex: document.chainId) == pin.chain else {
       throw ProofFault("the successions are of another chain than the trusted \(pin.chain.hex)")
     }
-    claimedCommittee = try Self.committee(document.committee, of: "the successions")
+    candidates.append(try Self.committee(document.committee, of: "the successions"))
     var successions: [KeySuccession] = []
     for printed in document.successions { successions.append(try Self.succession(printed)) }
     do throws(SuccessionRefusal) {
@@ -89,15 +93,25 @@ public struct TrustFile: Sendable {
   }
 
   /// Verifies a proof under the pinned key, then moves the pin to the proof's block if that is higher and its committee is known.
-  public mutating func verify(_ proof: [UInt8], with verifier: ProofVerifier) throws(ProofFault) -> ProofReport {
+  public mutating func verify(_ proof: [UInt8], with verifier: ProofVerifier, now: Timestamp) throws(ProofFault)
+    -> ProofReport
+  {
     precondition(verifier.chain == pin.chain && verifier.groupKey == pin.groupKey, "the verifier must be this pin's")
     let report: ProofReport = try verifier.verify(proof)
     guard let header = report.certifiedHeader else { return report }
-    for keys in [pin.committee.keys, claimedCommittee] where !keys.isEmpty {
-      guard Committee(chain: pin.chain, epoch: header.epoch, keys: keys).setHash == header.validatorSetHash else {
-        continue
-      }
-      pin.refresh(committee: KeyCommittee(keys), height: header.height, time: header.timestamp)
+    guard !isKeyUnproven || header.height > pin.height else {
+      throw ProofFault(
+        "a new --group-key needs a proof above the pinned height \(pin.height), and this one is of \(header.height): "
+          + "check an old proof without --trust, or start a new trust file")
+    }
+    isKeyUnproven = false
+    let named: [PublicKey]? = ([pin.committee.keys] + candidates).first { keys in
+      !keys.isEmpty && Committee(chain: pin.chain, epoch: header.epoch, keys: keys).setHash == header.validatorSetHash
+    }
+    // A header from the future must not keep the pin fresh. A pin without a committee still records the height.
+    if named != nil || !hasCommittee {
+      let committee: KeyCommittee = named.map { KeyCommittee($0) } ?? pin.committee
+      pin.refresh(committee: committee, height: header.height, time: min(header.timestamp, now))
     }
     return report
   }

@@ -45,6 +45,7 @@ extension Replica {
     var next: GroupKeys? = schedule.pending
     // A share can be lost between its proof of life and the end of the ceremony.
     if case .life(let result)? = schedule.running?.phase { next = result }
+    if case .endorsing(let fresh, _) = schedule.replacement.stage { next = fresh }
     repair.follow(active: schedule.active, next: schedule.successors == nil ? next : nil)
     attendToShares(at: now, into: &effects)
   }

@@ -42,10 +42,11 @@ extension Replica {
       committee: KeyCommittee(committee.keys), height: finalHeight, time: finalBlock.header.timestamp)
   }
 
-  /// S1: the trusted group key that signed the checkpoint, if one did.
+  /// S1: the trusted group key, if it signed the checkpoint.
   private func trustedSigner(of checkpoint: Checkpoint) -> PublicKey? {
     guard let own = ownPin else { return nil }
-    return sync.trust.keys(own: own, configured: settings.groupKey).first { checkpoint.isSigned(by: $0, chain: chain) }
+    let key: PublicKey = sync.trust.key(own: own, configured: settings.groupKey)
+    return checkpoint.isSigned(by: key, chain: chain) ? key : nil
   }
 
   /// REKEY-3: once for each question about a checkpoint.

@@ -1,4 +1,4 @@
-// The group keys under which a node accepts a checkpoint of a committee that it does not know (S1, REKEY-3).
+// The group key under which a node accepts a checkpoint of a committee that it does not know (S1, REKEY-3).
 
 import Primitives
 import Sodium
@@ -17,13 +17,11 @@ struct SyncTrust {
     if pin.groupKey != own.groupKey { followed = (own.groupKey, pin) }
   }
 
-  /// A replaced key is never among them, even if it is still configured.
-  func keys(own: KeyPin, configured: PublicKey?) -> [PublicKey] {
+  /// The pin knows every earlier key, so a configured key that it has not retired is the same or a later one, and wins.
+  func key(own: KeyPin, configured: PublicKey?) -> PublicKey {
     let pin: KeyPin = current(own)
-    guard let configured, configured != pin.groupKey, !pin.retiredKeys.contains(configured) else {
-      return [pin.groupKey]
-    }
-    return [pin.groupKey, configured]
+    guard let configured, !pin.retiredKeys.contains(configured) else { return pin.groupKey }
+    return configured
   }
 
   private func current(_ own: KeyPin) -> KeyPin {

@@ -40,10 +40,9 @@ struct CertificateScreen {
     return verdict
   }
 
-  /// Keeps a certificate until its block, which is final and has this `height`, has been executed.
-  mutating func hold(_ certificate: GroupCertificate, forBlockAt height: Height) {
-    guard certificate.height == height, deferred.count < Certifier.pendingMax else { return }
-    deferred[height] = certificate
+  /// Keeps a certificate until its block, which is final, has been executed.
+  mutating func hold(_ certificate: GroupCertificate) {
+    if deferred.count < Certifier.pendingMax { deferred[certificate.height] = certificate }
   }
 
   /// The certificate held for the block that was just executed, if it is valid.

@@ -189,6 +189,14 @@ struct Certifier {
   /// One of the last that were kept. The ledger may not have it yet.
   func certificate(at height: Height) -> GroupCertificate? { kept.last { $0.height == height } }
 
+  /// REKEY-2: a new key took over at `height`. Certificates from there on that were accepted earlier are under the old key.
+  mutating func forgetCertificates(from height: Height) {
+    pending.removeAll { $0.height >= height }
+    kept.removeAll { $0.height >= height }
+    if highestCertified >= height { newest = kept.last }
+    toldHeight = min(toldHeight, highestCertified)
+  }
+
   /// A certificate to keep; false if it was known.
   mutating func keep(_ certificate: GroupCertificate) -> Bool {
     guard !pending.contains(where: { $0.height == certificate.height }) else { return false }

@@ -59,16 +59,22 @@ public struct KeyPin: Hashable, Sendable {
   }
 
   /// Takes a key that was confirmed out of band. False for a retired key, which changes nothing.
+  ///
+  /// A change of key drops the pinned committee, since only the old key vouched for it. The height stays: the caller must see a
+  /// higher block certified under `key` before it keeps the pin, or an earlier key could displace a later one.
   public mutating func confirm(_ key: PublicKey) -> Bool {
     guard !retiredKeys.contains(key) else { return false }
-    if key != groupKey { retiredKeys.append(groupKey) }
+    guard key != groupKey else { return true }
+    retiredKeys.append(groupKey)
     groupKey = key
+    committee = KeyCommittee(keys: [], threshold: 0)
     return true
   }
 
-  /// Moves the pin to the committee of a block that `groupKey` has certified, unless the pinned block is at least as high.
+  /// Moves the pin to the committee of a block that `groupKey` has certified. It never moves to a lower block, and a
+  /// pinned committee is replaced only at a higher one.
   public mutating func refresh(committee: KeyCommittee, height: Height, time: Timestamp) {
-    guard height > self.height else { return }
+    guard height > self.height || (height == self.height && self.committee.keys.isEmpty) else { return }
     self.committee = committee
     self.height = height
     self.time = time
