@@ -69,9 +69,10 @@ extension Consensus {
     markDirty(from: header.view)
   }
 
-  /// The root for this node's Finalize of a void block; nil if the block is not void or its order is already proven.
+  /// The root for this node's Finalize of a void block; nil if the block is not void or its order is already proven. A lone
+  /// validator needs none, and its one vote would be a state certificate.
   func orderOnlyRoot(for block: BlockState) -> Digest? {
-    guard !lastBlocks.isEmpty, let index, block.$finality == nil, !block.isFinal,
+    guard !lastBlocks.isEmpty, committee.quorum > 1, let index, block.$finality == nil, !block.isFinal,
       let parent = block.$header?.value.header.parentHash, lastBlock(atOrBelow: parent) != nil,
       !Mutant.has(.voidBlockNotFinalized)
     else { return nil }

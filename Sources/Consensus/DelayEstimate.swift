@@ -79,6 +79,14 @@ struct DelayEstimate: Sendable {
   }
 }
 
+/// The measurement of one view.
+struct DelaySample: Sendable {
+  /// First votes for a block that are counted, and when the latest of them or a certificate came.
+  var votes: Int = 0
+  var end: Instant = .min
+  var isTaken: Bool = false
+}
+
 extension Consensus {
   /// D without back-off, in nanoseconds. The next committee starts from it.
   public var measuredDelay: Instant { delay.base }
@@ -86,15 +94,19 @@ extension Consensus {
   /// TUNE-5: one sample a view, when Q first votes are known. The correct validators alone cast that many, so f late voters
   /// cannot delay it. A certificate stands for Q first votes that have not all arrived here.
   mutating func measureDelay(in view: View, _ now: Moment) {
-    guard view + 1 >= self.view, let place = views.place(of: view), !views.states[place].isMeasured else { return }
-    guard views.states[place].isCertified || rules.isQuorum(views.states[place].count { $0.$first != nil }) else {
-      return
-    }
-    views.update(view) { $0.isMeasured = true }
+    guard view + 1 >= self.view, let place = views.place(of: view), !views.states[place].sample.isTaken else { return }
+    let firsts: Int = views.states[place].count { $0.$first != nil }
+    let forBlocks: Int = views.states[place].count { $0.$first?.value.block != nil }
+    var sample: DelaySample = views.states[place].sample
+    sample.isTaken = views.states[place].isCertified || rules.isQuorum(firsts)
+    // A nullify tells when a timer fired, not how long a message took: measuring it would feed D back into itself.
+    let endsNow: Bool = sample.isTaken && forBlocks == firsts && views.states[place].$nullification == nil
+    if forBlocks > sample.votes || endsNow { (sample.votes, sample.end) = (forBlocks, now.monotonic) }
+    views.update(view) { $0.sample = sample }
     // A proposal that arrives together with its votes, as in catching up, measures nothing.
-    guard let received = views.states[place].blocks.lazy.compactMap(\.received?.monotonic).min(),
-      received < now.monotonic
+    guard sample.isTaken, let received = views.states[place].blocks.lazy.compactMap(\.received?.monotonic).min(),
+      received < sample.end
     else { return }
-    delay.add(now.monotonic - received, leader: committee.leader(of: view))
+    delay.add(sample.end - received, leader: committee.leader(of: view))
   }
 }

@@ -100,8 +100,8 @@ struct ViewState: Sendable {
   /// Hash of the header this node proposed here (C2).
   var proposed: Digest?
   @Boxed var evidence: Evidence?
-  /// TUNE-5: its sample of the delay was taken.
-  var isMeasured: Bool = false
+  /// TUNE-5
+  var sample: DelaySample = DelaySample()
 
   init(view: View, validators: Int) {
     self.view = view

@@ -127,9 +127,10 @@ extension Replica {
       proposalWanted = nil
       return
     }
-    // ASYNC-10: a void block repeats its parent's cut and plans no signature.
+    // ASYNC-10: a void block repeats its parent's cut and plans no signature. It names the last block's root, so whoever votes
+    // for it knows that it is void.
     let last: LastBlock? = consensus.lastBlock(atOrBelow: parent).flatMap { $0.allowsUnlimitedVoidBlocks ? $0 : nil }
-    guard let (height, root) = executedAncestor(of: parent) ?? last.map({ ($0.height, $0.stateRoot) }) else { return }
+    guard let (height, root) = last.map({ ($0.height, $0.stateRoot) }) ?? executedAncestor(of: parent) else { return }
     proposalWanted = nil
     let cut = last == nil ? lanes.cut(over: parentBlock.cut) : parentBlock.cut.repeated
     stepConsensus(

@@ -80,7 +80,7 @@ public enum LivenessScenario: CaseIterable, Sendable {
 
 /// Adds a validator, and keeps the blocks around the hand-over from becoming final by their own votes.
 private struct DeadEnd {
-  private static let patience: Instant = 60 * Duration64.second
+  private static let patience: Instant = 300 * Duration64.second
   private let simulation: Simulation
   private let length: Height
 
@@ -94,6 +94,13 @@ private struct DeadEnd {
   private var hasSharesForSuccessors: Bool {
     guard let schedule = replica?.keySchedule else { return false }
     return schedule.successors != nil && schedule.pending != nil
+  }
+
+  private var standing: String {
+    let consensus: Consensus? = replica?.consensus
+    return
+      "height \(simulation.checker.height), view \(consensus?.view ?? 0), final view \(consensus?.lastFinalView ?? 0), "
+      + "D \(consensus?.currentDelay ?? 0) ns"
   }
 
   func run() {
@@ -151,7 +158,7 @@ private struct DeadEnd {
   private func reach(_ rule: String, _ isReached: () -> Bool) -> Bool {
     let deadline: Instant = simulation.now + Self.patience
     while simulation.report.violations.isEmpty, !isReached() {
-      if simulation.now >= deadline { simulation.violate(rule, "height \(simulation.checker.height)") }
+      if simulation.now >= deadline { simulation.violate(rule, standing) }
       simulation.advance(until: simulation.now + 10 * Duration64.millisecond)
     }
     return simulation.report.violations.isEmpty

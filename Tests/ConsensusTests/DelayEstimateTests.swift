@@ -54,6 +54,22 @@ import Testing
     #expect(bench.node.currentDelay == 450 * millisecond)
   }
 
+  /// Otherwise each timeout would raise D, which would delay the next timeout.
+  @Test func `TUNE-5: a nullify among the first Q votes does not lengthen the sample`() throws {
+    var bench: Bench = Bench(leading: true)
+    bench.step(
+      .proposalContent(
+        view: 1, parent: bench.chain, cut: [1], executedHeight: 0, executedRoot: bench.genesisRoot, historyRoot: .zero))
+    let block: Digest = try #require(bench.votes.first?.block)
+    bench.wait(200 * millisecond)
+    bench.hear(.first, bench.others[0], 1, block)
+    bench.wait(400 * millisecond)
+    bench.hear(.first, bench.others[1], 1, nil)
+    bench.wait(400 * millisecond)
+    bench.hear(.first, bench.others[2], 1, block)
+    #expect(bench.node.currentDelay == 300 * millisecond)
+  }
+
   @Test(arguments: [2, 3, 4]) func `TUNE-5: small committees measure D too`(validators: Int) {
     let world: World = World(WorldOptions(validators: validators)) { $0.delayInitial = Duration64.second }
     world.start()

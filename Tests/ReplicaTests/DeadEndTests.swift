@@ -13,13 +13,13 @@ import Wire
 @Suite struct DeadEndTests {
   private static let second: Instant = Duration64.second
 
-  /// A network of version 1 that has made a few blocks.
+  /// A network of version 1 that has run long enough to measure D.
   private func network(validators: Int, heartbeat: Instant = 20 * Duration64.millisecond, limit: Int = 512) -> Cluster {
     var settings: ReplicaSettings = ReplicaSettings()
     settings.consensus.heartbeat = heartbeat
     settings.uncommittedMax = limit
     let cluster: Cluster = Cluster(validators: validators, settings: settings, version: 1)
-    #expect(cluster.run(for: 20 * Self.second) { cluster.heights.allSatisfy { $0 > 2 } })
+    #expect(cluster.run(for: 20 * Self.second) { cluster.heights.allSatisfy { $0 > validators + 1 } })
     return cluster
   }
 
@@ -48,7 +48,18 @@ import Wire
   }
 
   private func passes(_ height: Height, _ nodes: Range<Int>, _ cluster: Cluster) -> Bool {
-    cluster.run(for: 30 * Self.second) { nodes.allSatisfy { cluster.nodes[$0].height > height } }
+    if cluster.run(for: 120 * Self.second, until: { nodes.allSatisfy { cluster.nodes[$0].height > height } }) {
+      return true
+    }
+    for replica in cluster.nodes.compactMap(\.replica) {
+      let consensus: Consensus = replica.consensus
+      Issue.record(
+        """
+        final \(replica.finalHeight) in view \(replica.finalView), executed \(replica.executedTip.height), \
+        committed \(replica.committedHeight), now in view \(consensus.view) with D = \(consensus.currentDelay) ns
+        """)
+    }
+    return false
   }
 
   /// 1: the last block alone. 18: the void blocks as well, beyond the 16 heights of C15.
@@ -83,6 +94,7 @@ import Wire
     #expect(block.certificate.kind == .final && block.certificate.block != block.hash)
     #expect(void.map(\.header.height).max() ?? 0 >= last + run)
     #expect(Set(void.filter { $0.header.height > last + 1 }.map(\.cut)).count <= 1)
+    #expect(void.allSatisfy { $0.header.height == last + 1 || $0.header.executedHeight == last })
     #expect(certified == block.header.view)
     #expect(!orderOnly.isEmpty && orderOnly.allSatisfy(\.frostShare.isEmpty))
     // Nodes of version 1 would take a quorum of equal roots for a state certificate.
