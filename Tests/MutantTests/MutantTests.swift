@@ -148,6 +148,14 @@ extension Mutant {
 
   private static func number(_ name: String) -> UInt64? { getenv(name).flatMap { UInt64(String(cString: $0)) } }
 
+  /// `NOVATION_MUTANT=name,name` chooses some of them.
+  private static var chosen: [Mutant] {
+    guard let names = getenv("NOVATION_MUTANT").map({ String(cString: $0).split(separator: ",") }) else {
+      return Mutant.allCases
+    }
+    return Mutant.allCases.filter { names.contains("\($0)"[...]) }
+  }
+
   /// Seeds from `first` on until one breaks a rule.
   private func hunt(_ mutant: Mutant, in arena: Arena, from first: UInt64, patience: UInt64) -> (
     seed: UInt64, rule: String
@@ -158,7 +166,7 @@ extension Mutant {
     return nil
   }
 
-  @Test(.enabled(if: campaign == nil), arguments: Mutant.allCases) func dies(mutant: Mutant) {
+  @Test(.enabled(if: campaign == nil), arguments: chosen) func dies(mutant: Mutant) {
     guard let (seed, rule) = hunt(mutant, in: mutant.arena, from: mutant.seed, patience: Self.patience) else {
       Issue.record("\(mutant) survived \(Self.patience) seeds from \(mutant.seed) on")
       return
