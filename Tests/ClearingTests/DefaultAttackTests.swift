@@ -21,8 +21,11 @@ import Testing
   // MARK: Taking over
 
   /// In the second between expiry and settlement nothing could change hands, and the reward was paid all the same.
-  @Test func `L7: nobody is paid for positions that wait for their settlement`() throws {
-    let market = Market(funds: 30_000, liquidation: tests.rules())
+  /// Under version 2 it takes a far larger rise, of which only the last 27 of 89 seconds count (MARK-1).
+  @Test(arguments: [(1, 115_000), (2, 202_000)] as [(ProtocolVersion, Int64)])
+  func `L7: nobody is paid for positions that wait for their settlement`(version: ProtocolVersion, index: Int64) throws
+  {
+    let market = Market(Market.genesis(funds: 30_000, liquidation: tests.rules()), version: version)
     market.checks = false
     market.time = Market.friday - 90 * second
     for _ in 0..<62 { market.price(100_000) }
@@ -30,7 +33,7 @@ import Testing
     tests.enrich(market, Market.carol, 1_000_000)
     market.order(Market.alice, .sell, call, 1_000, at: 2_000)
     market.order(Market.bob, .buy, call, 1_000, at: 2_000)
-    while market.time < Market.friday - second { market.price(115_000) }
+    while market.time < Market.friday - second { market.price(index) }
     #expect(tests.record(market)?.stage == .auction)
     market.time = Market.friday
     market.submit()
