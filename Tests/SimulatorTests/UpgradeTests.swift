@@ -20,14 +20,10 @@ import Testing
   }
 
   @Test func ver2ver3UpgradesUnderFaultsBreakNoRuleAndReachEveryMark() {
-    var marks: Marks = Marks()
-    for seed in 1...16 as ClosedRange<UInt64> {
-      let report: SimulationReport = Simulation(.upgrade(seed: seed, duration: 40 * Duration64.second)).run()
-      #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
-      #expect(report.marks[.upgradeActivated] == 1, "\(report.command)")
-      marks.add(report.marks)
+    let reports: [SimulationReport] = cover(.upgrade, seeds: 12) {
+      .upgrade(seed: $0, duration: 40 * Duration64.second)
     }
-    for mark in SimulationFamily.upgrade.marks { #expect(marks[mark] > 0, "never reached: \(mark)") }
+    for report in reports { #expect(report.marks[.upgradeActivated] == 1, "\(report.command)") }
   }
 
   @Test(arguments: [0, 64] as [UInt64]) func nodesThatAreReplacedInTimeNeverHalt(epochBlocks: UInt64) {

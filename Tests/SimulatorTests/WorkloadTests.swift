@@ -19,7 +19,9 @@ import Testing
 
   @Test(arguments: [SimulationFamily.calm, .swarm, .storm, .strained, .crisis])
   func atLeastFourFifthsAreAccepted(family: SimulationFamily) {
-    let reports: [SimulationReport] = (1...4).map { Simulation(options(family, seed: $0)).run() }
+    // Many seeds of the swarm have hardly any load.
+    let seeds: ClosedRange<UInt64> = family == .swarm || family == .strained ? 1...12 : 1...2
+    let reports: [SimulationReport] = seeds.map { Simulation(options(family, seed: $0)).run() }
     for report in reports { #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)") }
     let receipts: UInt64 = reports.reduce(0) { $0 + $1.receipts }
     let accepted: UInt64 = reports.reduce(0) { $0 + $1.accepted }

@@ -20,12 +20,16 @@ final class StateSyncHosting {
   private var absence: (host: Int, height: Height)?
   /// The chain's height, and since when.
   private var progress: (height: Height, since: Instant) = (0, 0)
+  /// No node is taken away before the committee has changed.
+  private var waitsForChange: Bool
   /// The group key in the operators' configuration files.
   private var groupKey: PublicKey?
 
   init(_ options: StateSyncOptions, random: SeededRandom) {
     self.options = options
-    self.random = random.stream(Purpose.absences.rawValue)
+    var random: SeededRandom = random.stream(Purpose.absences.rawValue)
+    waitsForChange = random.below(4) != 0
+    self.random = random
   }
 
   // MARK: Hosts
@@ -117,6 +121,14 @@ final class StateSyncHosting {
   private func beginAbsence(_ simulation: Simulation) {
     guard simulation.hosts.allSatisfy(\.isUp), let host = random.element(of: simulation.honest) else { return }
     let height: Height = simulation.checker.height
+    // The first checkpoint keeps the history after it. Where committees change, save it for a node that missed a change.
+    if simulation.options.joiners > 0 || simulation.options.upgrade != nil, waitsForChange {
+      guard let first = simulation.checker.finals.firstIndex(where: { $0.epoch > 0 }),
+        height > max(Height(first), options.keptBlocks + Self.surplus)
+      else { return }
+      waitsForChange = !simulation.loseDisk(of: host) && random.below(4) != 0
+      return
+    }
     guard height > options.keptBlocks + Self.surplus || random.below(4) == 0 else { return }
     if height > options.keptBlocks, random.below(2) == 0, simulation.loseDisk(of: host) { return }
     simulation.crash(host)
