@@ -10,6 +10,8 @@ public import Wire
 public enum LedgerMeta {
   /// The range over all blocks up to the head.
   public static let history = "history"
+  /// SYNC-2: the range without the head, where it cannot be derived from `history`.
+  public static let earlierHistory: String = "earlier history"
   /// S5: how far a ledger is made of a fetched state. Empty in one that is whole.
   public static let arriving = "arriving"
   /// An `OwnBallot`.

@@ -44,6 +44,9 @@ extension Replica {
     sync.making = checkpoint == nil ? nil : top.manifest.map { (committing, $0) }
     commitBegan = now
     var meta = [LedgerMeta.history: top.history.wireBytes]
+    if top.history.count.isMultiple(of: 2) {
+      meta[LedgerMeta.earlierHistory] = blocks[top.header.parentHash]?.history.wireBytes
+    }
     if let ballot { meta[LedgerMeta.ballot] = ballot.wireBytes }
     effects.append(
       .commit(

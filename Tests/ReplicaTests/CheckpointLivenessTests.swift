@@ -22,6 +22,16 @@ import Threshold
     }
   }
 
+  /// Runs until the validators that are up have just stored an idle block whose height is even, or odd.
+  private func settle(_ cluster: Cluster, atParity parity: Height) {
+    let start: Height = cluster.heights[0]
+    let isSettled: Bool = cluster.run(for: 20 * Self.second) {
+      let stored: Set<Height> = Set(cluster.nodes.compactMap { $0.replica?.committedHeight })
+      return stored.count == 1 && stored.allSatisfy { $0 > start + 1 && $0 % 2 == parity }
+    }
+    #expect(isSettled)
+  }
+
   private func transfer(_ cluster: Cluster) -> UInt64 {
     cluster.submit(cluster.transaction(100, [.transfer(to: AccountID(Cluster.key(101)), amount: 5)]), to: 0)
   }
@@ -38,11 +48,15 @@ import Threshold
   }
 
   /// With `isTipUncertified` the last final block has no state certificate, so the ledgers end below the replicas' state.
-  @Test(arguments: [false, true])
-  func `SYNC-2: a network that needs the lagging validator for its quorum serves it a state`(isTipUncertified: Bool) {
+  /// `parity` is that of the height at which they end.
+  @Test(arguments: [false, true], [0, 1] as [Height])
+  func `SYNC-2: a network that needs the lagging validator for its quorum serves it a state`(
+    isTipUncertified: Bool, parity: Height
+  ) {
     let cluster: Cluster = Cluster(seed: 6)
     cluster.crash(3)
     outrunHistory(cluster)
+    settle(cluster, atParity: parity)
     if isTipUncertified {
       cluster.heldBack = { message, from, _ in
         guard from == 1, case .consensus(.vote(let vote)) = message else { return 0 }
@@ -57,6 +71,7 @@ import Threshold
     cluster.crash(1)
     cluster.run(for: 2 * Self.second)
     if isTipUncertified { #expect(cluster.nodes[0].replica?.committedHeight != cluster.heights[0]) }
+    #expect(cluster.nodes[0].replica.map { $0.committedHeight % 2 } == parity)
     let stalled: Height = cluster.heights[0]
     cluster.start(3)
     #expect(cluster.run(for: 60 * Self.second) { [0, 2, 3].allSatisfy { cluster.heights[$0] > stalled + 2 } })
@@ -71,22 +86,23 @@ import Threshold
     #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
     #expect(cluster.run(for: 300 * Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     outrunHistory(cluster)
-    // No signature share arrives until the checkpoints are cut.
-    cluster.forge = { message, _, _ in
+    // No signature share arrives for the blocks at which S2 cuts, as if a faulty validator led them all.
+    cluster.forge = { [unowned cluster] message, from, _ in
       switch message {
       case .bound(let epoch, .consensus(.vote(var vote))):
-        vote.frostShare = []
+        if Self.isScheduled(vote.block, at: cluster.nodes[from]) { vote.frostShare = [] }
         return .bound(epoch, .consensus(.vote(vote)))
-      case .bound(_, .share): return nil
+      case .bound(_, .share(let share)): return Self.isScheduled(share.block, at: cluster.nodes[from]) ? nil : message
       default: return message
       }
     }
     let observer: Int = cluster.addObserver()
-    #expect(cluster.run(for: 60 * Self.second) { cluster.nodes[..<5].allSatisfy { !$0.shelf.heights.isEmpty } })
-    let unsigned: Height = try #require(cluster.nodes[0].shelf.heights.first)
-    cluster.run(for: 2 * Self.second)
-    cluster.forge = { message, _, _ in message }
-    #expect(try cluster.nodes[0].store.certificate(at: unsigned) == nil)
-    #expect(cluster.run(for: 120 * Self.second) { cluster.nodes[observer].adoptions == 1 })
+    #expect(cluster.run(for: 180 * Self.second) { cluster.nodes[observer].adoptions == 1 })
+    let heights: [Height] = cluster.nodes[0].shelf.heights
+    #expect(heights.map { $0.isMultiple(of: 16) } == [true, false], "checkpoints at \(heights)")
+  }
+
+  private static func isScheduled(_ block: Digest?, at node: Cluster.Node) -> Bool {
+    block.flatMap { node.replica?.consensus.proposal($0) }?.header.height.isMultiple(of: 16) ?? true
   }
 }

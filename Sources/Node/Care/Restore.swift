@@ -116,7 +116,9 @@ extension Backup {
       last.changes.append(RecordChange(table: table, key: key, value: value))
       return true
     }
-    for name in [LedgerMeta.history, LedgerMeta.ballot] { last.meta[name] = try newest.meta(name) }
+    for name in [LedgerMeta.history, LedgerMeta.earlierHistory, LedgerMeta.ballot] {
+      last.meta[name] = try newest.meta(name)
+    }
     try store.commit(last)
   }
 

@@ -1,28 +1,20 @@
-// What it takes to cut a checkpoint outside the schedule of S2 (SYNC-2 and SYNC-3 of docs/spec/state-sync.md).
+// A checkpoint of a ledger that ends at any block, outside the schedule of S2 (SYNC-2 and SYNC-3 of docs/spec/state-sync.md).
 
-import Consensus
 public import Ledger
-import Primitives
-import Threshold
 import Wire
 
 extension Checkpoint {
-  /// SYNC-2: a chain counts as stalled when no commit has begun for this long.
-  static let stallMin: Instant = 5 * Duration64.second
-  /// SYNC-3: how long the group's signature on a checkpoint's block may take.
-  static let signaturePatience: Instant = 30 * Duration64.second
-
-  /// Whether an encoded checkpoint carries the group's signature. The manifest, which may be large, is not decoded.
-  static func hasGroupCertificate(_ bytes: [UInt8]) -> Bool {
-    var reader: WireReader = WireReader(bytes)
-    do throws(WireError) {
-      _ = try Proposal(from: &reader)
-      _ = try Certificate(from: &reader)
-      let group: GroupCertificate? = try reader.readOptional()
-      return group != nil
-    } catch {
-      return false
-    }
+  /// The range over the blocks before the ledger's newest one; nil if the ledger does not have it.
+  static func earlierHistory(in store: any LedgerStore) throws(StoreError) -> HistoryTree? {
+    guard let bytes = try store.meta(LedgerMeta.history),
+      let range = try? WireReader.decode(HistoryTree.self, from: bytes)
+    else { return nil }
+    if let earlier = range.withoutLast { return earlier }
+    // A program that does not write it may have gone on with the ledger.
+    guard let kept = try store.meta(LedgerMeta.earlierHistory),
+      let earlier = try? WireReader.decode(HistoryTree.self, from: kept), earlier.count + 1 == range.count
+    else { return nil }
+    return earlier
   }
 
   /// As the initialiser that takes a manifest. Without one it first hashes the store's records to make it, and the store must

@@ -139,8 +139,7 @@ extension Checkpoint {
     defer { begin() }
     guard let head = try store.head(), let block = try store.block(at: head.height).flatMap({ FinalBlock($0) }),
       let votes = block.stateCertificate,
-      let range = try store.meta(LedgerMeta.history).flatMap({ try? WireReader.decode(HistoryTree.self, from: $0) }),
-      let earlier = range.withoutLast
+      let earlier = try Self.earlierHistory(in: store)
     else { throw Self.refused("There is no certified block to make a checkpoint of.") }
     guard manifest.root == head.stateRoot else {
       throw Self.refused("The manifest is not that of the state after block \(head.height).")
@@ -185,7 +184,9 @@ extension Checkpoint {
       transactions: [], receipts: [])
     return LedgerCommit(
       blocks: [block], certificates: group.map { [StoredCertificate(height: height, bytes: $0.wireBytes)] } ?? [],
-      meta: [LedgerMeta.history: range.wireBytes, LedgerMeta.arriving: []])
+      meta: [
+        LedgerMeta.history: range.wireBytes, LedgerMeta.earlierHistory: history.wireBytes, LedgerMeta.arriving: [],
+      ])
   }
 }
 

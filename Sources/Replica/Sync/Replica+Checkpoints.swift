@@ -16,35 +16,46 @@ extension Replica {
   /// S2: the place in `finalChain` at which the next commit is to end so that a checkpoint can be made; nil for none.
   func checkpointPlace(through last: Int) -> Int? {
     guard sync.isWanted else { return nil }
-    return finalChain[...last].firstIndex { blocks[$0]?.stateCertificate != nil && blocks[$0]?.manifest != nil }
+    let needsSignature: Bool = isCuttingAtSignedBlock
+    return finalChain[...last].firstIndex { hash in
+      guard let block = blocks[hash], block.stateCertificate != nil, block.manifest != nil else { return false }
+      return !needsSignature || block.groupCertificate != nil
+    }
   }
 
   /// S2: whether a checkpoint is wanted of the state after this block. Its manifest is taken from the state tree when that is
   /// in this state: to hash all records of the ledger anew takes as long as to read them.
-  func mayCut(_ block: Block) -> Bool { sync.isWanted && block.history.count % Checkpoint.interval == 1 }
+  func mayCut(_ block: Block) -> Bool {
+    sync.isWanted && (isCuttingAtSignedBlock || block.history.count % Checkpoint.interval == 1)
+  }
+
+  /// SYNC-3: every block is a candidate, for one faulty leader can arrange to lead all those of a schedule. Only as long as the
+  /// group signs at all.
+  private var isCuttingAtSignedBlock: Bool {
+    sync.renewal.needsSignature && certifier.highestCertified + 4 * Checkpoint.interval > finalHeight
+  }
 
   /// S2: the ledger ends where a checkpoint is to be made.
   mutating func makeCheckpoint(at height: Height, now: Instant, into effects: inout [Effect]) {
     guard let making = sync.making, making.height == height else { return }
     (sync.making, sync.made, sync.isWanted) = (nil, (height, now), false)
+    sync.renewal = CheckpointRenewal()
     effects.append(.makeCheckpoint(making.manifest))
   }
 
   /// Somebody has asked for the newest checkpoint, and the host has answered with `offer`. Cuts or requests another one where
   /// the schedule of S2 would leave that node without a usable state.
   private mutating func renewCheckpoint(after offer: [UInt8]?, at now: Instant, into effects: inout [Effect]) {
-    // SYNC-3
-    if let offer, let made = sync.made, now - made.at >= Checkpoint.signaturePatience,
-      certifier.highestCertified > made.height, !Checkpoint.hasGroupCertificate(offer)
-    {
-      sync.made = nil
+    let signed: Height = certifier.highestCertified
+    if let made = sync.made, sync.renewal.replaces(made, offering: offer, highestCertified: signed, at: now) {
+      (sync.made, sync.isWanted) = (nil, true)
     }
     // SYNC-2. The genesis has no state certificate, so no checkpoint either.
-    guard sync.isWanted, committing == committed, now - commitBegan >= Checkpoint.stallMin, !isBehind,
+    guard sync.isWanted, sync.renewal.isStalled(at: committed, now: now), committing == committed, !isBehind,
       blocks.values.contains(where: { $0.header.height == committed && $0.stateCertificate != nil }),
       !Mutant.has(.stalledChainNotCut)
     else { return }
-    (sync.made, sync.isWanted) = ((committed, now), false)
+    (sync.made, sync.isWanted, sync.renewal) = ((committed, now), false, CheckpointRenewal())
     // The state tree may be ahead of the ledger, and final blocks cannot be undone.
     effects.append(.makeCheckpoint(nil))
   }

@@ -65,6 +65,7 @@ struct StateSync {
   /// The last checkpoint made or begun.
   var made: (height: Height, at: Instant)?
   var isWanted = false
+  var renewal: CheckpointRenewal = CheckpointRenewal()
   /// The commit under way ends with the block of a checkpoint.
   var making: (height: Height, manifest: StateManifest)?
 
