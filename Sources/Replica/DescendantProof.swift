@@ -12,6 +12,8 @@ public struct DescendantProof: Sendable, WireCodable {
 
   public var headers: [Header]
   public var certificate: Certificate
+  /// What making the proof read from the ledger, which is charged to the asker. Not part of the encoding.
+  private(set) var bytesRead: Int = 0
 
   public init(headers: [Header], certificate: Certificate) {
     self.headers = headers
@@ -21,17 +23,29 @@ public struct DescendantProof: Sendable, WireCodable {
   /// For the block at `height` of a ledger; nil if no descendant within reach has a certificate of its own.
   init?(above height: Height, in store: any LedgerStore) {
     var headers: [Header] = []
+    var bytes: Int = 0
     while headers.count < Self.headersMax {
       guard let stored = try? store.block(at: height + Height(headers.count) + 1),
         let proposal = try? WireReader.decode(Proposal.self, from: stored.proposal)
       else { return nil }
       headers.append(proposal.header)
+      bytes += (stored.batches + stored.receipts).reduce(stored.proposal.count + stored.certificates.count) {
+        $0 + $1.count
+      }
       if let certificate = Self.ownCertificate(of: stored) {
         self.init(headers: headers, certificate: certificate)
+        bytesRead = bytes
         return
       }
     }
     return nil
+  }
+
+  /// Whether the descendant that made `block` final is too far above it for a proof. Reads no block.
+  static func isBeyondReach(of block: FinalBlock, in store: any LedgerStore) -> Bool {
+    let descendant: Height? = block.certificate.block.flatMap { try? store.height(of: $0) }
+    let end: Height = descendant ?? (try? store.head())?.height ?? 0
+    return end > block.proposal.header.height + Height(headersMax)
   }
 
   /// The certificate of finality or of state that names this block itself.

@@ -206,10 +206,9 @@ extension FinalBlock {
     }
     // BOUND-3
     if !hasOwnProof, let last = blocks.indices.last {
+      // A node that is given no blocks turns to state sync (S3).
+      if DescendantProof.isBeyondReach(of: blocks[last], in: store) { return [] }
       blocks[last].descendantProof = DescendantProof(above: next - 1, in: store)
-      // The run is too long to be proven. A node that is given no blocks turns to state sync (S3).
-      let isBeyondReach: Bool = ((try? store.head())?.height ?? 0) >= next + Height(DescendantProof.headersMax)
-      if blocks[last].descendantProof == nil, isBeyondReach { return [] }
     }
     return blocks
   }

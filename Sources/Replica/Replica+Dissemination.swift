@@ -16,7 +16,9 @@ extension Replica {
     if isNew(input.hash, ticket: ticket, into: &effects) {
       let isRepeated: Bool = lanes.hasTaken(hash: input.hash)
       let hasRoom: Bool = tickets.count < Self.waitingTransactionsMax
-      if isRepeated || index == nil, let answer = uncommittedReceipt(of: input.hash, for: ticket) {
+      if isRepeated || outbox.uncommitted.contains(input.hash),
+        let answer = uncommittedReceipt(of: input.hash, for: ticket)
+      {
         effects.append(answer)
       } else if index == nil {
         return forward(bytes, input.hash, ticket: ticket, at: now, into: &effects)
@@ -40,6 +42,7 @@ extension Replica {
   /// ANSWER-1: whether this node took the transaction before, so that it may execute or have executed.
   public func mayExecute(_ transaction: Digest) -> Bool {
     tickets[transaction] != nil || released.contains(transaction) || lanes.hasTaken(hash: transaction)
+      || outbox.uncommitted.contains(transaction)
   }
 
   /// ANSWER-1: the answer to a submission that this node does not take. Every refusal of a transaction comes from here.

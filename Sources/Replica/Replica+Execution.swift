@@ -242,7 +242,10 @@ extension Replica {
   ) {
     for (index, outcome) in executed.result.outcomes.enumerated() {
       counters.transactions &+= 1
+      if self.index == nil { outbox.uncommitted.insert(outcome.hash) }
       guard let waiting = tickets.removeValue(forKey: outcome.hash) else { continue }
+      // ANSWER-1: an observer has no lane that remembers it.
+      if self.index == nil { released.insert(outcome.hash) }
       let receipt = Receipt(
         transaction: outcome.hash, height: height,
         index: UInt32(truncatingIfNeeded: Mutant.has(.receiptOfNeighbour) ? index ^ 1 : index),

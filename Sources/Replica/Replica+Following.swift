@@ -70,6 +70,8 @@ struct Outbox: Sendable {
     var attempts = 0
   }
 
+  /// ANSWER-2: all transactions that are final here and not yet in the ledger. None of them needs forwarding.
+  var uncommitted: Set<Digest> = []
   private(set) var entries: [Entry] = []
   private var bytes = 0
 

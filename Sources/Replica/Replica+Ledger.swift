@@ -95,6 +95,9 @@ extension Replica {
     commitAfter = commitBegan.saturatingAdding(min(took.multiplied(by: times) ?? .max, longest))
     while let hash = finalChain.first, let block = blocks[hash], block.header.height <= height {
       finalChain.removeFirst()
+      if index == nil {
+        for outcome in block.executed?.result.outcomes ?? [] { outbox.uncommitted.remove(outcome.hash) }
+      }
       blocks[block.header.parentHash] = nil
       // D1, for every block: the next one may go on with the own branch above what this one has passed by.
       let passed = lanes.abandonBranch(beside: block.cut)

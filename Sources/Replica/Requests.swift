@@ -87,8 +87,7 @@ extension Replica {
 
   /// More or less.
   static func bytes(of blocks: [FinalBlock]) -> Int {
-    // Each header of a proof through a descendant took reading a block.
-    blocks.reduce((blocks.last?.descendantProof?.headers.count ?? 0) * LaneLimits.sealBytes) { sum, block in
+    blocks.reduce(blocks.last?.descendantProof?.bytesRead ?? 0) { sum, block in
       block.batches.reduce(sum + 4096) { $1.transactions.reduce($0 + 256) { $0 + $1.count } }
     }
   }

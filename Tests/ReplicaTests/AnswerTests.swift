@@ -100,6 +100,23 @@ import Wire
     #expect(Array(cluster.nodes[observer].refusals.keys) == [fresh])
   }
 
+  @Test(arguments: [true, false]) func answer1_anObserverDoesNotRefuseWhatItForwardedOnceItHasExecuted(isInLedger: Bool)
+  {
+    let (cluster, observer) = withObserver(seed: 9)
+    cluster.nodes[observer].isDiskStuck = !isInLedger
+    let bytes = transfer(cluster)
+    let first = cluster.submit(bytes, to: observer)
+    #expect(cluster.run(for: 5 * Self.second) { cluster.nodes[observer].receipts[first] != nil })
+    cluster.run(for: 2 * Self.second)
+    // The API asks this before it says "expired" or "noQuorum".
+    #expect(cluster.nodes[observer].replica?.mayExecute(TransactionCheck.hash(of: bytes)) == true)
+    for validator in 0..<4 { cluster.push(observer, .disconnected(ValidatorIndex(validator)), after: 0) }
+    let again = cluster.submit(bytes, to: observer)
+    cluster.run(for: Self.second / 10)
+    let node = cluster.nodes[observer]
+    #expect(node.refusals.isEmpty && (isInLedger ? node.undecided == [again] : node.receipts[again] != nil))
+  }
+
   @Test func answer2_aTransactionOfNoAccountIsAnsweredSoon() {
     let (cluster, observer) = withObserver(seed: 6)
     let ticket = cluster.submit(transfer(cluster, by: 77), to: observer)

@@ -89,6 +89,12 @@ import Wire
     #expect(!areChunksSendable(unsplit, whole))
     let checkpoint = try Checkpoint(of: store, manifest: manifest, into: archive) {}
     #expect(areChunksSendable(checkpoint, archive))
+    var shelf = CheckpointShelf()
+    shelf.add(checkpoint, in: archive)
+    let served = (0..<manifest.subtrees.count + 2 * checkpoint.manifest.splits.count).filter {
+      shelf.answer(StateQuery(manifest: checkpoint.manifest.name, chunk: UInt32($0)), store: store) != nil
+    }
+    #expect(served == checkpoint.manifest.chunks)
     // The ledger is made within the memory limit, although one prefix has all records.
     var loading = try StateLoading(of: checkpoint, in: archive, for: InMemoryStore(), chain: .zero, bytesMax: 1 << 20)
     var loaded: [RecordChange] = []
@@ -128,6 +134,26 @@ import Wire
     #expect(cluster.run(for: 30 * Self.second) { cluster.heights[observer] > checkpoint.height })
     #expect(try cluster.nodes[observer].store.firstHeight() == checkpoint.height && offers == [2])
     #expect(cluster.nodes[observer].halted == nil && cluster.nodes[observer].reports.isEmpty)
+  }
+
+  @Test func bound3_aRunBeyondTheReachOfAProofIsAnsweredAsPruned() throws {
+    let last = try certifiedBlock().block
+    let certificates = try WireReader.decode(Certificates.self, from: last.certificates)
+    var proposal = try WireReader.decode(Proposal.self, from: last.proposal)
+    let top = Height(DescendantProof.headersMax) + 2
+    let blocks = (0...top).map { height -> StoredBlock in
+      proposal.header.height = height
+      return StoredBlock(
+        height: height, hash: height == top ? last.hash : Cluster.digest(height), timestamp: 0, stateRoot: .zero,
+        proposal: proposal.wireBytes, batches: [],
+        certificates: Certificates(final: certificates.state ?? certificates.final, state: nil).wireBytes,
+        transactions: [], receipts: [])
+    }
+    let store = InMemoryStore()
+    try store.commit(LedgerCommit(blocks: blocks))
+    #expect(FinalBlock.answer(from: 1, store: store, blocksMax: 1).isEmpty)
+    let reached = FinalBlock.answer(from: 2, store: store, blocksMax: 1)
+    #expect(reached.last?.descendantProof?.headers.count == DescendantProof.headersMax)
   }
 
   enum Answer: CaseIterable { case whole, withoutProof, brokenChain, forgedCertificate }

@@ -10,6 +10,8 @@ public struct CheckpointShelf: Sendable {
     var checkpoint: Checkpoint
     var name: Digest
     var archive: any StateArchive
+    /// BOUND-2: chunks that were split. They remain in the archive, and are too large to read on request.
+    var divided: Set<UInt32>
   }
 
   /// S2: so that whoever has begun with one can finish while the next is fetched by others.
@@ -42,14 +44,15 @@ public struct CheckpointShelf: Sendable {
   /// Takes one that is whole, and gives up the oldest beyond those kept.
   public mutating func add(_ checkpoint: Checkpoint, in archive: any StateArchive) {
     underWay = nil
-    entries.append(Entry(checkpoint: checkpoint, name: checkpoint.manifest.name, archive: archive))
+    let divided: Set<UInt32> = Set(checkpoint.manifest.splits.map(\.chunk))
+    entries.append(Entry(checkpoint: checkpoint, name: checkpoint.manifest.name, archive: archive, divided: divided))
     if entries.count > Self.kept { entries.removeFirst() }
   }
 
   /// Nil where it is not here, or not any more. `store`: the ledger of the same node.
   public func answer(_ query: StateQuery, store: any LedgerStore) -> [UInt8]? {
     guard query == .newest else {
-      let found = entries.last { $0.name == query.manifest }
+      let found = entries.last { $0.name == query.manifest && !$0.divided.contains(query.chunk) }
       return found.flatMap { try? $0.archive.read(query.chunk) }
     }
     guard var newest = entries.last?.checkpoint, let head = try? store.head(), let first = try? store.firstHeight(),
