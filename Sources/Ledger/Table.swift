@@ -279,7 +279,9 @@ extension Table {
     let slot = Int(change.slot)
     switch change.change {
     case .changed:
-      if let before = change.before, !Mutant.has(.undoForgetsChange) { slots[slot].record = before }
+      // The mutant spoils accounts only: with spoiled orders, matching may never end.
+      let isForgotten: Bool = Mutant.has(.undoForgetsChange) && id.rawValue == 2
+      if let before = change.before, !isForgotten { slots[slot].record = before }
     case .removed:
       let top = free.popLast()
       precondition(top == change.slot, "undo log out of order")
