@@ -106,6 +106,8 @@ extension Mutant {
       .market
     case .voteUnverified, .certificateUnverified, .headerUnverified, .executedRootUnchecked, .timestampUnchecked:
       .network(.adversary(.fieldMutator))
+    // In a network the books go on after a faulty undo, and a match against them may never end.
+    case .undoForgetsChange: .market
     case .viewsBetweenUnchecked: .network(.adversary(.rewindingLeader))
     case .finalizeAfterFallback, .fallbackAfterFinalize: .network(.adversary(.lateLeader))
     case .amnesiaFloorForgotten: .network(.lostJournals)
@@ -133,11 +135,11 @@ extension Mutant {
   var seed: UInt64 { Self.seeds[self] ?? 1 }
 
   private static let seeds: [Mutant: UInt64] = [
-    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 16, .finalizeAfterFallback: 14,
+    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 20, .fallbackAfterFinalize: 16, .finalizeAfterFallback: 16,
     .voteUnverified: 5, .headerUnverified: 13, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 13,
-    .timestampUnchecked: 13, .amnesiacVotes: 21, .amnesiaFloorForgotten: 9, .votesNotRewritten: 42,
+    .timestampUnchecked: 13, .amnesiacVotes: 34, .amnesiaFloorForgotten: 9, .votesNotRewritten: 42,
     .batchesNotRewritten: 1, .readAsksOnlyItself: 3, .readBeforeExecution: 99, .journalChecksumIgnored: 21,
-    .journalEndMarkIgnored: 2, .rollbackKeepsTree: 55, .lastComeFirstServed: 7, .settlementUnrounded: 3,
+    .journalEndMarkIgnored: 2, .rollbackKeepsTree: 80, .lastComeFirstServed: 7, .settlementUnrounded: 3,
     .futureGainUnpaid: 2, .openInterestOneSided: 2, .seedNotRenewed: 4,
   ]
 }
