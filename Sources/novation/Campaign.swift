@@ -7,8 +7,8 @@ import Simulator
 
 /// A file of finished runs, one JSON document a line; each is added whole when its run ends.
 final class CampaignFile: @unchecked Sendable {
-  /// How every line begins.
-  private static let opening = Array("{\"command\":".utf8)
+  /// How a file begins: with the first key of a run in alphabetical order, which is `command` in older files.
+  private static let openings: [[UInt8]] = ["accepted", "command"].map { Array("{\"\($0)\":".utf8) }
 
   private let path: String
   private let descriptor: Int32
@@ -28,7 +28,7 @@ final class CampaignFile: @unchecked Sendable {
       if count <= 0 { break }
       text += buffer[..<count]
     }
-    guard text.isEmpty || text.starts(with: Self.opening) || Self.opening.starts(with: text) else {
+    guard Self.openings.contains(where: { text.starts(with: $0) || $0.starts(with: text) }) else {
       throw CommandFailure(
         .failed, "\(path) is not the file of a campaign: name one that is, or one that does not exist")
     }
