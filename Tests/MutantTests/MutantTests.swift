@@ -106,8 +106,6 @@ extension Mutant {
       .market
     case .voteUnverified, .certificateUnverified, .headerUnverified, .executedRootUnchecked, .timestampUnchecked:
       .network(.adversary(.fieldMutator))
-    // In a network the books go on after a faulty undo, and a match against them may never end.
-    case .undoForgetsChange: .market
     case .viewsBetweenUnchecked: .network(.adversary(.rewindingLeader))
     case .finalizeAfterFallback, .fallbackAfterFinalize: .network(.adversary(.lateLeader))
     case .amnesiaFloorForgotten: .network(.lostJournals)
