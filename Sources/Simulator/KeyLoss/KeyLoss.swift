@@ -28,7 +28,7 @@ extension SimulationOptions {
     var options: SimulationOptions = resharing(seed: seed, validators: validators, duration: duration)
     options.family = .rekey
     options.keyLoss = KeyLossOptions(
-      at: random.between(1, max(1, options.duration / 2)), epochSeconds: random.between(0, 20),
+      at: random.between(1, max(1, options.duration / 2)), epochSeconds: random.between(0, 60),
       rekeySeconds: random.between(1, 40))
     return options
   }

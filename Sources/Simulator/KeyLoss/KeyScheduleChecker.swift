@@ -18,19 +18,28 @@ final class KeyScheduleChecker {
 
   /// A block is final for the first time. `schedule` is that of its node, whose last final block is at `height`.
   func sees(_ header: Header, _ schedule: KeySchedule, at height: Height, _ simulation: Simulation) {
+    if header.height == 1 { epochStartedAt = header.timestamp }
     if header.height.isMultiple(of: schedule.settings.epochBlocks) { multiple = (header.height, header.timestamp) }
     guard header.height == height, let keys = schedule.active else { return }
     checkSuccessions(schedule, keys, simulation)
-    checkEpoch(keys, at: height, simulation)
+    checkEpoch(schedule, keys, at: height, simulation)
     seen = (keys, height)
   }
 
-  /// Shares of the same key change only in an epoch's first block.
-  private func checkEpoch(_ keys: GroupKeys, at height: Height, _ simulation: Simulation) {
+  /// A resharing of a key that already existed starts only in an epoch's first block, and its shares take over only in one.
+  private func checkEpoch(_ schedule: KeySchedule, _ keys: GroupKeys, at height: Height, _ simulation: Simulation) {
     guard let minimum = simulation.options.keyLoss?.epochSeconds, let seen, let multiple,
-      seen.keys.groupKey == keys.groupKey, seen.keys.epoch != keys.epoch
+      seen.keys.groupKey == keys.groupKey
     else { return }
-    if multiple.height <= seen.at { simulation.violate("EPOCH-1: an epoch ends at a multiple", "height \(height)") }
+    let hasNewShares: Bool = seen.keys.epoch != keys.epoch
+    guard multiple.height > seen.at else {
+      if hasNewShares { simulation.violate("EPOCH-1: an epoch ends at a multiple", "height \(height)") }
+      return
+    }
+    guard
+      hasNewShares
+        || (schedule.runningSince == multiple.height && schedule.running?.ceremony.source == .resharing(keys))
+    else { return }
     if let epochStartedAt, multiple.time - epochStartedAt < minimum * Duration64.second {
       let lasted: Int64 = (multiple.time - epochStartedAt) / Duration64.millisecond
       simulation.violate("EPOCH-1: an epoch lasts its minimum time", "\(lasted) ms before height \(multiple.height)")
