@@ -138,7 +138,8 @@ extension Mutant {
     .timestampUnchecked: 13, .amnesiacVotes: 34, .amnesiaFloorForgotten: 9, .votesNotRewritten: 42,
     .batchesNotRewritten: 1, .readAsksOnlyItself: 3, .readBeforeExecution: 99, .journalChecksumIgnored: 21,
     .journalEndMarkIgnored: 2, .rollbackKeepsTree: 80, .lastComeFirstServed: 7, .settlementUnrounded: 3,
-    .futureGainUnpaid: 2, .openInterestOneSided: 2, .seedNotRenewed: 4,
+    .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
+    .seedNotRenewed: 4,
   ]
 }
 

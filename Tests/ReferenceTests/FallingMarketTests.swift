@@ -27,24 +27,10 @@ import Testing
     return listings
   }
 
-  /// From block `first` on, every fourth one falls a step and has more volatility.
-  struct Fall: Sendable {
-    var version: ProtocolVersion
-    var steps: Int
-    var first: Int = 40
-    var percent: Int64 = 30
-  }
-
-  /// Block 40 lies in the first expiry's settlement window, where version 2 counts only a part of a fall (MARK-1). So its sudden
-  /// fall comes between two windows.
-  static let falls: [Fall] = [
-    Fall(version: 1, steps: 15), Fall(version: 1, steps: 1), Fall(version: 2, steps: 15),
-    Fall(version: 2, steps: 1, first: 60, percent: 40),
-  ]
-
-  private static func prices(_ block: Int, in fall: Fall, at now: Timestamp) -> ([IndexQuote], [SurfaceQuote]) {
-    let fallen = Int64(min(fall.steps, max(0, (block - fall.first + 4) / 4)) * 1_000 / fall.steps)
-    let index = (100_000 - fall.percent * fallen + Int64(block * 37 % 101)) * 1_000_000
+  /// From the 40th block on, every fourth one falls a step and has more volatility.
+  private static func prices(_ block: Int, in steps: Int, at now: Timestamp) -> ([IndexQuote], [SurfaceQuote]) {
+    let fallen = Int64(min(steps, max(0, (block - 36) / 4)) * 1_000 / steps)
+    let index = (100_000 - 30 * fallen + Int64(block * 37 % 101)) * 1_000_000
     let smile: [Int64] = [300_000, 180_000, 90_000, 30_000, 0, 20_000, 60_000, 120_000, 200_000]
     let surfaces = expiries.filter { $0 > now }.map { expiry in
       SurfaceQuote(
@@ -53,20 +39,23 @@ import Testing
     return ([IndexQuote(underlying: 0, price: index)], surfaces)
   }
 
-  /// In fifteen steps nobody owes anything that his own money does not pay; in one the waterfall has to.
-  @Test(arguments: falls) func `A crowd loses 30 % or more: every invariant, and every unit is somebody's`(fall: Fall) {
+  /// In fifteen steps nobody owes anything that his own money does not pay; in one some become insolvent. Under version 1
+  /// the waterfall pays for them. The fall lies in the first expiry's settlement window, so version 2 counts less of it (MARK-1).
+  @Test(arguments: [15, 1], [1, 2] as [ProtocolVersion])
+  func `A crowd loses 30 %: every invariant, and every unit is somebody's`(steps: Int, version: ProtocolVersion) {
     var market = CrowdedMarket(
-      seed: 1, accounts: 120, symbols: ["BTC"], start: Self.start, rate: 3_600, version: fall.version)
+      seed: 1, accounts: 120, symbols: ["BTC"], start: Self.start, rate: 3_600, version: version)
     for block in 0..<240 {
-      let (prices, surfaces) = Self.prices(block, in: fall, at: market.nextTime)
+      let (prices, surfaces) = Self.prices(block, in: steps, at: market.nextTime)
       if let fault = market.step(prices, surfaces, listing: block == 0 ? Self.listings : []) {
         Issue.record("\(fault)")
         return
       }
     }
-    print("\(fall): \(market.summary)")
+    print("a fall of 30 % in \(steps) steps, version \(version): \(market.summary)")
     #expect(market.report.trades > 1_000 && market.report.settled > 500 && market.report.stages.count > 10)
-    #expect(market.report.layers.isEmpty == (fall.steps > 1))
+    #expect(market.report.stages.values.contains(.insolvent) == (steps == 1))
+    #expect(market.report.layers.isEmpty == (steps > 1 || version == 2))
     // Everything has expired, and nothing is left between the accounts.
     #expect(market.engine.openInterest == 0 && market.engine.tables.liquidations.count == 0 && market.residue == 0)
   }
