@@ -117,6 +117,12 @@ private struct DeadEnd {
     for host in hosts[5...6] { simulation.crash(host) }
     simulation.isBlocked = { [unowned simulation = simulation, length = length] from, to, message in
       Self.check(message, from: simulation.hosts[from], simulation)
+      // Void blocks follow each other at the speed of the network, so a bound in time alone would admit thousands.
+      if case .consensus(.proposal(let proposal)) = message, proposal.header.height > last + length + 20,
+        simulation.checker.height < last
+      {
+        simulation.violate("ASYNC-10: a void block makes the last block final", "height \(proposal.header.height)")
+      }
       return Self.withholds(message, from: simulation.hosts[to], at: last..<last + length)
     }
     _ = reach("ASYNC-10: the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
