@@ -20,7 +20,7 @@ struct SimulateCommand: AsyncParsableCommand {
   @Option(help: "Validators, 1 to 31. (default: drawn from the seed)") var validators: Int?
   @Option(
     help:
-      "Virtual seconds of a run, 1 to 86400; large networks run shorter. (default: 600; storm, upgrade, state-sync 60; crisis, resharing, rekey, succession 120)"
+      "Virtual seconds of a run, 1 to 86400; large networks run shorter. (default: 600; storm, upgrade 60; state-sync, crisis, resharing, rekey, succession 120)"
   )
   var duration: Int64?
   @Flag(exclusivity: .exclusive) var family = SimulationFamily.swarm
@@ -97,7 +97,7 @@ struct SimulateCommand: AsyncParsableCommand {
     case .succession: .succession(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .rekey: .rekey(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .upgrade: .upgrade(seed: seed, validators: validators, duration: duration ?? minute)
-    case .stateSync: .stateSync(seed: seed, validators: validators, duration: duration ?? minute)
+    case .stateSync: .stateSync(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     }
   }
 }

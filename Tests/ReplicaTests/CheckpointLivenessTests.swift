@@ -98,8 +98,9 @@ import Threshold
     }
     let observer: Int = cluster.addObserver()
     #expect(cluster.run(for: 180 * Self.second) { cluster.nodes[observer].adoptions == 1 })
-    let heights: [Height] = cluster.nodes[0].shelf.heights
-    #expect(heights.map { $0.isMultiple(of: 16) } == [true, false], "checkpoints at \(heights)")
+    let scheduled: Height = try #require(cluster.nodes[0].shelf.heights.first)
+    let adopted: Height = try #require(try cluster.nodes[observer].store.firstHeight())
+    #expect(scheduled.isMultiple(of: 16) && adopted > scheduled, "cut at \(scheduled), adopted \(adopted)")
   }
 
   private static func isScheduled(_ block: Digest?, at node: Cluster.Node) -> Bool {

@@ -24,7 +24,7 @@ extension SimulationOptions {
   /// Ledgers are pruned, and nodes lose their disks or stay away until the blocks that they need are gone. The seed modulo
   /// 4 selects the setting: 0 and 1 have no group key, 2 has one, and 3 also changes its validators.
   public static func stateSync(
-    seed: UInt64, validators: Int? = nil, duration: Instant = 60 * Duration64.second
+    seed: UInt64, validators: Int? = nil, duration: Instant = 120 * Duration64.second
   ) -> Self {
     var random: SeededRandom = SeededRandom(seed: seed).stream(Purpose.stateSync.rawValue)
     var options: Self = brisk(.stateSync, seed: seed, validators: validators, duration: duration, &random)
