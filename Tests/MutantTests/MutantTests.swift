@@ -85,7 +85,7 @@ enum Arena: Sendable {
     case .network(let help): return violation(.storm(seed: seed), help)
     case .strained(let help): return violation(.strained(seed: seed, duration: Duration64.minute), help)
     case .resharing: return violation(.resharing(seed: seed, duration: Duration64.minute), .none)
-    case .stateSync(let help): return violation(.stateSync(seed: seed), help)
+    case .stateSync(let help): return violation(.stateSync(seed: seed, duration: Duration64.minute), help)
     case .upgrade(let help): return violation(.upgrade(seed: seed), help)
     case .rekey: return violation(.rekey(seed: seed, duration: Duration64.minute), .none)
     case .lostShares: return violation(.lostShares(seed: seed), .none)
@@ -133,13 +133,14 @@ extension Mutant {
   var seed: UInt64 { Self.seeds[self] ?? 1 }
 
   private static let seeds: [Mutant: UInt64] = [
-    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 20, .fallbackAfterFinalize: 16, .finalizeAfterFallback: 16,
-    .voteUnverified: 5, .headerUnverified: 13, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 13,
-    .timestampUnchecked: 13, .amnesiacVotes: 34, .amnesiaFloorForgotten: 9, .votesNotRewritten: 42,
-    .batchesNotRewritten: 1, .readAsksOnlyItself: 3, .readBeforeExecution: 99, .journalChecksumIgnored: 21,
-    .journalEndMarkIgnored: 2, .rollbackKeepsTree: 80, .lastComeFirstServed: 7, .settlementUnrounded: 3,
+    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 17, .finalizeAfterFallback: 14,
+    .voteUnverified: 5, .headerUnverified: 14, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 13,
+    .timestampUnchecked: 13, .amnesiacVotes: 21, .amnesiaFloorForgotten: 9, .votesNotRewritten: 42,
+    .batchesNotRewritten: 1, .readAsksOnlyItself: 3, .readBeforeExecution: 101, .journalChecksumIgnored: 21,
+    .journalEndMarkIgnored: 2, .rollbackKeepsTree: 62, .lastComeFirstServed: 7, .settlementUnrounded: 3,
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
-    .seedNotRenewed: 4,
+    .seedNotRenewed: 5,
+    .undoForgetsChange: 2,
   ]
 }
 
