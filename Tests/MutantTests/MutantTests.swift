@@ -140,7 +140,7 @@ extension Mutant {
     .journalEndMarkIgnored: 2, .rollbackKeepsTree: 62, .lastComeFirstServed: 7, .settlementUnrounded: 3,
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
     .seedNotRenewed: 5,
-    .undoForgetsChange: 2,
+    .undoForgetsChange: 2, .stalledChainNotCut: 5,
   ]
 }
 
