@@ -441,6 +441,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     let store = store
     let began = Clock.monotonic
     commitsBegan.append(began)
+    if replica.stateProgress == nil { states.discardFetched() }
     let end = keptBlocks.flatMap { kept in
       commit.blocks.last.flatMap { states.historyEnd(last: $0.height, kept: kept) }
     }
@@ -462,6 +463,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   private func load(from height: Height, for peer: ValidatorIndex) {
+    states.noteBlockRequest(from: height)
     let (store, numbering) = (self.store, self.numbering)
     workers.runIfActive(eventLoop: loop) { FinalBlock.answer(from: height, store: store) }.whenSuccess {
       [self] blocks in

@@ -1,6 +1,6 @@
 // Whole states beside a node's ledger: checkpoints that it serves to others, and one that it fetches (S2, S4, S5). Files:
 //
-//   checkpoint-HEIGHT   served
+//   checkpoint-HEIGHT   served, and deleted when no peer uses it any more (`CheckpointLease`)
 //   fetched             chunks of a state that this node fetches
 //   arriving/           the ledger that is being made of them
 //   arrived/            the same when it is whole: it takes the ledger's place at the next start
@@ -30,6 +30,8 @@ final class StateKeeper: @unchecked Sendable {
   private let slow = NIOThreadPool(numberOfThreads: 1)
   private let quick = NIOThreadPool(numberOfThreads: 1)
   private var shelf = CheckpointShelf()
+  private var lease: CheckpointLease = CheckpointLease()
+  private var leaseCheck: Scheduled<Void>?
   private var cutting: ArchiveFile?
   private var fetched: ArchiveFile?
   /// The slow thread makes a ledger of what was fetched, which takes minutes.
@@ -50,6 +52,9 @@ final class StateKeeper: @unchecked Sendable {
       }
     }
     clearAway()
+    // Left by a node that was killed while it cut a state.
+    unlink(ledger + "/checkpoint.new")
+    loop.execute { [self] in beginLease() }
     fetched = try? ArchiveFile.open(ledger + "/fetched")
   }
 
@@ -81,7 +86,36 @@ final class StateKeeper: @unchecked Sendable {
     return nil
   }
 
-  func historyEnd(last: Height, kept: UInt64) -> Height? { shelf.historyEnd(last: last, kept: kept) }
+  func historyEnd(last: Height, kept: UInt64) -> Height? {
+    lease.noteRetention(startingAt: last.subtracting(kept) ?? 0)
+    return shelf.historyEnd(last: last, kept: kept)
+  }
+
+  // MARK: Expiry (SYNC-4)
+
+  func noteBlockRequest(from height: Height) {
+    guard let oldest = shelf.heights.first else { return }
+    lease.noteBlockRequest(from: height, checkpoint: oldest, at: Clock.monotonic)
+  }
+
+  private func beginLease() {
+    guard let newest = shelf.heights.last else { return }
+    lease.begin(checkpointBytes: FileAccess.size(of: "\(ledger)/checkpoint-\(newest)"), at: Clock.monotonic)
+    checkLease()
+  }
+
+  /// Deletes the checkpoints if the lease has expired, and otherwise looks again when it is due to.
+  private func checkLease() {
+    leaseCheck?.cancel()
+    let left: Instant = lease.expiry - Clock.monotonic
+    guard left <= 0, cutting == nil else {
+      leaseCheck = loop.scheduleTask(in: .nanoseconds(max(left, Duration64.second))) { [self] in checkLease() }
+      return
+    }
+    shelf = CheckpointShelf()
+    clearAway()
+    log.info("deleted the checkpoints, which no peer uses any more")
+  }
 
   // MARK: Serving
 
@@ -107,6 +141,7 @@ final class StateKeeper: @unchecked Sendable {
         rename(path, "\(ledger)/checkpoint-\(checkpoint.height)")
         shelf.add(checkpoint, in: archive)
         clearAway()
+        beginLease()
         log.info(
           "checkpoint made for nodes that begin with a state",
           metadata: [
@@ -125,7 +160,9 @@ final class StateKeeper: @unchecked Sendable {
 
   func answer(_ query: StateQuery) -> EventLoopFuture<[UInt8]?> {
     let (shelf, store) = (shelf, store)
-    return quick.runIfActive(eventLoop: loop) { shelf.answer(query, store: store) }
+    let answer: EventLoopFuture<[UInt8]?> = quick.runIfActive(eventLoop: loop) { shelf.answer(query, store: store) }
+    answer.whenSuccess { [self] bytes in if bytes != nil { lease.renew(at: Clock.monotonic) } }
+    return answer
   }
 
   // MARK: Fetching
@@ -142,6 +179,14 @@ final class StateKeeper: @unchecked Sendable {
     }
     guard let archive = fetched else { return loop.makeSucceededVoidFuture() }
     return quick.runIfActive(eventLoop: loop) { try archive.append(bytes, to: part.chunk) }
+  }
+
+  /// Deletes the chunks of a state that is no longer needed, because executing the blocks was faster.
+  func discardFetched() {
+    guard fetched != nil, !isAdopting else { return }
+    fetched = nil
+    unlink(ledger + "/fetched")
+    Self.remove(directory: ledger + "/arriving")
   }
 
   /// S5: makes the ledger that the next start finds.
