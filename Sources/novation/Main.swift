@@ -11,6 +11,8 @@ enum Program {
   /// commands.
   static func main() {
     Hardening.apply()
+    // Before the arguments are parsed: until then a reload would end the process.
+    if CommandLine.arguments.dropFirst().first == "start" { NodeSignals.install() }
     Task.detached {
       await CommandRunner.run(Novation.self)
       exit(0)

@@ -30,18 +30,17 @@ struct APIServer: Sendable {
   var limits: NodeConfiguration.Limits { info.configuration.limits }
 
   /// The whole interface, on the Unix socket. `serving` is told when it answers.
-  func service(group: MultiThreadedEventLoopGroup, serving: ServingSignal) -> some Service {
-    let socket = info.configuration.api.socket
-    unlink(socket)
+  func service(on socket: APISocket, group: MultiThreadedEventLoopGroup, serving: ServingSignal) -> some Service {
     let mode = UInt32(info.configuration.api.socketMode, radix: 8) ?? 0o660
     let groupName = info.configuration.api.socketGroup
     return Application(
       router: router(), server: connectionRules,
       configuration: ApplicationConfiguration(
-        address: .unixDomainSocket(path: socket), serverName: "novation",
+        address: .unixDomainSocket(path: socket.bindPath), serverName: "novation",
         availableConnectionsDelegate: connectionsMax(share: 1)),
-      onServerRunning: { _ in
-        Self.restrict(socket, mode: mode, group: groupName)
+      onServerRunning: { channel in
+        Self.restrict(socket.bindPath, mode: mode, group: groupName)
+        guard socket.publish() else { return channel.close(promise: nil) }
         serving.note()
       },
       eventLoopGroupProvider: .shared(group),

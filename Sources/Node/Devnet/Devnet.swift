@@ -246,7 +246,6 @@ public struct Devnet: Sendable {
       throw DevnetError("there is no node \(node); the nodes are 0 to \(document.nodes.count - 1)")
     }
     guard !isRunning(node) else { return }
-    unlink(layout.socket(node))
     let claim = document.nodes[node].protocolVersion.map { ["--claimed-version", String($0)] } ?? []
     let pid = try ChildProcess.start(
       ChildProcess.ownProgram(),
@@ -318,7 +317,7 @@ public struct Devnet: Sendable {
     for pid in running where ChildProcess.isRunning(pid) { kill(pid, SIGKILL) }
     for node in nodes {
       unlink(layout.pidFile(node))
-      unlink(layout.socket(node))
+      APISocket.removeIfStale(layout.socket(node))
     }
     return running.count
   }

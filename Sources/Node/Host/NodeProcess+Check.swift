@@ -39,6 +39,7 @@ extension NodeProcess {
     guard socketGroup.isEmpty || SystemAccounts.group(socketGroup) != nil else {
       throw refusal("api", "socket_group", "/etc/group has no group \"\(socketGroup)\"")
     }
+    try APISocket.check(configuration.api.socket, ledger: configuration.node.home + "/ledger", chain: genesis.chain)
     let (known, ahead) = (knownValidators(), knownUpgrade)
     let index = try validatorIndex(of: identity.publicKey, known)
     _ = try networkConfiguration(identity: identity, known)

@@ -2,7 +2,6 @@
 
 import CLinux
 import Consensus
-import UnixSignals
 import Clearing
 import Glibc
 import Gossip
@@ -131,6 +130,8 @@ public struct NodeProcess: Sendable {
     let identity = try loadIdentity()
     let ledger = configuration.node.home + "/ledger"
     try FileAccess.makeDirectory(ledger, mode: 0o700)
+    let socket: APISocket = try APISocket(claiming: configuration.api.socket)
+    defer { socket.release() }
     try await waitForRoom(notifier, log)
     notifier.send("STATUS=reading the ledger\nEXTEND_TIMEOUT_USEC=\(Self.longestOpening(ledger) / 1000)")
     let former = try StateKeeper.install(
@@ -169,16 +170,16 @@ public struct NodeProcess: Sendable {
         host: host, info: info, publisher: publisher, metrics: metrics,
         past: PastTrades(host.store, through: works.height, underlyings: genesis.market.underlyings), log: log)
       try await serve(
-        api, group: apiGroup, halted: halted, notifier: notifier,
+        api, on: socket, group: apiGroup, halted: halted, notifier: notifier,
         reloader: Reloader(path: configurationPath, running: configuration, level: level, log: log))
     } catch {
       await stop(works, network, apiGroup)
-      throw error
+      throw socket.failure ?? error
     }
     await stop(works, network, apiGroup)
     log.info("node stopped")
     if let reason = halted.reason { throw NodeError("stopped to protect the ledger: \(reason)") }
-    if halted.isForRestart { try startAgain(ledger: ledger, notifier) }
+    if halted.isForRestart { try startAgain(ledger: ledger, socket, notifier) }
   }
 
   /// What works on the ledger and its state.
@@ -255,29 +256,30 @@ public struct NodeProcess: Sendable {
   }
 
   /// S5: the same program with the same arguments in this process, and nothing of the former memory.
-  private func startAgain(ledger: String, _ notifier: SystemdNotifier) throws {
+  private func startAgain(ledger: String, _ socket: APISocket, _ notifier: SystemdNotifier) throws {
+    guard NodeSignals.prepareForExec() else { return }
     // The service manager takes it for a running one, and waits for its signs of life meanwhile.
     notifier.send("STATUS=starting again\nWATCHDOG_USEC=\(Self.longestOpening(ledger) / 1000)")
-    // What this process set up for signals would be inherited.
-    for number in [SIGTERM, SIGINT, SIGHUP] { signal(number, SIG_DFL) }
-    var none = sigset_t()
-    sigemptyset(&none)
-    pthread_sigmask(SIG_SETMASK, &none, nil)
     // The former ledger, which would keep its room on the disk.
     _ = linux_close_on_exec(3)
+    socket.keepAcrossExec()
     execv("/proc/self/exe", CommandLine.unsafeArgv)
     throw NodeError("cannot start again by itself (\(String(cString: strerror(errno)))): start the node")
   }
 
   private func serve(
-    _ api: APIServer, group: MultiThreadedEventLoopGroup, halted: HaltSignal, notifier: SystemdNotifier,
-    reloader: Reloader
+    _ api: APIServer, on socket: APISocket, group: MultiThreadedEventLoopGroup, halted: HaltSignal,
+    notifier: SystemdNotifier, reloader: Reloader
   ) async throws {
     let log = api.log
     let serving = ServingSignal(servers: configuration.api.listen.isEmpty ? 1 : 2)
-    let servers = [api.service(group: group, serving: serving), api.listener(group: group, serving: serving)]
+    let servers = [
+      api.service(on: socket, group: group, serving: serving), api.listener(group: group, serving: serving),
+    ]
     let executor = LoopExecutor(group.next())
     let heartbeat = Heartbeat(host: api.host, notifier: notifier, serving: serving, halted: halted, log: log)
+    let signals: SignalListener = SignalListener(serving: serving, reloader: reloader)
+    NodeSignals.catchStops()
     var settings = ServiceGroupConfiguration(
       services: servers.compactMap { $0 }.map {
         .init(
@@ -285,10 +287,9 @@ public struct NodeProcess: Sendable {
           failureTerminationBehavior: .gracefullyShutdownGroup)
       } + [
         .init(service: halted, successTerminationBehavior: .gracefullyShutdownGroup),
+        .init(service: signals, successTerminationBehavior: .gracefullyShutdownGroup),
         .init(service: heartbeat, successTerminationBehavior: .gracefullyShutdownGroup),
-        .init(service: reloader, successTerminationBehavior: .gracefullyShutdownGroup),
       ],
-      gracefulShutdownSignals: [.sigterm, .sigint],
       logger: log)
     // An open event stream or a request that never ends must not hold up the stop.
     settings.maximumGracefulShutdownDuration = Self.longestStop
@@ -310,7 +311,6 @@ public struct NodeProcess: Sendable {
     await works.journal.stop()
     for pool in works.pools { try? await pool.shutdownGracefully() }
     try? await works.group.shutdownGracefully()
-    unlink(configuration.api.socket)
   }
 
   /// With a few for those who are refused, and told where else to ask, and for those whom an observer dials.

@@ -4,7 +4,6 @@ import Logging
 import NIOConcurrencyHelpers
 import Primitives
 import ServiceLifecycle
-import UnixSignals
 
 /// Where a node stands, in numbers that cost nothing to read.
 struct Vitality: Sendable {
@@ -101,19 +100,13 @@ struct Heartbeat: Service {
 }
 
 /// SIGHUP: reads the configuration again, takes what can change while the node runs, and says what cannot.
-struct Reloader: Service {
+struct Reloader: Sendable {
   let path: String
   let running: NodeConfiguration
   let level: LogLevelSetting
   let log: Logger
 
-  func run() async throws {
-    await cancelWhenGracefulShutdown {
-      for await _ in await UnixSignalsSequence(trapping: .sighup) { reload() }
-    }
-  }
-
-  private func reload() {
+  func reload() {
     let fresh: NodeConfiguration
     do {
       fresh = try NodeConfiguration.load(from: path)
