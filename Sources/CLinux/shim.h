@@ -1,3 +1,4 @@
+#include <nss.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>

@@ -121,7 +121,7 @@ extension Setting {
         "api", "socket_group",
         .text(\.api.socketGroup, accepted: "a group name of at most 32 letters, digits, '-' and '_', or \"\"") {
           $0.utf8.count <= 32 && $0.utf8.allSatisfy(isNameByte)
-        }, "Group that may use the socket; \"\" keeps the process's own."),
+        }, "Group that may use the socket: a name in /etc/group or a number; \"\" keeps the process's own."),
       setting(
         "api", "listen", .listener(\.api.listen, optional: true),
         "Read-only TCP listener for the same reads, metrics and the dashboard; \"\" for none."),

@@ -37,7 +37,7 @@ extension NodeProcess {
     let identity = try loadIdentity()
     let socketGroup = configuration.api.socketGroup
     guard socketGroup.isEmpty || SystemAccounts.group(socketGroup) != nil else {
-      throw refusal("api", "socket_group", "/etc/group has no group \"\(socketGroup)\"")
+      throw refusal("api", "socket_group", SystemAccounts.missingGroup(socketGroup))
     }
     try APISocket.check(configuration.api.socket, ledger: configuration.node.home + "/ledger", chain: genesis.chain)
     let (known, ahead) = (knownValidators(), knownUpgrade)

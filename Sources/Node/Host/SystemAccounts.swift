@@ -4,8 +4,17 @@
 import Glibc
 
 enum SystemAccounts {
-  /// Number of a group of `/etc/group`.
-  static func group(_ name: String) -> gid_t? { fields(of: name, in: "/etc/group").flatMap { number(2, of: $0) } }
+  /// Number of a group of `/etc/group`. A group that exists only in LDAP or systemd's user database is given by its number.
+  static func group(_ name: String) -> gid_t? {
+    if let fields = fields(of: name, in: "/etc/group") { return number(2, of: fields) }
+    // To chown(2) the highest number means "no change".
+    return gid_t(name).flatMap { $0 == gid_t.max ? nil : $0 }
+  }
+
+  /// What to tell the operator if `group` finds nothing.
+  static func missingGroup(_ name: String) -> String {
+    "/etc/group has no group \"\(name)\"; for a group from LDAP, SSSD or systemd, give the number that `getent group \(name)` shows"
+  }
 
   /// Numbers of a user of `/etc/passwd` and its group.
   static func user(_ name: String) -> (user: uid_t, group: gid_t)? {
