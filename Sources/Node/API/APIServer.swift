@@ -50,10 +50,18 @@ struct APIServer: Sendable {
   /// The reads alone, on TCP; nil where the configuration asks for none.
   func listener(group: MultiThreadedEventLoopGroup, serving: ServingSignal) -> (any Service)? {
     guard let address = SocketAddressText(info.configuration.api.listen) else { return nil }
-    return Application(
+    return ResolvingListener(address: address, loop: group.next(), serving: serving, log: log) { numericHost, serving in
+      listener(for: address, on: numericHost, group: group, serving: serving)
+    }
+  }
+
+  private func listener(
+    for address: SocketAddressText, on numericHost: String, group: MultiThreadedEventLoopGroup, serving: ServingSignal
+  ) -> any Service {
+    Application(
       router: listenerRouter(), server: connectionRules,
       configuration: ApplicationConfiguration(
-        address: .hostname(address.host, port: Int(address.port)), serverName: "novation",
+        address: .hostname(numericHost, port: Int(address.port)), serverName: "novation",
         availableConnectionsDelegate: connectionsMax(share: 4)),
       onServerRunning: { [log] channel in
         let port = channel.localAddress?.port.flatMap(UInt16.init(exactly:)) ?? address.port

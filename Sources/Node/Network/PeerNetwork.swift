@@ -97,6 +97,7 @@ public final class PeerNetwork: @unchecked Sendable {
   weak var delegate: (any PeerNetworkDelegate)?
 
   private let agreementKey: AgreementKey
+  private let resolver: HostResolver
   /// The committee and this node's place in it; nil for an observer.
   var members: [Validator] = []
   var index: Int?
@@ -111,6 +112,8 @@ public final class PeerNetwork: @unchecked Sendable {
   var attempts: [AgreementPublicKey: Int] = [:]
   private var listener: (any NIOCore.Channel)?
   private var isListening = false
+  /// When the log last said that the listener cannot be bound.
+  private var bindFailureLoggedAt: Instant?
   private var overdue: Scheduled<Void>?
   private var isOverdue = false
   /// Whose sessions are on their way.
@@ -149,6 +152,7 @@ public final class PeerNetwork: @unchecked Sendable {
     self.loop = loop
     self.log = log
     agreementKey = configuration.identity.agreementKey()
+    resolver = HostResolver(loop: loop, log: log)
     jitter = SeededRandom(seed: SecureRandom.uint64())
     lives = LifeGuard(configuration.life ?? Life(began: 0, bootId: 0), at: Clock.monotonic)
     observerKeys = Array(repeating: nil, count: configuration.observersMax)
@@ -201,6 +205,7 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   /// Binds the listener and dials every validator of a higher index. The future fails if the address cannot be bound.
+  /// If only the lookup of its name fails for now, the node dials its peers and binds later.
   ///
   /// The delegate is given here because it must hear of every session: one that is established before anybody listens
   /// would count as not connected for as long as it lasts.
@@ -214,7 +219,11 @@ public final class PeerNetwork: @unchecked Sendable {
       if mayListen { listenSoon() }
       return loop.makeSucceededVoidFuture()
     }
-    return listen().map { [self] in
+    return listen().flatMapErrorThrowing { [self] error in
+      guard let lookup = error as? HostLookupError else { throw error }
+      guard lookup.isTemporary else { throw NodeError("network.listen: \(lookup)") }
+      retryListening(after: lookup)
+    }.map { [self] in
       beginLife()
       dialMissing()
       dialOverdue()
@@ -302,30 +311,32 @@ public final class PeerNetwork: @unchecked Sendable {
   private var mayListen: Bool { index != nil || configuration.observersMax > 0 }
 
   private func listenSoon() {
-    listen().whenFailure { [self] error in
-      guard !isListening, !stopped else { return }
+    listen().whenFailure { [self] error in retryListening(after: error) }
+  }
+
+  private func retryListening(after error: any Error) {
+    guard !isListening, !stopped else { return }
+    let now: Instant = Clock.monotonic
+    if bindFailureLoggedAt.map({ now - $0 >= Duration64.minute }) ?? true {
+      bindFailureLoggedAt = now
       log.log(
         level: index == nil ? .notice : .error,
         "this node cannot be reached by others: its address cannot be bound",
         metadata: [
           "listen": "\(configuration.listenHost):\(configuration.listenPort)", "reason": "\(error)",
         ])
-      loop.scheduleTask(in: .seconds(index == nil ? 60 : 1)) { [self] in
-        if mayListen, !isListening, !stopped { listenSoon() }
-      }
+    }
+    let isUrgent: Bool = index != nil || (error as? HostLookupError)?.isTemporary == true
+    loop.scheduleTask(in: .seconds(isUrgent ? 1 : 60)) { [self] in
+      if mayListen, !isListening, !stopped { listenSoon() }
     }
   }
 
   private func listen() -> EventLoopFuture<Void> {
     isListening = true
-    let bootstrap = ServerBootstrap(group: loop)
-      .serverChannelOption(.backlog, value: 256)
-      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-      .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .childChannelOption(.maxMessagesPerRead, value: 16)
-      .childChannelOption(.recvAllocator, value: Self.receiveBuffers)
-      .childChannelInitializer { [self] channel in accept(channel) }
-    return bootstrap.bind(host: configuration.listenHost, port: configuration.listenPort).map { [self] channel in
+    return resolver.resolve(configuration.listenHost, port: configuration.listenPort).flatMap { [self] addresses in
+      bind(to: addresses[0])
+    }.map { [self] channel in
       // Meanwhile this node may have ceased to be a validator, or have become one again.
       guard isListening, listener == nil, !stopped else { return channel.close(promise: nil) }
       listener = channel
@@ -335,9 +346,21 @@ public final class PeerNetwork: @unchecked Sendable {
     }
   }
 
+  private func bind(to address: SocketAddress) -> EventLoopFuture<any NIOCore.Channel> {
+    ServerBootstrap(group: loop)
+      .serverChannelOption(.backlog, value: 256)
+      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+      .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .childChannelOption(.maxMessagesPerRead, value: 16)
+      .childChannelOption(.recvAllocator, value: Self.receiveBuffers)
+      .childChannelInitializer { [self] channel in accept(channel) }
+      .bind(to: address)
+  }
+
   public func stop() {
     stopped = true
     overdue?.cancel()
+    resolver.stop()
     listener?.close(promise: nil)
     for session in sessions { session?.channel.close(promise: nil) }
   }
@@ -482,10 +505,30 @@ public final class PeerNetwork: @unchecked Sendable {
   func connect(
     _ remote: AgreementPublicKey, _ target: (host: String, port: Int), failed: @escaping @Sendable (any Error) -> Void
   ) {
+    resolver.resolve(target.host, port: target.port).whenComplete { [self] result in
+      guard !stopped else { return }
+      // A validator may have dialled this node during the lookup. A second session would replace that one.
+      if let peer = keys.firstIndex(of: remote), sessions[peer] != nil {
+        dialling.remove(remote)
+        return
+      }
+      switch result {
+      case .success(let addresses): connect(remote, target, at: addresses, failed: failed)
+      case .failure(let error): failed(error)
+      }
+    }
+  }
+
+  /// The timeout starts here, after the lookup, which may have needed as long to get past a dead name server.
+  private func connect(
+    _ remote: AgreementPublicKey, _ target: (host: String, port: Int), at addresses: [SocketAddress],
+    failed: @escaping @Sendable (any Error) -> Void
+  ) {
     let secure = SecureChannel.initiator(
       identity: agreementKey, remote: remote, ephemeral: AgreementKey.generate(), prologue: prologue, limits: limits,
       payload: greeting.wireBytes)
     ClientBootstrap(group: loop)
+      .resolver(ResolvedAddresses(addresses: addresses, loop: loop))
       .connectTimeout(.seconds(5))
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
       .channelOption(.maxMessagesPerRead, value: 16)
