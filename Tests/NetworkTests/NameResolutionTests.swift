@@ -98,6 +98,12 @@ extension NetworkTests {
       let unknownHost: Program.Result = try network.run(start)
       #expect(
         unknownHost.code == 1 && unknownHost.error.contains("cannot resolve \"missing.test\""), unknownHost.summary)
+      try devnet.configure(3, "\nlisten = \"missing.test:", "\nlisten = \"127.0.0.1:")
+      try devnet.configure(3, "\nlisten = \"\"", "\nlisten = \"missing.test:8080\"")
+      let unknownListener: Program.Result = try network.run(start)
+      #expect(
+        unknownListener.code == 1 && unknownListener.error.contains("api.listen: cannot resolve"),
+        unknownListener.summary)
       try devnet.configure(3, "\nsocket_group = \"\"", "\nsocket_group = \"traders-in-ldap\"")
       let unknownGroup: Program.Result = try network.run(start + ["--check"])
       #expect(

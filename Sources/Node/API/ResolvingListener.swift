@@ -3,6 +3,7 @@
 
 import Logging
 import NIOCore
+import Primitives
 import ServiceLifecycle
 
 /// A name that does not exist ends the start. While the name servers fail, the node runs without the listener and retries.
@@ -15,7 +16,8 @@ struct ResolvingListener: Service {
   let makeServer: @Sendable (String, ServingSignal) -> any Service
 
   func run() async throws {
-    let resolver: HostResolver = HostResolver(loop: loop, log: log)
+    // The node reports readiness and acts on signals only after the first attempt, so that must be short.
+    let resolver: HostResolver = HostResolver(loop: loop, log: log, waitSecondsMax: 1)
     let server: any Service
     do {
       defer { loop.execute { resolver.stop() } }
@@ -31,22 +33,22 @@ struct ResolvingListener: Service {
   }
 
   private func resolveServer(_ resolver: HostResolver) async throws -> any Service {
-    do {
-      return makeServer(try await numericHost(resolver), serving)
-    } catch let error as HostLookupError where error.isTemporary {
-      log.warning("the read-only listener waits for its address", metadata: ["reason": "\(error)"])
-    } catch let error as HostLookupError {
-      throw NodeError("api.listen: \(error)")
-    }
-    // The service manager must not time out a node that works in every other respect.
-    serving.note()
+    var loggedAt: Instant?
     while true {
-      try await Task.sleep(for: .seconds(1))
+      let isFirstAttempt: Bool = loggedAt == nil
       do {
-        return makeServer(try await numericHost(resolver), ServingSignal(servers: 1))
-      } catch is HostLookupError {
-        continue
+        return makeServer(try await numericHost(resolver), isFirstAttempt ? serving : ServingSignal(servers: 1))
+      } catch let error as HostLookupError {
+        if isFirstAttempt {
+          guard error.isTemporary else { throw NodeError("api.listen: \(error)") }
+          serving.note()
+        }
+        if loggedAt.map({ Clock.monotonic - $0 >= Duration64.minute }) ?? true {
+          loggedAt = Clock.monotonic
+          log.warning("the read-only listener waits for its address", metadata: ["reason": "\(error)"])
+        }
       }
+      try await Task.sleep(for: .milliseconds(500))
     }
   }
 

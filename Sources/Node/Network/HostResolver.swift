@@ -31,9 +31,6 @@ final class HostResolver: @unchecked Sendable {
     let timeout: Scheduled<Void>
   }
 
-  /// How long a caller waits for a name without a known address: just over the 5 s after which the C library by default
-  /// tries the next name server.
-  private static let waitSecondsMax: Int64 = 6
   /// How long a lookup may run before the last answer is used instead.
   private static let refreshWaitMax: Int64 = 250 * Duration64.millisecond
   private static let warningInterval: Int64 = 10 * Duration64.minute
@@ -42,12 +39,16 @@ final class HostResolver: @unchecked Sendable {
 
   private let loop: any EventLoop
   private let log: Logger
+  private let waitSecondsMax: Int64
   /// Shared with the lookup threads, which may outlive the loop and must not hand it work after `stop`.
   private let isStopped: NIOLockedValueBox<Bool> = NIOLockedValueBox(false)
   private var entries: [String: Entry] = [:]
   private var waiterCount: UInt64 = 0
 
-  init(loop: any EventLoop, log: Logger) {
+  /// `waitSecondsMax`: how long a caller waits for a name without a known address. The default is just over the 5 s after
+  /// which the C library normally tries the next name server.
+  init(loop: any EventLoop, log: Logger, waitSecondsMax: Int64 = 6) {
+    self.waitSecondsMax = waitSecondsMax
     self.loop = loop
     self.log = log
   }
@@ -87,7 +88,7 @@ final class HostResolver: @unchecked Sendable {
     }
     let patience: TimeAmount =
       entry.addresses.isEmpty
-      ? .seconds(Self.waitSecondsMax) : .nanoseconds(max(0, entry.startedAt + Self.refreshWaitMax - now))
+      ? .seconds(waitSecondsMax) : .nanoseconds(max(0, entry.startedAt + Self.refreshWaitMax - now))
     waiterCount += 1
     let id: UInt64 = waiterCount
     let waiter: Waiter = Waiter(
@@ -106,7 +107,7 @@ final class HostResolver: @unchecked Sendable {
   private func giveUp(_ id: UInt64, on name: String) {
     guard let waiter = entries[name]?.waiters.removeValue(forKey: id), let entry = entries[name] else { return }
     guard entry.addresses.isEmpty else { return waiter.promise.succeed(entry.addresses) }
-    let cause: String = "the name servers in /etc/resolv.conf did not answer within \(Self.waitSecondsMax) s"
+    let cause: String = "the name servers in /etc/resolv.conf did not answer within \(waitSecondsMax) s"
     waiter.promise.fail(entry.failure ?? HostLookupError(host: name, cause: cause, isTemporary: true))
   }
 
