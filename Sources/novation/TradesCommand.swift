@@ -45,42 +45,45 @@ struct TradesCommand: AsyncParsableCommand {
 
   /// Follows the stream for ever, or until enough trades were printed; from the next block on, or from an earlier one.
   private func read(into tape: TradeTape, from height: String?) async throws {
-    var last = height
-    var wasConnected = false
+    var subscription: EventSubscription = EventSubscription(target: target(from: height))
+    var wasConnected: Bool = false
     while !Task.isCancelled {
-      let reply: EventStreamReply
-      do {
-        reply = try await options.socket.api.client.events(target(after: last), timeout: .seconds(5))
-      } catch {
-        let failure = NodeAPI.failure(error)
-        guard options.isLive || wasConnected else { throw failure }
-        tape.failed(failure)
-        try await Task.sleep(for: .seconds(1))
-        continue
-      }
-      guard case .events(let events) = reply else {
-        throw CommandFailure(.failed, "the node refused the stream", hint: "check the instruments' names")
-      }
-      tape.failed(nil)
-      wasConnected = true
-      do {
-        for try await event in events {
-          guard let height = event.id?.split(separator: ".").first, let next = UInt64(height) else { continue }
-          if event.event == "block" {
-            last = String(next + 1)
-            tape.reached(next)
-          } else if take(event, into: tape) {
-            return
-          }
+      let failure: CommandFailure
+      var isTemporary: Bool = true
+      do throws(ClientError) {
+        let outcome: EventSubscription.Outcome = try await subscription.read(
+          from: options.socket.api.client,
+          opened: {
+            tape.failed(nil)
+            wasConnected = true
+          }, take: { !take($0, into: tape) })
+        switch outcome {
+        case .finished: return
+        case .interrupted:
+          try? await Task.sleep(for: .milliseconds(200))
+          continue
+        case .refused(let reply):
+          failure = Self.failure(reply)
+          // A node that has just restarted may be full, or behind the last event.
+          isTemporary = reply.status == 429 || reply.status >= 500
         }
       } catch {
-        // Whatever broke it, the next request begins after the last whole block.
+        failure = NodeAPI.failure(error)
       }
-      try await Task.sleep(for: .milliseconds(200))
+      tape.failed(failure)
+      guard isTemporary, options.isLive || wasConnected else { throw failure }
+      try await Task.sleep(for: .seconds(1))
     }
   }
 
-  private func target(after height: String?) -> String {
+  private static func failure(_ refusal: HTTPReply) -> CommandFailure {
+    let error: JSONValue? = JSONText.parse(JSONValue.self, refusal.body)?["error"]
+    return CommandFailure(
+      .failed, "the node refused the stream: \(printable(error?.text("message") ?? "status \(refusal.status)"))",
+      hint: printable(error?.text("hint") ?? "check the instruments' names"))
+  }
+
+  private func target(from height: String?) -> String {
     RequestPath("stream").with("topics", "trades,blocks")
       .with("instruments", instruments.isEmpty ? nil : instruments.joined(separator: ",")).with("from", height)
       .description
@@ -88,6 +91,10 @@ struct TradesCommand: AsyncParsableCommand {
 
   /// True when that was the last one to print.
   private func take(_ event: ServerSentEvent, into tape: TradeTape) -> Bool {
+    if event.event == "block" {
+      if let height = event.id.flatMap({ UInt64($0) }) { tape.reached(height) }
+      return false
+    }
     guard let trade = JSONText.parse(JSONValue.self, Array(event.data.utf8)), tape.add(trade, id: event.id ?? "") else {
       return false
     }

@@ -57,6 +57,10 @@ extension FuzzTarget {
       "peer-address", ["2@10.0.0.3:7470", "1@[fd00::1]:1", "\(Sample.account)@validator.example:7470"],
       read: { Peer($0) }, write: { $0.description }),
     roundTrip("key-file", sure(Sample.keyFiles), read: { try KeyFile.parse($0, path: "a.key").text() }, write: { $0 }),
+    reader("header-list", [#"Text/Event-Stream;q=0.9, a/b; x="1,\"2""#]) { bytes in
+      let names: [String] = HeaderList.names(in: String(decoding: bytes, as: UTF8.self))
+      precondition(HeaderList.names(in: names.joined(separator: ", ")) == names, "a list changes when it is read again")
+    },
     reader("event-stream", ["id: 7.1\r\nevent: block\r\ndata: {}\r\n\r\n: alive\n\ndata: a\ndata\n\n"]) { bytes in
       var (whole, single) = (ServerSentEventParser(limit: 256), ServerSentEventParser(limit: 256))
       var (events, others): ([ServerSentEvent], [ServerSentEvent]) = ([], [])

@@ -19,10 +19,11 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
   private let errorLimit: Int
   private let stream: AsyncThrowingStream<ServerSentEvent, any Error>
   private let continuation: AsyncThrowingStream<ServerSentEvent, any Error>.Continuation
-  private var parser = ServerSentEventParser()
+  private var parser: ServerSentEventParser
   private var refusal: HTTPReply?
 
-  init(channel: any Channel, errorLimit: Int) {
+  init(channel: any Channel, errorLimit: Int, withPositions: Bool) {
+    parser = ServerSentEventParser(withPositions: withPositions)
     promise = channel.eventLoop.makePromise()
     self.errorLimit = errorLimit
     (stream, continuation) = AsyncThrowingStream.makeStream(bufferingPolicy: .bufferingOldest(Self.backlog))
@@ -31,7 +32,7 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
 
   func head(_ head: HTTPResponseHead) {
     let type = head.headers.first(name: "Content-Type")
-    if head.status == .ok, type?.hasPrefix("text/event-stream") == true {
+    if head.status == .ok, MediaType.essence(of: type) == MediaType.eventStream {
       promise.succeed(.events(stream))
     } else {
       refusal = HTTPReply(status: Int(head.status.code), contentType: type, retryAfter: nil, body: [])

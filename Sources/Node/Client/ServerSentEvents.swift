@@ -16,14 +16,20 @@ public struct ServerSentEvent: Sendable, Equatable {
 /// Collects lines into events. Memory is bounded by `limit` per event.
 public struct ServerSentEventParser: Sendable {
   private let limit: Int
+  private let withPositions: Bool
   private var line: [UInt8] = []
   private var data: [UInt8] = []
   private var hasData = false
+  private var hasID: Bool = false
   private var id: String?
   private var event: String?
   private var afterReturn = false
 
-  public init(limit: Int = 1 << 20) { self.limit = limit }
+  /// `withPositions`: an `id` without data is reported too, as an event with no name and empty data.
+  public init(limit: Int = 1 << 20, withPositions: Bool = false) {
+    self.limit = limit
+    self.withPositions = withPositions
+  }
 
   /// Appends the events that these bytes complete. False if one is longer than the limit; nothing can be read then.
   public mutating func read(_ bytes: some Sequence<UInt8>, into events: inout [ServerSentEvent]) -> Bool {
@@ -47,7 +53,10 @@ public struct ServerSentEventParser: Sendable {
       if hasData {
         if data.last == 0x0a { data.removeLast() }
         events.append(.init(id: id, event: event, data: String(decoding: data, as: UTF8.self)))
+      } else if withPositions, hasID {
+        events.append(.init(id: id, data: ""))
       }
+      hasID = false
       data.removeAll(keepingCapacity: true)
       hasData = false
       event = nil
@@ -62,7 +71,9 @@ public struct ServerSentEventParser: Sendable {
       data.append(0x0a)
       hasData = true
     case "event": event = String(decoding: value, as: UTF8.self)
-    case "id": id = String(decoding: value, as: UTF8.self)
+    case "id":
+      id = String(decoding: value, as: UTF8.self)
+      hasID = true
     default: break
     }
   }

@@ -48,14 +48,17 @@ public final class UnixHTTPClient: Sendable {
     return try await exchange(request, on: connect(deadline: deadline), deadline: deadline, timeout: timeout)
   }
 
-  /// Opens a stream of server-sent events. The status of a refusal comes as `.refused`.
+  /// Opens a stream of server-sent events. The status of a refusal comes as `.refused`. `after`: the `id` to resume
+  /// from. `withPositions`: see `ServerSentEventParser`.
   public func events(
-    _ target: String, timeout: Duration = .seconds(30)
+    _ target: String, after lastEventID: String? = nil, withPositions: Bool = false, timeout: Duration = .seconds(30)
   ) async throws(ClientError) -> EventStreamReply {
     let deadline = NIODeadline.now() + TimeAmount(timeout)
     let connection = try await connect(deadline: deadline)
-    let receiver = StreamReceiver(channel: connection.channel, errorLimit: replyLimit)
-    return try await run(.get(target), accept: "text/event-stream", on: connection, receiver, deadline, timeout)
+    let receiver = StreamReceiver(channel: connection.channel, errorLimit: replyLimit, withPositions: withPositions)
+    var headers: HTTPHeaders = ["Accept": MediaType.eventStream]
+    if let lastEventID { headers.add(name: "Last-Event-ID", value: lastEventID) }
+    return try await run(.get(target), headers: headers, on: connection, receiver, deadline, timeout)
   }
 
   private func exchange(
@@ -63,7 +66,7 @@ public final class UnixHTTPClient: Sendable {
   ) async throws(ClientError) -> HTTPReply {
     let receiver = WholeReceiver(limit: replyLimit, promise: connection.channel.eventLoop.makePromise())
     let (reply, reusable) = try await run(
-      request, accept: "application/json", on: connection, receiver, deadline, timeout)
+      request, headers: ["Accept": MediaType.json], on: connection, receiver, deadline, timeout)
     if reusable {
       idle.withLock { $0.append((connection, .now())) }
     } else {
@@ -74,7 +77,8 @@ public final class UnixHTTPClient: Sendable {
 
   /// Writes the request and waits for what the receiver makes of the reply.
   private func run<Receiver: PromisedReceiver>(
-    _ request: HTTPRequest, accept: String, on connection: Connection, _ receiver: Receiver, _ deadline: NIODeadline,
+    _ request: HTTPRequest, headers: HTTPHeaders, on connection: Connection, _ receiver: Receiver,
+    _ deadline: NIODeadline,
     _ timeout: Duration
   ) async throws(ClientError) -> Receiver.Value {
     let channel = connection.channel
@@ -90,7 +94,7 @@ public final class UnixHTTPClient: Sendable {
       }
       guard channel.isActive else { return receiver.failed(.connectionLost) }
       connection.handler.value.expect(receiver)
-      Self.write(request, accept: accept, to: channel)
+      Self.write(request, headers: headers, to: channel)
     }
     do {
       return try await withTaskCancellationHandler {
@@ -103,10 +107,11 @@ public final class UnixHTTPClient: Sendable {
     }
   }
 
-  private static func write(_ request: HTTPRequest, accept: String, to channel: any Channel) {
+  private static func write(_ request: HTTPRequest, headers: HTTPHeaders, to channel: any Channel) {
     var head = HTTPRequestHead(
       version: .http1_1, method: request.method == .get ? .GET : .POST, uri: request.target,
-      headers: ["Host": "novation", "Accept": accept])
+      headers: ["Host": "novation"])
+    head.headers.add(contentsOf: headers)
     if request.method == .post { head.headers.add(name: "Content-Length", value: String(request.body.count)) }
     if let type = request.contentType { head.headers.add(name: "Content-Type", value: type) }
     channel.write(HTTPClientRequestPart.head(head), promise: nil)

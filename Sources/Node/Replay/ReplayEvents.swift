@@ -24,7 +24,7 @@ final class ReplayEvents: Sendable {
   struct Heard: Sendable {
     var settlements: [Settlement] = []
     var marginCalls: [(call: MarginCall, marketTime: Timestamp)] = []
-    /// Times that the stream ended early: something may have been missed.
+    /// Times that the stream could not be resumed: something may have been missed.
     var interruptions = 0
   }
 
@@ -44,21 +44,27 @@ final class ReplayEvents: Sendable {
 
   var heard: Heard { state.withLock { $0 } }
 
-  /// Follows a node's stream until the task is cancelled; goes on with the next node where one ends.
+  /// Follows a node's stream until the task is cancelled. Where one ends, the next node resumes it.
   func follow(_ network: ReplayNetwork) async {
-    var node = 0
+    let fresh: EventSubscription = EventSubscription(target: "/v1/stream?topics=settlements,margin")
+    var subscription: EventSubscription = fresh
+    var node: Int = 0
+    // Nodes that have pruned the blocks to resume from.
+    var pruned: Set<Int> = []
     while !Task.isCancelled {
-      let client = network.clients[node % network.clients.count]
-      if case .events(let events)? = try? await client.events("/v1/stream?topics=settlements,margin") {
-        do {
-          for try await event in events { take(event) }
-        } catch {
-          // Counted below, as an end without a reason is.
-        }
-      }
+      let outcome: EventSubscription.Outcome? = try? await subscription.read(
+        from: network.clients[node], opened: { pruned = [] },
+        take: { event in
+          take(event)
+          return true
+        })
       if Task.isCancelled { return }
-      state.withLock { $0.interruptions += 1 }
-      node += 1
+      if case .refused(let reply)? = outcome, reply.status == 410 { pruned.insert(node) }
+      if subscription.lastEventID == nil || pruned.count == network.clients.count {
+        state.withLock { $0.interruptions += 1 }
+        (subscription, pruned) = (fresh, [])
+      }
+      node = (node + 1) % network.clients.count
       try? await Task.sleep(for: .milliseconds(200))
     }
   }
