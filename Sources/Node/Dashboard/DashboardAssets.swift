@@ -25,23 +25,30 @@ enum DashboardAssets {
     font-size:11px}.bar{fill:var(--bar)}.axis,.grid{stroke:var(--rule)}.line{fill:none;stroke-width:2}.s0{stroke:var(--s0)}
     .s1{stroke:var(--s1)}.s2{stroke:var(--s2)}.s3{stroke:var(--s3)}.s4{stroke:var(--s4)}.s5{stroke:var(--s5)}
     a{color:var(--s0)}code{font-size:12px;overflow-wrap:anywhere}footer{color:var(--soft);font-size:12px}
+    .lost #state{display:none}.lost main{filter:grayscale(1)}.lost #live{color:var(--bad);font-weight:600;
+    border:1px solid;border-radius:6px;padding:2px 8px;display:inline-block}
     """
 
   /// Fetches the page when a block became final, once a second at most, and replaces what changed; what the reader has
-  /// opened stays open.
+  /// opened stays open. It also fetches every five seconds, which shows a stalled chain and a node that no longer answers.
+  /// A broken stream is replaced by a new one: the page needs no past events, and a proxy's 502 ends an EventSource for good.
   static let script = """
-    const live=document.getElementById('live');let due=false,busy=false;
-    async function refresh(){if(busy||!due||document.hidden)return;busy=true;due=false;
-    try{const r=await fetch('/',{cache:'no-store'});if(!r.ok)throw 0;
+    let due=false,busy=false,streaming=false,reachable=true,tried=Date.now(),updated=new Date();
+    function show(){const live=document.getElementById('live');document.body.classList.toggle('lost',!reachable);
+    live.textContent=!reachable?'connection lost, reconnecting; figures from '+updated.toLocaleTimeString():
+    streaming?'live':'reconnecting'}
+    async function refresh(){if(busy||document.hidden||!due&&Date.now()-tried<5000)return;busy=true;due=false;tried=Date.now();
+    try{const r=await fetch('/',{cache:'no-store',signal:AbortSignal.timeout(5000)});if(!r.ok)throw 0;
     const text=await r.text(),page=new DOMParser().parseFromString(text.slice(text.indexOf('<body>')),'text/html');
-    for(const id of ['warnings','tiles','foot'])swap(document.getElementById(id),page.getElementById(id));
+    for(const id of ['state','warnings','tiles','foot'])swap(document.getElementById(id),page.getElementById(id));
     for(const old of document.querySelectorAll('section'))swap(old,page.getElementById(old.id));
-    live.textContent='live'}catch{live.textContent='connection lost'}busy=false}
+    reachable=true;updated=new Date()}catch{reachable=false}busy=false;show()}
     function swap(old,fresh){if(!old||!fresh)return;for(const d of fresh.querySelectorAll('details')){
     const was=document.getElementById(d.id);if(was)d.open=was.open}
     if(old.outerHTML!==fresh.outerHTML)old.replaceWith(document.adoptNode(fresh))}
-    const events=new EventSource('/v1/stream?topics=blocks');
-    events.addEventListener('block',()=>{due=true});
-    events.onerror=()=>{live.textContent='connection lost'};setInterval(refresh,1000);
+    function connect(){const events=new EventSource('/v1/stream?topics=blocks');
+    events.onopen=()=>{streaming=due=true};events.addEventListener('block',()=>{due=true});
+    events.onerror=()=>{events.close();streaming=false;due=true;show();setTimeout(connect,2000)}}
+    connect();setInterval(refresh,1000);
     """
 }

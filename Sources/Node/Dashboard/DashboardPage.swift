@@ -37,7 +37,8 @@ struct DashboardPage {
     let status = data.status
     let role = status.index.map { "validator \($0)" } ?? "observer"
     let state = status.syncing ? "<b class=warn>catching up</b>" : "<b class=good>in sync</b>"
-    return "\(escaped(status.network)) network, seen by \(role), \(state) <span id=live class=quiet></span>"
+    return "\(escaped(status.network)) network, seen by \(role), <span id=state>\(state)</span> "
+      + "<span id=live class=quiet role=status></span>"
   }
 
   private var warnings: String {
