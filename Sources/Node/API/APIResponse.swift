@@ -94,7 +94,7 @@ struct FrontMiddleware: RouterMiddleware {
     metrics.answered(
       context.endpointPath ?? "NotFound", status: Int(response.status.code), nanoseconds: Clock.monotonic - began)
     // RFC 9110, section 9.3.2: nothing follows the head, refusals included.
-    return request.method == .head ? response.createHeadResponse() : response
+    return request.method == .head ? response.createHeadResponse() : EventSourceRetry.adapt(response, to: request)
   }
 
   /// Turns every error into the document of an error, so that no path answers with an empty body or a trace.
@@ -103,6 +103,7 @@ struct FrontMiddleware: RouterMiddleware {
   ) async -> Response {
     defer { gate.leave() }
     do {
+      try request.checkExpectation()
       return try await next(request, context)
     } catch let error as APIError {
       return APIResponse.error(error)
@@ -112,9 +113,6 @@ struct FrontMiddleware: RouterMiddleware {
       return APIResponse.error(.noQuorum)
     } catch ReadFailure.overloaded {
       return APIResponse.error(.busy)
-    } catch is NIOTooManyBytesError {
-      return APIResponse.error(
-        APIError(.contentTooLarge, "tooLarge", "the request body is too large", hint: "Split the batch."))
     } catch is CancellationError {
       return APIResponse.error(
         APIError(.serviceUnavailable, "stopping", "the node is stopping", hint: "Ask another node."))

@@ -15,10 +15,10 @@ extension APIServer {
   /// A stream is an answer under way: its client need not say anything, but must take what it is told.
   var connectionRules: HTTPServerBuilder {
     let patience = TimeAmount.nanoseconds(limits.idleTimeout)
-    return .http1(
-      configuration: .init(
-        additionalChannelHandlers: [DeafClientHandler(patience: patience)], idleTimeout: patience,
-        httpDecoderConfiguration: Self.heads))
+    let configuration: HTTP1Channel.Configuration = .init(
+      additionalChannelHandlers: [DeafClientHandler(patience: patience)], idleTimeout: patience,
+      httpDecoderConfiguration: Self.heads)
+    return HTTPServerBuilder { HTTPConnectionChannel(responder: $0, configuration: configuration) }
   }
 
   /// Connections at once where one `share`-th of `limits.connections` may be open. There are fewer where the system lets this

@@ -33,7 +33,7 @@ extension APIServer {
         .conflict, "notValidator", "this node is no validator, so it signs no prices",
         hint: "Give the socket of a validator.")
     }
-    let buffer = try await request.body.collect(upTo: Int(limits.requestBody))
+    let buffer = try await request.readBody(limit: Int(limits.requestBody))
     let lines = buffer.readableBytesView.split(separator: UInt8(ascii: "\n")).map { Array($0) }
       .filter { line in line.contains { $0 != 0x20 && $0 != 0x09 && $0 != 0x0d } }
     guard lines.count <= Self.feedLinesMax else {

@@ -10,7 +10,7 @@ import Replica
 extension APIServer {
   /// Served on the socket alone: a question costs the replica's loop more than a plain read.
   func whatIf(_ request: Request) async throws -> Response {
-    let buffer = try await request.body.collect(upTo: Int(limits.requestBody))
+    let buffer = try await request.readBody(limit: Int(limits.requestBody))
     let document: WhatIfDocument
     do {
       document = try JSONText.read(strictly: Array(buffer.readableBytesView))

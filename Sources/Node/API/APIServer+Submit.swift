@@ -20,15 +20,9 @@ extension APIServer {
     let wait = try wait(request)
     let timeout = try request.uri.queryParameters.timeout ?? Self.submitTimeout
     let bytes = try await transactionBytes(request)
-    guard bytes.count <= TransactionCheck.bytesMax else {
-      throw APIError(
-        .contentTooLarge, "tooLarge", "the transaction has \(bytes.count) bytes, above \(TransactionCheck.bytesMax)",
-        hint: "Split the batch.")
-    }
+    try Self.checkSize(bytes.count)
     let input = TransactionCheck.run(bytes, chain: info.chain, scheme: .ed25519, rules: host.rules)
-    // ANSWER-1: what has executed gets its receipt, however late it comes again. The ledger's time is read first, so that a
-    // transaction without a receipt is in no block up to that time.
-    let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
+    // ANSWER-1: what has executed gets its receipt, however late it comes again.
     if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
     do {
       try check(input, bytes)
@@ -39,6 +33,9 @@ extension APIServer {
           hint: "Send it again when `novation status` shows enough peers: the same bytes execute at most once.")
       }
     } catch {
+      // The ledger's time is read before the receipt, so that a transaction without one is in no block up to that time.
+      let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
+      if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
       if try await mayExecute(input, after: ledgerTime) { throw Self.unknown(input.hash) }
       throw error
     }
@@ -166,14 +163,23 @@ extension APIServer {
     return wait
   }
 
+  private static func checkSize(_ count: Int) throws(APIError) {
+    guard count > TransactionCheck.bytesMax else { return }
+    throw APIError(
+      .contentTooLarge, "tooLarge", "the transaction has \(count) bytes, above \(TransactionCheck.bytesMax)",
+      hint: "Split the batch.")
+  }
+
   private func transactionBytes(_ request: Request) async throws -> [UInt8] {
-    let buffer = try await request.body.collect(upTo: Int(limits.requestBody))
-    let type = request.headers[.contentType] ?? ""
-    if type.hasPrefix("application/octet-stream") { return Array(buffer.readableBytesView) }
-    guard type.hasPrefix("application/json") else {
+    let field: String = request.headers[.contentType] ?? ""
+    let type: String? = MediaType.essence(of: field)
+    guard type == MediaType.bytes || type == MediaType.json else {
       throw APIError.malformed(
-        "content type \"\(type.prefix(80))\"", hint: "Send application/octet-stream or application/json.")
+        "content type \"\(field.prefix(80))\"", hint: "Send application/octet-stream or application/json.")
     }
+    if type == MediaType.bytes, let length = request.declaredLength { try Self.checkSize(length) }
+    let buffer: ByteBuffer = try await request.readBody(limit: Int(limits.requestBody))
+    if type == MediaType.bytes { return Array(buffer.readableBytesView) }
     struct Body: Decodable { var transaction: String }
     guard let body = try? JSONDecoder().decode(Body.self, from: Data(buffer.readableBytesView)),
       let bytes = Hex.decode(body.transaction)
@@ -199,7 +205,7 @@ extension APIServer {
 
   /// Prices for this validator to publish from now on; test networks only.
   func observe(_ request: Request) async throws -> Response {
-    let buffer = try await request.body.collect(upTo: Int(limits.requestBody))
+    let buffer = try await request.readBody(limit: Int(limits.requestBody))
     let document: ObservationDocument
     do {
       document = try JSONText.read(strictly: Array(buffer.readableBytesView))

@@ -83,7 +83,7 @@ enum StreamItem: Sendable {
 /// How a stream begins.
 enum StreamStart: Sendable {
   /// With these blocks and then what follows; or with these books, as they are after `height`, and what follows.
-  case accepted(backlog: [StreamBlock], books: [BookView], height: Height)
+  case accepted(subscriber: UInt64, backlog: [StreamBlock], books: [BookView], height: Height)
   case full
   /// It begins before what is kept in memory.
   case gone

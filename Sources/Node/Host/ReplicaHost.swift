@@ -520,7 +520,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   /// Hands a checked transaction to the replica and waits for finality at most `timeout` nanoseconds.
   func submit(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome {
-    (try? await onLoop { [self] in begin(bytes, input, timeout: timeout) }) ?? .unknown
+    (try? await loop.waitUnlessCancelled { [self] in begin(bytes, input, timeout: timeout) }) ?? .unknown
   }
 
   /// The same without waiting: the outcome if the replica has one at once, or nil when the transaction is on its way.
@@ -567,7 +567,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   func readLinearizable<R: Sendable>(
     timeout: Int64, _ body: @escaping @Sendable (inout Replica) throws -> R
   ) async throws -> R {
-    try await onLoop { [self] in
+    try await loop.waitUnlessCancelled { [self] in
       guard isStarted else { return loop.makeFailedFuture(ReadFailure.noQuorum) }
       let promise = loop.makePromise(of: Void.self)
       nextTicket += 1
@@ -657,7 +657,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       loop.scheduleTask(in: .nanoseconds(timeout)) { [self] in certificates.giveUp(number) }
     }
     do {
-      try await promise.futureResult.get()
+      try await loop.waitUnlessCancelled { promise.futureResult }
       return true
     } catch {
       return false
@@ -680,12 +680,13 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// Counts a stream that reads the ledger before it subscribes; nil if too many are open.
-  func beginReading(limit: Int) async -> ReadingPlace? {
-    try? await loop.submit { [self] () -> ReadingPlace? in
-      hub.beginReading(limit: limit).map { reader in
-        ReadingPlace { [self] in loop.execute { [self] in hub.endReading(reader) } }
-      }
-    }.get()
+  func beginReading(limit: Int) async -> StreamSlot? {
+    try? await loop.submit { [self] () -> StreamSlot? in hub.beginReading(limit: limit).map(slot(of:)) }.get()
+  }
+
+  /// The slot of a subscriber or reader; releasing it ends the deliveries.
+  func slot(of stream: UInt64) -> StreamSlot {
+    StreamSlot { [self] in loop.execute { [self] in hub.release(stream) } }
   }
 }
 

@@ -31,10 +31,7 @@ final class StreamHub {
   }
 
   func tell(_ item: StreamItem) {
-    for (id, deliver) in subscribers where !deliver(item) {
-      subscribers[id] = nil
-      speculators.remove(id)
-    }
+    for (id, deliver) in subscribers where !deliver(item) { release(id) }
   }
 
   /// See `ReplicaHost.subscribe`. `height`: of the last final block.
@@ -61,7 +58,7 @@ final class StreamHub {
       speculators.insert(newest)
       for block in told.blocks where block.header.height > height { _ = deliver(.speculation(.executed(block))) }
     }
-    return .accepted(backlog: backlog, books: found, height: height)
+    return .accepted(subscriber: newest, backlog: backlog, books: found, height: height)
   }
 
   /// A place for a stream that reads the ledger before it subscribes; nil if too many are open.
@@ -73,13 +70,18 @@ final class StreamHub {
     return newest
   }
 
-  func endReading(_ reader: UInt64) { readers.remove(reader) }
+  /// Frees the slot of a subscriber or reader, if it still has one.
+  func release(_ stream: UInt64) {
+    subscribers[stream] = nil
+    speculators.remove(stream)
+    readers.remove(stream)
+  }
 }
 
-/// A stream's place among the open ones while it reads the ledger. It ends with the last reference at the latest, for the
-/// answer that it is for may never be written.
-final class ReadingPlace: Sendable {
-  let end: @Sendable () -> Void
-  init(end: @escaping @Sendable () -> Void) { self.end = end }
-  deinit { end() }
+/// A stream's share of `limits.streams`. The last reference releases it at the latest, because the response's body may never
+/// be written.
+final class StreamSlot: Sendable {
+  let release: @Sendable () -> Void
+  init(release: @escaping @Sendable () -> Void) { self.release = release }
+  deinit { release() }
 }

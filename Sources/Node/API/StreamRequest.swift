@@ -1,0 +1,77 @@
+// The parameters and headers of a request for an event stream.
+
+import Clearing
+import Consensus
+import HTTPTypes
+import Hummingbird
+import Primitives
+import Replica
+
+struct StreamRequest: Sendable {
+  let wanted: StreamTopics
+  /// The first block; nil to begin now.
+  let from: Height?
+  /// The last event that the client has of that block.
+  let after: String?
+  let speculates: Bool
+
+  init(_ request: Request, underlyings: [UnderlyingTerms]) throws(APIError) {
+    wanted = try Self.topics(request, underlyings)
+    (from, after) = try Self.resumption(request)
+    speculates = wanted.topics == ["certificates"] ? false : try Self.speculation(request)
+  }
+
+  private static func topics(_ request: Request, _ underlyings: [UnderlyingTerms]) throws(APIError) -> StreamTopics {
+    let query = request.uri.queryParameters
+    let topics = Set((query["topics"] ?? "blocks,trades").split(separator: ",").map(String.init))
+    guard !topics.isEmpty, topics.isSubset(of: StreamTopics.names) else {
+      throw .malformed(
+        "unknown topic in \"\(topics.sorted().joined(separator: ",").prefix(80))\"",
+        hint: "Use some of \(StreamTopics.names.sorted().joined(separator: ", ")).")
+    }
+    var instruments: [InstrumentID] = []
+    for name in (query["instruments"] ?? "").split(separator: ",") {
+      guard let id = InstrumentName.parse(anyCase: String(name), underlyings: underlyings) else {
+        throw .malformed("there is no instrument \"\(name.prefix(80))\"", hint: "See /v1/instruments.")
+      }
+      if !instruments.contains(id) { instruments.append(id) }
+      guard instruments.count <= StreamTopics.instrumentsMax else {
+        throw .malformed(
+          "more than \(StreamTopics.instrumentsMax) instruments", hint: "Leave instruments out to hear of all.")
+      }
+    }
+    guard !topics.contains("greeks") || !instruments.isEmpty else {
+      throw .malformed("greeks are told of named instruments only", hint: "Add instruments=NAME,NAME.")
+    }
+    return StreamTopics(topics: topics, instruments: instruments)
+  }
+
+  /// Whether the client wants to hear of blocks before they are final.
+  private static func speculation(_ request: Request) throws(APIError) -> Bool {
+    guard let text = request.uri.queryParameters["consistency"] else { return false }
+    guard text == "local" || text == "speculative" else {
+      throw .malformed(
+        "a stream cannot be \"\(text.prefix(40))\"",
+        hint: "Use speculative to hear of blocks before they are final, or leave consistency out.")
+    }
+    return text == "speculative"
+  }
+
+  /// Where to begin: the height of the first block, and the event in it after which. What a client that reconnects says
+  /// by itself (HTML Living Standard, section 9.2.4) goes before what its address says.
+  private static func resumption(_ request: Request) throws(APIError) -> (from: Height?, after: String?) {
+    if let name = HTTPField.Name("Last-Event-ID"), let last = request.headers[name], !last.isEmpty {
+      let parts = last.split(separator: ".", omittingEmptySubsequences: false)
+      guard last.utf8.count <= 80, let height = parts.first.flatMap({ Height($0) }), height < ordinalLimit else {
+        throw .malformed(
+          "Last-Event-ID \"\(last.prefix(40))\" is no id of an event", hint: "Leave it out to begin now.")
+      }
+      return parts.count == 1 ? (height + 1, nil) : (height, last)
+    }
+    guard let text = request.uri.queryParameters["from"] else { return (nil, nil) }
+    guard let height = Height(text), height < ordinalLimit else {
+      throw .malformed("from \"\(text.prefix(40))\" is not a height", hint: "Use a whole number.")
+    }
+    return (max(1, height), nil)
+  }
+}
