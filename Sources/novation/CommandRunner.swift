@@ -45,7 +45,7 @@ enum CommandRunner {
       return 0
     }
     if code == .validationFailure {
-      Terminal.error.line(root.fullMessage(for: error))
+      Terminal.error.line(printableLines(root.fullMessage(for: error)).joined(separator: "\n"))
       return CommandFailure.Code.usage.rawValue
     }
     say(String(describing: error))
@@ -53,6 +53,12 @@ enum CommandRunner {
   }
 
   private static func say(_ message: String) {
-    Terminal.error.line(ServiceJournal.error(Terminal.error.style(.red, "error:") + " " + message))
+    // Further lines are indented, so that text quoted in the message cannot pass for a message or a log line.
+    let text: String = printableLines(message).joined(separator: "\n       ")
+    Terminal.error.line(ServiceJournal.error(Terminal.error.style(.red, "error:") + " " + text))
+  }
+
+  private static func printableLines(_ text: String) -> [String] {
+    text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false).map { printable(String($0)) }
   }
 }

@@ -138,6 +138,8 @@ struct DevnetCommand: AsyncParsableCommand {
     }
 
     private func watch(_ devnet: Devnet) async {
+      // A table that nobody reads must not keep ^C from stopping the nodes.
+      ProcessLog.start()
       let terminal = Terminal.error
       let title = terminal.style(.bold, "devnet in \(devnet.layout.directory)") + "  ^C stops it\n\n"
       if !terminal.isInteractive { terminal.write(title) }

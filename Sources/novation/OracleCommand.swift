@@ -29,6 +29,8 @@ struct OracleCommand: AsyncParsableCommand {
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
+      // Refusals that nobody reads must not hold up prices.
+      ProcessLog.start()
       var input = LineInput(descriptor: STDIN_FILENO)
       var tally = Tally()
       while let lines = try input.next() {

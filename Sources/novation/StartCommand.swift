@@ -27,6 +27,7 @@ struct StartCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
+    if !check { ProcessLog.start() }
     let node = try explained {
       try NodeProcess(
         configurationPath: config, syntheticSeed: syntheticSeed, claimedVersion: claimedVersion,

@@ -304,7 +304,7 @@ extension NetworkTests {
 }
 
 /// The socket of a service manager.
-private final class NotifySocket {
+final class NotifySocket {
   private let descriptor: Int32
 
   init?(path: String) {

@@ -24,6 +24,7 @@ struct NodeFigures: Sendable {
   private let provenHeight: Height
   private let view: View
   private let delay: Instant
+  private let isValidator: Bool
   private let isBehind: Bool
   private let isAmnesiac: Bool
   private let protocolVersion: ProtocolVersion
@@ -55,6 +56,7 @@ struct NodeFigures: Sendable {
     provenHeight = host.provenHeight
     view = replica.consensus.view
     delay = replica.consensus.currentDelay
+    isValidator = replica.index != nil
     isBehind = replica.isBehind
     isAmnesiac = replica.consensus.isAmnesiac
     protocolVersion = replica.clearing.protocolVersion
@@ -83,6 +85,7 @@ struct NodeFigures: Sendable {
     text.add(.gauge("novation_view", "Present view."), Double(view))
     text.add(.gauge("novation_certified_height", "Height whose state a quorum signed."), Double(provenHeight))
     text.add(.gauge("novation_stored_height", "Height up to which the ledger is durable."), Double(storedHeight))
+    text.add(.gauge("novation_validator", "1 on a validator of the committee, 0 on an observer."), isValidator ? 1 : 0)
     text.add(.gauge("novation_syncing", "1 while the node catches up."), isBehind ? 1 : 0)
     text.add(.gauge("novation_amnesiac", "1 while votes are withheld since the journal was lost."), isAmnesiac ? 1 : 0)
     text.add(.gauge("novation_protocol_version", "Version of the protocol in force."), Double(protocolVersion))
@@ -231,6 +234,9 @@ extension APIServer {
       text.add(.gauge("novation_ledger_map_bytes", "Map of the ledger, which grows by itself."), Double(usage.map))
       text.add(.gauge("novation_ledger_map_max_bytes", "How far the map may grow."), Double(usage.maximum))
     }
+    text.add(
+      .counter("novation_log_lines_dropped_total", "Log lines that standard error did not accept, since start."),
+      Double(ProcessLog.droppedLines))
     metrics.registry.render(into: &text)
     let uptime = Double(Clock.monotonic - info.startedAt) / 1e9
     ProcessMetrics().render(uptimeSeconds: uptime, into: &text)

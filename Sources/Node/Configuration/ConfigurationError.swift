@@ -11,7 +11,7 @@ public struct ConfigurationError: Error, Equatable, CustomStringConvertible {
     public var message: String
 
     public var description: String {
-      [line.map { "\(file):\($0)" } ?? file, key, message].compactMap(\.self).joined(separator: ": ")
+      printable([line.map { "\(file):\($0)" } ?? file, key, message].compactMap(\.self).joined(separator: ": "))
     }
   }
 

@@ -39,6 +39,7 @@ public struct Terminal: Sendable {
   }
 
   public func write(_ text: String) {
+    if descriptor == STDERR_FILENO, ProcessLog.append(text) { return }
     var text = text
     text.withUTF8 { bytes in
       var start = 0
@@ -85,7 +86,10 @@ public func printable(_ text: String) -> String {
   String(String.UnicodeScalarView(text.unicodeScalars.map { isControl($0) ? "\u{fffd}" : $0 }))
 }
 
-private func isControl(_ scalar: Unicode.Scalar) -> Bool {
-  scalar.value < 0x20 || (0x7f...0x9f).contains(scalar.value) || (0x202a...0x202e).contains(scalar.value)
-    || (0x2066...0x2069).contains(scalar.value)
+/// C0, DEL and C1, the line and paragraph separators, and the characters that change the direction of text.
+func isControl(_ scalar: Unicode.Scalar) -> Bool {
+  switch scalar.value {
+  case 0..<0x20, 0x7f...0x9f, 0x061c, 0x200e, 0x200f, 0x2028...0x202e, 0x2066...0x2069: true
+  default: false
+  }
 }

@@ -1,6 +1,5 @@
 // One line a message on standard error, as text for people or JSON for machines; the journal adds what is missing.
 
-import Glibc
 import Logging
 import NIOConcurrencyHelpers
 import Primitives
@@ -28,6 +27,7 @@ struct LineLogHandler: LogHandler {
   init(format: NodeConfiguration.LogFormat, level: LogLevelSetting) {
     self.format = format
     setting = level
+    ProcessLog.start(format: format)
   }
 
   var logLevel: Logger.Level {
@@ -41,23 +41,10 @@ struct LineLogHandler: LogHandler {
   }
 
   func log(event: LogEvent) {
-    let fields = metadata.merging(event.metadata ?? [:]) { $1 }.sorted { $0.key < $1.key }
-    let time = ISO8601.format(Clock.wall / Duration64.millisecond * Duration64.millisecond)
-    var line: String
-    switch format {
-    case .text:
-      line = "\(time) \(event.level) \(event.message)"
-      for (key, value) in fields { line += " \(key)=\(value)" }
-    case .json:
-      var values: [String: JSONValue] = [
-        "time": .string(time), "level": .string(event.level.rawValue), "message": .string("\(event.message)"),
-      ]
-      for (key, value) in fields { values[key] = .string("\(value)") }
-      line = JSONText.render(JSONValue.object(values), pretty: false)
-    }
-    while line.last == "\n" { line.removeLast() }
-    line = ServiceJournal.prefix(event.level) + line + "\n"
-    line.withUTF8 { _ = write(STDERR_FILENO, $0.baseAddress, $0.count) }
+    let line: LogLine = LogLine(
+      time: Clock.wall, level: event.level.rawValue, message: "\(event.message)",
+      fields: metadata.merging(event.metadata ?? [:]) { $1 }.mapValues { "\($0)" })
+    Terminal.error.line(ServiceJournal.prefix(event.level) + line.render(format))
   }
 }
 

@@ -257,6 +257,7 @@ public struct NodeProcess: Sendable {
 
   /// S5: the same program with the same arguments in this process, and nothing of the former memory.
   private func startAgain(ledger: String, _ socket: APISocket, _ notifier: SystemdNotifier) throws {
+    ProcessLog.flush()
     guard NodeSignals.prepareForExec() else { return }
     // The service manager takes it for a running one, and waits for its signs of life meanwhile.
     notifier.send("STATUS=starting again\nWATCHDOG_USEC=\(Self.longestOpening(ledger) / 1000)")

@@ -11,11 +11,16 @@ struct SystemdNotifier: Sendable {
   /// Microseconds between two signs of life that the manager expects; nil without a watchdog.
   var watchdogMicroseconds: Int64? { getenv("WATCHDOG_USEC").flatMap { Int64(String(cString: $0)) } }
 
-  func send(_ message: String) {
-    guard let path, !path.isEmpty, path.utf8.count < 108 else { return }
+  /// False if a manager did not take the message. If its queue is full this waits up to a second, and not at all for a
+  /// message that `isRepeated` soon anyway.
+  @discardableResult func send(_ message: String, isRepeated: Bool = false) -> Bool {
+    guard let path, !path.isEmpty, path.utf8.count < 108 else { return true }
     let descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-    guard descriptor >= 0 else { return }
+    guard descriptor >= 0 else { return false }
     defer { close(descriptor) }
+    var timeout: timeval = timeval(tv_sec: 1, tv_usec: 0)
+    setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
+    let flags: Int32 = Int32(MSG_NOSIGNAL) | (isRepeated ? Int32(MSG_DONTWAIT) : 0)
     var address = sockaddr_un()
     address.sun_family = sa_family_t(AF_UNIX)
     withUnsafeMutableBytes(of: &address.sun_path) { buffer in
@@ -26,9 +31,9 @@ struct SystemdNotifier: Sendable {
     }
     let length = socklen_t(MemoryLayout<sa_family_t>.size + path.utf8.count)
     let bytes = Array(message.utf8)
-    withUnsafePointer(to: &address) { pointer in
+    return withUnsafePointer(to: &address) { pointer in
       pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { target in
-        _ = sendto(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL), target, length)
+        sendto(descriptor, bytes, bytes.count, flags, target, length) >= 0
       }
     }
   }

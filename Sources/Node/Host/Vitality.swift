@@ -77,16 +77,18 @@ struct Heartbeat: Service {
       await serving.wait()
       guard !Task.isCancelled else { return }
       // A start in the place of a running node was given more time.
-      notifier.send("READY=1" + (notifier.watchdogMicroseconds.map { "\nWATCHDOG_USEC=\($0)" } ?? ""))
+      let ready: String = "READY=1" + (notifier.watchdogMicroseconds.map { "\nWATCHDOG_USEC=\($0)" } ?? "")
+      var isReadySent: Bool = false
       let interval = min((notifier.watchdogMicroseconds ?? .max) / 3, 2_000_000)
       var saidAt = Clock.monotonic
       var shareLog: ShareLog = ShareLog()
       while !Task.isCancelled {
+        if !isReadySent { isReadySent = notifier.send(ready, isRepeated: true) }
         if let report = try? await host.readSpeculative({ [host] in ShareReport($0, host) }) {
           shareLog.note(report, in: log)
         }
         if let vitality = try? await host.vitality() {
-          notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line)
+          notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line, isRepeated: true)
           if Clock.monotonic - saidAt >= Self.minute {
             saidAt = Clock.monotonic
             log.info("\(vitality.line)")
