@@ -125,6 +125,18 @@ extension NetworkTests {
       }
     }
 
+    @Test func aClientThatStopsSendingGetsAllOfItsResponses() throws {
+      let request: String = get("/v1/instruments?consistency=local")
+      // A little more than the socket's buffer holds, so that the end is still in the node when it runs out of requests.
+      let count: Int = 250_000 / max(1, node.socket.get("/v1/instruments?consistency=local").body.utf8.count) + 1
+      let socket: Socket = try node.open(node.socket, String(repeating: request, count: count))
+      socket.finishSending()
+      usleep(500_000)
+      let (bytes, isClosed) = socket.receive(seconds: 10)
+      let responses: [String] = String(decoding: bytes, as: UTF8.self).components(separatedBy: "HTTP/1.1 200")
+      #expect(isClosed && responses.count == count + 1 && bytes.suffix(2) == [0x7d, 0x0a])
+    }
+
     // MARK: Streams
 
     @Test func aQuietStreamResumesWithoutGapOrRepeat() throws {
@@ -205,6 +217,20 @@ extension NetworkTests {
         waiting = []
         #expect(Moment.wait(3) { api.get("/healthz").status == 200 }, "\(api.socket)")
       }
+    }
+
+    @Test(.enabled(if: Program.runTool(["sh", "-c", "command -v chromium"]).code == 0, "chromium is not installed"))
+    func aBrowserSurvivesAFullNodeAndARestart() throws {
+      #expect(hasNoStreams(within: 15))
+      let pid: pid_t = try #require(devnet.pid(LimitedNode.index))
+      let restart: [String] = [
+        try #require(Program.path), "devnet", "restart", "--dir", devnet.directory, "--node", "\(LimitedNode.index)",
+      ]
+      let script: String = Package.path("Tests/Browser/dashboard.py")
+      let result: Program.Result = Program.runTool(
+        ["HOME=\(devnet.folder.directory)", "python3", script, "http://127.0.0.1:\(node.port)/", "\(pid)"] + restart,
+        seconds: 180)
+      #expect(result.code == 0, result.summary)
     }
 
     @Test func watchingTradesSurvivesARestart() async throws {

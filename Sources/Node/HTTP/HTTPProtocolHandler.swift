@@ -37,6 +37,8 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
   /// Requests without a complete response, oldest first. The channel's back pressure bounds them.
   private var exchanges: CircularBuffer<Exchange> = CircularBuffer(initialCapacity: 2)
   private var phase: Phase = .waiting
+  /// Completes when the socket has taken the last complete response.
+  private var lastResponse: EventLoopFuture<Void>?
 
   init(probe: HalfCloseProbe?) { self.probe = probe }
 
@@ -109,16 +111,22 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
     switch unwrapOutboundIn(data) {
     case .head(let head): context.write(wrapOutboundOut(.head(begin(head))), promise: promise)
     case .body: context.write(data, promise: promise)
-    case .end where exchanges.removeFirst().isPersistent:
-      phase = .waiting
-      context.write(data, promise: promise)
     case .end:
-      phase = .draining
-      let written: EventLoopFuture<Void> = context.writeAndFlush(data)
-      written.cascade(to: promise)
-      written.assumeIsolated().whenSuccess { context.close(mode: .output, promise: nil) }
+      let written: EventLoopPromise<Void> = promise ?? context.eventLoop.makePromise()
+      lastResponse = written.futureResult
+      phase = exchanges.removeFirst().isPersistent ? .waiting : .draining
+      context.write(data, promise: written)
+      guard case .draining = phase else { return }
+      close(context: context, mode: .output, promise: nil)
       context.read()
     }
+  }
+
+  /// NIO closes the whole connection, and drops what is unsent, if the output is closed after the client has stopped sending.
+  func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
+    guard mode == .output, let lastResponse else { return context.close(mode: mode, promise: promise) }
+    context.flush()
+    lastResponse.assumeIsolated().whenComplete { _ in context.close(mode: .output, promise: promise) }
   }
 
   /// Decides the framing of the oldest request's response, and whether the connection outlives it.
