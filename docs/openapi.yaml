@@ -1308,6 +1308,31 @@ components:
         certificatesStale:
           type: boolean
           description: "Blocks have become final for 10 s without a certificate."
+    LedgerForecast:
+      type: object
+      description: "The size of this node's ledger, and when it will be full at the growth of about the last 15 minutes."
+      required: [fileBytes, liveBytes, limitBytes, limitedBy, growthBytesPerDay, daysLeft, plateauBytes]
+      properties:
+        fileBytes:
+          type: integer
+        liveBytes:
+          type: integer
+          description: "The part of the file that holds data; the rest is reused before the file grows."
+        limitBytes:
+          type: integer
+          description: "How large the file can become."
+        limitedBy:
+          type: string
+          enum: [mapSize, disk]
+        growthBytesPerDay:
+          type: [integer, "null"]
+          description: "0 once retention removes as much as is added; null in the first seconds of a ledger."
+        daysLeft:
+          type: [number, "null"]
+          description: "Null if the limit is never reached, or the growth is not known yet."
+        plateauBytes:
+          type: [integer, "null"]
+          description: "The file size that retention stays within; null without retention, or if that is beyond the limit."
     SafeToStop:
       type: object
       description: "Whether the other validators keep the voting quorum and the signing threshold without this node."
@@ -1399,6 +1424,8 @@ components:
           $ref: "#/components/schemas/Shares"
         safeToStop:
           $ref: "#/components/schemas/SafeToStop"
+        ledger:
+          $ref: "#/components/schemas/LedgerForecast"
         upgrade:
           description: "The version that the validators have decided on, and the first block that follows it; null for none."
           oneOf:

@@ -226,8 +226,8 @@ struct PruneCommand: ParsableCommand {
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
-  @Option(help: "Blocks to keep, at least 100. (default: ledger.keep_blocks of the configuration)") var keepBlocks:
-    UInt64?
+  @Option(help: "Blocks to keep, at least 100. (default: by ledger.keep_blocks, keep_age and keep_size)")
+  var keepBlocks: UInt64?
   @Flag(help: "Give the room back to the disk.") var compact = false
   @Flag(help: "Say what would be forgotten, and change nothing.") var dryRun = false
   @OptionGroup var json: JSONFlag

@@ -39,10 +39,16 @@ enum StatusView {
     facts.add("peers", peers(status))
     facts.add("finality", finality(status))
     addTotals(status, to: &facts)
+    facts.add("ledger", ledger(status["ledger"]))
     facts.add("market time", market(status))
     facts.add("protocol", version(status))
     facts.add("running", status["uptimeSeconds"]?.integer.map(uptime))
     return warnings.joined() + (warnings.isEmpty ? "" : "\n") + facts.render(style: style)
+  }
+
+  /// Nil for a node of a release that does not tell.
+  private static func ledger(_ ledger: JSONValue?) -> String? {
+    ledger.flatMap { JSONText.parse(LedgerForecast.self, Array(JSONText.render($0).utf8)) }?.summary
   }
 
   private static func uptime(_ seconds: Int64) -> String {

@@ -10,13 +10,14 @@ import Threshold
 
 extension APIServer {
   func status() async throws -> StatusDocument {
-    try await host.readSpeculative { [host, info] replica in
+    let outlook: LedgerOutlook? = try? LedgerOutlook(of: host.store, settings: info.configuration.ledger)
+    return try await host.readSpeculative { [host, info] replica in
       let totals = replica.clearing.statistics
       let sizes = replica.clearing.sizes
       let statistics = replica.consensus.statistics
       let behind = replica.isBehind || !host.isStarted
       let shares: ShareReport = ShareReport(replica, host)
-      let warnings = NodeWarnings.all(replica, host, info) + shares.warnings
+      let warnings = NodeWarnings.all(replica, host, info) + shares.warnings + (outlook?.warnings ?? [])
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
         height: replica.finalHeight, view: replica.consensus.view, epoch: replica.keyEpoch ?? 0,
@@ -44,7 +45,8 @@ extension APIServer {
         uptimeSeconds: (Clock.monotonic - info.startedAt) / Duration64.second, version: NodeProcess.version,
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
-        shares: shares.document, safeToStop: shares.safeToStop, warnings: warnings, consistency: "local")
+        shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, warnings: warnings,
+        consistency: "local")
     }
   }
 

@@ -151,6 +151,8 @@ public struct StatusDocument: Codable, Sendable {
   /// Absent in the answers of a version 1 release, like `safeToStop`.
   public var shares: SharesDocument?
   public var safeToStop: SafeToStopDocument?
+  /// Absent as well if the ledger cannot be read.
+  public var ledger: LedgerForecast?
   public var warnings: [String]
   /// Always "local": a node says this of itself.
   public var consistency: String

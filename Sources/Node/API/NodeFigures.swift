@@ -229,7 +229,14 @@ extension APIServer {
     let figures = try await host.readSpeculative { [host] replica in NodeFigures(host, &replica) }
     var text = PrometheusText()
     figures.render(into: &text)
-    if let usage = try? host.store.usage() {
+    let settings: NodeConfiguration.Ledger = info.configuration.ledger
+    let outlook: LedgerOutlook? = try? LedgerOutlook(of: host.store, settings: settings)
+    outlook?.render(into: &text)
+    if var usage = try? host.store.usage() {
+      if settings.mapSize == NodeConfiguration.Ledger.mapSizeMax, let outlook {
+        usage.maximum = Int(outlook.forecast.limitBytes)
+        usage.map = min(usage.map, usage.maximum)
+      }
       text.add(.gauge("novation_ledger_bytes", "Pages of the ledger's file."), Double(usage.used))
       text.add(.gauge("novation_ledger_map_bytes", "Map of the ledger, which grows by itself."), Double(usage.map))
       text.add(.gauge("novation_ledger_map_max_bytes", "How far the map may grow."), Double(usage.maximum))

@@ -5,8 +5,6 @@ import Glibc
 public enum DiskSpace {
   /// Below this a node may soon have to stop, and says so.
   static let wanted: UInt64 = 1 << 30
-  /// Below this none starts: its first commits would fail.
-  static let least: UInt64 = 64 << 20
 
   /// Bytes that the node's account may still write; nil, with `errno`, where that cannot be told.
   public static func free(at path: String) -> UInt64? {

@@ -126,10 +126,13 @@ public struct Doctor {
     }
     let text = "\(DiskSpace.text(free)) free"
     if free < DiskSpace.wanted {
-      add("disk", free < DiskSpace.least ? .bad : .warning, text, "Free space, or move node.home to a larger disk.")
+      let isTooLittle: Bool = DiskBudget(home: diagnosis.home).map { $0.free < $0.neededToStart } ?? false
+      add("disk", isTooLittle ? .bad : .warning, text, "Free space, or move node.home to a larger disk.")
     } else {
       fine("disk", text)
     }
+    do { try node.checkMapSize(ledger: ledger) } catch { add("map size", .bad, "\(error)", nil) }
+    if let finding = FormerLedgers.finding(home: diagnosis.home) { diagnosis.findings.append(finding) }
     for name in FileAccess.names(in: diagnosis.home) where name.hasPrefix(SecretsFile.name + ".damaged-") {
       add(
         "quarantine", .warning, "\(diagnosis.home)/\(name) is a file of shares that did not open",
@@ -151,6 +154,8 @@ public struct Doctor {
       isInUse = opened.isInUse
       // The node comes first.
       if isInUse { setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10) }
+      // Before the long read, during which a running node's file may grow.
+      let outlook: LedgerOutlook? = try? LedgerOutlook(of: store, settings: node.configuration.ledger)
       let found: LedgerVerification
       do throws(StoreError) {
         found = try store.verify { done, total in progress("ledger: \(done) of \(total) entries") }
@@ -162,6 +167,7 @@ public struct Doctor {
       fine(
         "ledger",
         "\(found.blocks) blocks, \(found.records) records, \(found.transactions) transactions; the state root matches")
+      diagnosis.findings += outlook?.findings ?? []
       try examineCertificate(store)
       try examineShares(store, head: found.head)
       try examineEvents(store, progress)

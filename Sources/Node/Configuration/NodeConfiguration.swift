@@ -53,9 +53,14 @@ public struct NodeConfiguration: Sendable, Equatable {
   }
 
   public struct Ledger: Sendable, Equatable {
-    public var mapSize: Int64 = 64 << 30
+    /// The default, which leaves the disk as the only limit.
+    public static let mapSizeMax: Int64 = 16 << 40
+
+    public var mapSize: Int64 = mapSizeMax
     public var history = History.full
     public var keepBlocks: Int64 = 1_000_000
+    public var keepAge: Int64?
+    public var keepSize: Int64?
     public var onDamage = OnDamage.resync
     /// In hexadecimal digits; empty for none.
     public var groupKey = ""

@@ -194,7 +194,6 @@ public struct Devnet: Sendable {
     if let followed { configuration.network.peers = [followed] }
     configuration.api.socket = layout.socket(node)
     configuration.api.listen = listener ?? ""
-    configuration.ledger.mapSize = 8 << 30
     // Block 0 of a crowded network does not follow from its genesis: whoever joins has to begin with a state.
     if options.accounts > 0 { (configuration.ledger.history, configuration.ledger.keepBlocks) = (.pruned, 100) }
     configuration.log.level = options.logLevel

@@ -40,6 +40,7 @@ extension NodeProcess {
       throw refusal("api", "socket_group", SystemAccounts.missingGroup(socketGroup))
     }
     try APISocket.check(configuration.api.socket, ledger: configuration.node.home + "/ledger", chain: genesis.chain)
+    try checkMapSize(ledger: configuration.node.home + "/ledger")
     let (known, ahead) = (knownValidators(), knownUpgrade)
     let index = try validatorIndex(of: identity.publicKey, known)
     _ = try networkConfiguration(identity: identity, known)

@@ -102,13 +102,13 @@ public struct NodeProcess: Sendable {
   /// A node that stopped because its disk was full starts again when there is room.
   private func waitForRoom(_ notifier: SystemdNotifier, _ log: Logger) async throws {
     var turns = 0
-    while let free = DiskSpace.left(home: configuration.node.home), free < DiskSpace.least {
+    while let disk = DiskBudget(home: configuration.node.home), disk.free < disk.neededToStart {
       if turns % 30 == 0 {
         log.warning(
           "waiting for room on the disk",
           metadata: [
-            "home": "\(configuration.node.home)", "free": "\(DiskSpace.text(free))",
-            "needed": "\(DiskSpace.text(DiskSpace.least))",
+            "home": "\(configuration.node.home)", "free": "\(DiskSpace.text(disk.free))",
+            "needed": "\(DiskSpace.text(disk.neededToStart))",
           ])
       }
       turns += 1
@@ -132,6 +132,7 @@ public struct NodeProcess: Sendable {
     try FileAccess.makeDirectory(ledger, mode: 0o700)
     let socket: APISocket = try APISocket(claiming: configuration.api.socket)
     defer { socket.release() }
+    try checkMapSize(ledger: ledger)
     try await waitForRoom(notifier, log)
     notifier.send("STATUS=reading the ledger\nEXTEND_TIMEOUT_USEC=\(Self.longestOpening(ledger) / 1000)")
     let former = try StateKeeper.install(
@@ -222,7 +223,7 @@ public struct NodeProcess: Sendable {
       store: opened.store,
       journal: journal, loop: group.next(), workers: workers, writer: writer, secrets: secrets, states: states,
       metrics: metrics,
-      keptBlocks: configuration.ledger.history == .pruned ? UInt64(configuration.ledger.keepBlocks) : nil,
+      retention: RetentionPolicy(configuration.ledger),
       mayVote: configuration.node.role == .validator, log: log)
     return Works(
       host: host, states: states, journal: journal, group: group, pools: [workers, writer],

@@ -43,8 +43,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let secrets: SecretsFile
   private let states: StateKeeper
   private let metrics: NodeMetrics
-  /// Newest blocks that the ledger keeps; nil for all.
-  private let keptBlocks: UInt64?
+  /// Commits on `writer` only.
+  private let ledgerWriter: LedgerWriter
   /// An observer's journal is made anew when it is missing, so it must never vote.
   private let mayVote: Bool
   private var network: PeerNetwork?
@@ -106,7 +106,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
-    writer: NIOThreadPool, secrets: SecretsFile, states: StateKeeper, metrics: NodeMetrics, keptBlocks: UInt64?,
+    writer: NIOThreadPool, secrets: SecretsFile, states: StateKeeper, metrics: NodeMetrics, retention: RetentionPolicy,
     mayVote: Bool, log: Logger
   ) {
     self.replica = replica
@@ -121,7 +121,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     self.secrets = secrets
     self.states = states
     self.metrics = metrics
-    self.keptBlocks = keptBlocks
+    ledgerWriter = LedgerWriter(store: store, policy: retention)
     self.log = log
     certificates = RecentCertificates(height: ((try? store.latestCertificate()) ?? nil)?.height ?? 0)
     journalBytes = journal.sizeAtStart
@@ -438,19 +438,15 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   private func commit(_ commit: LedgerCommit) {
-    let store = store
+    let ledgerWriter: LedgerWriter = ledgerWriter
     let began = Clock.monotonic
     commitsBegan.append(began)
     if replica.stateProgress == nil { states.discardFetched() }
-    let end = keptBlocks.flatMap { kept in
-      commit.blocks.last.flatMap { states.historyEnd(last: $0.height, kept: kept) }
+    let holds: LedgerWriter.Holds? = commit.blocks.last.map {
+      states.holds(last: $0.height, kept: ledgerWriter.policy.blocks, ageStart: ledgerWriter.ageStart)
     }
     writer.runIfActive(eventLoop: loop) {
-      try store.commit(commit)
-      if let end {
-        // More than came, so that a history that was full becomes short in time.
-        try store.prune(below: end, limit: 2 * commit.blocks.count + 16)
-      }
+      try ledgerWriter.commit(commit, holds: holds ?? LedgerWriter.Holds())
     }.whenComplete { [self] result in
       commitsBegan.removeFirst()
       metrics.commit.recordNanoseconds(Clock.monotonic - began)

@@ -86,9 +86,12 @@ final class StateKeeper: @unchecked Sendable {
     return nil
   }
 
-  func historyEnd(last: Height, kept: UInt64) -> Height? {
-    lease.noteRetention(startingAt: last.subtracting(kept) ?? 0)
-    return shelf.historyEnd(last: last, kept: kept)
+  /// For a ledger that ends at `last`, keeps `kept` blocks, and by age alone would begin at `ageStart`.
+  func holds(last: Height, kept: UInt64?, ageStart: Height) -> LedgerWriter.Holds {
+    lease.noteRetention(startingAt: max(ageStart, kept.flatMap { last.subtracting($0) } ?? 0))
+    return LedgerWriter.Holds(
+      countEnd: kept.flatMap { shelf.historyEnd(last: last, kept: $0) },
+      leased: shelf.historyEnd(last: last, kept: 0).flatMap { $0 < last ? $0 : nil })
   }
 
   // MARK: Expiry (SYNC-4)
@@ -123,9 +126,10 @@ final class StateKeeper: @unchecked Sendable {
   /// other; the next one waits until this has its view of the ledger.
   func cut(_ manifest: StateManifest?, at height: Height, before writer: NIOThreadPool) {
     let path = ledger + "/checkpoint.new"
-    let needed = UInt64(max(0, FileAccess.size(of: store.path))) + DiskSpace.wanted
     // The writer would wait for the slow thread.
-    guard cutting == nil, !isAdopting, let free = DiskSpace.free(at: ledger), free >= needed else { return }
+    guard cutting == nil, !isAdopting, let state = try? store.footprint().state else { return }
+    // A checkpoint holds the state alone, however long the history is.
+    if let disk = DiskBudget(at: ledger), disk.free < disk.neededToStart + 2 * Int64(state) { return }
     guard let archive = try? ArchiveFile.create(path) else { return }
     cutting = archive
     shelf.begin(height)

@@ -78,6 +78,7 @@ struct PrometheusText {
   }
 
   static func number(_ value: Double) -> String {
-    value.magnitude < 9e15 && value == value.rounded(.towardZero) ? String(Int64(value)) : "\(value)"
+    if value == .infinity { return "+Inf" }
+    return value.magnitude < 9e15 && value == value.rounded(.towardZero) ? String(Int64(value)) : "\(value)"
   }
 }

@@ -23,7 +23,7 @@ import Testing
     expected.node.genesis = "/etc/novation/genesis.json"
     #expect(try parse("") == expected)
     #expect(expected.network.maxPeers == 64)
-    #expect(expected.ledger.mapSize == 64 << 30)
+    #expect(expected.ledger.mapSize == 16 << 40)
   }
 
   @Test func templateParsesBackToTheDefaults() throws {

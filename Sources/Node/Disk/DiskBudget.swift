@@ -1,0 +1,36 @@
+// How much of its disk a ledger may take.
+
+import Glibc
+
+/// The disk of a ledger at one moment, in bytes.
+public struct DiskBudget: Sendable, Equatable {
+  public var free: Int64
+  public var total: Int64
+
+  public init(free: Int64, total: Int64) {
+    self.free = free
+    self.total = total
+  }
+
+  /// Of the file system that holds `path`; nil where that cannot be told.
+  init?(at path: String) {
+    var status: statvfs = statvfs()
+    // Some network file systems report no size at all.
+    guard statvfs(path, &status) == 0, status.f_blocks > 0 else { return nil }
+    func bytes(_ blocks: UInt64) -> Int64 { Int64(min(Double(blocks) * Double(status.f_frsize), 1e18)) }
+    self.init(free: bytes(UInt64(status.f_bavail)), total: bytes(UInt64(status.f_blocks)))
+  }
+
+  /// Of a node's ledger, which may have a disk of its own.
+  init?(home: String) {
+    guard let found = DiskBudget(at: home + "/ledger") ?? DiskBudget(at: home) else { return nil }
+    self = found
+  }
+
+  /// Left to the journal and the logs: 2 % of the disk, from 32 to 256 MiB.
+  public var reserve: Int64 { min(max(total / 50, 32 << 20), 256 << 20) }
+  /// What the ledger may still take; negative once the reserve is touched.
+  public var room: Int64 { free - reserve }
+  /// Free space that a node waits for before it starts, so that it does not stop again at once.
+  public var neededToStart: Int64 { reserve + 32 << 20 }
+}

@@ -1,0 +1,66 @@
+// The forecast for a ledger on disk, and what its operator should hear about it.
+
+import Ledger
+import Primitives
+import Storage
+
+struct LedgerOutlook: Sendable {
+  let forecast: LedgerForecast
+  private(set) var concerns: [(detail: String, advice: String)] = []
+
+  /// Takes a few short reads. The node may be running or stopped.
+  init(of store: LMDBStore, settings: NodeConfiguration.Ledger) throws(StoreError) {
+    var policy: RetentionPolicy = RetentionPolicy(settings)
+    // Pruning by age stops at the newest group certificate, so it bounds nothing while the group does not sign.
+    if let age = policy.age, let head = try store.head(), let certified = try store.latestCertificate()?.height,
+      certified < RetentionPolicy.protectedHeight(head: head.height), let block = try store.block(at: certified),
+      Double(head.timestamp) - Double(block.timestamp) > Double(age)
+    {
+      policy.age = nil
+    }
+    let footprint: LedgerFootprint = try store.footprint()
+    let meter: GrowthMeter? = try GrowthMeter.read(from: store)
+    forecast = LedgerForecast(
+      fileBytes: FileAccess.size(of: store.path), footprint: footprint, mapSize: settings.mapSize,
+      disk: DiskBudget(at: store.path), meter: meter, policy: policy)
+    // The first minute of a chain, with its keys and listings, says little about the next weeks on a large disk.
+    let isSettled: Bool = meter?.span ?? 0 >= Duration64.minute
+    if let shortage = forecast.shortage, isSettled || forecast.limitBytes < 4 << 30 || forecast.limitedBy == .mapSize {
+      concerns.append((shortage, forecast.remedy))
+    }
+    guard let bytes = policy.bytes else { return }
+    let limit: String = "ledger.keep_size (\(ByteSize.format(bytes)))"
+    if policy.fittingShare(of: footprint) == 0 {
+      concerns.append(
+        (
+          "the state takes \(LedgerForecast.text(Int64(footprint.state))) and leaves no room for history in \(limit)",
+          "Raise it to at least three times the state."
+        ))
+    } else if forecast.fileBytes > bytes {
+      concerns.append(
+        (
+          "the ledger's file takes \(LedgerForecast.text(forecast.fileBytes)), more than \(limit)",
+          "To shrink it, stop the node and run `novation prune --compact`."
+        ))
+    }
+  }
+
+  var warnings: [String] { concerns.map { HumanText.advise($0.detail, $0.advice) } }
+
+  var findings: [Finding] {
+    let found: [Finding] = concerns.map {
+      Finding(check: "growth", state: .warning, detail: $0.detail, advice: $0.advice)
+    }
+    return found.contains { $0.detail == forecast.shortage }
+      ? found : found + [Finding(check: "growth", state: .fine, detail: forecast.summary)]
+  }
+
+  func render(into text: inout PrometheusText) {
+    guard let growth = forecast.growthBytesPerDay else { return }
+    text.add(.gauge("novation_ledger_growth_bytes_per_day", "Recent growth of the ledger's data."), Double(growth))
+    text.add(
+      .gauge(
+        "novation_ledger_days_left", "Until the ledger fills its map or disk; +Inf if it is not growing that far."),
+      forecast.daysLeft ?? .infinity)
+  }
+}

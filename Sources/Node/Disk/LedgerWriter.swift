@@ -1,0 +1,131 @@
+// Commits to the ledger of a running node, and keeps it within its retention limits and its disk.
+
+public import Ledger
+public import Primitives
+public import Storage
+import Synchronization
+import Wire
+
+/// `commit` is confined to the one thread on which commits run.
+public final class LedgerWriter: @unchecked Sendable {
+  /// What the checkpoints that this node serves mean for its history.
+  public struct Holds: Sendable {
+    /// Blocks below this are beyond `keep_blocks`.
+    public var countEnd: Height?
+    /// Pruning by age stops here. Pruning by size does not.
+    public var leased: Height?
+
+    public init(countEnd: Height? = nil, leased: Height? = nil) {
+      self.countEnd = countEnd
+      self.leased = leased
+    }
+  }
+
+  /// A step removes twice what was added since the last one, so that a long history shrinks, and at least this much.
+  private static let stepBytesMin: Int = 128 << 10
+  private static let stepBlocksMax: Height = 4096
+  /// Each step is a durable write, so age is looked at once in this much block time unless there is a backlog.
+  private static let agePause: Int64 = Duration64.second
+
+  public let policy: RetentionPolicy
+  private let store: LMDBStore
+  private var meter: GrowthMeter?
+  private var addedSinceStep: Int = 0
+  private var ageDue: Timestamp = 0
+  private let heldAgeStart: Atomic<Height> = Atomic(0)
+
+  /// Where the history would begin by age if no checkpoint held it back; measured only while one does.
+  var ageStart: Height { heldAgeStart.load(ordering: .relaxed) }
+
+  public init(store: LMDBStore, policy: RetentionPolicy) {
+    self.store = store
+    self.policy = policy
+  }
+
+  /// Makes `commit` durable, then prunes one bounded step. Throws `full` at the limit of the map, and after a commit that
+  /// grew the file into the disk's reserve.
+  public func commit(_ commit: LedgerCommit, holds: Holds = Holds()) throws(StoreError) {
+    let (before, used): (Int, Int) = (try store.footprint().live, try store.usage().used)
+    var noted: LedgerCommit = commit
+    if meter == nil { meter = try? GrowthMeter.read(from: store) }
+    noted.meta[GrowthMeter.note] = meter?.wireBytes
+    let isPlain: Bool = try write(noted, holds)
+    let added: Int = isPlain ? try store.footprint().live - before : 0
+    if let time = commit.blocks.last?.timestamp ?? meter?.time {
+      meter?.add(bytes: added, blocks: commit.blocks.count, through: time)
+    }
+    addedSinceStep += max(0, added)
+    if !commit.blocks.isEmpty { try prune(holds) }
+    if try store.usage().used > used { try checkReserve() }
+  }
+
+  /// A ledger that was full when retention was turned on has to be pruned first; then this returns false.
+  private func write(_ commit: LedgerCommit, _ holds: Holds) throws(StoreError) -> Bool {
+    var steps: Int = 0
+    while true {
+      do throws(StoreError) {
+        try store.commit(commit)
+        return steps == 0
+      } catch {
+        ageDue = 0
+        steps += 1
+        guard error.kind == .full, steps <= 64, try prune(holds) else { throw error }
+      }
+    }
+  }
+
+  /// Whether any block was removed.
+  @discardableResult private func prune(_ holds: Holds) throws(StoreError) -> Bool {
+    guard policy != RetentionPolicy(), let head = try store.head(), let first = try store.firstHeight() else {
+      return false
+    }
+    let ceiling: Height = min(RetentionPolicy.protectedHeight(head: head.height), first + Self.stepBlocksMax)
+    guard first < ceiling else { return false }
+    let budget: Int = max(Self.stepBytesMin, 2 * addedSinceStep)
+    var wanted: Height = min(holds.countEnd ?? 0, ceiling)
+    let excess: Int = policy.excess(of: try store.footprint())
+    if excess > 0 {
+      let bytes: Int = min(budget, max(excess, Self.stepBytesMin))
+      wanted = max(wanted, try store.oldestBlocks(upTo: bytes, below: ceiling).end)
+    }
+    let isDue: Bool = head.timestamp >= ageDue
+    if let age = policy.age, isDue {
+      let since: Timestamp = head.timestamp.subtracting(age) ?? .min
+      if holds.leased != nil {
+        heldAgeStart.store(try store.firstHeight(since: since, in: first..<head.height), ordering: .relaxed)
+      }
+      let held: Height = min(ceiling, holds.leased ?? .max, try store.latestCertificate()?.height ?? .max)
+      let reach: Height = max(first, try store.oldestBlocks(upTo: budget, below: held).end)
+      let end: Height = try store.firstHeight(since: since, in: first..<reach)
+      if end < reach || end == first { ageDue = head.timestamp.saturatingAdding(Self.agePause) }
+      wanted = max(wanted, end)
+    }
+    // Also with nothing to prune: such time must not add up to one long step.
+    if isDue || wanted > first { addedSinceStep = 0 }
+    guard wanted > first else { return false }
+    return try remove(from: first, below: try store.oldestBlocks(upTo: budget, below: wanted).end)
+  }
+
+  /// Removing needs free pages too: in a map that is nearly full, fewer blocks are tried.
+  private func remove(from first: Height, below end: Height) throws(StoreError) -> Bool {
+    var count: Int = Int(end - first)
+    while count > 0 {
+      do throws(StoreError) {
+        return try store.prune(below: end, limit: count) > 0
+      } catch {
+        guard error.kind == .full else { throw error }
+        count /= 4
+      }
+    }
+    return false
+  }
+
+  private func checkReserve() throws(StoreError) {
+    guard let disk = DiskBudget(at: store.path), disk.room < 0 else { return }
+    throw StoreError(
+      .full,
+      "No space left on device for \(store.path): \(DiskSpace.text(disk.free)) are free, and "
+        + "\(DiskSpace.text(disk.reserve)) are reserved for the journal and logs.",
+      advice: "Free space on that file system; the node starts again with \(DiskSpace.text(disk.neededToStart)) free.")
+  }
+}
