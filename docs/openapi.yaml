@@ -4,7 +4,7 @@ info:
   title: Novation node
   version: "0.1.0"
   summary: Reads, writes and events of one node of a Novation network.
-  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings; hashes, keys and signatures are lower-case hexadecimal; times are ISO 8601 in UTC. Keys may be added, never renamed. Whatever answers GET answers HEAD. The first line of a request and each header may have 16 KiB, together 32 KiB, and there may be 100 headers: beyond that the answer is 400 and the connection ends. It also ends when the client is silent for limits.idle_timeout (1 minute), but for an event stream, or takes nothing of an answer for as long. Connections, bodies, requests and streams have limits in the node's configuration."
+  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings; hashes, keys and signatures are lower-case hexadecimal; times are ISO 8601 in UTC. Keys may be added, never renamed. Whatever answers GET answers HEAD. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The first line of a request and each header may have 16 KiB, together 32 KiB, and there may be 100 headers: beyond that the answer is 400 and the connection ends. It also ends when the client is silent for limits.idle_timeout (1 minute), but for an event stream, or takes nothing of an answer for as long. Connections, bodies, requests and streams have limits in the node's configuration."
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -741,7 +741,7 @@ paths:
         - name: Last-Event-ID
           in: header
           required: false
-          description: "Id of the last event that was received; goes before from."
+          description: "The last id that was received, of an event or a position; goes before from."
           schema:
             type: string
         - name: consistency
@@ -754,7 +754,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "Events named block, trade, comboTrade (all legs of one trade of a combo), negotiatedTrade (all legs and makers of a trade on firm quotes), bookSnapshot, book, orderSnapshot, orders, price (an index, or the forward of an expiry: what marks follow from), settlement, marginCall, liquidation, liquidationEnded, positionMoved, positionsTransferred (the end of a transfer of positions), waterfall, certificate and greeks, whose data are the schemas BlockEvent, Trade, ComboTradeEvent, NegotiatedTradeEvent, BookEvent (twice), OrdersEvent (twice), PriceEvent, SettlementEvent, MarginCallEvent, LiquidationEvent, LiquidationEndedEvent, PositionMovedEvent, PositionsTransferredEvent, WaterfallEvent, CertificateEvent and InstrumentGreeks. The id of an event is its height, or begins with height.sequence inside a block; a certificate comes when it is made, is not sent again, and has no id; snapshots have none either, so that whoever has not had them all begins anew; nor have greeks, which come at first and after every block with prices, of the newest state; nor speculative and undone, whose data are SpeculativeEvent and UndoneEvent. A client that falls behind is cut off. A quiet stream has a comment, which is no event, four times in limits.idle_timeout."
+          description: "Events named block, trade, comboTrade (all legs of one trade of a combo), negotiatedTrade (all legs and makers of a trade on firm quotes), bookSnapshot, book, orderSnapshot, orders, price (an index, or the forward of an expiry: what marks follow from), settlement, marginCall, liquidation, liquidationEnded, positionMoved, positionsTransferred (the end of a transfer of positions), waterfall, certificate and greeks, whose data are the schemas BlockEvent, Trade, ComboTradeEvent, NegotiatedTradeEvent, BookEvent (twice), OrdersEvent (twice), PriceEvent, SettlementEvent, MarginCallEvent, LiquidationEvent, LiquidationEndedEvent, PositionMovedEvent, PositionsTransferredEvent, WaterfallEvent, CertificateEvent and InstrumentGreeks. The id of an event is its height, or begins with height.sequence inside a block; a certificate comes when it is made, is not sent again, and has no id; snapshots have none either, so that whoever has not had them all begins anew; nor have greeks, which come at first and after every block with prices, of the newest state; nor speculative and undone, whose data are SpeculativeEvent and UndoneEvent. A client that falls behind is cut off. An id without data is the position of the stream, and no event: it comes first, after any snapshots, and then once a second while blocks have no matching event. A quiet stream has a comment every 15 seconds, or four times in limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
