@@ -1,4 +1,4 @@
-# Alerts of a Novation network, for Prometheus' rule_files. Every metric named here is one that a node serves.
+# Alerts of a Novation network, for Prometheus' rule_files. Scrape validators and observers as the job `novation`.
 groups:
   - name: novation
     rules:
@@ -10,26 +10,38 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           description: "The network goes on while a quorum is up; a second loss in four stops it."
       - alert: NovationNoFinality
-        expr: increase(novation_blocks_final_total[2m]) == 0
+        # By height, because only validators count novation_blocks_final_total. `and` leaves out a node that is down.
+        expr: changes(novation_height[2m]) == 0 and novation_height
         for: 1m
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} saw no block become final for two minutes"
           description: "No quorum is in reach from there. Look at its peers in `novation status`."
       - alert: NovationFewPeers
-        expr: novation_peers < scalar(max(count(novation_peer_connected) by (instance))) * 2 / 3
+        # novation_peer_connected has a series for every validator, a node's own (always 0) included. A quorum is two
+        # thirds of them, rounded up, or all of three. An observer needs no quorum.
+        expr: |
+          (
+            novation_peers < ceil(count without (validator) (novation_peer_connected) * 2 / 3) - 1
+            or (novation_peers < 2 and count without (validator) (novation_peer_connected) == 3)
+          )
+          unless novation_validator == 0
         for: 2m
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} peers: fewer than a quorum needs"
       - alert: NovationPeerLost
-        expr: count(novation_peer_connected) by (instance) - 1 - novation_peers > 0
+        # An observer may follow only some validators, or none.
+        expr: count without (validator) (novation_peer_connected) - 1 - novation_peers > 0 unless novation_validator == 0
         for: 5m
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} lacks {{ $value }} of its peers"
       - alert: NovationSlowFinality
-        expr: histogram_quantile(0.99, sum(rate(novation_block_finality_seconds_bucket[5m])) by (le, instance)) > 2
+        # The blocks that a node catches up on are old, however fast the network is.
+        expr: |
+          histogram_quantile(0.99, sum(rate(novation_block_finality_seconds_bucket[5m])) by (le, instance)) > 2
+          unless on (instance) max_over_time(novation_syncing[5m]) == 1
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -61,7 +73,7 @@ groups:
           summary: "{{ $labels.instance }} knows of no spare holder of a share of the group key"
           description: "One more lost disk can lose the key. See the SHARE column of `novation validator status`."
       - alert: NovationStaleCertificates
-        expr: novation_certificate_age_seconds > 30
+        expr: novation_certificate_age_seconds > 30 unless novation_syncing == 1
         for: 1m
         labels: { severity: page }
         annotations:
@@ -88,10 +100,33 @@ groups:
         annotations:
           summary: "A validator signed two batches of one number; {{ $labels.instance }} holds the proof"
       - alert: NovationLedgerNearlyFull
-        expr: novation_ledger_bytes / novation_ledger_map_max_bytes > 0.8
+        # The maximum is ledger.map_size or, without one, what the disk has room for. Retention may keep a ledger just below.
+        expr: novation_ledger_bytes / novation_ledger_map_max_bytes > 0.8 unless novation_ledger_days_left == +Inf
         labels: { severity: ticket }
         annotations:
-          summary: "The ledger of {{ $labels.instance }} fills {{ $value | humanizePercentage }} of ledger.map_size"
+          summary: "The ledger of {{ $labels.instance }} fills {{ $value | humanizePercentage }} of its space"
+          description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+      - alert: NovationDiskFilling
+        expr: novation_ledger_days_left < 14
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: '{{ $labels.instance }} has room for {{ $value | printf "%.1f" }} more days of its ledger'
+          description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+      - alert: NovationDiskNearlyFull
+        # The estimate looks back 15 minutes, so a short burst of trading does not page.
+        expr: novation_ledger_days_left < 3
+        for: 20m
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $labels.instance }} will stop in {{ $value | printf "%.1f" }} days, when its ledger is full'
+          description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+      - alert: NovationLogLinesDropped
+        expr: increase(novation_log_lines_dropped_total[10m]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines"
+          description: "Whatever reads its standard error has stalled or gone, or the log's disk is full."
       - alert: NovationSlowDisk
         expr: histogram_quantile(0.99, sum(rate(novation_journal_write_seconds_bucket[5m])) by (le, instance)) > 0.1
         for: 10m
@@ -99,13 +134,20 @@ groups:
         annotations:
           summary: "Durable writes at {{ $labels.instance }} take {{ $value }} s"
       - alert: NovationStalePrices
-        expr: max(novation_oracle_age_seconds) by (underlying) > 10
+        # By the freshest node: an old index on one that lags halts no book.
+        expr: min(novation_oracle_age_seconds) by (underlying) > 10
         for: 1m
         labels: { severity: page }
         annotations:
           summary: "The index of {{ $labels.underlying }} is {{ $value }} s old: its books halt"
       - alert: NovationDefaultFundUsed
-        expr: delta(novation_default_fund_usd[1h]) < 0 or novation_claims_usd > 0
+        # Without a liquidation, the fund shrank because a member withdrew.
+        expr: |
+          (
+            delta(novation_default_fund_usd[1h]) < 0
+            unless (increase(novation_liquidations_total[1h]) == 0 and max_over_time(novation_accounts_in_liquidation[1h]) == 0)
+          )
+          or novation_claims_usd > 0
         labels: { severity: ticket }
         annotations:
           summary: "A default went beyond its margin and the insurance fund"

@@ -1,0 +1,492 @@
+# A firing and a quiet case for every alert: promtool test rules Tests/Alerts/prometheus.rules.test.yml
+# AlertTests checks that no alert lacks either, and that a real node exports every series here with these labels.
+rule_files: [../../deploy/prometheus.rules.yml]
+evaluation_interval: 1m
+tests:
+  - name: a node misses one scrape, and later goes down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="novation",instance="a"}', values: '1 0 1 1 0x5' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationNodeDown, exp_alerts: [] }
+      - { eval_time: 3m, alertname: NovationNodeDown, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationNodeDown
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a does not answer"
+              description: "The network goes on while a quorum is up; a second loss in four stops it."
+
+  - name: the chain stalls after five minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_height{job="novation",instance="a"}', values: '100+60x5 400x10' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationNoFinality, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationNoFinality
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a saw no block become final for two minutes"
+              description: "No quorum is in reach from there. Look at its peers in `novation status`."
+
+  - name: an observer follows the chain and finalizes nothing itself
+    interval: 1m
+    input_series:
+      - { series: 'novation_height{job="novation",instance="a"}', values: '100+60x10' }
+      - { series: 'novation_blocks_final_total{job="novation",instance="a"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationNoFinality, exp_alerts: [] }
+
+  - name: a node that is down has no height
+    interval: 1m
+    input_series:
+      - { series: 'novation_height{job="novation",instance="a"}', values: '100 160 160 160 stale' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationNoFinality, exp_alerts: [] }
+
+  - name: four validators, all up
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '3x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationPeerLost, exp_alerts: [] }
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: four validators, one down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '2x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationPeerLost, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: NovationPeerLost
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a lacks 1 of its peers"
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: four validators, two down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '0x10' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: NovationFewPeers
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has 1 peers: fewer than a quorum needs"
+
+  - name: one validator
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationPeerLost, exp_alerts: [] }
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: three validators, one down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '0x10' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: NovationFewPeers
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has 1 peers: fewer than a quorum needs"
+
+  - name: six validators, two down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '3x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="4"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="5"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: seven validators, two down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '4x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="4"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="5"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="6"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: seven validators, three down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '3x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="4"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="5"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="6"}', values: '0x10' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: NovationFewPeers
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has 3 peers: fewer than a quorum needs"
+
+  - name: an observer follows one validator of four
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '0x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationPeerLost, exp_alerts: [] }
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: finality slows down after ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="2"}', values: '0+60x10 600x20' }
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="4"}', values: '0+60x10 600x20' }
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="+Inf"}', values: '0+60x31' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0x31' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationSlowFinality, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: NovationSlowFinality
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: "p99 of finality at a is 4 s"
+
+  - name: a node catches up on old blocks
+    interval: 1m
+    input_series:
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="2"}', values: '0+60x10 600x20' }
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="4"}', values: '0+60x10 600x20' }
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="+Inf"}', values: '0+60x31' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0x10 1x20' }
+    alert_rule_test:
+      - { eval_time: 20m, alertname: NovationSlowFinality, exp_alerts: [] }
+
+  - name: a leader of four fails after ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_views_entered_total{job="novation",instance="a"}', values: '0+60x30' }
+      - { series: 'novation_views_skipped_total{job="novation",instance="a"}', values: '0+1x10 25+15x19' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationViewsSkipped, exp_alerts: [] }
+      - eval_time: 25m
+        alertname: NovationViewsSkipped
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "A fifth of the views are skipped: a leader is down or slow"
+
+  - name: votes are withheld briefly, then for long
+    interval: 1m
+    input_series:
+      - { series: 'novation_amnesiac{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationVotesWithheld, exp_alerts: [] }
+      - { eval_time: 5m, alertname: NovationVotesWithheld, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationVotesWithheld
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a does not vote since its journal was lost"
+
+  - name: a share is repaired, then stays missing
+    interval: 1m
+    input_series:
+      - { series: 'novation_share_missing{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationShareMissing, exp_alerts: [] }
+      - { eval_time: 4m, alertname: NovationShareMissing, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationShareMissing
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has no usable share of the group key, and the others have not repaired it"
+              description: "A repair needs a quorum of other holders. Start those that are down, and stop no validator."
+
+  - name: a share holder restarts, then stays away
+    interval: 1m
+    input_series:
+      - { series: 'novation_share_no_spare{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationNoSpareShareHolder, exp_alerts: [] }
+      - { eval_time: 8m, alertname: NovationNoSpareShareHolder, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationNoSpareShareHolder
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a knows of no spare holder of a share of the group key"
+              description: "One more lost disk can lose the key. See the SHARE column of `novation validator status`."
+
+  - name: a node catches up briefly, then for long
+    interval: 1m
+    input_series:
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationBehind, exp_alerts: [] }
+      - { eval_time: 8m, alertname: NovationBehind, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationBehind
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has been catching up for five minutes"
+
+  - name: certificates stop
+    interval: 1m
+    input_series:
+      - { series: 'novation_certificate_age_seconds{job="novation",instance="a"}', values: '1x5 60+60x5' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0x11' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationStaleCertificates, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: NovationStaleCertificates
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "The newest certificate at a is 120 s old: proofs and withdrawals wait"
+
+  - name: a node that catches up has no certificate yet
+    interval: 1m
+    input_series:
+      - { series: 'novation_certificate_age_seconds{job="novation",instance="a"}', values: '0+60x10' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationStaleCertificates, exp_alerts: [] }
+
+  - name: an upgrade is decided
+    interval: 1m
+    input_series:
+      - { series: 'novation_outdated{job="novation",instance="a"}', values: '0 0 1' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationOutdated, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationOutdated
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a is too old for an upgrade that is decided, and will stop in front of it"
+
+  - name: a peer breaks a rule once
+    interval: 1m
+    input_series:
+      - { series: 'novation_peer_faults_total{job="novation",instance="a"}', values: '0x3 1x20' }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: NovationPeerBreaksRules, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationPeerBreaksRules
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a saw a peer break a rule; its log names the validator"
+      - { eval_time: 20m, alertname: NovationPeerBreaksRules, exp_alerts: [] }
+
+  - name: a lane forks
+    interval: 1m
+    input_series:
+      - { series: 'novation_lane_forks_total{job="novation",instance="a"}', values: '0 0 1' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationLaneForked, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationLaneForked
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "A validator signed two batches of one number; a holds the proof"
+
+  - name: a ledger grows
+    interval: 1m
+    input_series:
+      - { series: 'novation_ledger_bytes{job="novation",instance="a"}', values: '70 90' }
+      - { series: 'novation_ledger_map_max_bytes{job="novation",instance="a"}', values: '100 100' }
+      - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: '60 20' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: NovationLedgerNearlyFull, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: NovationLedgerNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "The ledger of a fills 90% of its space"
+              description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+
+  - name: retention holds a ledger near its limit
+    interval: 1m
+    input_series:
+      - { series: 'novation_ledger_bytes{job="novation",instance="a"}', values: '90x40' }
+      - { series: 'novation_ledger_map_max_bytes{job="novation",instance="a"}', values: '100x40' }
+      - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: 'Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf' }
+    alert_rule_test:
+      - { eval_time: 40m, alertname: NovationLedgerNearlyFull, exp_alerts: [] }
+      - { eval_time: 40m, alertname: NovationDiskFilling, exp_alerts: [] }
+      - { eval_time: 40m, alertname: NovationDiskNearlyFull, exp_alerts: [] }
+
+  - name: the days left run out
+    interval: 1m
+    input_series:
+      - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: '14x39 3x39 2.5x39' }
+    alert_rule_test:
+      - { eval_time: 39m, alertname: NovationDiskFilling, exp_alerts: [] }
+      - eval_time: 79m
+        alertname: NovationDiskFilling
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has room for 3.0 more days of its ledger"
+              description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+      - { eval_time: 79m, alertname: NovationDiskNearlyFull, exp_alerts: [] }
+      - eval_time: 110m
+        alertname: NovationDiskNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a will stop in 2.5 days, when its ledger is full"
+              description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+
+  - name: a burst of trading lowers the estimate for a while
+    interval: 1m
+    input_series:
+      - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: '90 2x16 90x30' }
+    alert_rule_test:
+      - { eval_time: 17m, alertname: NovationDiskNearlyFull, exp_alerts: [] }
+      - { eval_time: 35m, alertname: NovationDiskFilling, exp_alerts: [] }
+
+  - name: the log stalls once
+    interval: 1m
+    input_series:
+      - { series: 'novation_log_lines_dropped_total{job="novation",instance="a"}', values: '0x3 40x20' }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: NovationLogLinesDropped, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationLogLinesDropped
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a drops log lines"
+              description: "Whatever reads its standard error has stalled or gone, or the log's disk is full."
+      - { eval_time: 20m, alertname: NovationLogLinesDropped, exp_alerts: [] }
+
+  - name: the disk slows down after fifteen minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="0.1"}', values: '0+60x15 900x20' }
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="0.3"}', values: '0+60x15 900x20' }
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="+Inf"}', values: '0+60x36' }
+    alert_rule_test:
+      - { eval_time: 15m, alertname: NovationSlowDisk, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: NovationSlowDisk
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: "Durable writes at a take 0.3 s"
+
+  - name: an observer writes no journal
+    interval: 1m
+    input_series:
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="0.1"}', values: '0x20' }
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="+Inf"}', values: '0x20' }
+    alert_rule_test:
+      - { eval_time: 20m, alertname: NovationSlowDisk, exp_alerts: [] }
+
+  - name: one node lags, then prices stop everywhere
+    interval: 1m
+    input_series:
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="BTC"}', values: '1x5 60+60x5' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="b",underlying="BTC"}', values: '0+60x11' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationStalePrices, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: NovationStalePrices
+        exp_alerts:
+          - exp_labels: { severity: page, underlying: BTC }
+            exp_annotations:
+              summary: "The index of BTC is 120 s old: its books halt"
+
+  - name: a member withdraws from the default fund
+    interval: 1m
+    input_series:
+      - { series: 'novation_default_fund_usd{job="novation",instance="a"}', values: '900 900 500' }
+      - { series: 'novation_liquidations_total{job="novation",instance="a"}', values: '7x2' }
+      - { series: 'novation_accounts_in_liquidation{job="novation",instance="a"}', values: '0x2' }
+      - { series: 'novation_claims_usd{job="novation",instance="a"}', values: '0x2' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: NovationDefaultFundUsed, exp_alerts: [] }
+
+  - name: a liquidation draws on the default fund
+    interval: 1m
+    input_series:
+      - { series: 'novation_default_fund_usd{job="novation",instance="a"}', values: '900 900 500' }
+      - { series: 'novation_liquidations_total{job="novation",instance="a"}', values: '7 8 9' }
+      - { series: 'novation_accounts_in_liquidation{job="novation",instance="a"}', values: '0x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationDefaultFundUsed, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationDefaultFundUsed
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "A default went beyond its margin and the insurance fund"
+
+  - name: gains are cut
+    interval: 1m
+    input_series:
+      - { series: 'novation_claims_usd{job="novation",instance="a"}', values: '0 50' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: NovationDefaultFundUsed, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: NovationDefaultFundUsed
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "A default went beyond its margin and the insurance fund"
