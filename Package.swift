@@ -67,7 +67,7 @@ let cores: [Target] = [
   module("Consensus", ["Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
   module("Replica", ["Clearing", "Consensus", "Gossip", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
-  module("Storage", ["CLMDB", "Ledger", "Primitives", "Sodium", "Wire"]),
+  module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
     "Simulator",
     [

@@ -179,6 +179,8 @@ public struct LedgerCommit: Sendable {
   public var events: [StoredEvents]
   /// Small named values of the node.
   public var meta: [String: [UInt8]]
+  /// STORE-2: the store may compress these blocks, after which the version 1 program cannot open it.
+  public var allowsCompression: Bool = false
 
   public init(
     blocks: [StoredBlock] = [], changes: [RecordChange] = [], certificates: [StoredCertificate] = [],

@@ -60,6 +60,7 @@ extension LMDBStore {
       try copyTable(.records, from: view, to: copy)
       try copyTable(.notes, from: view, to: copy)
       try copy.environment.write { (target) throws(StoreError) in
+        if let format = try view.get(.meta, Key.format) { try target.put(.meta, Key.format, format) }
         try target.put(.meta, Key.head, head.wireBytes)
         try target.put(.meta, Key.first, StoredHeight(first).wireBytes)
       }
@@ -78,8 +79,9 @@ extension LMDBStore {
         guard let block = try block(at: height, in: view) else { continue }
         // With its share of pages that are not full, a transaction's place takes some 80 bytes.
         size += 80 * (block.transactions.count + 1)
-        for table in [Schema.blocks, .certificates, .events] {
-          let length = try view.get(table, height.keyBytes)?.count ?? 0
+        var lengths: [Int] = try BlockTable(transaction: view).entries(at: height).map(\.value.count)
+        for table in [Schema.certificates, .events] { lengths.append(try view.get(table, height.keyBytes)?.count ?? 0) }
+        for length in lengths {
           // What does not fit half a page has pages of its own.
           size += length < 2000 ? length + 24 : (length + 4119) / 4096 * 4096
         }
@@ -93,10 +95,11 @@ extension LMDBStore {
     at height: Height, notBelow first: Height, from view: Transaction, to target: Transaction
   ) throws(StoreError) -> Int {
     let key = height.keyBytes
-    guard let bytes = try view.get(.blocks, key), let block = try block(at: height, in: view) else {
+    guard let block = try block(at: height, in: view) else {
       throw Schema.blocks.damage(at: key, in: path, "is missing")
     }
-    try target.put(.blocks, key, bytes)
+    let entries: [(key: [UInt8], value: [UInt8])] = try BlockTable(transaction: view).entries(at: height)
+    for entry in entries { try target.put(.blocks, entry.key, entry.value) }
     try target.put(.heights, block.hash.bytes, StoredHeight(height).wireBytes)
     for hash in block.transactions {
       guard let place = try place(of: hash, in: view), place.height >= first else { continue }
@@ -105,7 +108,7 @@ extension LMDBStore {
     for table in [Schema.certificates, .events] {
       if let value = try view.get(table, key) { try target.put(table, key, value) }
     }
-    return bytes.count
+    return entries.reduce(0) { $0 + $1.value.count }
   }
 
   private func copyTable(_ table: Schema, from view: Transaction, to copy: LMDBStore) throws(StoreError) {

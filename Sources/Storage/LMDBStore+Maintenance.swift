@@ -85,6 +85,11 @@ extension LMDBStore {
     var last: StoredBlock?
     try transaction.walk(.blocks) { (key, _) throws(StoreError) in
       let height = Height(keyBytes: key)
+      // The end of a packed block was read with that block.
+      if !BlockTable.isBlockKey(key), height == last?.height {
+        step()
+        return true
+      }
       guard height == next, let block = try block(at: height, in: transaction), block.height == height else {
         throw Schema.blocks.damage(at: key, in: path, "is not the block that belongs there")
       }

@@ -5,6 +5,7 @@ import CLMDB
 import Ledger
 import Primitives
 import Sodium
+import Wire
 
 /// A transaction of `Environment`; valid only inside the closure that it was passed to.
 struct Transaction {
@@ -21,6 +22,20 @@ struct Transaction {
       throw damage(table, key)
     }
     return value
+  }
+
+  /// The value that `bytes`, read under this key, encode.
+  func decode<T: WireDecodable>(
+    _ type: T.Type, from bytes: [UInt8], of table: Schema, _ key: [UInt8]
+  ) throws(StoreError) -> T {
+    do throws(WireError) {
+      return try WireReader.decode(T.self, from: bytes)
+    } catch {
+      // Its checksum is right: these are the bytes that were written, and every node may have them.
+      var fault = table.damage(at: key, in: path, "cannot be decoded (\(error))")
+      fault.kind = .inconsistent
+      throw fault
+    }
   }
 
   func has(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Bool {
@@ -154,7 +169,7 @@ struct Transaction {
 enum Schema: Int, CaseIterable {
   /// Format, chain, head and first height.
   case meta
-  /// Height (8 bytes, big-endian) to block.
+  /// Height (8 bytes, big-endian) to block: see `BlockTable`.
   case blocks
   /// Block hash to height.
   case heights

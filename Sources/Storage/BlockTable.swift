@@ -1,0 +1,93 @@
+// How blocks lie in the ledger's `blocks` table (docs/spec/pacing.md).
+//
+// A plain block is its encoding under its height. A packed block, which ledger format 2 adds, is a marker, the encoding's length and
+// its zlib stream. LMDB rounds a large value up to whole pages, so a short end of a packed block gets an entry of its own, under the
+// height and one more byte, where it shares a page with others.
+
+import CZlib
+import Ledger
+import Primitives
+import Wire
+
+struct BlockTable {
+  let transaction: Transaction
+
+  /// No plain block begins with it: it is not a height.
+  private static let marker: [UInt8] = Array(repeating: 0xff, count: 8)
+  private static let headerBytes: Int = 12
+  /// Larger blocks gain little, for most of their bytes are signatures.
+  private static let packedBytesMax: Int = 64 << 10
+  /// The smallest page of LMDB, and what it and the checksum take of a large value's pages.
+  private static let pageBytes: Int = 4096
+  private static let pageOverhead: Int = 24
+  /// LMDB keeps a value in a shared page up to about half a page.
+  private static let sharedBytesMax: Int = 2000
+
+  private static func endKey(_ height: Height) -> [UInt8] { height.keyBytes + [1] }
+
+  /// Whether a key of the table is a block's, and not that of a block's end.
+  static func isBlockKey(_ key: [UInt8]) -> Bool { key.count == 8 }
+
+  /// Stores a block, packed if that is allowed and makes it smaller. Returns whether it was packed.
+  func put(_ block: StoredBlock, mayPack: Bool) throws(StoreError) -> Bool {
+    let plain: [UInt8] = block.wireBytes
+    guard mayPack, let packed = Self.pack(plain) else {
+      try transaction.put(.blocks, block.height.keyBytes, plain)
+      return false
+    }
+    let whole: Int = (packed.count + Self.pageOverhead) / Self.pageBytes * Self.pageBytes - Self.pageOverhead
+    let split: Int = whole > 0 && packed.count - whole <= Self.sharedBytesMax ? whole : packed.count
+    try transaction.put(.blocks, block.height.keyBytes, Array(packed[..<split]))
+    if split < packed.count { try transaction.put(.blocks, Self.endKey(block.height), Array(packed[split...])) }
+    return true
+  }
+
+  func block(at height: Height) throws(StoreError) -> StoredBlock? {
+    guard var bytes = try transaction.get(.blocks, height.keyBytes) else { return nil }
+    if bytes.starts(with: Self.marker) {
+      bytes += try transaction.get(.blocks, Self.endKey(height)) ?? []
+      guard let plain = Self.unpack(bytes) else {
+        throw Schema.blocks.damage(at: height.keyBytes, in: transaction.path, "cannot be decompressed")
+      }
+      bytes = plain
+    }
+    return try transaction.decode(StoredBlock.self, from: bytes, of: .blocks, height.keyBytes)
+  }
+
+  /// The entries of a block as they are stored.
+  func entries(at height: Height) throws(StoreError) -> [(key: [UInt8], value: [UInt8])] {
+    var entries: [(key: [UInt8], value: [UInt8])] = []
+    for key in [height.keyBytes, Self.endKey(height)] {
+      if let value = try transaction.get(.blocks, key) { entries.append((key, value)) }
+    }
+    return entries
+  }
+
+  func remove(at height: Height) throws(StoreError) {
+    try transaction.remove(.blocks, height.keyBytes)
+    try transaction.remove(.blocks, Self.endKey(height))
+  }
+
+  /// Nil unless the result is smaller.
+  private static func pack(_ plain: [UInt8]) -> [UInt8]? {
+    guard plain.count <= packedBytesMax else { return nil }
+    var stream: [UInt8] = Array(repeating: 0, count: plain.count - headerBytes - 1)
+    var length: uLongf = uLongf(stream.count)
+    guard compress2(&stream, &length, plain, uLong(plain.count), Z_DEFAULT_COMPRESSION) == Z_OK else { return nil }
+    var writer: WireWriter = WireWriter(capacity: headerBytes + Int(length))
+    writer.write(raw: marker)
+    writer.write(UInt32(plain.count))
+    writer.write(raw: Array(stream[..<Int(length)]))
+    return writer.bytes
+  }
+
+  private static func unpack(_ packed: [UInt8]) -> [UInt8]? {
+    guard packed.count > headerBytes else { return nil }
+    let count: Int = packed[marker.count..<headerBytes].reversed().reduce(0) { $0 << 8 | Int($1) }
+    guard (1...packedBytesMax).contains(count) else { return nil }
+    let stream: [UInt8] = Array(packed[headerBytes...])
+    var plain: [UInt8] = Array(repeating: 0, count: count)
+    var length: uLongf = uLongf(count)
+    return uncompress(&plain, &length, stream, uLong(stream.count)) == Z_OK && Int(length) == count ? plain : nil
+  }
+}
