@@ -41,6 +41,9 @@ struct DevnetCommand: AsyncParsableCommand {
         that makes an epoch last 30 seconds)
         """)
     var epochBlocks: UInt64?
+    @Option(
+      help: "Longest time between blocks of a new network, 100ms to 60s; less shortens idle epochs. (default: 1s)")
+    var heartbeat: String?
     @Option(help: "Protocol version of a new network; an older one lets you rehearse an upgrade. (default: the newest)")
     var protocolVersion: UInt32?
     @Option(help: "Seed of the synthetic market. (default: 1)") var seed: UInt64?
@@ -57,6 +60,9 @@ struct DevnetCommand: AsyncParsableCommand {
       if let protocolVersion, !(1...newestProtocolVersion).contains(protocolVersion) {
         throw ValidationError(
           "--protocol-version is \(protocolVersion), but must be from 1 to \(newestProtocolVersion).")
+      }
+      if let heartbeat, !(100_000_000...60 * Duration64.second).contains(TimeSpan.parse(heartbeat) ?? 0) {
+        throw ValidationError("--heartbeat is \(heartbeat), but must be a duration from 100ms to 60s.")
       }
       if let epochBlocks, !(64...10_000_000).contains(epochBlocks) {
         throw ValidationError("--epoch-blocks is 64 to 10000000")
@@ -95,7 +101,7 @@ struct DevnetCommand: AsyncParsableCommand {
         validators.map { $0 != devnet.validatorCount } ?? false
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
-        || protocolVersion != nil
+        || protocolVersion != nil || heartbeat != nil
         || protected
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
@@ -116,6 +122,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.clockStart = clockStart.flatMap(ISO8601.parse)
       options.clockRate = clockRate ?? options.clockRate
       options.epochBlocks = epochBlocks
+      options.heartbeat = heartbeat.flatMap(TimeSpan.parse) ?? options.heartbeat
       options.protocolVersion = protocolVersion ?? newestProtocolVersion
       options.accounts = accounts ?? options.accounts
       options.listInstruments = !noInstruments

@@ -8,7 +8,7 @@ extension NetworkTests {
   @Suite(.serialized) struct ObserverTests {
     private let devnet: Devnet
 
-    init() throws { devnet = try Devnet(["--observers", "2"], nodes: 6) }
+    init() throws { devnet = try Devnet(["--observers", "2"] + Devnet.brisk, nodes: 6) }
 
     /// The events of a stream up to the block of a height.
     private func events(of node: Int, _ target: String, through height: Int, after id: String? = nil) -> [String] {

@@ -7,7 +7,7 @@ extension NetworkTests {
   @Suite(.serialized) struct RekeyTests {
     private let devnet: Devnet
 
-    init() throws { devnet = try Devnet(["--epoch-blocks", "64"]) }
+    init() throws { devnet = try Devnet(["--epoch-blocks", "64"] + Devnet.brisk) }
 
     /// Saves what a query prints, and returns the file's path.
     private func save(_ query: [String], as name: String) throws -> String {

@@ -100,7 +100,7 @@ extension NetworkTests {
   /// One node of a network, stopped and started again in other circumstances.
   @Suite(.serialized) struct ServiceTests {
     private let devnet: Devnet
-    init() throws { devnet = try Devnet() }
+    init() throws { devnet = try Devnet(Devnet.brisk) }
 
     @Test func theListenerServesReadsAlone() throws {
       defer { devnet.tearDown() }

@@ -15,7 +15,7 @@ extension NetworkTests {
 
     init() throws {
       let accounts = ProcessInfo.processInfo.environment["NOVATION_ACCOUNTS"] ?? "200000"
-      devnet = try Devnet(["--observers", "1", "--accounts", accounts], nodes: 5, seconds: 1_200)
+      devnet = try Devnet(["--observers", "1", "--accounts", accounts] + Devnet.brisk, nodes: 5, seconds: 1_200)
     }
 
     /// Starts the observer without a ledger. Gives the seconds until it is in sync, and the longest time in which the validators

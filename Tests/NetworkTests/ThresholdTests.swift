@@ -16,7 +16,7 @@ extension NetworkTests {
 
     @Test(.enabled(if: hasPyNaCl, "PyNaCl is not installed"))
     func aStrangersProgramVerifiesOverThreeEpochsAndAKilledValidator() throws {
-      let devnet = try Devnet(["--epoch-blocks", "64"])
+      let devnet = try Devnet(["--epoch-blocks", "64"] + Devnet.brisk)
       defer { devnet.tearDown() }
       let future = try devnet.future()
       let key = devnet.groupKey

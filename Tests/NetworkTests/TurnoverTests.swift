@@ -10,7 +10,7 @@ extension NetworkTests {
     private let new = [4, 5, 6]
 
     /// Under load two cores make 30 blocks a second: the new ones have three seconds to get their shares.
-    init() throws { devnet = try Devnet(["--epoch-blocks", "200"]) }
+    init() throws { devnet = try Devnet(["--epoch-blocks", "200"] + Devnet.brisk) }
 
     private func home(_ node: Int) -> String { "\(devnet.directory)/node\(node)" }
     private func api(_ node: Int) -> API { API(socket: home(node) + "/novation.sock") }

@@ -9,7 +9,7 @@ extension NetworkTests {
     private let devnet: Devnet
     private var copy: String { devnet.folder.path("copy") }
 
-    init() throws { devnet = try Devnet() }
+    init() throws { devnet = try Devnet(Devnet.brisk) }
 
     /// The home of node 3 as it is now, in another place and at another port.
     private func copyHome() throws {

@@ -23,6 +23,8 @@ public struct DevnetOptions: Sendable {
   public var clockRate: Int64 = 1
   /// Blocks after which the shares of the group key are renewed; nil for the default.
   public var epochBlocks: UInt64?
+  /// `consensus.heartbeat` of every node.
+  public var heartbeat: Int64 = Duration64.second
   public var protocolVersion: ProtocolVersion = newestProtocolVersion
   /// List options and futures of the synthetic market at genesis.
   public var listInstruments = true
@@ -196,6 +198,7 @@ public struct Devnet: Sendable {
     configuration.api.listen = listener ?? ""
     // Block 0 of a crowded network does not follow from its genesis: whoever joins has to begin with a state.
     if options.accounts > 0 { (configuration.ledger.history, configuration.ledger.keepBlocks) = (.pruned, 100) }
+    configuration.consensus.heartbeat = options.heartbeat
     configuration.log.level = options.logLevel
     let text = configuration.documentedText()
     try FileAccess.write(Array(text.utf8), to: layout.configuration(node), mode: 0o600)

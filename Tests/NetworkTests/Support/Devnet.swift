@@ -8,6 +8,9 @@ final class Devnet: Sendable {
   /// The network of the running suite; see `Trait.devnet`.
   @TaskLocal static var shared: Devnet?
 
+  /// Options for a test that waits for many blocks: an idle network otherwise makes one a second.
+  static let brisk = ["--heartbeat", "125ms"]
+
   let folder: TemporaryFolder
   /// What `devnet up --json` printed.
   let document: JSON
