@@ -25,6 +25,9 @@ extension Consensus {
   public var currentDelay: Instant { delay.current(nonFinalViews: nonFinalViews) }
   /// The same for what is asked for and sent again, which need not wait for the slowest network that there may be.
   var repairDelay: Instant { delay.current(nonFinalViews: min(nonFinalViews, DelayEstimate.patience)) }
+  /// When the current view was entered, and when its leader proposes even without work (C13).
+  public var viewEntryTime: Instant { enteredAt }
+  public var heartbeatTime: Instant { enteredAt + settings.heartbeat }
   public var leader: ValidatorIndex { committee.leader(of: view) }
 
   /// The block with this header hash, while it is held.

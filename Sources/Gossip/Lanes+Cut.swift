@@ -66,6 +66,23 @@ extension Lanes {
     }
   }
 
+  /// How many lanes hold batches beyond `cut`. Nil if one of these batches fails `test`, is not held, or is one of many.
+  public func countLanes(beyond cut: LaneCut, holdingOnly test: (LaneBatch) -> Bool) -> Int? {
+    var count: Int = 0
+    for lane in lanes.indices {
+      let ordered: UInt64 = cut.sequence(of: ValidatorIndex(lane))
+      let held: UInt64 = max(ordered, lanes[lane].chain.tip.sequence)
+      guard lanes[lane].proof?.point.sequence ?? 0 <= held, held - ordered <= 4 else { return nil }
+      for before in ordered..<held {
+        guard let point = lanes[lane].chain.point(at: before + 1), let batch = lanes[lane].chain[point.hash]?.batch,
+          test(batch)
+        else { return nil }
+      }
+      if held > ordered { count += 1 }
+    }
+    return count
+  }
+
   /// The lane's tip for a cut, or nil if it cannot advance.
   private func nextTip(of lane: Int, after before: LaneTip?) -> LaneTip? {
     let sequence = before?.sequence ?? 0

@@ -28,6 +28,7 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case prematureActionAccepted, headerVersionUnchecked
   // Liveness and block time.
   case voidBlockNotFinalized, lateVotersCounted, backdatedFallbackAtOnce
+  case pricesAwaitEveryValidator
   // Bounds and answers to clients.
   case blockSizeUnchecked, resealedTransactionRefused
   // State sync.

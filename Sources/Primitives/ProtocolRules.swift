@@ -40,6 +40,14 @@ public let newestProtocolVersion: ProtocolVersion = 2
   /// BOUND-1: a block that is too large to fetch is invalid.
   @inlinable public var boundsBlockSize: Bool { includes(2) }
 
+  /// PACE-1: price observations wait briefly for the rest of their round. A version 1 voter would not wait for such a leader.
+  @inlinable public var gathersObservations: Bool { includes(2) }
+
+  // MARK: Ledger
+
+  /// STORE-1, STORE-2: blocks are stored in forms that the version 1 program cannot read.
+  @inlinable public var storesBlocksCompactly: Bool { includes(2) }
+
   // MARK: Keys
 
   /// A validator that a resharing left out may deal from a repaired share.

@@ -66,7 +66,8 @@ extension FinalBlock {
       batches.append(batch)
     }
     self.init(
-      proposal: proposal, batches: batches, certificate: certificates.final, stateCertificate: certificates.state)
+      proposal: proposal, batches: batches, certificate: certificates.final,
+      stateCertificate: certificates.stateVotes(of: stored.hash))
   }
 }
 

@@ -351,6 +351,20 @@ public struct Certificates: Sendable, WireCodable {
     self.state = state
   }
 
+  /// STORE-1: a block's own state certificate proves its order too, and is then the only one that a ledger keeps.
+  init(storing final: Certificate, state: Certificate?, of block: Digest, under rules: ProtocolRules) {
+    if rules.storesBlocksCompactly, let state, state.kind == .state, state.block == block {
+      self.init(final: state, state: nil)
+    } else {
+      self.init(final: final, state: state)
+    }
+  }
+
+  /// The votes on the state after `block`, whose certificates these are.
+  public func stateVotes(of block: Digest) -> Certificate? {
+    state ?? (final.kind == .state && final.block == block ? final : nil)
+  }
+
   public var expectedBytes: Int { final.expectedBytes + 1 + (state?.expectedBytes ?? 0) }
 
   public func encode(to writer: inout WireWriter) {

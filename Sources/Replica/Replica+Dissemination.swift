@@ -120,12 +120,15 @@ extension Replica {
   /// stays open and is answered when execution has caught up.
   mutating func propose(in view: View, over parent: Digest, at now: Moment) {
     proposalWanted = (view, parent)
+    pacer.proposalRequested()
     insertAncestors(through: parent)
     answerProposal(at: now)
   }
 
   mutating func answerProposal(at now: Moment) {
-    guard let (view, parent) = proposalWanted, let parentBlock = blocks[parent] else { return }
+    guard !pacer.isHoldingProposal, let (view, parent) = proposalWanted, let parentBlock = blocks[parent] else {
+      return
+    }
     guard view >= consensus.view else {
       proposalWanted = nil
       return
@@ -241,25 +244,6 @@ extension Replica {
     }
     for (hash, proposal) in missing.reversed() {
       guard insert(hash, proposal), blocks.index(forKey: hash) != nil else { return }
-    }
-  }
-
-  /// C1, C13: tells consensus whether there is something to order that the next parent's cut lacks, or a read that
-  /// needs a later final block.
-  mutating func tellWork(at now: Moment) {
-    // Asked after every step, and mostly of the same block.
-    let parent = consensus.parentCandidate.flatMap { blocks.index(forKey: $0) == nil ? nil : $0 } ?? target
-    if parentCut?.hash != parent || blocks.index(forKey: parent) == nil {
-      parentCut = blocks[parent].map { ($0.hash, $0.cut) }
-    }
-    let lacking = parentCut.map { lanes.hasWork(beyond: $0.cut) } ?? false
-    // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
-    let reached = committee.quorum == 1 ? consensus.lastFinalView : finalView
-    let wanted = reads.viewWanted.map { $0 > reached } ?? false
-    let work = consensus.isHandOverBlockDue(over: parent) ?? (lacking || wanted)
-    if work != workTold {
-      workTold = work
-      stepConsensus(.work(work), at: now)
     }
   }
 }

@@ -48,11 +48,10 @@ extension Replica {
       meta[LedgerMeta.earlierHistory] = blocks[top.header.parentHash]?.history.wireBytes
     }
     if let ballot { meta[LedgerMeta.ballot] = ballot.wireBytes }
-    effects.append(
-      .commit(
-        LedgerCommit(
-          blocks: stored, changes: changes, certificates: certificates(through: committing), events: events, meta: meta)
-      ))
+    var commit: LedgerCommit = LedgerCommit(
+      blocks: stored, changes: changes, certificates: certificates(through: committing), events: events, meta: meta)
+    commit.allowsCompression = committee.protocolRules.storesBlocksCompactly
+    effects.append(.commit(commit))
   }
 
   /// What made the last block of a committee final may be the certificate of a void one above it. That of its state proves
@@ -76,10 +75,15 @@ extension Replica {
   private static let certificatePause: Instant = 50 * Duration64.millisecond
 
   private func store(_ block: Block, _ executed: ExecutedBlock, _ certificate: Certificate) -> StoredBlock {
+    // STORE-1: a final block no longer needs the certificates with which its leader justified it.
+    var proposal: Proposal = block.proposal
+    (proposal.parentCertificate, proposal.nullifications) = (nil, [])
+    let certificates: Certificates = Certificates(
+      storing: certificate, state: block.stateCertificate, of: block.hash, under: committee.protocolRules)
     return StoredBlock(
       height: block.header.height, hash: block.hash, timestamp: block.header.timestamp, stateRoot: executed.stateRoot,
-      proposal: block.proposal.wireBytes, batches: (block.batches ?? []).map { $0.batch.wireBytes },
-      certificates: Certificates(final: certificate, state: block.stateCertificate).wireBytes,
+      proposal: proposal.wireBytes, batches: (block.batches ?? []).map { $0.batch.wireBytes },
+      certificates: certificates.wireBytes,
       transactions: executed.result.outcomes.map { $0.hash }, receipts: executed.receipts,
       receiptsProof: executed.receiptsProof)
   }

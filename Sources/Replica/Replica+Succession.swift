@@ -187,6 +187,7 @@ extension Replica {
     finalTip = FinalTip(block)
     (target, finalChain, speculative, parentCut) = (last.hash, [], [], nil)
     (verdictsWaiting, proposalWanted, workTold, nullifiedInARow) = ([], nil, false, 0)
+    pacer = BlockPacer()
     (consensusWake, lanesWake) = (nil, nil)
     (checked, verifying, submitted) = ([:], [], [:])
     (consensusEffects, laneEffects) = ([], [])

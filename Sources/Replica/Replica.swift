@@ -249,6 +249,7 @@ public struct Replica {
   var journalBytesLive = 0
   var lastTipSent: Instant = 0
   var workTold = false
+  var pacer: BlockPacer = BlockPacer()
   /// The cut of the block that would be built upon.
   var parentCut: (hash: Digest, cut: LaneCut)?
   /// Views before the present one that ended without a block (D7).
@@ -498,6 +499,7 @@ public struct Replica {
     var wake = now + (index == nil ? CatchUp.tipInterval : 100 * Duration64.millisecond)
     if let consensusWake { wake = min(wake, consensusWake) }
     if let lanesWake { wake = min(wake, lanesWake) }
+    if let end = pacer.gatherEnd, end > now { wake = min(wake, end) }
     if commitAfter > now { wake = min(wake, commitAfter) }
     if let due = reads.dueAt(pause: readPause) { wake = min(wake, due) }
     return max(wake, now)

@@ -3,6 +3,7 @@
 
 import Clearing
 import Consensus
+import Ledger
 import Primitives
 import Replica
 import Sodium
@@ -15,6 +16,8 @@ public enum LivenessScenario: CaseIterable, Sendable {
   case lateVoters
   /// TIME-1: f leaders backdate their blocks.
   case backdating
+  /// PACE-1 of docs/spec/pacing.md: an idle network with prices, which f validators withhold under odd seeds.
+  case withheldPrices
 
   /// The seed chooses the committee's size or the length of the dead end. No violation is what is expected.
   public func run(seed: UInt64) -> SimulationReport {
@@ -23,6 +26,7 @@ public enum LivenessScenario: CaseIterable, Sendable {
     case .deadEnd: DeadEnd(simulation, length: 1 + seed % 20).run()
     case .lateVoters: watchDelay(simulation)
     case .backdating: watchTimestamps(simulation)
+    case .withheldPrices: watchPrices(simulation)
     }
     return simulation.finish()
   }
@@ -42,6 +46,11 @@ public enum LivenessScenario: CaseIterable, Sendable {
       options.adversaries = faulty.map { AdversaryAssignment(validator: $0, kind: .backdatingLeader) }
       // A parent must be more than 2 s old for its child to be late.
       options.heartbeat = 3 * Duration64.second
+    case .withheldPrices:
+      options.load.oracleEvery = Duration64.second
+      options.load.withholdingPrices = seed % 2 == 1 ? Set(faulty) : []
+      // So that no heartbeat orders prices that would otherwise wait.
+      options.heartbeat = 3 * Duration64.second
     }
     return options
   }
@@ -56,6 +65,25 @@ public enum LivenessScenario: CaseIterable, Sendable {
         guard let delay = host.process?.replica.consensus.measuredDelay, delay > bound else { continue }
         return simulation.violate("TUNE-5: faulty validators do not inflate D", "node \(host.number): \(delay) ns")
       }
+    }
+  }
+
+  /// Once the group key exists, each round takes one block, and its price is in force half a round after it was observed.
+  private func watchPrices(_ simulation: Simulation) {
+    simulation.begin()
+    var before: Height?
+    for second in 15..<45 {
+      simulation.advance(until: Instant(second) * Duration64.second + 600 * Duration64.millisecond)
+      guard let host = simulation.honest.first, let replica = host.process?.replica else { continue }
+      let round: Round = replica.clearing.round(at: host.clock.wall(at: simulation.now - 500 * Duration64.millisecond))
+      if replica.clearing.tables.feeds[FeedKey(0)]?.round != round {
+        return simulation.violate("PACE-1: prices do not wait for a validator that withholds its own", "round \(round)")
+      }
+      if let before, replica.finalHeight != before + 1 {
+        return simulation.violate(
+          "PACE-2: a round takes one block", "\(replica.finalHeight - before) in round \(round)")
+      }
+      before = replica.finalHeight
     }
   }
 

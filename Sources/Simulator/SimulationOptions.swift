@@ -131,6 +131,8 @@ public struct LoadOptions: Sendable {
   public var clockRate: Int64 = 60
   /// Pause between two observations of a validator; zero turns prices off.
   public var oracleEvery: Instant = Duration64.second
+  /// Validators that vote but withhold their prices.
+  public var withholdingPrices: Set<Int> = []
 
   public init() {}
 }

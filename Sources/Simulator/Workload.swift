@@ -156,7 +156,9 @@ extension Simulation {
     schedule(.observe(number), after: options.load.oracleEvery)
     let host = hosts[number]
     if number == 0 { load.walk() }
-    guard host.isUp, host.process?.replica.index != nil else { return }
+    guard host.isUp, host.process?.replica.index != nil, !options.load.withholdingPrices.contains(number) else {
+      return
+    }
     let time = host.clock.wall(at: now)
     let market = genesis.market.time + (time - genesis.market.time) * options.load.clockRate
     let lie = host.adversary?.priceFactor ?? 100

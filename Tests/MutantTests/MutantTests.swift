@@ -125,6 +125,7 @@ extension Mutant {
     case .voidBlockNotFinalized: .liveness(.deadEnd)
     case .lateVotersCounted: .liveness(.lateVoters)
     case .backdatedFallbackAtOnce: .liveness(.backdating)
+    case .pricesAwaitEveryValidator: .liveness(.withheldPrices)
     default: .network(.none)
     }
   }

@@ -56,7 +56,7 @@ import Wire
   }
 
   private func block(_ cluster: Cluster, of node: Int, at height: Height) -> FinalBlock? {
-    (try? cluster.nodes[node].store.block(at: height)).flatMap { $0 }.flatMap { FinalBlock($0) }
+    cluster.orderedBlock(of: node, at: height)
   }
 
   private func expectAgreement(_ cluster: Cluster, _ location: SourceLocation = #_sourceLocation) {

@@ -491,6 +491,13 @@ final class Cluster {
     return nextTicket
   }
 
+  /// A stored block with the certificate that made its order final, which the ledger need not keep (STORE-1).
+  func orderedBlock(of node: Int, at height: Height) -> FinalBlock? {
+    guard let stored = try? nodes[node].store.block(at: height), var block = FinalBlock(stored) else { return nil }
+    block.certificate = nodes[node].finalized.last { $0.header.height == height }?.certificate ?? block.certificate
+    return block
+  }
+
   var heights: [Height] { nodes.map(\.height) }
   func root(_ node: Int, at height: Height) -> Digest? {
     nodes[node].finalized.last { $0.header.height == height }?.executed.stateRoot

@@ -31,7 +31,7 @@ import Wire
   }
 
   private func block(_ cluster: Cluster, _ height: Height) -> FinalBlock? {
-    (try? cluster.nodes[0].store.block(at: height)).flatMap { $0 }.flatMap { FinalBlock($0) }
+    cluster.orderedBlock(of: 0, at: height)
   }
 
   /// Same blocks, same states, nobody stopped.

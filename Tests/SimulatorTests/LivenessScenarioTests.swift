@@ -22,4 +22,11 @@ import Testing
     #expect(report.violations.isEmpty, "\(report.violations)")
     #expect(report.height > 10 && report.nullifiedViews > 0)
   }
+
+  @Test(arguments: 0..<6 as Range<UInt64>) func `PACE-1, PACE-2: a round of prices takes one prompt block`(seed: UInt64)
+  {
+    let report: SimulationReport = LivenessScenario.withheldPrices.run(seed: seed)
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.height > 40 && report.nullifiedViews == 0)
+  }
 }

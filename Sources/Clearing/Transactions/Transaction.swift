@@ -96,6 +96,15 @@ extension Transaction: WireCodable {
     guard !actions.isEmpty else { throw reader.invalid("empty list of actions") }
     signature = try reader.readSignature()
   }
+
+  /// The tag of an encoded transaction's only action, read without decoding; nil if it has several, or a client id.
+  public static func soleActionTag(of bytes: [UInt8]) -> ActionTag? {
+    // The version, three keys, the nonce and the expiry come first. Then: no client id, the mode, a count of one, the tag.
+    let start: Int = 1 + 3 * 32 + 2 * 8
+    guard bytes.count > start + 6, bytes[start] == 0, bytes[(start + 2)..<(start + 6)].elementsEqual([1, 0, 0, 0])
+    else { return nil }
+    return ActionTag(rawValue: bytes[start + 6])
+  }
 }
 
 /// D6: transactions of a block run in this order, each class in lane order; a transaction is never split. What only

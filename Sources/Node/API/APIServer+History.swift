@@ -169,7 +169,8 @@ extension APIServer {
     else { throw damagedCertificate(certificate.height) }
     var document = CertificateDocument(
       certificate, header: proposal.header, chain: info.genesis.chain, groupKey: groupKey)
-    if withVotes, let held = try? WireReader.decode(Certificates.self, from: block.certificates), let votes = held.state
+    if withVotes, let held = try? WireReader.decode(Certificates.self, from: block.certificates),
+      let votes = held.stateVotes(of: block.hash)
     {
       if let committee = try LedgerCertificate.committee(votes.epoch, in: host.store, genesis: info.genesis) {
         document.add(votes, of: committee)

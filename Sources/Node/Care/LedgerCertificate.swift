@@ -39,7 +39,9 @@ enum LedgerCertificate {
   static func fault(in store: LMDBStore, genesis: Genesis) throws -> String? {
     guard let head = try store.head(), head.height > genesis.base else { return nil }
     guard let block = try store.block(at: head.height) else { return "block \(head.height) is missing" }
-    guard let held = try? WireReader.decode(Certificates.self, from: block.certificates), let votes = held.state else {
+    guard let held = try? WireReader.decode(Certificates.self, from: block.certificates),
+      let votes = held.stateVotes(of: block.hash)
+    else {
       return "no quorum signed the state at height \(head.height)"
     }
     guard votes.kind == .state, votes.block == block.hash, votes.stateRoot == block.stateRoot else {

@@ -30,6 +30,7 @@ final class PricePublisher: @unchecked Sendable {
   private var verdicts: [ObservationVerdict: UInt64] = [:]
   private var refusals = LogLimit()
   private var lastRound: Round = 0
+  private static let tickLength: Timestamp = Limits.roundLength / 10
 
   init(
     host: ReplicaHost, identity: SigningKey, genesis: Genesis, syntheticSeed: UInt64?,
@@ -45,9 +46,15 @@ final class PricePublisher: @unchecked Sendable {
 
   /// Begins to publish once a round; a node that is no validator publishes nothing.
   func start() {
-    host.loop.execute { [self] in
-      _ = host.loop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(100)) { [self] _ in publish() }
-    }
+    host.loop.execute { [self] in tick() }
+  }
+
+  /// PACE-1: every validator wakes at the start of a round, so that the observations arrive together. In between it looks
+  /// for prices that came late.
+  private func tick() {
+    publish()
+    let elapsed: Timestamp = max(0, Clock.wall - genesis.market.time) % Self.tickLength
+    host.loop.scheduleTask(in: .nanoseconds(Self.tickLength - elapsed)) { [self] in tick() }
   }
 
   private func publish() {

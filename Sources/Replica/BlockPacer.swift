@@ -1,0 +1,60 @@
+// Decides when a block is due (PACE-1 to PACE-3 of docs/spec/pacing.md), so that an idle network makes one block per round of prices.
+
+import Clearing
+import Gossip
+import Primitives
+
+struct BlockPacer: Sendable {
+  /// What is waiting for a block.
+  enum Work: Equatable, Sendable {
+    case none
+    /// Price observations only. `isComplete`: every validator's is there.
+    case prices(isComplete: Bool)
+    /// Nothing, but this node leads and a procedure that counts blocks is under way (PACE-3).
+    case progress
+    /// A transaction of a client, a key generation message, a read or a hand-over.
+    case urgent
+  }
+
+  /// PACE-1: how long observations wait for the rest of their round. Below the time after which a lane asks for acks (D3).
+  static let gatherTime: Instant = 30 * Duration64.millisecond
+  /// PACE-3: the time between blocks while a procedure counts them.
+  static let progressInterval: Instant = 100 * Duration64.millisecond
+
+  /// When the observations that are waiting become due.
+  private(set) var gatherEnd: Instant?
+  /// The work that was last found due was not urgent.
+  private var isRoutineDue: Bool = false
+  /// PACE-2: a request for a proposal is waiting for work or the heartbeat.
+  private(set) var isHoldingProposal: Bool = false
+
+  /// Whether `work` calls for a block now.
+  mutating func isDue(_ work: Work, under rules: ProtocolRules, at now: Instant) -> Bool {
+    var isDue: Bool = work != .none
+    if case .prices(let isComplete) = work, rules.gathersObservations {
+      let end: Instant = gatherEnd ?? now.saturatingAdding(Self.gatherTime)
+      gatherEnd = end
+      isDue = isComplete || (now >= end && !Mutant.has(.pricesAwaitEveryValidator))
+    } else {
+      gatherEnd = nil
+    }
+    isRoutineDue = isDue && work != .urgent
+    return isDue
+  }
+
+  /// PACE-2: consensus asks the next leader for a proposal before it learns that the last block took all the work. After urgent work
+  /// that empty block is welcome, since it finalises a block that missed its own certificate.
+  mutating func proposalRequested() { isHoldingProposal = isRoutineDue }
+
+  /// Whether a held proposal is to be made now.
+  mutating func releasesProposal(isDue: Bool) -> Bool {
+    guard isHoldingProposal, isDue else { return false }
+    isHoldingProposal = false
+    return true
+  }
+
+  /// Whether a batch holds nothing but price observations.
+  static func holdsOnlyPrices(_ batch: LaneBatch) -> Bool {
+    batch.transactions.count <= 4 && batch.transactions.allSatisfy { Transaction.soleActionTag(of: $0) == .observe }
+  }
+}

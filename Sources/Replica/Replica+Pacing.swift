@@ -1,0 +1,48 @@
+// Tells consensus whether a block is due (C1, C13): what is waiting comes from here, the decision from `BlockPacer`.
+
+import Clearing
+import Consensus
+import Gossip
+import Primitives
+import Threshold
+
+extension Replica {
+  mutating func tellWork(at now: Moment) {
+    let waiting: BlockPacer.Work = waitingWork(at: now.monotonic)
+    let isDue: Bool = pacer.isDue(waiting, under: committee.protocolRules, at: now.monotonic)
+    if isDue != workTold {
+      workTold = isDue
+      stepConsensus(.work(isDue), at: now)
+    }
+    if pacer.releasesProposal(isDue: isDue || now.monotonic >= consensus.heartbeatTime) { answerProposal(at: now) }
+  }
+
+  /// What the next parent's cut lacks, or else what needs a later block.
+  private mutating func waitingWork(at now: Instant) -> BlockPacer.Work {
+    // Asked after every step, and mostly of the same block.
+    let parent: Digest = consensus.parentCandidate.flatMap { blocks.index(forKey: $0) == nil ? nil : $0 } ?? target
+    if parentCut?.hash != parent || blocks.index(forKey: parent) == nil {
+      parentCut = blocks[parent].map { ($0.hash, $0.cut) }
+    }
+    if let isDue = consensus.isHandOverBlockDue(over: parent) { return isDue ? .urgent : .none }
+    // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
+    let reached: View = committee.quorum == 1 ? consensus.lastFinalView : finalView
+    if let wanted = reads.viewWanted, wanted > reached { return .urgent }
+    if let cut = parentCut?.cut, lanes.hasWork(beyond: cut) {
+      guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else { return .urgent }
+      return .prices(isComplete: count == committee.n)
+    }
+    // PACE-3: only the leader, so that nobody's timer depends on it.
+    let isPauseOver: Bool = now - consensus.viewEntryTime >= BlockPacer.progressInterval
+    return isPauseOver && consensus.leader == index && isProcedureUnderWay ? .progress : .none
+  }
+
+  /// PACE-3: somebody waits for something that takes a number of blocks.
+  private var isProcedureUnderWay: Bool {
+    if sync.isWanted { return true }
+    let keys: KeySchedule = system.finalKeys
+    guard keys.settings.isOn else { return false }
+    return keys.active == nil || keys.isKeyInDoubt || certifier.highestCertified + 8 < finalHeight
+      || clearing.nextValidators != nil || clearing.changes.contains { $0.record.scheduledAt != nil }
+  }
+}
