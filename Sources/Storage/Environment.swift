@@ -49,8 +49,9 @@ final class Environment: @unchecked Sendable {
   }
 
   /// Opens a file for reading alone, while another process may write it. What a reader that was killed left behind is
-  /// cleared away: it would keep the writer from using space again.
-  init(reading path: String, tableNames: [String]) throws(StoreError) {
+  /// cleared away: it would keep the writer from using space again. `isAtRest`: nobody writes the file, so LMDB's lock
+  /// file is neither made nor touched.
+  init(reading path: String, tableNames: [String], isAtRest: Bool) throws(StoreError) {
     var created: OpaquePointer?
     let code = mdb_env_create(&created)
     guard code == 0, let created else { throw Self.failure("open", path, code) }
@@ -61,7 +62,7 @@ final class Environment: @unchecked Sendable {
     lock = .allocate(capacity: 1)
     pthread_rwlock_init(lock, nil)
     mdb_env_set_maxdbs(handle, UInt32(tableNames.count))
-    try openChecked(UInt32(MDB_NOTLS | MDB_NOSUBDIR | MDB_RDONLY), isWhole: false)
+    try openChecked(UInt32(MDB_NOTLS | MDB_NOSUBDIR | MDB_RDONLY | (isAtRest ? MDB_NOLOCK : 0)), isWhole: false)
     tables = try followingGrowth { () throws(StoreError) in try openTables(tableNames) }
     forgetDeadReaders()
   }

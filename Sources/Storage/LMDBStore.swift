@@ -18,7 +18,7 @@ public final class LMDBStore: LedgerStore {
   public let path: String
   public let chain: Digest
   let environment: Environment
-  /// Nil for one that only reads.
+  /// Nil for one that reads beside a writer.
   private let lock: PosixFile?
 
   /// Opens the ledger of `chain` in `directory`.
@@ -58,14 +58,27 @@ public final class LMDBStore: LedgerStore {
 
   /// Opens the ledger of a node that may run, for reading alone: neither waits for the other. What a read sees keeps its
   /// pages as long as the read lasts, so that meanwhile the file may grow.
-  public init(reading directory: String, chain: Digest) throws(StoreError) {
+  public convenience init(reading directory: String, chain: Digest) throws(StoreError) {
+    try self.init(directory, chain: chain, access: try .besideWriter(in: directory))
+  }
+
+  /// Opens a backup, or the ledger of a stopped node, without writing or creating anything: it may be on read-only media.
+  /// Throws `inUse` if a node has it open.
+  public convenience init(atRest directory: String, chain: Digest) throws(StoreError) {
+    try self.init(directory, chain: chain, access: try .atRest(in: directory))
+  }
+
+  private init(_ directory: String, chain: Digest, access: ReadAccess) throws(StoreError) {
     path = directory + "/" + Self.fileName
     self.chain = chain
-    lock = nil
-    guard PosixFile.exists(path) else {
-      throw StoreError(.missing, "There is no ledger at \(path).", advice: "Check the configuration.")
+    lock = access.lock
+    guard let file = try PosixFile.open(path, readOnly: true) else {
+      throw StoreError(.missing, "There is no ledger at \(path).", advice: "Check the directory and the configuration.")
     }
-    environment = try Environment(reading: path, tableNames: Schema.allCases.map(\.name))
+    if access.isAtRest, try file.size() == 0 {
+      throw StoreError(.damaged, "\(path) is empty.", advice: Environment.restoreAdvice)
+    }
+    environment = try Environment(reading: path, tableNames: Schema.allCases.map(\.name), isAtRest: access.isAtRest)
     guard try environment.read(isClaimed(in:)) else {
       throw StoreError(.missing, "The ledger at \(path) has only been begun.", advice: "Try again in a moment.")
     }

@@ -15,9 +15,9 @@ final class PosixFile: Sendable {
 
   deinit { close(descriptor) }
 
-  /// Nil if there is no such file.
+  /// Nil if there is no such file. Does not wait at a named pipe.
   static func open(_ path: String, readOnly: Bool = false) throws(StoreError) -> PosixFile? {
-    let descriptor = Glibc.open(path, (readOnly ? O_RDONLY : O_RDWR) | O_CLOEXEC)
+    let descriptor = Glibc.open(path, (readOnly ? O_RDONLY | O_NONBLOCK : O_RDWR) | O_CLOEXEC)
     if descriptor < 0 && errno == ENOENT { return nil }
     guard descriptor >= 0 else { throw failure("open", path) }
     return PosixFile(path: path, descriptor: descriptor)
@@ -36,7 +36,7 @@ final class PosixFile: Sendable {
   }
 
   /// Whether this process now holds the file's lock; another process' lock makes it false. Released by closing.
-  func tryLock() -> Bool { flock(descriptor, LOCK_EX | LOCK_NB) == 0 }
+  func tryLock(shared: Bool = false) -> Bool { flock(descriptor, (shared ? LOCK_SH : LOCK_EX) | LOCK_NB) == 0 }
 
   func size() throws(StoreError) -> Int {
     var status = stat()
@@ -148,9 +148,13 @@ final class PosixFile: Sendable {
       let advice = "Free space on that file system, then start the node again."
       return StoreError(.full, "Cannot \(verb) \(path): \(reason).", advice: advice)
     }
-    let advice =
-      code == EACCES || code == EPERM
-      ? "Give the node's user read and write access to it." : "Check the disk and the system log."
+    let advice: String =
+      switch code {
+      case EACCES, EPERM: "Check the owner and mode of it and of the directories above it, or run this as their owner."
+      case EROFS: "Mount that file system read-write, or choose another path."
+      case ENOTDIR, EISDIR, ELOOP, ESPIPE: "Correct the path, or move away what is in its place."
+      default: "Check the disk and the system log."
+      }
     return StoreError(.inputOutput, "Cannot \(verb) \(path): \(reason).", advice: advice)
   }
 }

@@ -43,6 +43,7 @@ public enum Backup {
     configurationPath: String, to directory: String, history: Bool = true, progress: (String) -> Void = { _ in }
   ) throws -> BackupManifest {
     let node = try NodeProcess(configurationPath: configurationPath)
+    let directory: String = TypedPath.withoutTrailingSlashes(directory)
     guard !FileAccess.exists(directory) else {
       throw NodeError("\(directory) exists; give a directory that does not")
     }
@@ -126,7 +127,7 @@ public enum Backup {
     let path = directory + "/" + manifestName
     let bytes = try FileAccess.read(path, limit: manifestLimit)
     do {
-      return try JSONDecoder().decode(BackupManifest.self, from: Data(bytes))
+      return try JSONDecoder().decode(BackupManifest.self, from: Data(TextEncoding.utf8(bytes)))
     } catch {
       throw NodeError("\(path) is not the manifest of a backup: \(error)")
     }
@@ -136,8 +137,7 @@ public enum Backup {
   static func examine(
     _ directory: String, node: NodeProcess, progress: (String) -> Void
   ) throws -> BackupManifest {
-    let store = try LMDBStore(
-      path: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain, opening: .existing)
+    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain)
     defer { store.close() }
     let found = try store.verify { done, total in progress("verifying: \(done) of \(total) entries") }
     guard let head = found.head else { throw NodeError("the ledger in \(directory) is empty") }

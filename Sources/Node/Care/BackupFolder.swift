@@ -44,7 +44,7 @@ public struct BackupFolder {
   ) throws -> Added {
     let node = try NodeProcess(configurationPath: configurationPath)
     let pace = Pace()
-    let folder = BackupFolder(path: folder, node: node) { text in
+    let folder = BackupFolder(path: TypedPath.withoutTrailingSlashes(folder), node: node) { text in
       progress(text)
       pace.rest()
     }
@@ -95,7 +95,7 @@ public struct BackupFolder {
   }
 
   private func firstHeight(of copy: String) throws -> Height {
-    let store = try LMDBStore(reading: NodeHome.databasePath(ledger: copy), chain: node.genesis.chain)
+    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: copy), chain: node.genesis.chain)
     defer { store.close() }
     return try store.firstHeight() ?? 0
   }
@@ -127,7 +127,9 @@ public struct BackupFolder {
   // MARK: - Removal
 
   /// Names of the finished ones, the oldest first.
-  private var backups: [String] {
+  private var backups: [String] { Self.backups(in: path) }
+
+  static func backups(in path: String) -> [String] {
     FileAccess.names(in: path).filter {
       Self.isName($0) && FileAccess.exists("\(path)/\($0)/\(Backup.manifestName)")
     }

@@ -46,8 +46,10 @@ public enum Prune {
     }
     let ledger = node.configuration.node.home + "/ledger"
     let database = NodeHome.databasePath(ledger: ledger)
-    let store = try LMDBStore(
-      path: database, chain: node.genesis.chain, opening: .existing, maximumMapSize: Int(settings.mapSize))
+    let store =
+      try isTrial
+      ? LMDBStore(atRest: database, chain: node.genesis.chain)
+      : LMDBStore(path: database, chain: node.genesis.chain, opening: .existing, maximumMapSize: Int(settings.mapSize))
     defer { store.close() }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
       throw NodeError("\(fault): nothing is forgotten. Run `novation doctor`")

@@ -1,5 +1,6 @@
 // Another ledger in the place of a stopped node's: a backup, or what its peers have.
 
+import Glibc
 import Ledger
 import Primitives
 import Replica
@@ -15,6 +16,11 @@ extension Backup {
     configurationPath: String, from directory: String, history: Bool = true, progress: (String) -> Void = { _ in }
   ) throws -> (manifest: BackupManifest, kept: String?) {
     let node = try NodeProcess(configurationPath: configurationPath)
+    let home = node.configuration.node.home
+    let ledger = home + "/ledger"
+    try checkPlaces(backup: directory, home: home)
+    // Asked again after the copy, which may take hours.
+    try refuseIfRunning(ledger, node)
     let written = try manifest(in: directory)
     var found = try examine(directory, node: node, progress: progress)
     found.history = written.history
@@ -24,8 +30,6 @@ extension Backup {
       )
     }
     let past = history ? try verifiedHistory(of: written, in: directory, progress) : []
-    let home = node.configuration.node.home
-    let ledger = home + "/ledger"
     let fresh = home + "/ledger.restoring"
     guard !FileAccess.exists(fresh) else {
       throw NodeError("\(fresh) is left from a restore that did not finish; remove it")
@@ -34,8 +38,7 @@ extension Backup {
     try FileAccess.makeDirectory(home, mode: 0o700)
     try FileAccess.makeDirectory(fresh, mode: 0o700)
     do {
-      let source = try LMDBStore(
-        path: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain, opening: .existing)
+      let source = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain)
       defer { source.close() }
       if past.isEmpty {
         try source.copy(to: NodeHome.databasePath(ledger: fresh)) {
@@ -82,12 +85,32 @@ extension Backup {
     }
   }
 
+  /// Refuses a directory that is no readable backup, and a home that cannot take one.
+  private static func checkPlaces(backup directory: String, home: String) throws {
+    if !FileAccess.exists(directory + "/" + manifestName), let newest = BackupFolder.backups(in: directory).last {
+      let path: String = TypedPath.withoutTrailingSlashes(directory) + "/" + newest
+      throw NodeError("\(directory) is a folder of backups; name one of them, such as the newest: --from \(path)")
+    }
+    for file in [directory + "/" + manifestName, NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName] {
+      guard var problem = PathProblem.find(at: file, type: .regular, access: R_OK) else { continue }
+      if problem.kind == .absent { problem.remedy = "give --from a whole directory that `novation backup` made" }
+      if problem.kind == .foreign { problem.remedy = "run this with sudo, or as the owner of the backup" }
+      throw NodeError("cannot read the backup: \(problem.text)")
+    }
+    if let problem = PathProblem.find(creating: home + "/ledger.restoring") {
+      throw NodeError("cannot restore into \(home): \(problem.text)")
+    }
+  }
+
   /// The files of the blocks before those in the copy, each read whole.
   private static func verifiedHistory(
     of manifest: BackupManifest, in directory: String, _ progress: (String) -> Void
   ) throws -> [(path: String, part: HistoryPart)] {
-    let folder = FilePaths.resolve("../\(BackupFolder.historyName)", in: FilePaths.absolute(directory))
     let parts = manifest.history ?? []
+    let named: String = FilePaths.resolve("../\(BackupFolder.historyName)", in: FilePaths.absolute(directory))
+    // A link such as `latest` has the history beside its target.
+    let real: String = directory + "/../" + BackupFolder.historyName
+    let folder: String = parts.allSatisfy { FileAccess.exists(real + "/" + $0.file) } ? real : named
     return try parts.enumerated().map { index, entry in
       let (path, part) = (folder + "/" + entry.file, try entry.content())
       try HistoryFile.verify(part, at: path) { _ in
@@ -129,7 +152,7 @@ extension Backup {
     guard joined.stateRoot == copied.stateRoot, joined.height == copied.height else {
       throw NodeError("the backup and its history do not give the ledger that was copied")
     }
-    let store = try LMDBStore(reading: NodeHome.databasePath(ledger: fresh), chain: node.genesis.chain)
+    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: fresh), chain: node.genesis.chain)
     defer { store.close() }
     if case .broken(let fault) = try EventAudit.run(store, genesis: node.genesis, progress: progress) {
       throw NodeError("the history of the backup is not that of its state; of the events, \(fault)")
@@ -141,8 +164,7 @@ extension Backup {
     guard FileAccess.exists(NodeHome.databasePath(ledger: ledger)) else { return true }
     do {
       try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
-        try LMDBStore(path: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain, opening: .existing)
-          .close()
+        try LMDBStore(atRest: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain).close()
       }
     } catch let error where error.kind == .inUse {
       throw error

@@ -52,7 +52,8 @@ public enum StateFile {
 
   /// By its first bytes.
   public static func isOne(path: String) -> Bool {
-    guard let file = fopen(path, "r") else { return false }
+    // A look into a pipe would take its first bytes away.
+    guard PathProblem.find(at: path, type: .regular) == nil, let file = fopen(path, "r") else { return false }
     defer { fclose(file) }
     var first = [UInt8](repeating: 0, count: ExportedState.magic.count)
     return fread(&first, 1, first.count, file) == first.count && isOne(first)
@@ -89,7 +90,7 @@ public enum StateFile {
   private static func openLedger(of node: NodeProcess) throws -> LMDBStore {
     let ledger = node.configuration.node.home + "/ledger"
     return try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
-      try LMDBStore(path: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain, opening: .existing)
+      try LMDBStore(atRest: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain)
     }
   }
 

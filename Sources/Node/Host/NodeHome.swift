@@ -11,13 +11,13 @@ public enum NodeHome {
   /// A journal belongs to one identity: that of another node is refused.
   static func journalOwner(_ identity: PublicKey) -> Digest { Digest(words: identity.words) }
 
-  /// The ledger of a node, to look at: beside the node itself where that has it open. Lock files that are made for this belong
-  /// to the node.
+  /// The ledger of a node, to look at: beside the node itself where that has it open. Nothing of a stopped node is
+  /// written.
   static func openLedger(_ ledger: String, chain: Digest) throws(StoreError) -> (store: LMDBStore, isInUse: Bool) {
     try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
       let database = databasePath(ledger: ledger)
       do throws(StoreError) {
-        return (try LMDBStore(path: database, chain: chain, opening: .existing), false)
+        return (try LMDBStore(atRest: database, chain: chain), false)
       } catch {
         guard error.kind == .inUse else { throw error }
         return (try LMDBStore(reading: database, chain: chain), true)
