@@ -16,7 +16,7 @@ enum CommandRunner {
 
   private static func result(of root: any AsyncParsableCommand.Type) async -> Int32 {
     do {
-      var command = try root.parseAsRoot()
+      var command = try root.parseAsRoot(PathArguments.expanded(Array(CommandLine.arguments.dropFirst())))
       if var asynchronous = command as? any AsyncParsableCommand {
         try await asynchronous.run()
       } else {

@@ -146,12 +146,12 @@ struct KeyCommand: AsyncParsableCommand {
         file == "-"
         ? try FileAccess.read(descriptor: STDIN_FILENO, name: label, limit: 16 << 10)
         : try FileAccess.read(file, limit: 16 << 10)
-      let text = String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
+      let text = String(decoding: TextEncoding.utf8(bytes), as: UTF8.self).filter { !$0.isWhitespace }
       let key: SigningKey
       if let seed = Hex.decode(text), let made = SigningKey(seed: seed) {
         key = made
       } else {
-        let parsed = try KeyFile.parse(String(decoding: bytes, as: UTF8.self), path: label)
+        let parsed = try KeyFile.read(bytes, path: label)
         var old = PasswordOption()
         old.passwordFile = fromPasswordFile
         key = try parsed.open(password: try old.existing(for: parsed.name))

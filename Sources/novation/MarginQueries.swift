@@ -42,7 +42,7 @@ extension QueryCommand {
         file == "-"
         ? try FileAccess.read(descriptor: STDIN_FILENO, name: name, limit: limit)
         : try FileAccess.read(file, limit: limit)
-      guard let members = JSONText.parse(JSONValue.self, bytes)?.object else {
+      guard let members = JSONText.parse(JSONValue.self, TextEncoding.utf8(bytes))?.object else {
         throw CommandFailure(.failed, "\(name) is not a JSON object", hint: "see `novation query margin --help`")
       }
       return members

@@ -13,7 +13,7 @@ struct SocketOption: ParsableArguments {
   var api: NodeAPI { NodeAPI(socket: socket) }
 
   /// What the environment says.
-  static var named: String? { getenv("NOVATION_SOCKET").map { String(cString: $0) } }
+  static var named: String? { getenv("NOVATION_SOCKET").map { TypedPath.expandingHome(String(cString: $0)) } }
   private static var standard: String { named ?? "/run/novation/novation.sock" }
 }
 

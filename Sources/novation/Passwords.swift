@@ -15,7 +15,7 @@ extension PasswordOption {
 
   /// The password of a key that is being made.
   func new() throws -> SecretBytes {
-    if let source = try source { return try Password.read(from: source) }
+    if let source = try source { return Password.typed(try Password.read(from: source)) }
     return try Password.promptNew()
   }
 }

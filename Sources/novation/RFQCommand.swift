@@ -131,7 +131,7 @@ struct RFQCommand: AsyncParsableCommand {
         file == "-"
         ? try FileAccess.read(descriptor: STDIN_FILENO, name: name, limit: 64 << 10)
         : try FileAccess.read(file, limit: 64 << 10)
-      return try FirmQuoteDocument.quote(in: bytes, from: name, terms: terms)
+      return try FirmQuoteDocument.quote(in: TextEncoding.utf8(bytes), from: name, terms: terms)
     }
     guard let first = quotes.first, quotes.allSatisfy({ $0.legs == first.legs && $0.side == first.side }) else {
       throw CommandFailure(.failed, "the quotes are not for the same legs and side")

@@ -35,6 +35,9 @@ struct StartCommand: AsyncParsableCommand {
     }
     if check {
       let found = try explained { try node.check() }
+      for warning in node.pathWarnings {
+        Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)
+      }
       return Terminal.output.line(json ? JSONText.render(found) : printable(found.description))
     }
     do {

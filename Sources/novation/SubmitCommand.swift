@@ -33,8 +33,9 @@ struct SubmitCommand: AsyncParsableCommand {
       file == "-"
       ? try FileAccess.read(descriptor: STDIN_FILENO, name: name, limit: Self.fileLimit)
       : try FileAccess.read(file, limit: Self.fileLimit)
-    if bytes.first(where: { !Self.isSpace($0) }) == UInt8(ascii: "{") {
-      try await signAndSubmit(bytes, name)
+    let text: [UInt8] = TextEncoding.utf8(bytes)
+    if text.first(where: { !Self.isSpace($0) }) == UInt8(ascii: "{") {
+      try await signAndSubmit(text, name)
     } else {
       try await options.submit(try signed(bytes, name))
     }

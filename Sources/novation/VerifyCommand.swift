@@ -48,9 +48,11 @@ struct VerifyCommand: ParsableCommand {
 
   func run() throws {
     let bytes = try explained {
-      proof == "-"
-        ? try FileAccess.read(descriptor: 0, name: "standard input", limit: ProofVerifier.bytesMax)
-        : try FileAccess.read(proof, limit: StateFile.isOne(path: proof) ? StateFile.bytesMax : ProofVerifier.bytesMax)
+      TextEncoding.utf8(
+        proof == "-"
+          ? try FileAccess.read(descriptor: 0, name: "standard input", limit: ProofVerifier.bytesMax)
+          : try FileAccess.read(
+            proof, limit: StateFile.isOne(path: proof) ? StateFile.bytesMax : ProofVerifier.bytesMax))
     }
     let givenChain: Digest? = self.chain.flatMap { Digest(hex: $0) }
     let givenKey: PublicKey? = self.groupKey.flatMap { PublicKey(hex: $0) }

@@ -61,6 +61,10 @@ extension FuzzTarget {
       let names: [String] = HeaderList.names(in: String(decoding: bytes, as: UTF8.self))
       precondition(HeaderList.names(in: names.joined(separator: ", ")) == names, "a list changes when it is read again")
     },
+    reader("saved-key-file", try Sample.keyFiles().map { "\u{feff}" + $0.replacing("\n", with: "\r\n") }) { bytes in
+      _ = try? KeyFile.read([0xff, 0xfe] + bytes, path: "a.key")
+      _ = try KeyFile.read(bytes, path: "a.key")
+    },
     reader("event-stream", ["id: 7.1\r\nevent: block\r\ndata: {}\r\n\r\n: alive\n\ndata: a\ndata\n\n"]) { bytes in
       var (whole, single) = (ServerSentEventParser(limit: 256), ServerSentEventParser(limit: 256))
       var (events, others): ([ServerSentEvent], [ServerSentEvent]) = ([], [])

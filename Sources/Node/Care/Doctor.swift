@@ -74,6 +74,7 @@ public struct Doctor {
     doctor.fine("configuration", configurationPath)
     doctor.fine("genesis", "chain \(doctor.node.genesis.chain.hex)")
     doctor.examineIdentity()
+    doctor.examinePaths()
     doctor.examineDisk()
     let head = doctor.examineLedger(progress)
     doctor.examineVersion()
@@ -114,6 +115,12 @@ public struct Doctor {
       guard !node.isIdentityWithheld else { return add("identity", .warning, "not examined: \(error)", Self.withheld) }
       add("identity", .bad, "\(error)", "Set identity.key to a readable key file.")
     }
+  }
+
+  private mutating func examinePaths() {
+    if let problem = node.homeProblem { add("home", .bad, problem.cause, problem.remedy) }
+    // A warning, because a service manager may yet create the socket's directory.
+    if let problem = node.socketProblem { add("socket", .warning, problem.cause, problem.remedy) }
   }
 
   private static let withheld = "Root may read it: run this with sudo."

@@ -145,7 +145,7 @@ public final class UnixHTTPClient: Sendable {
           }
         }
     } catch let error as IOError {
-      throw .cannotConnect(socket: socket, reason: Self.reason(error.errnoCode))
+      throw .cannotConnect(socket: socket, reason: Self.reason(error.errnoCode, at: socket))
     } catch SocketAddressError.unixDomainSocketPathTooLong {
       throw .cannotConnect(socket: socket, reason: Self.reason(36))
     } catch {
@@ -153,12 +153,17 @@ public final class UnixHTTPClient: Sendable {
     }
   }
 
+  /// With the directory, link or mode that is at fault, where the error alone does not say.
+  private static func reason(_ code: CInt, at socket: String) -> String {
+    PathProblem.find(connectingTo: socket).map { "\(reason(code)): \($0.text)" } ?? reason(code)
+  }
+
   private static func reason(_ code: CInt) -> String {
     switch code {
     case 2: "there is no such socket"
     case 111: "nobody listens on it"
     case 13: "permission denied"
-    case 91, 36: "the path is too long for a socket"
+    case 91, 36: "the path is too long for a socket, whose limit is 107 bytes"
     default: "system error \(code)"
     }
   }

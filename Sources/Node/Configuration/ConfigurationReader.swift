@@ -131,15 +131,20 @@ private struct ConfigurationReader {
   }
 
   private mutating func resolvePaths() {
-    let directory = FilePaths.directory(of: FilePaths.absolute(file))
+    let paths: ConfiguredPaths = ConfiguredPaths(file: file, configuration)
     for setting in Setting.all {
       switch setting.kind {
       case .path(let place):
-        configuration[keyPath: place] = FilePaths.resolve(configuration[keyPath: place], in: directory)
+        let text: String = configuration[keyPath: place]
+        // The socket exists only while the node runs, so its own name cannot be judged.
+        let judged: String = place == \.api.socket && !text.contains("\0") ? FilePaths.directory(of: text) : text
+        if let reason = paths.refusal(of: judged, isSecret: false) { refuse([setting.section, setting.name], reason) }
+        configuration[keyPath: place] = paths.absolute(text)
       case .secret(let place, _):
         let text = configuration[keyPath: place]
         if !text.isEmpty, !text.hasPrefix(SecretSource.credentialPrefix) {
-          configuration[keyPath: place] = FilePaths.resolve(text, in: directory)
+          if let reason = paths.refusal(of: text, isSecret: true) { refuse([setting.section, setting.name], reason) }
+          configuration[keyPath: place] = paths.absolute(text)
         }
       default: break
       }
@@ -154,7 +159,8 @@ private struct ConfigurationReader {
     if configuration.api.socket.utf8.count > 107 {
       refuse(
         ["api", "socket"],
-        "expected at most 107 bytes, the system's limit for a socket, found \(configuration.api.socket.utf8.count)")
+        "expected at most 107 bytes, the system's limit for a socket, found \(configuration.api.socket.utf8.count)"
+          + " in \(printable(configuration.api.socket)); choose a shorter path")
     }
     if configuration.limits.peerQueue < configuration.limits.peerMessage {
       refuse(["limits", "peer_queue"], "expected at least peer_message")

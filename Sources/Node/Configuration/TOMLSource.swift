@@ -10,14 +10,20 @@ enum TOMLSource {
   static func read(_ path: String) throws(ConfigurationError) -> String {
     let bytes: [UInt8]
     do {
-      bytes = try FileAccess.read(path, limit: fileLimit)
+      bytes = TextEncoding.utf8(try FileAccess.read(path, limit: fileLimit))
     } catch {
       throw ConfigurationError(problems: [
-        .init(file: path, message: error.isMissing ? "there is no such file" : error.description)
+        .init(
+          file: path,
+          message: error.isMissing ? HumanText.advise("there is no such file", error.explanation) : error.description)
       ])
     }
     guard let text = String(validating: bytes, as: UTF8.self) else {
-      throw ConfigurationError(problems: [.init(file: path, message: "not UTF-8 text")])
+      let line: Int? = bytes.split(separator: 0x0a, omittingEmptySubsequences: false)
+        .firstIndex { String(validating: $0, as: UTF8.self) == nil }
+      throw ConfigurationError(problems: [
+        .init(file: path, line: line.map { $0 + 1 }, message: "not UTF-8 text; save the file as UTF-8")
+      ])
     }
     return text
   }

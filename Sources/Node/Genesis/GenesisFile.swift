@@ -383,7 +383,7 @@ public struct GenesisFile: Codable, Sendable {
   public static func load(_ path: String) throws(GenesisError) -> GenesisFile {
     let bytes: [UInt8]
     do {
-      bytes = try FileAccess.read(path, limit: bytesMax)
+      bytes = TextEncoding.utf8(try FileAccess.read(path, limit: bytesMax))
     } catch {
       throw GenesisError(error.description)
     }
@@ -400,7 +400,7 @@ public struct GenesisFile: Codable, Sendable {
     do throws(GenesisError) {
       return try file.genesis()
     } catch {
-      let bytes = (try? FileAccess.read(path, limit: bytesMax)) ?? []
+      let bytes = TextEncoding.utf8((try? FileAccess.read(path, limit: bytesMax)) ?? [])
       throw GenesisError("\(path)\(line(of: error.value, in: bytes)): \(error)")
     }
   }

@@ -14,6 +14,8 @@ public enum Hardening {
       _ = open("/dev/null", O_RDWR)
     }
     NameServiceSwitch.useBuiltInSources()
+    // A mask that takes the owner's own rights away would lock this process out of the files that it creates.
+    umask(umask(0o077) & 0o077)
     var none = rlimit(rlim_cur: 0, rlim_max: 0)
     setrlimit(__rlimit_resource_t(RLIMIT_CORE.rawValue), &none)
     _ = linux_set_dumpable(0)

@@ -35,6 +35,8 @@ extension NodeProcess {
   /// What the node is, or an error about what keeps it from starting.
   public func check() throws -> NodeCheck {
     let identity = try loadIdentity()
+    try checkPaths()
+    try checkHomeIsOwn(identity: identity.publicKey)
     let socketGroup = configuration.api.socketGroup
     guard socketGroup.isEmpty || SystemAccounts.group(socketGroup) != nil else {
       throw refusal("api", "socket_group", SystemAccounts.missingGroup(socketGroup))

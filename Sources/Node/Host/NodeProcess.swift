@@ -128,6 +128,8 @@ public struct NodeProcess: Sendable {
     // Only the unit starts a node that it hands the key to: else its files would belong to somebody else.
     _ = try SecretSource(configuration.identity.key)?.resolved()
     let identity = try loadIdentity()
+    try checkPaths()
+    for warning in pathWarnings { log.warning("\(warning)") }
     let ledger = configuration.node.home + "/ledger"
     try FileAccess.makeDirectory(ledger, mode: 0o700)
     let socket: APISocket = try APISocket(claiming: configuration.api.socket)

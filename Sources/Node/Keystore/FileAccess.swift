@@ -8,23 +8,54 @@ public struct FileError: Error, Equatable, CustomStringConvertible {
   public var reason: String
   /// The file is not there: callers often have something better to say then.
   public var isMissing = false
+  /// What on the path is at fault and what to do, where that says more than the system's error.
+  public var explanation: String?
 
   public var description: String { reason }
 
-  static func system(_ path: String, _ action: String) -> FileError {
+  /// `problem` is asked only for errors that a path or a mode can cause.
+  static func system(_ path: String, _ action: String, problem: () -> PathProblem? = { nil }) -> FileError {
     let code = errno
+    let explanation: String? =
+      [ENOENT, EACCES, EROFS, ENOTDIR, EISDIR, ELOOP, EEXIST].contains(code) ? problem()?.text : nil
+    let reason: String = "cannot \(action) \(path): \(String(cString: strerror(code)))"
     return FileError(
-      path: path, reason: "cannot \(action) \(path): \(String(cString: strerror(code)))", isMissing: code == ENOENT)
+      path: path, reason: reason + (explanation.map { ": " + $0 } ?? ""), isMissing: code == ENOENT,
+      explanation: explanation)
   }
 }
 
 public enum FileAccess {
   /// The whole file. Refused if it is no regular file (a pipe is fine) or longer than `limit`.
   public static func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw .system(path, "open") }
+    let descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC)
+    guard descriptor >= 0 else { throw .system(path, "open") { PathProblem.find(reading: path) } }
     defer { close(descriptor) }
-    return try read(descriptor: descriptor, name: path, limit: limit)
+    var status: stat = stat()
+    fstat(descriptor, &status)
+    guard status.st_mode & S_IFMT != S_IFDIR else {
+      throw FileError(path: path, reason: "\(path) is a directory, not a file; give the path of the file")
+    }
+    let first: [UInt8] = status.st_mode & S_IFMT == S_IFIFO ? try awaitWriter(descriptor, path: path) : []
+    _ = fcntl(descriptor, F_SETFL, O_RDONLY)
+    return try read(descriptor: descriptor, name: path, limit: limit, after: first)
+  }
+
+  private static let writerWaitSeconds: Int32 = 3
+
+  /// Refuses a pipe that nobody opens for writing. Only a read tells that from a slow writer: gives the byte that it took.
+  private static func awaitWriter(_ descriptor: Int32, path: String) throws(FileError) -> [UInt8] {
+    var request: pollfd = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
+    guard poll(&request, 1, writerWaitSeconds * 1000) == 0 else { return [] }
+    var byte: UInt8 = 0
+    let count: Int = Glibc.read(descriptor, &byte, 1)
+    guard count != 0 else {
+      throw FileError(
+        path: path,
+        reason: "\(path) is a named pipe (FIFO) that nothing wrote to within \(writerWaitSeconds) s; "
+          + "put a regular file there, or start its writer first")
+    }
+    return count > 0 ? [byte] : []
   }
 
   /// The last bytes of a file, at most `limit`.
@@ -42,7 +73,13 @@ public enum FileAccess {
 
   /// Everything up to the end of an open descriptor; for standard input too.
   public static func read(descriptor: Int32, name: String, limit: Int) throws(FileError) -> [UInt8] {
-    var bytes: [UInt8] = []
+    try read(descriptor: descriptor, name: name, limit: limit, after: [])
+  }
+
+  private static func read(descriptor: Int32, name: String, limit: Int, after first: [UInt8]) throws(FileError)
+    -> [UInt8]
+  {
+    var bytes: [UInt8] = first
     var buffer = [UInt8](repeating: 0, count: 64 << 10)
     while true {
       let count = buffer.withUnsafeMutableBytes { Glibc.read(descriptor, $0.baseAddress, $0.count) }
@@ -66,7 +103,11 @@ public enum FileAccess {
     let temporary = "\(path).\(getpid()).tmp"
     unlink(temporary)
     let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
-    guard descriptor >= 0 else { throw .system(path, "create") }
+    guard descriptor >= 0 else {
+      throw .system(path, "create") {
+        PathProblem.find(at: FilePaths.directory(of: path), type: .directory, access: W_OK | X_OK)
+      }
+    }
     defer {
       close(descriptor)
       unlink(temporary)
@@ -132,7 +173,7 @@ public enum FileAccess {
     }
     var status = stat()
     guard errno == EEXIST, stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else {
-      throw .system(path, "create")
+      throw .system(path, "create") { PathProblem.find(creating: path) ?? PathProblem.find(at: path, type: .directory) }
     }
   }
 

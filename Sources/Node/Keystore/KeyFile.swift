@@ -96,18 +96,21 @@ public struct SealedSeed: Sendable, Equatable {
   }
 
   func open(name: String, publicKey: PublicKey, password: SecretBytes) throws(KeyError) -> SecretBytes {
-    guard
-      let wrapping = PasswordHash.derive(
-        password: password, salt: salt, opsLimit: cost.operations, memLimit: cost.memory)
-    else { throw KeyError("not enough memory to decrypt key \"\(name)\"", hint: "\(cost.memory >> 20) MiB are needed") }
-    guard
-      let seed = AEAD.openExtended(
+    for spelling in Password.spellings(of: password) {
+      guard
+        let wrapping = PasswordHash.derive(
+          password: spelling, salt: salt, opsLimit: cost.operations, memLimit: cost.memory)
+      else {
+        throw KeyError("not enough memory to decrypt key \"\(name)\"", hint: "\(cost.memory >> 20) MiB are needed")
+      }
+      if let seed = AEAD.openExtended(
         ciphertext, key: wrapping, nonce: nonce, authenticating: context(name: name, publicKey: publicKey))
-    else {
-      throw KeyError(
-        "key \"\(name)\" does not open: wrong password, or the file was changed",
-        hint: "try again, or use a backup of the file")
+      {
+        return seed
+      }
     }
-    return seed
+    throw KeyError(
+      "key \"\(name)\" does not open: wrong password, or the file was changed",
+      hint: "try again, or use a backup of the file")
   }
 }

@@ -7,14 +7,15 @@ import Sodium
 extension KeyFile {
   /// First line of a file whose secret is in the clear.
   public static let clearWarning = "# unencrypted: for test networks only"
+  fileprivate static let sealedNotice: String =
+    "# A Novation key under a password. Nobody can recover it without the password: keep a copy of both."
 
   /// The file's text.
   public func text() -> String {
     var lines: [String]
     switch secret {
     case .clear: lines = [Self.clearWarning]
-    case .sealed:
-      lines = ["# A Novation key under a password. Nobody can recover it without the password: keep a copy of both."]
+    case .sealed: lines = [Self.sealedNotice]
     }
     lines += ["format = \(Self.format)", "name = \(name)", "public = \(publicKey.hex)"]
     switch secret {
@@ -43,6 +44,9 @@ extension KeyFile {
       let seed = SecretBytes(copying: try fields.bytes("secret", count: 32))
       return KeyFile(name: name, publicKey: publicKey, secret: .clear(seed))
     }
+    guard fields.has("kdf") || fields.has("ciphertext") else {
+      throw KeyError("\(path) has only the public part of a key: there is no `secret` or `ciphertext` line")
+    }
     try fields.expect("kdf", "argon2id")
     try fields.expect("cipher", "xchacha20poly1305")
     try fields.refuseOthers(than: [
@@ -59,23 +63,32 @@ extension KeyFile {
   }
 }
 
-/// The `name = value` lines of a key file.
+/// The `name = value` lines of a key file, with any line ending and indentation, and wrapped as a mail or terminal wraps them.
 private struct KeyFields {
   private var fields: [(name: String, value: String, line: Int)] = []
   private let path: String
 
   init(_ text: String, path: String) throws(KeyError) {
     self.path = path
-    for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
-      let line = line.drop { $0 == " " }
+    let lines: [Substring] = text.split(omittingEmptySubsequences: false) { ["\n", "\r\n", "\r"].contains($0) }
+    for (index, line) in lines.map(Self.trimmed).enumerated() {
       if line.isEmpty || line.hasPrefix("#") { continue }
-      let parts = line.split(separator: "=", maxSplits: 1).map { Self.trimmed($0) }
-      guard parts.count == 2 else {
+      let parts: [String] = line.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(Self.trimmed)
+      if parts.count == 2 {
+        guard !has(parts[0]) else { throw KeyError("\(path):\(index + 1): \(Self.shown(parts[0])): given twice") }
+        fields.append((parts[0], parts[1], index + 1))
+      } else if !fields.isEmpty, line.allSatisfy(\.isHexDigit) {
+        fields[fields.count - 1].value += line
+      } else if !fields.isEmpty || ![KeyFile.clearWarning, KeyFile.sealedNotice].contains(where: { $0.contains(line) })
+      {
         throw KeyError("\(path):\(index + 1): expected `name = value`; this is no key file of Novation")
       }
-      guard !has(parts[0]) else { throw KeyError("\(path):\(index + 1): \(parts[0]): given twice") }
-      fields.append((parts[0], parts[1], index + 1))
     }
+  }
+
+  /// A name for a message. What stands before "=" in a file of another kind may be a secret.
+  private static func shown(_ name: String) -> String {
+    name.utf8.count <= 12 && name.allSatisfy(\.isLowercase) ? name : "this line"
   }
 
   private static func trimmed(_ text: Substring) -> String {
@@ -89,7 +102,7 @@ private struct KeyFields {
 
   func refusal(_ name: String, _ message: String) -> KeyError {
     let line = fields.first { $0.name == name }.map { ":\($0.line)" } ?? ""
-    return KeyError("\(path)\(line): \(name): \(message)")
+    return KeyError("\(path)\(line): \(Self.shown(name)): \(message)")
   }
 
   func value(_ name: String) throws(KeyError) -> String {

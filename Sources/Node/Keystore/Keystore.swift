@@ -59,18 +59,22 @@ public struct LoadedKeyFile: Sendable {
     } catch {
       throw KeyError(
         error.isMissing ? "there is no key at \(path)" : error.description,
-        hint: error.isMissing ? "see `novation key list`, or make one with `novation key new`" : nil)
+        hint: error.isMissing
+          ? error.explanation ?? "see `novation key list`, or make one with `novation key new`" : nil)
     }
-    guard let text = String(validating: bytes, as: UTF8.self) else {
-      throw KeyError("\(path) is no key file: not UTF-8 text")
-    }
-    file = try KeyFile.parse(text, path: path)
+    file = try KeyFile.read(bytes, path: path)
     var warnings: [String] = []
     if !file.isEncrypted { warnings.append("\(path) is unencrypted: for test networks only") }
-    if let mode = FileAccess.mode(of: path), mode & 0o077 != 0 {
-      warnings.append("\(path) can be read or changed by others (mode 0\(String(mode, radix: 8))); run chmod 600")
-    }
+    if let warning = Self.modeWarning(path) { warnings.append(warning) }
     self.warnings = warnings
+  }
+
+  /// For a secret file that is open to others. systemd's credentials show their access list as group bits, and are private.
+  static func modeWarning(_ path: String) -> String? {
+    guard let mode = FileAccess.mode(of: path), mode & 0o077 != 0 else { return nil }
+    let credentials: String? = getenv("CREDENTIALS_DIRECTORY").map { String(cString: $0) }
+    if mode == 0o440, FilePaths.directory(of: path) == credentials { return nil }
+    return "\(path) can be read or changed by others (mode 0\(String(mode, radix: 8))); run chmod 600"
   }
 
   public init(_ source: SecretSource) throws(KeyError) { try self.init(path: source.resolved()) }

@@ -86,7 +86,7 @@ public enum Password {
     return bytes
   }
 
-  private static func wipe(_ bytes: inout [UInt8]) {
+  static func wipe(_ bytes: inout [UInt8]) {
     bytes.withUnsafeMutableBytes { buffer in
       if let base = buffer.baseAddress { explicit_bzero(base, buffer.count) }
     }

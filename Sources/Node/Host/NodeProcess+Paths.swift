@@ -1,0 +1,45 @@
+// The checks of files that `start`, `start --check` and `doctor` share, so that all three say the same.
+
+import Glibc
+import Ledger
+import Primitives
+import Replica
+import Storage
+
+extension NodeProcess {
+  /// About files that work, and should be put right all the same.
+  public var pathWarnings: [String] { isCheckedForService ? [] : NodePaths(configuration).warnings() }
+
+  /// Throws if the node could not use its home or its socket.
+  func checkPaths() throws(ConfigurationError) {
+    if let problem = homeProblem { throw refusal("node", "home", problem.text) }
+    if let problem = socketProblem { throw refusal("api", "socket", problem.text) }
+  }
+
+  var homeProblem: PathProblem? { asNodeUser { NodePaths(configuration).homeProblem() } }
+
+  var socketProblem: PathProblem? {
+    asNodeUser { NodePaths(configuration).socketProblem(isDirectoryProvided: isCheckedForService) }
+  }
+
+  /// Throws what `start` would if the home is that of another node or chain. Damage is left to `start`, which can repair it.
+  func checkHomeIsOwn(identity: PublicKey) throws(StoreError) {
+    let ledger: String = configuration.node.home + "/ledger"
+    do throws(StoreError) {
+      try NodeHome.openLedger(ledger, chain: genesis.chain).store.close()
+    } catch {
+      if error.kind == .otherChain { throw error }
+    }
+    try Journal.checkOwner(path: NodeHome.journalPath(ledger: ledger), owner: NodeHome.journalOwner(identity))
+  }
+
+  /// Only a unit can start this node, and this process runs outside it.
+  private var isCheckedForService: Bool {
+    configuration.identity.key.hasPrefix(SecretSource.credentialPrefix) && getenv("CREDENTIALS_DIRECTORY") == nil
+  }
+
+  /// Root looks at a unit's files as the unit's user does.
+  private func asNodeUser(_ body: () -> PathProblem?) -> PathProblem? {
+    isCheckedForService ? FileAccess.asOwner(of: configuration.node.home, body) : body()
+  }
+}
