@@ -12,6 +12,10 @@ public final class LMDBStore: LedgerStore {
 
   /// Version of the tables and encodings in the file.
   static let format: Height = 1
+  /// The format of a file from its first packed block on (`BlockTable`).
+  static let packedFormat: Height = 2
+  /// STORE-2: only a block that follows a pause is packed, so that a busy node spends no time on it.
+  private static let packingPause: Timestamp = 50 * Duration64.millisecond
   public static let fileName = "ledger.mdb"
 
   /// The data file.
@@ -115,9 +119,9 @@ public final class LMDBStore: LedgerStore {
       }
       return false
     }
-    guard format == StoredHeight(Self.format).wireBytes else {
+    guard [Self.format, Self.packedFormat].contains(where: { StoredHeight($0).wireBytes == format }) else {
       throw StoreError(
-        .otherFormat, "\(path) has another format than \(Self.format), the one of this program.",
+        .otherFormat, "\(path) has a format that this program does not know.",
         advice: "Start the version that wrote it, or upgrade as its release notes say.")
     }
     guard let written = try transaction.get(.meta, Key.chain) else {
@@ -147,7 +151,14 @@ extension LMDBStore {
     try environment.write { (transaction) throws(StoreError) in
       let head = try self.head(in: transaction)
       try commit.check(after: head)
-      for block in commit.blocks { try Self.add(block, in: transaction) }
+      // Blocks that a restore adds to a compressed ledger are compressed too.
+      let isPacked: Bool = try transaction.get(.meta, Key.format) == StoredHeight(Self.packedFormat).wireBytes
+      var before: Timestamp = head?.timestamp ?? .max
+      for block in commit.blocks {
+        let followsPause: Bool = block.timestamp.subtracting(before) ?? 0 >= Self.packingPause
+        try Self.add(block, mayPack: (commit.allowsCompression || isPacked) && followsPause, in: transaction)
+        before = block.timestamp
+      }
       if let last = commit.blocks.last {
         try transaction.put(.meta, Key.head, LedgerHead(of: last).wireBytes)
         if head == nil { try transaction.put(.meta, Key.first, StoredHeight(commit.blocks[0].height).wireBytes) }
@@ -196,8 +207,10 @@ extension LMDBStore {
     return bytesPrecede(last.key, [first.table.rawValue] + first.key)
   }
 
-  private static func add(_ block: StoredBlock, in transaction: Transaction) throws(StoreError) {
-    try transaction.put(.blocks, block.height.keyBytes, block.wireBytes)
+  private static func add(_ block: StoredBlock, mayPack: Bool, in transaction: Transaction) throws(StoreError) {
+    if try BlockTable(transaction: transaction).put(block, mayPack: mayPack) {
+      try transaction.put(.meta, Key.format, StoredHeight(packedFormat).wireBytes)
+    }
     try transaction.put(.heights, block.hash.bytes, StoredHeight(block.height).wireBytes)
     for (index, hash) in block.transactions.enumerated() {
       let key = hash.bytes
@@ -224,7 +237,7 @@ extension LMDBStore {
     try transaction.remove(.certificates, height.keyBytes)
     try transaction.remove(.events, height.keyBytes)
     guard let block = try block(at: height, in: transaction) else { return }
-    try transaction.remove(.blocks, height.keyBytes)
+    try BlockTable(transaction: transaction).remove(at: height)
     try transaction.remove(.heights, block.hash.bytes)
     for hash in block.transactions {
       guard let place = try place(of: hash, in: transaction), place.height == height else { continue }
@@ -333,7 +346,7 @@ extension LMDBStore {
   }
 
   func block(at height: Height, in transaction: Transaction) throws(StoreError) -> StoredBlock? {
-    try decode(StoredBlock.self, .blocks, height.keyBytes, in: transaction)
+    try BlockTable(transaction: transaction).block(at: height)
   }
 
   func place(of hash: Digest, in transaction: Transaction) throws(StoreError) -> TransactionPlace? {
@@ -344,14 +357,7 @@ extension LMDBStore {
     _ type: T.Type, _ table: Schema, _ key: [UInt8], in transaction: Transaction
   ) throws(StoreError) -> T? {
     guard let bytes = try transaction.get(table, key) else { return nil }
-    do throws(WireError) {
-      return try WireReader.decode(T.self, from: bytes)
-    } catch {
-      // Its checksum is right: these are the bytes that were written, and every node may have them.
-      var fault = table.damage(at: key, in: path, "cannot be decoded (\(error))")
-      fault.kind = .inconsistent
-      throw fault
-    }
+    return try transaction.decode(type, from: bytes, of: table, key)
   }
 }
 
