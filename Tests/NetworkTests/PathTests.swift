@@ -149,6 +149,9 @@ extension NetworkTests {
           for file in wide pasted; do put password_file $file; novation start --check --config novation.toml; done
           """)
       #expect(result.code == 0, result.summary)
+      let unset: Program.Result = home.run(
+        "put password_file ''; setsid -w $user /proc/self/fd/9 start --check --config novation.toml")
+      #expect(unset.code == 1 && unset.error.contains("set identity.password_file"), unset.summary)
     }
   }
 }

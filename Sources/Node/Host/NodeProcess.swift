@@ -87,7 +87,9 @@ public struct NodeProcess: Sendable {
     let loaded = try loadIdentityFile()
     let passwordFile = configuration.identity.passwordFile
     return try loaded.open { () throws(KeyError) in
-      guard let source = SecretSource(passwordFile) else { return try Password.prompt("Password of \(loaded.path): ") }
+      guard let source = SecretSource(passwordFile) else {
+        return try Password.prompt("Password of \(loaded.path): ", otherwise: "set identity.password_file")
+      }
       return try Password.read(from: source.forService(of: configurationPath))
     }
   }

@@ -44,11 +44,13 @@ public enum Password {
     return terminal >= 0
   }
 
-  /// Asks the controlling terminal, without showing what is typed.
-  public static func prompt(_ question: String) throws(KeyError) -> SecretBytes {
+  /// Asks the controlling terminal, without showing what is typed. `otherwise`: what to do if there is none.
+  public static func prompt(_ question: String, otherwise hint: String = "give --password-file") throws(KeyError)
+    -> SecretBytes
+  {
     let terminal = open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC)
     guard terminal >= 0 else {
-      throw KeyError("a password is needed and there is no terminal to ask", hint: "give --password-file")
+      throw KeyError("a password is needed and there is no terminal to ask", hint: hint)
     }
     defer { close(terminal) }
     say(question, to: terminal)
