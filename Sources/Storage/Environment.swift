@@ -38,8 +38,8 @@ final class Environment: @unchecked Sendable {
     guard code == 0, let created else { throw Self.failure("open", path, code) }
     handle = created
     self.path = path
-    self.maximumMapSize = max(mapSize, maximumMapSize)
-    self.mapSize = mapSize
+    self.maximumMapSize = maximumMapSize
+    self.mapSize = min(mapSize, maximumMapSize)
     lock = .allocate(capacity: 1)
     var attributes = pthread_rwlockattr_t()
     pthread_rwlockattr_init(&attributes)
@@ -247,7 +247,8 @@ final class Environment: @unchecked Sendable {
     guard mapSize < maximumMapSize else {
       throw StoreError(
         .full, "\(path) has reached its configured maximum of \(maximumMapSize >> 20) MiB.",
-        advice: "Raise the maximum size of the ledger, or let the node forget old blocks.")
+        advice: "Raise or remove ledger.map_size, or keep less: ledger.history = \"pruned\" with keep_age or keep_size."
+      )
     }
     let size = min(maximumMapSize, mapSize.saturatingDouble)
     let code = mdb_env_set_mapsize(handle, size)

@@ -34,7 +34,7 @@ public final class LMDBStore: LedgerStore {
   ///     something to forget: it takes a read of one page for each block.
   public init(
     path directory: String, chain: Digest, opening: Opening = .either, mapSize: Int = 1 << 30,
-    maximumMapSize: Int = 1 << 40, isToBePruned: Bool = false
+    maximumMapSize: Int = 16 << 40, isToBePruned: Bool = false
   ) throws(StoreError) {
     path = directory + "/" + Self.fileName
     self.chain = chain

@@ -52,6 +52,14 @@ extension FuzzTarget {
 
   private static let words: [FuzzTarget] = [
     roundTrip("byte-size", ["64GiB", "1000B"], read: ByteSize.parse, write: ByteSize.format),
+    FuzzTarget(
+      "growth-meter", seeds: { [GrowthMeter(time: 1).wireBytes] },
+      run: { bytes in
+        guard var meter = try? WireReader.decode(GrowthMeter.self, from: bytes) else { return }
+        precondition(meter.wireBytes == bytes, "a meter changes when it is written again")
+        meter.add(bytes: 4096, blocks: 1, through: Duration64.day)
+        precondition(meter.bytesPerDay?.isFinite != false && meter.bytesPerBlock.isFinite, "a rate is no number")
+      }),
     roundTrip("time-span", ["250us", "1.5s", "7d"], read: TimeSpan.parse, write: TimeSpan.format),
     roundTrip(
       "peer-address", ["2@10.0.0.3:7470", "1@[fd00::1]:1", "\(Sample.account)@validator.example:7470"],

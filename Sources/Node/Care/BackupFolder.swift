@@ -78,19 +78,29 @@ public struct BackupFolder {
     let known = isFull ? (parts: [], reason: nil) : past(from: oldest, to: first)
     var parts = known.parts
     // Reading the history again may have taken hours, in which a pruned node has forgotten more.
-    let next = try parts.last.map { $0.lastHeight + 1 } ?? source.firstHeight() ?? first
-    if next < first {
-      let file = history + "/" + name
-      let part = try HistoryFile.write(next...first - 1, of: source, to: file) { height in
-        progress("copying blocks: \(height - next + 1) of \(first - next)")
+    var next = try parts.last.map { $0.lastHeight + 1 } ?? source.firstHeight() ?? first
+    var reason: String? = known.reason
+    var lead: Height = 0
+    while next < first {
+      do throws(StoreError) {
+        let part = try HistoryFile.write(next...first - 1, of: source, to: history + "/" + name) { height in
+          progress("copying blocks: \(height - next + 1) of \(first - next)")
+        }
+        parts.append(.init(part, file: name))
+        break
+      } catch {
+        guard error.kind == .missing, let oldest = try source.firstHeight(), oldest > next else { throw error }
+        // The node pruned a block before it was copied: begin again, further ahead of the pruning each time.
+        if !parts.isEmpty { reason = "the node has forgotten the blocks after \(next - 1)" }
+        lead = 2 * lead + 16
+        (parts, next) = ([], oldest + lead)
       }
-      parts.append(.init(part, file: name))
     }
     manifest.history = parts
     try Backup.finish(partial, manifest, as: directory)
     let state = FileAccess.size(of: NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName)
     return Added(
-      backup: manifest, path: directory, isFull: known.parts.isEmpty, reason: known.reason,
+      backup: manifest, path: directory, isFull: known.parts.isEmpty || lead > 0, reason: reason,
       newBytes: state + (next < first ? Int64(parts.last?.bytes ?? 0) : 0), removed: [])
   }
 

@@ -21,7 +21,7 @@ public struct PruneReport: Encodable, Sendable {
 }
 
 public enum Prune {
-  /// Keeps the newest `keep` blocks, or as many as the configuration says. With `isCompact` the file is written anew, as
+  /// Keeps the newest `keep` blocks, or what the configuration's retention limits allow. With `isCompact` the file is written anew, as
   /// small as it can be; otherwise the room is left to new blocks.
   ///
   /// Refuses a node that runs, one that is to keep the full history, and a ledger whose state no quorum signed: that would
@@ -46,6 +46,8 @@ public enum Prune {
     }
     let ledger = node.configuration.node.home + "/ledger"
     let database = NodeHome.databasePath(ledger: ledger)
+    // Compacting only reads the present file, and is how one gets below a smaller limit.
+    if !isCompact { try node.checkMapSize(ledger: ledger) }
     let store =
       try isTrial
       ? LMDBStore(atRest: database, chain: node.genesis.chain)
@@ -57,7 +59,8 @@ public enum Prune {
     guard let head = try store.head()?.height, let oldest = try store.firstHeight() else { return PruneReport() }
     // The block of the newest certificate proves the state to others.
     let certified = try store.latestCertificate()?.height ?? head
-    let first = max(oldest, min(certified, head.subtracting(keep ?? UInt64(settings.keepBlocks)).map { $0 + 1 } ?? 0))
+    let policy: RetentionPolicy = keep.map { RetentionPolicy(blocks: $0) } ?? RetentionPolicy(settings)
+    let first = max(oldest, min(certified, try firstKept(by: policy, in: store, progress)))
     var report = PruneReport()
     report.forgotten = first - oldest
     report.kept = head - first + 1
@@ -80,6 +83,23 @@ public enum Prune {
     try compact(store, from: first, beside: database, progress)
     report.bytesAfter = FileAccess.size(of: store.path)
     return report
+  }
+
+  private static func firstKept(
+    by policy: RetentionPolicy, in store: LMDBStore, _ progress: (String) -> Void
+  ) throws -> Height {
+    guard let head = try store.head(), let oldest = try store.firstHeight() else { return 0 }
+    var first: Height = policy.blocks.flatMap { (head.height + 1).subtracting($0) } ?? 0
+    if let age = policy.age {
+      let since: Timestamp = head.timestamp.subtracting(age) ?? .min
+      first = max(first, try store.firstHeight(since: since, in: oldest..<head.height + 1))
+    }
+    if let share = policy.fittingShare(of: try store.footprint()), share < 1 {
+      progress("measuring \(head.height - oldest + 1) blocks")
+      let all: Int = try store.oldestBlocks(upTo: .max, below: .max).bytes
+      first = max(first, try store.oldestBlocks(upTo: Int(Double(all) * (1 - share)), below: .max).end)
+    }
+    return min(first, RetentionPolicy.protectedHeight(head: head.height))
   }
 
   /// Copies what stays, verifies the copy, and puts it in the place of the file.

@@ -48,6 +48,7 @@ extension Backup {
         try join(past, source, into: fresh, progress)
         try examineJoined(fresh, found, node, progress)
       }
+      try node.checkMapSize(ledger: fresh)
     } catch {
       remove(fresh)
       throw error

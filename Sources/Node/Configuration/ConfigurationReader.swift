@@ -81,6 +81,10 @@ private struct ConfigurationReader {
       return set(place, value.string.flatMap(ByteSize.parse), range)
     case .duration(let place, let range):
       return set(place, value.string.flatMap(TimeSpan.parse), range)
+    case .optionalSize(let place, let range):
+      return set(optional: place, value.string, ByteSize.parse, range)
+    case .optionalDuration(let place, let range):
+      return set(optional: place, value.string, TimeSpan.parse, range)
     case .peers(let place, let limit):
       guard let list = value.array, list.count <= limit else { return false }
       let peers = list.map { $0.string.flatMap(Peer.init) }
@@ -111,6 +115,13 @@ private struct ConfigurationReader {
     guard let value, range.contains(value) else { return false }
     configuration[keyPath: place] = value
     return true
+  }
+
+  private mutating func set(
+    optional place: Setting.Place<Int64?>, _ text: String?, _ parse: (String) -> Int64?, _ range: ClosedRange<Int64>
+  ) -> Bool {
+    configuration[keyPath: place] = text.flatMap(parse)
+    return configuration[keyPath: place].map { range.contains($0) } ?? (text == "")
   }
 
   /// The entry of a list that is wrong, or the value itself.
@@ -164,6 +175,16 @@ private struct ConfigurationReader {
     }
     if configuration.limits.peerQueue < configuration.limits.peerMessage {
       refuse(["limits", "peer_queue"], "expected at least peer_message")
+    }
+    let ledger: NodeConfiguration.Ledger = configuration.ledger
+    for (key, value) in [("keep_age", ledger.keepAge), ("keep_size", ledger.keepSize)]
+    where value != nil && ledger.history == .full {
+      refuse(["ledger", key], "has no effect with history = \"full\": set history = \"pruned\", or remove this key")
+    }
+    if let size = ledger.keepSize, size > ledger.mapSize {
+      refuse(
+        ["ledger", "keep_size"],
+        "expected at most map_size (\"\(ByteSize.format(ledger.mapSize))\"), found \"\(ByteSize.format(size))\"")
     }
   }
 }

@@ -16,7 +16,8 @@ extension NodeConfiguration {
       for setting in Setting.all where setting.section == section.name {
         text += "\n"
         for line in setting.documentation { text += "# \(line)\n" }
-        text += "# Accepted: \(setting.kind.accepted).\n\(setting.name) = \(literal(setting.kind))\n"
+        let mark: String = isUnset(setting.kind) ? "# " : ""
+        text += "# Accepted: \(setting.kind.accepted).\n\(mark)\(setting.name) = \(literal(setting.kind))\n"
       }
     }
     return text
@@ -27,6 +28,14 @@ extension NodeConfiguration {
     Setting.all.filter { literal($0.kind) != other.literal($0.kind) }.map(\.path)
   }
 
+  /// Such a key is written as a comment, so that a release that does not know it still reads the file.
+  private func isUnset(_ kind: Setting.Kind) -> Bool {
+    switch kind {
+    case .optionalSize(let place, _), .optionalDuration(let place, _): self[keyPath: place] == nil
+    default: false
+    }
+  }
+
   /// The value as TOML.
   private func literal(_ kind: Setting.Kind) -> String {
     switch kind {
@@ -35,6 +44,8 @@ extension NodeConfiguration {
     case .integer(let place, _): String(self[keyPath: place])
     case .size(let place, _): quoted(ByteSize.format(self[keyPath: place]))
     case .duration(let place, _): quoted(TimeSpan.format(self[keyPath: place]))
+    case .optionalSize(let place, _): quoted(self[keyPath: place].map(ByteSize.format) ?? "")
+    case .optionalDuration(let place, _): quoted(self[keyPath: place].map(TimeSpan.format) ?? "")
     case .peers(let place, _): "[" + self[keyPath: place].map { quoted($0.description) }.joined(separator: ", ") + "]"
     }
   }

@@ -24,6 +24,9 @@ struct Setting {
     case integer(Place<Int64>, ClosedRange<Int64>)
     case size(Place<Int64>, ClosedRange<Int64>)
     case duration(Place<Int64>, ClosedRange<Int64>)
+    /// Unset by default, or by "".
+    case optionalSize(Place<Int64?>, ClosedRange<Int64>)
+    case optionalDuration(Place<Int64?>, ClosedRange<Int64>)
     case peers(Place<[Peer]>, limit: Int)
   }
 }
@@ -54,6 +57,10 @@ extension Setting.Kind {
       "a size from \"\(ByteSize.format(range.lowerBound))\" to \"\(ByteSize.format(range.upperBound))\""
     case .duration(_, let range):
       "a duration from \"\(TimeSpan.format(range.lowerBound))\" to \"\(TimeSpan.format(range.upperBound))\""
+    case .optionalSize(_, let range):
+      "a size from \"\(ByteSize.format(range.lowerBound))\" to \"\(ByteSize.format(range.upperBound))\", or \"\" for none"
+    case .optionalDuration(_, let range):
+      "a duration from \"\(TimeSpan.format(range.lowerBound))\" to \"\(TimeSpan.format(range.upperBound))\", or \"\" for none"
     case .peers(_, let limit): "a list of at most \(limit) \"INDEX@host:port\" or \"PUBLICKEY@host:port\""
     }
   }
@@ -141,12 +148,20 @@ extension Setting {
         "consensus", "maximum_delay", .duration(\.consensus.maximumDelay, 10_000_000...60 * second),
         "and never rises above this."),
       setting(
-        "ledger", "map_size", .size(\.ledger.mapSize, 16 << 20...16 << 40),
-        "Address space of the database; it grows by itself up to this. Not reserved on disk."),
+        "ledger", "map_size", .size(\.ledger.mapSize, 16 << 20...NodeConfiguration.Ledger.mapSizeMax),
+        "The node stops when the ledger's file reaches this size or the disk is nearly full. Not reserved on disk."),
       setting(
-        "ledger", "history", .choice(\.ledger.history), "Keep all blocks, or only the newest `keep_blocks`."),
+        "ledger", "history", .choice(\.ledger.history),
+        "Keep all blocks, or only as many as the tightest of `keep_blocks`, `keep_age` and `keep_size` allows."),
       setting(
-        "ledger", "keep_blocks", .integer(\.ledger.keepBlocks, 100...1 << 40), "Blocks kept by a pruned history."),
+        "ledger", "keep_blocks", .integer(\.ledger.keepBlocks, 100...1 << 40),
+        "Blocks kept by a pruned history. The default, 1000000, does not apply once `keep_age` or `keep_size` is set."),
+      setting(
+        "ledger", "keep_age", .optionalDuration(\.ledger.keepAge, second...3650 * Duration64.day),
+        "A pruned history drops blocks older than this, such as \"30d\"."),
+      setting(
+        "ledger", "keep_size", .optionalSize(\.ledger.keepSize, 16 << 20...NodeConfiguration.Ledger.mapSizeMax),
+        "A pruned history drops old blocks so that the ledger's file stays within this, such as \"20GiB\"."),
       setting(
         "ledger", "on_damage", .choice(\.ledger.onDamage),
         "A ledger that is found damaged at the start: put aside and fetched from the peers, or \"stop\"."),

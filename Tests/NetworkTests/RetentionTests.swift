@@ -1,0 +1,72 @@
+// Limits of the ledger, retention and the days left, as an operator meets them.
+
+import Foundation
+import Glibc
+import Testing
+
+extension NetworkTests {
+  @Suite(.serialized, .devnet) struct RetentionTests {
+    private let devnet: Devnet
+    init() throws { devnet = try Devnet.current() }
+
+    private func configuration(_ node: Int) -> String { devnet.home(node) + "/novation.toml" }
+
+    private func setMapSize(_ size: String, of node: Int) throws {
+      let text: String = try String(contentsOfFile: configuration(node), encoding: .utf8)
+      try devnet.configure(
+        node, String(try #require(text.firstMatch(of: /map_size = ".*"/)).0), "map_size = \"\(size)\"")
+    }
+
+    private func gauge(_ name: String, of node: Int) throws -> Double? {
+      try Exposition(devnet.api(node).get("/metrics").body).value(name)
+    }
+
+    private func growthFinding(of node: Int) -> JSON? {
+      devnet.run(["doctor", "--config", configuration(node), "--json"]).json["findings"].list.first {
+        $0["check"].text == "growth"
+      }
+    }
+
+    @Test func aSmallMapIsHonouredAndWarnedOf() throws {
+      #expect(Moment.wait(20) { devnet.api(2).status["ledger"]["growthBytesPerDay"].integer > 0 })
+      #expect(devnet.api(2).status["ledger"]["limitedBy"].text == "disk")
+      #expect(devnet.signal(SIGTERM, 2))
+      try setMapSize("48MiB", of: 2)
+      #expect(growthFinding(of: 2)?["state"].text == "warning")
+      try #require(devnet.restart(2).code == 0, devnet.logs())
+      #expect(try gauge("novation_ledger_map_max_bytes", of: 2) == Double(48 << 20))
+      #expect(try gauge("novation_ledger_days_left", of: 2) ?? .infinity < 14)
+      let status: String = devnet.run(["status", "--socket", devnet.socket(2)]).output
+      #expect(status.contains("warning:") && status.contains("left until ledger.map_size (48MiB)"), "\(status)")
+    }
+
+    @Test func aLimitBelowTheFileIsRefused() throws {
+      #expect(devnet.signal(SIGTERM, 1))
+      try #require(truncate(devnet.home(1) + "/ledger/state/ledger.mdb", 40 << 20) == 0)
+      try setMapSize("32MiB", of: 1)
+      let checked: Program.Result = devnet.run(["start", "--check", "--config", configuration(1)])
+      #expect(checked.code != 0 && checked.summary.description.contains("less than the 40.0 MiB"), checked.summary)
+      try setMapSize("1TiB", of: 1)
+      #expect(devnet.restart(1).code == 0, devnet.logs())
+    }
+
+    @Test func retentionByAgeStopsTheGrowth() throws {
+      let load: Load = Load(
+        devnet, clients: [("alice", 0), ("bob", 0)], instrument: try devnet.future().name,
+        price: try devnet.future().low)
+      #expect(Moment.wait(90) { devnet.api(3).status["storedHeight"].integer > 150 }, devnet.logs())
+      _ = load.stop()
+      #expect(devnet.signal(SIGTERM, 3))
+      try devnet.configure(3, "history = \"full\"", "history = \"pruned\"\nkeep_age = \"1s\"")
+      let trial: Program.Result = devnet.run(["prune", "--config", configuration(3), "--dry-run", "--json"])
+      #expect(trial.json["forgotten"].integer > 0 && trial.json["kept"].integer >= 100, trial.summary)
+      try #require(devnet.restart(3).code == 0, devnet.logs())
+      #expect(Moment.wait(20) { devnet.api(3).get("/v1/blocks/30").status == 404 }, devnet.logs())
+      #expect(devnet.api(0).get("/v1/blocks/30").status == 200)
+      #expect(devnet.run(["status", "--socket", devnet.socket(3)]).output.contains("not growing"))
+      #expect(try gauge("novation_ledger_days_left", of: 3) == .infinity)
+      #expect(growthFinding(of: 3)?["detail"].text.contains("not growing") == true)
+      #expect(devnet.advances([3]) && devnet.agrees(), devnet.logs())
+    }
+  }
+}

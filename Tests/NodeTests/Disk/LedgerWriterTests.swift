@@ -1,0 +1,70 @@
+// Retention on a real LMDB file.
+
+import Foundation
+import Ledger
+import Node
+import Primitives
+import Sodium
+import Storage
+import Testing
+
+@Suite final class LedgerWriterTests {
+  private let directory: String = NSTemporaryDirectory() + "novation-writer-" + UUID().uuidString
+  private var height: Height = 0
+
+  deinit { try? FileManager.default.removeItem(atPath: directory) }
+
+  private func open(limit: Int = 1 << 30) throws -> LMDBStore {
+    try LMDBStore(path: directory, chain: .zero, maximumMapSize: limit)
+  }
+
+  private func hash(_ name: String) -> Digest { Blake2b.hash(domain: "test", Array(name.utf8)) }
+
+  /// Ten blocks a second of block time, five to a commit.
+  private func write(
+    _ writer: LedgerWriter, commits: Int, transactions: Int, holds: LedgerWriter.Holds = LedgerWriter.Holds()
+  ) throws {
+    for _ in 0..<commits {
+      let blocks: [StoredBlock] = (height..<height + 5).map { height in
+        let bytes: [UInt8] = (0..<(transactions + Int(height % 7)) * 10).flatMap { hash("\(height) \($0)").bytes }
+        return StoredBlock(
+          height: height, hash: hash("\(height)"), timestamp: Timestamp(height) * Duration64.second / 10,
+          stateRoot: .zero, proposal: [1], batches: [bytes], certificates: [2],
+          transactions: (0..<transactions).map { hash("\(height)/\($0)") },
+          receipts: [[UInt8]](repeating: [3], count: transactions))
+      }
+      try writer.commit(LedgerCommit(blocks: blocks), holds: holds)
+      height += 5
+    }
+  }
+
+  @Test func theFileStaysWithinKeepSizeWhileTheLoadChanges() throws {
+    let store: LMDBStore = try open()
+    let writer: LedgerWriter = LedgerWriter(store: store, policy: RetentionPolicy(bytes: 16 << 20))
+    for transactions in [1, 100, 5, 150, 30] { try write(writer, commits: 80, transactions: transactions) }
+    #expect(try store.usage().used <= 16 << 20)
+    #expect(try store.footprint().history > 5 << 20)
+  }
+
+  @Test func ageStopsAtALeaseAndCatchesUpInSteps() throws {
+    let store: LMDBStore = try open()
+    let writer: LedgerWriter = LedgerWriter(store: store, policy: RetentionPolicy(age: 20 * Duration64.second))
+    try write(writer, commits: 120, transactions: 20, holds: LedgerWriter.Holds(leased: 7))
+    #expect(try store.firstHeight() == 7)
+    try write(writer, commits: 3, transactions: 20)
+    #expect((8...100).contains(try #require(try store.firstHeight())))
+    try write(writer, commits: 60, transactions: 20)
+    #expect((200...215).contains(height - (try #require(try store.firstHeight()))))
+  }
+
+  @Test func aSmallMapIsHonouredAndRetentionRevivesAFullOne() throws {
+    let store: LMDBStore = try open(limit: 16 << 20)
+    let error: StoreError? = #expect(throws: StoreError.self) {
+      try self.write(LedgerWriter(store: store, policy: RetentionPolicy()), commits: 400, transactions: 40)
+    }
+    #expect(error?.kind == .full)
+    #expect(try store.firstHeight() == 0 && store.usage().used <= 16 << 20)
+    try write(LedgerWriter(store: store, policy: RetentionPolicy(bytes: 16 << 20)), commits: 50, transactions: 40)
+    #expect(try store.head()?.height == height - 1)
+  }
+}
