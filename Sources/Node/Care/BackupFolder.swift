@@ -92,6 +92,7 @@ public struct BackupFolder {
         guard error.kind == .missing, let oldest = try source.firstHeight(), oldest > next else { throw error }
         // The node pruned a block before it was copied: begin again, further ahead of the pruning each time.
         if !parts.isEmpty { reason = "the node has forgotten the blocks after \(next - 1)" }
+        unlink(history + "/" + name)
         lead = 2 * lead + 16
         (parts, next) = ([], oldest + lead)
       }
