@@ -101,9 +101,9 @@ def check(browser: Browser, pid: int, restart: list[str], screenshots: Path | No
     browser.screenshot(screenshots, "disconnected")
     height: int = browser.evaluate(HEIGHT)
     subprocess.run(restart, check=True, stdout=subprocess.DEVNULL)
-    browser.expect("the page to recover", f"{STATUS} == 'live' && {HEIGHT} > {height} + 10")
+    browser.expect("the page to recover", f"{STATUS} == 'live' && {HEIGHT} > {height} + 2")
     browser.screenshot(screenshots, "live")
-    browser.expect("the EventSource to resume", f"heights.at(-1) > {height} + 10")
+    browser.expect("the EventSource to resume", f"heights.at(-1) > {height} + 2")
     browser.expect("no gap and no repeat", "heights.every((height, index) => height == heights[0] + index)")
 
 

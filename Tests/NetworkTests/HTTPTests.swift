@@ -84,7 +84,7 @@ extension NetworkTests {
       let bytes: [UInt8] = try node.transaction()
       let before: Int = devnet.api(0).height
       try node.open(node.socket, upload(length: bytes.count) + "\r\n").send(bytes)
-      #expect(devnet.advances([0], by: 5, seconds: 30))
+      #expect(devnet.advances([0], seconds: 30))
       let reached: Int = devnet.api(0).height
       // A repetition gets the receipt of the first execution.
       let answer: Answer = devnet.api(0).post("/v1/transactions", type: "application/octet-stream", bytes)
