@@ -1,3 +1,4 @@
+#include <malloc.h>
 #include <nss.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -11,4 +12,9 @@ static inline int linux_set_dumpable(int is_dumpable) {
 /// close_range(2) with CLOSE_RANGE_CLOEXEC: nothing from this descriptor on is handed to programs that are started.
 static inline long linux_close_on_exec(unsigned int first) {
   return syscall(SYS_close_range, first, ~0U, 4U);
+}
+
+/// malloc_trim(3), which Swift's Glibc module lacks: returns the free pages of all heaps to the system.
+static inline void linux_trim_heaps(void) {
+  malloc_trim(0);
 }

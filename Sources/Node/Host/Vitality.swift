@@ -82,6 +82,7 @@ struct Heartbeat: Service {
       let interval = min((notifier.watchdogMicroseconds ?? .max) / 3, 2_000_000)
       var saidAt = Clock.monotonic
       var shareLog: ShareLog = ShareLog()
+      var trimmer: HeapTrimmer = HeapTrimmer()
       while !Task.isCancelled {
         if !isReadySent { isReadySent = notifier.send(ready, isRepeated: true) }
         if let report = try? await host.readSpeculative({ [host] in ShareReport($0, host) }) {
@@ -94,6 +95,7 @@ struct Heartbeat: Service {
             log.info("\(vitality.line)")
           }
         }
+        trimmer.trimIfDue()
         do { try await Task.sleep(for: .microseconds(interval)) } catch { return }
       }
     }
