@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo test test-upgrade test-systemd campaign bench package format lint install clean
+.PHONY: help build demo test test-upgrade test-systemd soak campaign bench package format lint install clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 14
@@ -20,6 +20,9 @@ test-upgrade: ## upgrade a network of the released executable to this one and to
 test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, four hosts (root)
 	@deploy/test-systemd.sh
 	@deploy/test-hosts.sh
+
+soak: ## four validators with retention under load for 30 minutes, with a kill, a pause or a lost disk every minute
+	@deploy/soak.sh
 
 campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/campaign.sh)
 	@deploy/campaign.sh

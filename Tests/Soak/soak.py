@@ -1,0 +1,232 @@
+"""Runs four validators with retention under load, with one fault after another, and judges the run.
+
+deploy/soak.sh builds the executable and calls this; docs/TESTING.md lists what it checks.
+"""
+
+import argparse
+import contextlib
+import math
+import random
+import secrets
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+from audit import Audit
+from cluster import Cluster
+from faults import Fault, Injector, schedule
+from flatness import judge_flatness
+from judges import Verdict, longest_gap, table
+from load import Load
+from monitors import CertificateWatch, UsageSampler
+from network import Failure, Program, say, wait
+
+CERTIFICATE_PAUSE_LIMIT = 5.0
+# S3 of docs/PROTOCOL.md allows 40 s of executing blocks and 20 s to agree on a state; a share repair follows.
+RECOVERY_LIMIT = 90.0
+
+
+class Soak:
+    """A running soak. Creating one starts the load and the monitors on a cluster that is ready."""
+
+    def __init__(self, options: argparse.Namespace, cluster: Cluster, scratch: Path) -> None:
+        self.options, self.cluster = options, cluster
+        self.seconds: float = options.minutes * 60
+        self.injector = Injector(cluster, scratch / "backups", self.check)
+        self.group_key = cluster.survivor.status()["groupKey"]
+        self.recoveries: list[float] = []
+        self.audit = Audit(cluster.validators)
+        self.load = Load(cluster, self.audit.add)
+        self.certificates = CertificateWatch(cluster.validators)
+        self.began = time.monotonic()
+        self.sampler = UsageSampler(cluster.validators, self.began, scratch / "usage.csv")
+        self.load.start(options.rate, random.Random(f"load {options.seed}"))
+
+    def check(self) -> None:
+        self.cluster.check_running()
+        for part in (self.load, self.audit, self.certificates, self.sampler):
+            part.threads.check()
+
+    def elapsed(self) -> float:
+        return time.monotonic() - self.began
+
+    def sleep_until(self, seconds: float) -> None:
+        while (left := seconds - self.elapsed()) > 0:
+            self.check()
+            time.sleep(min(left, 0.5))
+
+    def run(self) -> None:
+        """One fault in each interval. One that is due before the last has ended waits for it."""
+        interval = self.options.interval
+        for validator in self.cluster.validators:
+            self.injector.back_up(validator)
+        faults = schedule(self.cluster, random.Random(f"faults {self.options.seed}"), interval)
+        count = math.floor(self.seconds / interval)
+        for number in range(count):
+            self.sleep_until((number + 0.25) * interval)
+            if self.elapsed() >= self.seconds:
+                break
+            self.inject(next(faults), f"{number + 1}/{count}")
+        self.sleep_until(self.seconds)
+
+    def inject(self, fault: Fault, label: str) -> None:
+        began = time.monotonic()
+        what = f"fault {label}: {fault.victim.name} {fault.kind.value} ({fault.outage:.0f} s)"
+        try:
+            self.recoveries.append(self.injector.inject(fault))
+        except Failure as failure:
+            raise Failure(f"{what}: {failure}") from None
+        pause = longest_gap(self.certificates.arrivals, began, time.monotonic()).length
+        used = self.sampler.usage[self.cluster.survivor.name]
+        say(
+            f"{what}; back in {self.recoveries[-1]:.1f} s, certificate pause {pause:.1f} s, "
+            f"height {self.certificates.height}; {self.cluster.survivor.name} has {used.memory[-1].value:.1f} MiB, "
+            f"{used.descriptors[-1].value:.0f} descriptors, {used.disk[-1].value:.0f} MiB on disk"
+        )
+
+    def judge_run(self) -> list[Verdict]:
+        """What was measured so far, also of a run that broke off."""
+        seconds = self.elapsed()
+        pause = longest_gap(self.certificates.arrivals, self.began, self.began + seconds)
+        alarms = self.cluster.alarming_log_lines()
+        for line in alarms[:10]:
+            say(line)
+        return [
+            Verdict("faults", len(self.recoveries), None),
+            Verdict("slowest recovery", max(self.recoveries, default=None), RECOVERY_LIMIT, "s"),
+            Verdict("longest pause of certificates", pause.length, CERTIFICATE_PAUSE_LIMIT, "s"),
+            Verdict("errors and accusations in the logs", len(alarms), 0),
+            *judge_flatness(self.sampler.usage, self.cluster.survivor.name, seconds, self.options.keep_seconds),
+        ]
+
+    def judge_end_state(self) -> list[Verdict]:
+        """Ends the load, and compares every validator with the clients' books and with the others."""
+        say("waiting for the last receipts, then comparing the validators")
+        load, audit, validators = self.load, self.audit, self.cluster.validators
+        load.threads.stop()
+
+        def is_audited() -> bool:
+            self.check()
+            return audit.pending == 0
+
+        wait("every validator to store every acknowledged block", is_audited, pause=0.5)
+        books = {validator.name: load.read_books(validator) for validator in validators}
+        wrong = {name: found for name, found in books.items() if found != load.expected}
+        if wrong:
+            say(f"the clients expect {load.expected}, but found {wrong}")
+        height = max(validator.height() for validator in validators)
+        roots = {validator.root(height) for validator in validators}
+        statuses = [validator.status() for validator in validators]
+        # A state sync restarts a node within its process.
+        has_survived = self.cluster.survivor.status()["uptimeSeconds"] >= self.seconds
+        return [
+            Verdict("transactions executed", load.executed, None),
+            Verdict("trades", statuses[0]["totals"]["trades"], None),
+            # Orders are rejected while prices are stale. Many rejections would mean that the load tested little.
+            Verdict("transactions rejected", load.rejected, load.executed // 20),
+            Verdict("slowest receipt, with retries", load.slowest, None, "s"),
+            Verdict("receipts confirmed, on all validators together", sum(audit.confirmed.values()), None),
+            Verdict("receipts skipped by a state sync", sum(audit.skipped.values()), None),
+            Verdict("receipts lost or changed", len(audit.lost), 0),
+            Verdict("validators whose balances or positions do not add up", len(wrong), 0),
+            Verdict(f"diverging state roots at height {height}", len(roots) - 1, 0),
+            Verdict("validators with another group key", sum(s["groupKey"] != self.group_key for s in statuses), 0),
+            Verdict("validators that lost their seat", sum(s["role"] != "validator" for s in statuses), 0),
+            Verdict(f"restarts of {self.cluster.survivor.name}", int(not has_survived), 0),
+        ]
+
+
+def start(cluster: Cluster, options: argparse.Namespace) -> None:
+    retention = (
+        {"keep_blocks": options.keep_blocks} if options.keep_blocks else {"keep_age": f"{options.keep_seconds}s"}
+    )
+    for validator in cluster.validators:
+        validator.set_ledger_options({"history": "pruned", **retention})
+        validator.start()
+
+    def is_ready() -> bool:
+        cluster.check_running()
+        has_prices = cluster.survivor.get("/v1/instruments").get("instruments", [{}])[-1].get("markPrice")
+        return bool(has_prices) and all(validator.is_ready() for validator in cluster.validators)
+
+    wait("the validators to be ready", is_ready, pause=0.5)
+    for validator in cluster.validators:
+        validator.healthy_since = time.monotonic()
+    say(f"four validators run with {retention}; {cluster.survivor.name} is never restarted")
+
+
+def run(options: argparse.Namespace, scratch: Path, verdicts: list[Verdict]) -> None:
+    """Adds to `verdicts` what it could measure, even if it then raises."""
+    with contextlib.ExitStack() as cleanup:
+        cluster = Cluster(Program(options.executable, scratch), scratch / "net", options.seed)
+        cleanup.callback(cluster.kill)
+        start(cluster, options)
+        soak = Soak(options, cluster, scratch)
+        try:
+            soak.run()
+        finally:
+            verdicts += soak.judge_run()
+        verdicts += soak.judge_end_state()
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="deploy/soak.sh", description=__doc__.splitlines()[0])
+    add = parser.add_argument
+    add("--executable", type=Path, default=Path(".build/novation"), help="default: build this checkout")
+    add("--minutes", type=float, default=30, help="length of the run (default: 30)")
+    add("--interval", type=float, default=60, help="seconds from one fault to the next (default: 60)")
+    add("--rate", type=float, default=40, help="transactions a second (default: 40)")
+    add("--seed", type=int, default=secrets.randbelow(10**6), help="of faults, load and prices (default: random)")
+    add("--keep-seconds", type=int, default=300, help="the validators' ledger.keep_age (default: 300)")
+    add("--keep-blocks", type=int, help="retain this many blocks instead; they should cover --keep-seconds")
+    add("--keep-files", action="store_true", help="keep logs, ledgers and samples of a run that passes, too")
+    options = parser.parse_args()
+    for name, least, most in [
+        ("minutes", 1, 10_000),
+        ("interval", 10, options.minutes * 60),
+        ("rate", 1, 1000),
+        ("seed", 0, 2**63),
+        ("keep_seconds", 60, 86_400),
+    ]:
+        if not least <= (value := getattr(options, name)) <= most:
+            parser.error(f"--{name.replace('_', '-')} is {value:g}, but must be from {least:g} to {most:g}")
+    if shutil.which(options.executable.resolve()) is None:
+        parser.error(f"{options.executable} is not an executable")
+    return options
+
+
+def main() -> int:
+    options = parse_options()
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    scratch = Path(tempfile.mkdtemp(prefix="novation-soak-"))
+    say(f"{options.minutes:g} minutes at {options.rate:g} transactions a second, seed {options.seed}, in {scratch}")
+    verdicts: list[Verdict] = []
+    failure = ""
+    try:
+        run(options, scratch, verdicts)
+    except (Failure, subprocess.TimeoutExpired) as error:
+        failure = str(error)
+    except KeyboardInterrupt:
+        failure = "interrupted"
+    if verdicts:
+        print(f"\n{table(verdicts)}\n")
+    if failure or not all(verdict.passed for verdict in verdicts):
+        say(f"FAILED: {failure or 'see the table'}")
+        say(f"logs are in {scratch}/net/node*/log, samples in {scratch}/usage.csv")
+        repeated = sys.argv[1:] if "--seed" in sys.argv else [*sys.argv[1:], "--seed", str(options.seed)]
+        say(f"the same faults again: {shlex.join(['deploy/soak.sh', *repeated])}")
+        return 1
+    if not options.keep_files:
+        shutil.rmtree(scratch)
+    say("passed")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

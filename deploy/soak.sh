@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Four validators with retention under load, with a fault every minute (docs/TESTING.md). `--help` lists the options.
+#
+# Without --executable it builds this checkout. Paths are relative to the repository.
+source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
+python=
+for candidate in python3 /usr/bin/python3 .build/python/bin/python3; do
+  if [ -z "$python" ] && "$candidate" -c 'import sys, nacl; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
+    python=$candidate
+  fi
+done
+[ -n "$python" ] || refuse "needs Python 3.11 or newer with PyNaCl: apt-get install python3-nacl"
+command -v setpriv >/dev/null || refuse "needs setpriv: apt-get install util-linux"
+
+case " $* " in
+  *" --executable"[\ =]* | *" --help "* | *" -h "*) ;;
+  *) deploy/build.sh ;;
+esac
+PYTHONPATH=Tests/Release exec "$python" -B Tests/Soak/soak.py "$@"
