@@ -11,7 +11,7 @@ built="$(swift build "${swift_flags[@]}" --show-bin-path)/novation"
 # The bugs that tests compile in on purpose (Mutant.swift) have one variable.
 if nm "$built" | grep '6MutantO6active' >/dev/null; then refuse "$built was built with NOVATION_MUTANTS"; fi
 stripped=.build/novation.stripped
-strip -o "$stripped" "$built"
+strip --remove-section=.comment -o "$stripped" "$built"
 if LC_ALL=C readelf -d "$stripped" | grep -q 'Dynamic section'; then
   rm -f "$stripped"
   refuse "$built has a dynamic section, so it is not static: check -static-executable in Package.swift"

@@ -25,8 +25,9 @@ pages=$(mktemp -d)
 trap 'rm -rf "$pages"' EXIT
 "$novation" manual --to "$pages"
 for page in "$pages"/*.1; do put 0644 "$page" "/usr/share/man/man1/${page##*/}"; done
+# Completions are sourced, so they need no interpreter line.
 completion() {
-  "$novation" --generate-completion-script "$1" >"$pages/completion"
+  "$novation" --generate-completion-script "$1" | sed '1{/^#!/d}' >"$pages/completion"
   put 0644 "$pages/completion" "$2"
 }
 completion bash /usr/share/bash-completion/completions/novation

@@ -10,7 +10,7 @@ if [ "${1:-}" = --fix ]; then
 fi
 
 swift format lint --strict --parallel --recursive "${swift_paths[@]}"
-scripts=(deploy/*.sh deploy/debian/* .ci/run)
+scripts=(deploy/*.sh deploy/debian/{postinst,prerm,postrm} .ci/run)
 for script in "${scripts[@]}"; do bash -n "$script"; done
 # It does not see what common.sh sets: names that come from there or are for there, calls by "$@",
 # and that a failing `cd` ends a script.

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Builds a Debian package from .build/novation, at .build/novation_VERSION_ARCHITECTURE.deb; needs nothing but dpkg-deb.
-# `make package` builds the executable first. VERSION=1.2.3~test deploy/package.sh gives it another version.
+# Builds a Debian package from .build/novation, at .build/novation_VERSION_ARCHITECTURE.deb.
+# `make package` builds the executable first, and notices.sh reads that build.
+# VERSION=1.2.3~test deploy/package.sh gives it another version.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 novation=.build/novation
@@ -9,16 +10,32 @@ command -v dpkg-deb >/dev/null || refuse "no dpkg-deb: this needs Debian or one 
 version=${VERSION:-$("$novation" --version)}
 architecture=$(dpkg --print-architecture)
 root=.build/package
+maintainer='The Novation authors <maintainers@novation.invalid>'
 # The time of the last change, so that one source gives one package.
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 
+umask 022
 rm -rf "$root"
 DESTDIR="$PWD/$root" deploy/install.sh
-install -D -m 0644 LICENSE "$root/usr/share/doc/novation/copyright"
-gzip -9n <CHANGELOG.md >"$root/usr/share/doc/novation/changelog.gz"
+documents=$root/usr/share/doc/novation
+deploy/notices.sh >"$documents/THIRD-PARTY-NOTICES"
+built_using=$(deploy/notices.sh --built-using)
+{
+  cat deploy/debian/copyright
+  # The headings of the notices, each between two rules.
+  sed -n '/^=\{100\}$/{n;s/^/  /p;n}' "$documents/THIRD-PARTY-NOTICES"
+} >"$documents/copyright"
+gzip -9n <CHANGELOG.md >"$documents/CHANGELOG.md.gz"
+gzip -9n >"$documents/changelog.gz" <<END
+novation ($version) unstable; urgency=medium
+
+  * The changes are listed in CHANGELOG.md.gz.
+
+ -- $maintainer  $(date -Ru -d "@$SOURCE_DATE_EPOCH")
+END
 gzip -9n "$root"/usr/share/man/man1/*.1
-chmod 0644 "$root/usr/share/doc/novation/changelog.gz"
+install -D -m 0644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/novation"
 
 mkdir -p "$root/DEBIAN"
 for script in postinst prerm postrm; do install -m 0755 "deploy/debian/$script" "$root/DEBIAN/$script"; done
@@ -27,10 +44,11 @@ cat >"$root/DEBIAN/control" <<END
 Package: novation
 Version: $version
 Architecture: $architecture
-Maintainer: The Novation authors <maintainers@novation.invalid>
+Maintainer: $maintainer
 Section: net
 Priority: optional
 Installed-Size: $(du -sk --exclude DEBIAN "$root" | cut -f1)
+Built-Using: $built_using
 Recommends: systemd (>= 250)
 Description: decentralised clearing house for options
  One node of a network of validators that matches, margins, clears and settles

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Plays the operator on a real systemd: boots a minimal Debian in a container without a network, installs the package in it
 # and does what docs/OPERATIONS.md says, as written there, with four nodes; then kills, hangs, upgrades under load, backs
-# up, restores, removes and purges. Needs root, debootstrap and systemd-nspawn; a machine that cannot boot a container
-# gets exit code 77, which means skipped. `make test-systemd` builds the package first.
+# up, restores, reloads during a state sync, removes and purges. Needs root, debootstrap and systemd-nspawn; a machine that
+# cannot boot a container gets exit code 77, which means skipped. `make test-systemd` builds the package first.
 #
 #   PREVIOUS=old.deb deploy/test-systemd.sh    upgrades from that package; else from this one under an older version
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -149,18 +149,75 @@ for secret in $(inside sh -c 'cat /etc/novation/*.password') $(inside sh -c "sed
   if inside grep -rqF "$secret" /var/lib/novation /var/lib/novation-backup /run/log /tmp; then refuse "a secret is on disk"; fi
 done
 
+# MARK: novation.service beside the instances
+
+# A second network, whose one validator soon forgets its first blocks; novation.service observes it and so needs a state sync.
+inside bash -euo pipefail >>"$log" 2>&1 <<'END'
+cd /etc/novation
+public() { sed -n 's/.*"publicKey" *: *"\([0-9a-f]*\)".*/\1/p'; }
+key() { novation key new "$1" --unencrypted --keystore /root/keys --json | public; }
+novation genesis create solo.json --name solo --network test --custodian "$(key solo1)" --listing-authority "$(key solo2)"
+identity=$(novation init --service --instance solo --listen 127.0.0.1:7480 --json | public)
+novation genesis add solo.json --validator solo --key "$identity" --address 127.0.0.1:7480
+chgrp novation solo.json && chmod 0640 solo.json
+novation init --service --role observer --listen 127.0.0.1:7481
+sed -i 's/genesis\.json"/solo.json"/' solo.toml novation.toml
+sed -i 's/^history = .*/history = "pruned"/; s/^keep_blocks = .*/keep_blocks = 100/; s/^heartbeat = .*/heartbeat = "100ms"/' solo.toml
+systemctl enable --now --quiet novation@solo
+END
+has_forgotten() { [ "$(inside curl -s -o /dev/null -w '%{http_code}' --unix-socket "$(socket solo)" http://node/v1/blocks/3)" = 404 ]; }
+until_true 120 above solo 100
+until_true 60 has_forgotten
+
+property() { inside systemctl show -p "$1" --value novation; }
+served_twice() { [ "$(inside journalctl -u novation --no-pager -q | grep -c 'node serves')" -ge 2 ]; }
+# The validator is paused until the reloads have begun, so that they cover the whole restart.
+inside systemctl kill -s STOP --kill-who=main novation@solo
+inside systemctl enable --now --quiet novation novation-backup.timer
+main=$(property MainPID)
+inside touch /run/reloading
+inside bash -c 'while [ -e /run/reloading ] && systemctl reload novation; do :; done' >>"$log" 2>&1 &
+reloading=$!
+inside systemctl kill -s CONT --kill-who=main novation@solo
+served_twice_or_ended() { served_twice || [ "$(property MainPID)" != "$main" ]; }
+until_true 60 served_twice_or_ended
+inside rm /run/reloading
+wait "$reloading" || true
+expect "after reloads during a state sync" "$(inside systemctl is-active novation) $(property MainPID)" "active $main"
+say "reloaded throughout the restart after a state sync: the same process serves"
+
+answering() { for node in a b c d solo; do if [ -n "$(height "$node" 2>/dev/null)" ]; then printf '%s ' "$node"; fi; done; }
+for action in restart stop; do
+  inside systemctl "$action" novation
+  expect "instances that answer after systemctl $action novation" "$(answering)" "a b c d solo "
+done
+if inside test -e /run/novation/novation.sock; then refuse "a stopped novation.service left its socket"; fi
+say "novation.service restarted and stopped: the instances keep their sockets"
+
 # MARK: remove and purge
 
+enabled() { inside find /etc/systemd/system /run/systemd/system -type l -name 'novation*' -printf '%f\n' | sort | xargs; }
+inside systemctl enable --runtime --quiet novation-backup@c.timer
+# An operator's own unit, which the package must leave alone.
+printf '[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=multi-user.target\n' |
+  inside tee /etc/systemd/system/novation-feeder.service >/dev/null
+inside systemctl enable --now --quiet novation-feeder
 inside dpkg -r novation >>"$log" 2>&1
+expect "enabled after removal" "$(enabled)" novation-feeder.service
+expect "running after removal" \
+  "$(inside systemctl list-units --plain --no-legend --state=active 'novation*' | cut -d ' ' -f 1 | xargs)" novation-feeder.service
 expect "units after removal" "$(inside systemctl list-units --plain --no-legend 'novation@*' | wc -l)" 0
-expect "keys after removal" "$(inside sh -c 'ls /etc/novation/*.key | wc -l')" 4
+expect "keys after removal" "$(inside sh -c 'ls /etc/novation/*.key | wc -l')" 6
 inside dpkg -P novation >>"$log" 2>&1
-expect "keys after purging" "$(inside sh -c 'ls /etc/novation/*.key | wc -l')" 4
-expect "ledgers after purging" "$(inside sh -c 'ls /var/lib/novation/*/ledger/state/ledger.mdb | wc -l')" 4
+expect "keys after purging" "$(inside sh -c 'ls /etc/novation/*.key | wc -l')" 6
+expect "ledgers after purging" "$(inside sh -c 'ls /var/lib/novation/*/ledger/state/ledger.mdb | wc -l')" 5
+expect "timer stamps after purging" "$(inside find /var/lib/systemd/timers -name '*novation*')" ""
 inside sh -c 'rm -r /etc/novation /var/lib/novation /var/lib/novation-backup'
 inside dpkg -i "$new" >>"$log" 2>&1
+inside systemctl enable --quiet novation@a novation-backup@a.timer
 inside dpkg -P novation >>"$log" 2>&1
-for path in /etc/novation /var/lib/novation /usr/bin/novation; do
+expect "enabled after purging" "$(enabled)" novation-feeder.service
+for path in /etc/novation /var/lib/novation /run/novation /usr/bin/novation; do
   if inside test -e "$path"; then refuse "$path is left after purging"; fi
 done
 say "${bold}passed${plain}"

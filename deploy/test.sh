@@ -16,6 +16,8 @@ if [ $# -gt 0 ]; then
   run "$@"
   exit
 fi
+say "testing the package"
+deploy/test-package.sh || [ $? -eq 77 ]
 # What starts processes or waits for sockets goes by itself, one test after the other: beside the suites that use every
 # core it would wait for a processor and not for the program.
 say "testing the modules"
