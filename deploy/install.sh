@@ -18,7 +18,7 @@ put 0644 systemd/novation.tmpfiles /usr/lib/tmpfiles.d/novation.conf
 samples=(novation.toml genesis.json prometheus.rules.yml grafana.json firewall.nft)
 for sample in "${samples[@]}"; do put 0644 "deploy/$sample" "/usr/share/doc/novation/$sample"; done
 put 0644 README.md /usr/share/doc/novation/README.md
-put 0644 docs/OPERATIONS.md /usr/share/doc/novation/OPERATIONS.md
+for page in OPERATIONS.md FILES.md; do put 0644 "docs/$page" "/usr/share/doc/novation/$page"; done
 
 # The program describes itself.
 pages=$(mktemp -d)
