@@ -24,7 +24,7 @@ struct BlockPacer: Sendable {
   /// When the observations that are waiting become due.
   private(set) var gatherEnd: Instant?
   /// The work that was last found due was not urgent.
-  private var isRoutineDue: Bool = false
+  private var wasRoutine: Bool = false
   /// PACE-2: a request for a proposal is waiting for work or the heartbeat.
   private(set) var isHoldingProposal: Bool = false
 
@@ -38,13 +38,13 @@ struct BlockPacer: Sendable {
     } else {
       gatherEnd = nil
     }
-    isRoutineDue = isDue && work != .urgent
+    if isDue { wasRoutine = work != .urgent }
     return isDue
   }
 
   /// PACE-2: consensus asks the next leader for a proposal before it learns that the last block took all the work. After urgent work
   /// that empty block is welcome, since it finalises a block that missed its own certificate.
-  mutating func proposalRequested() { isHoldingProposal = isRoutineDue }
+  mutating func proposalRequested() { isHoldingProposal = wasRoutine }
 
   /// Whether a held proposal is to be made now.
   mutating func releasesProposal(isDue: Bool) -> Bool {

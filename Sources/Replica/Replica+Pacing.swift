@@ -41,8 +41,9 @@ extension Replica {
   private var isProcedureUnderWay: Bool {
     if sync.isWanted { return true }
     let keys: KeySchedule = system.finalKeys
-    guard keys.settings.isOn else { return false }
-    return keys.active == nil || keys.isKeyInDoubt || certifier.highestCertified + 8 < finalHeight
+    // T10: the windows of the first key are the time that validators have to start.
+    guard keys.active != nil else { return false }
+    return keys.isKeyInDoubt || certifier.highestCertified + 8 < finalHeight
       || clearing.nextValidators != nil || clearing.changes.contains { $0.record.scheduledAt != nil }
   }
 }

@@ -68,11 +68,12 @@ import Wire
     #expect((cluster.nodes[0].finalized.last?.header.timestamp ?? .max) - sent < 20 * Self.millisecond)
   }
 
-  @Test func pace3_theFirstKeyDoesNotWaitForHeartbeats() {
-    // With a validator down, key generation waits for whole windows of blocks.
-    let cluster = Cluster(seed: 2, epochBlocks: 200)
-    cluster.crash(3)
-    #expect(cluster.run(for: 8 * Duration64.second) { cluster.nodes[0].certified > 0 })
+  @Test func pace3_aValidatorChangeDoesNotWaitForHeartbeats() throws {
+    let cluster = SuccessionTests.network()
+    try #require(cluster.groupKey() != nil)
+    #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
+    // It takes two epochs of 80 blocks.
+    #expect(cluster.run(for: 40 * Duration64.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     cluster.run(for: 2 * Duration64.second)
     let height = cluster.heights[0]
     cluster.run(for: 10 * Duration64.second)

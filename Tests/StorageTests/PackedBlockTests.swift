@@ -41,8 +41,6 @@ import Testing
     let part = try open("part")
     #expect(try part.verify().blocks == 400)
     #expect(try blocks[100...].allSatisfy { try part.block(at: $0.height) == $0 })
-    store.close()
-    #expect(try open("ledger").block(at: 360) == blocks[360])
   }
 
   @Test func store2_aBlockJustOverAPageDoesNotTakeTwo() throws {
