@@ -8,7 +8,7 @@ struct BlockPacer: Sendable {
   /// What is waiting for a block.
   enum Work: Equatable, Sendable {
     case none
-    /// Price observations only. `isComplete`: every validator's is there.
+    /// Price observations only. `isComplete`: this node leads and has every validator's. A voter cannot know that.
     case prices(isComplete: Bool)
     /// Nothing, but this node leads and a procedure that counts blocks is under way (PACE-3).
     case progress
@@ -23,13 +23,16 @@ struct BlockPacer: Sendable {
 
   /// When the observations that are waiting become due.
   private(set) var gatherEnd: Instant?
+  /// Gathering begins anew in each view, so that no voter's wait ends long before its leader's.
+  private var gatherView: View = 0
   /// The work that was last found due was not urgent.
   private var wasRoutine: Bool = false
   /// PACE-2: a request for a proposal is waiting for work or the heartbeat.
   private(set) var isHoldingProposal: Bool = false
 
   /// Whether `work` calls for a block now.
-  mutating func isDue(_ work: Work, under rules: ProtocolRules, at now: Instant) -> Bool {
+  mutating func isDue(_ work: Work, in view: View, under rules: ProtocolRules, at now: Instant) -> Bool {
+    if view != gatherView { (gatherView, gatherEnd) = (view, nil) }
     var isDue: Bool = work != .none
     if case .prices(let isComplete) = work, rules.gathersObservations {
       let end: Instant = gatherEnd ?? now.saturatingAdding(Self.gatherTime)

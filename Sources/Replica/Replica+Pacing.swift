@@ -9,7 +9,7 @@ import Threshold
 extension Replica {
   mutating func tellWork(at now: Moment) {
     let waiting: BlockPacer.Work = waitingWork(at: now.monotonic)
-    let isDue: Bool = pacer.isDue(waiting, under: committee.protocolRules, at: now.monotonic)
+    let isDue: Bool = pacer.isDue(waiting, in: consensus.view, under: committee.protocolRules, at: now.monotonic)
     if isDue != workTold {
       workTold = isDue
       stepConsensus(.work(isDue), at: now)
@@ -30,7 +30,7 @@ extension Replica {
     if let wanted = reads.viewWanted, wanted > reached { return .urgent }
     if let cut = parentCut?.cut, lanes.hasWork(beyond: cut) {
       guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else { return .urgent }
-      return .prices(isComplete: count == committee.n)
+      return .prices(isComplete: count == committee.n && consensus.leader == index)
     }
     // PACE-3: only the leader, so that nobody's timer depends on it.
     let isPauseOver: Bool = now - consensus.viewEntryTime >= BlockPacer.progressInterval

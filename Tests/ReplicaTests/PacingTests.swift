@@ -47,6 +47,18 @@ import Wire
     #expect(views[2] == views[0] + 2)
   }
 
+  @Test func pace1_aLeaderThatLacksAnObservationKeepsItsView() throws {
+    let cluster = idle()
+    let view = try #require(cluster.nodes[0].replica?.consensus.view)
+    let leader = Int(try #require(cluster.nodes[0].replica?.consensus.leader))
+    let height = cluster.heights[leader]
+    cluster.isCut = { from, to in from == (leader + 1) % 4 && to == leader }
+    for node in 0..<4 { cluster.submit(observation(cluster, of: node), to: node) }
+    cluster.run(for: 300 * Self.millisecond)
+    let block = cluster.nodes[leader].finalized.first { $0.header.height == height + 1 }
+    #expect(block?.header.view == view && block?.executed.result.outcomes.count == 3)
+  }
+
   @Test func pace1_anOrderDoesNotWaitForPrices() {
     let cluster = idle()
     cluster.submit(observation(cluster, of: 0), to: 0)
