@@ -22,6 +22,7 @@ extension Replica {
   mutating func noteMissingBlocks(at peer: ValidatorIndex) {
     if feed.peer == peer { feed.leave() }
     sync.lacking.insert(peer)
+    catchUp.answered(by: Int(peer))
   }
 
   /// S5: goes on with what an earlier start of this node had fetched.
