@@ -3,6 +3,14 @@
 import Primitives
 import Sodium
 
+/// The chain below `top` is held down to the block `missing`, above `lastFinal`. It saves a lagging validator from walking down
+/// that ever longer chain at every step.
+struct FinalityGap: Sendable {
+  let lastFinal: Digest
+  let top: Digest
+  let missing: (hash: Digest, view: View)
+}
+
 extension Consensus {
   /// Follows the highest known finality as far as blocks are held.
   mutating func advanceFinality(_ now: Moment, _ effects: inout [Effect]) {
@@ -26,7 +34,13 @@ extension Consensus {
     var current = hash
     var currentView = target.view
     while current != lastFinal.hash {
+      if let gap = finalityGap, gap.top == current, gap.lastFinal == lastFinal.hash,
+        held(gap.missing.hash)?.$proposal == nil
+      {
+        (current, currentView) = gap.missing
+      }
       guard let block = held(current), let header = block.header?.header, block.$proposal != nil else {
+        finalityGap = FinalityGap(lastFinal: lastFinal.hash, top: hash, missing: (current, currentView))
         return want(current, currentView)
       }
       // A final block that does not descend from the last one: more than f validators are Byzantine.
@@ -92,7 +106,7 @@ extension Consensus {
       if block.isFinal { note(root: root, at: height) }
       if let proof = block.stateProof { checkRoot(root, against: proof, height, &effects) }
     }
-    markDirty(from: view)
+    markDirty(awaitingRootFrom: view)
   }
 
   /// A validator whose root differs from Q others' stops voting and says so.

@@ -52,6 +52,8 @@ public struct Consensus: Sendable {
   /// Known to be final, but with blocks missing below it.
   @Boxed var finalTarget: Certificate?
   @Boxed var stateTarget: Certificate?
+  /// Where the last walk down from `finalTarget` ended.
+  var finalityGap: FinalityGap?
   /// Roots of final blocks by height, the last few (C15).
   var finalRoots: [(height: Height, root: Digest)] = []
   /// Height of the ledger's head at the start: the states before it may be unknown for good, so they are not waited for.
@@ -66,7 +68,7 @@ public struct Consensus: Sendable {
   /// View of every block held: for lookups only.
   var viewOf: [Digest: View] = [:]
   /// Views to evaluate before the step ends.
-  var dirty: [View] = []
+  private var dirty: DirtyViews = DirtyViews()
   /// Those of them whose turn it is; kept for its memory.
   private var evaluating: [View] = []
 
@@ -161,7 +163,7 @@ public struct Consensus: Sendable {
       noteLastBlock(proposal, root: root, isFinal: isFinal, rules: rules, now)
     case .finalRoot(let height, let root):
       note(root: root, at: height)
-      markDirty(from: head.view)
+      markDirty(awaitingRootFrom: head.view)
     case .caughtUp(let proposal, let certificate): caughtUp(proposal, certificate, now, &effects)
     }
     guard started else { return }
@@ -175,7 +177,7 @@ public struct Consensus: Sendable {
   private mutating func settle(_ now: Moment, _ effects: inout [Effect]) {
     repeat {
       while !dirty.isEmpty {
-        swap(&dirty, &evaluating)
+        dirty.take(into: &evaluating)
         for place in evaluating.indices { evaluate(evaluating[place], now, &effects) }
         evaluating.removeAll(keepingCapacity: true)
       }
@@ -198,12 +200,18 @@ public struct Consensus: Sendable {
     castState(in: view, now, &effects)
   }
 
-  mutating func markDirty(_ view: View) {
-    if !dirty.contains(view) { dirty.append(view) }
-  }
+  mutating func markDirty(_ view: View) { dirty.mark(view) }
 
   /// A change whose consequences reach later views.
-  mutating func markDirty(from view: View) {
-    for place in views.lowerBound(view)..<views.states.count { markDirty(views.states[place].view) }
+  mutating func markDirty(from view: View) { dirty.mark(from: view, of: views) }
+
+  /// A state root has become known. Besides the state vote of its own view, only ballots above the highest final view wait for one
+  /// (C15). So the views far below that are left out, of which a lagging validator holds thousands.
+  mutating func markDirty(awaitingRootFrom view: View) {
+    let recent: View = highestFinalView.subtracting(Self.viewsEvaluatedBelowFinal) ?? 0
+    if view < recent { markDirty(view) }
+    markDirty(from: max(view, recent))
   }
+
+  private static let viewsEvaluatedBelowFinal: View = 128
 }
