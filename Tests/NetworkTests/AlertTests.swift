@@ -34,7 +34,7 @@ extension NetworkTests {
       let devnet: Devnet = try Devnet(["--observers", "1"], nodes: 5)
       defer { devnet.tearDown() }
       try #require(
-        Moment.wait(30) { Self.watched.allSatisfy { value("novation_ledger_days_left", devnet, $1) != nil } })
+        Moment.wait(30) { Self.watched.allSatisfy { devnet.api($1).metric("novation_ledger_days_left") != nil } })
       try expectAlerts([], devnet, validatorsUp: 4)
       try expectOnlyRealSeries(in: scrape(devnet, 0))
 
@@ -54,10 +54,6 @@ extension NetworkTests {
 
     private func scrape(_ devnet: Devnet, _ node: Int) throws -> Exposition {
       try Exposition(devnet.api(node).get("/metrics").body)
-    }
-
-    private func value(_ name: String, _ devnet: Devnet, _ node: Int) -> Double? {
-      (try? scrape(devnet, node))?.value(name)
     }
 
     /// A rule or a case that is written against a made-up name or label proves nothing.
@@ -86,8 +82,8 @@ extension NetworkTests {
       var input: String = ""
       try #require(
         Moment.wait(30) {
-          value("novation_peers", devnet, 0) == Double(validatorsUp - 1)
-            && value("novation_peers", devnet, 4) == Double(validatorsUp)
+          devnet.api(0).metric("novation_peers") == Double(validatorsUp - 1)
+            && devnet.api(4).metric("novation_peers") == Double(validatorsUp)
         }, devnet.logs())
       if !isLive { try #require(Moment.wait(30) { !devnet.advances([0, 4], by: 1, seconds: 2) }) }
       let before: [Exposition] = try Self.watched.map { try scrape(devnet, $0.node) }

@@ -21,7 +21,7 @@ extension NetworkTests {
     }
 
     private func droppedLines(_ devnet: Devnet) -> Int {
-      Int((try? Exposition(devnet.api(0).get("/metrics").body))?.value("novation_log_lines_dropped_total") ?? -1)
+      Int(devnet.api(0).metric("novation_log_lines_dropped_total") ?? -1)
     }
 
     @Test func aLogThatNobodyReadsBlocksNothing() throws {

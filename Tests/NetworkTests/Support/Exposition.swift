@@ -59,3 +59,11 @@ struct Exposition {
     families[name]?.samples.filter { isWanted($0.labels) }.map(\.value).reduce(0, +) ?? 0
   }
 }
+
+extension API {
+  /// A sample without labels. Parsing the whole page is too slow for polling.
+  func metric(_ name: String) -> Double? {
+    let lines: [Substring] = self.get("/metrics").body.split(separator: "\n")
+    return lines.first { $0.hasPrefix(name + " ") }.flatMap { Double($0.dropFirst(name.count + 1)) }
+  }
+}
