@@ -57,6 +57,8 @@ extension NetworkTests {
     /// An alert on a metric that does not exist never fires.
     @Test(arguments: ["deploy/prometheus.rules.yml", "deploy/grafana.json"])
     func everyMetricThatIsWatchedExists(_ file: String) throws {
+      // A new chain has no estimate for its first few seconds.
+      #expect(Moment.wait(30) { devnet.api(0).metric("novation_ledger_days_left") != nil })
       let text = Package.text(file)
       let page = try metrics()
       let served = Set(page.families.keys).union(page.families.values.flatMap { $0.samples.map(\.name) })
