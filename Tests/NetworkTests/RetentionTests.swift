@@ -68,5 +68,28 @@ extension NetworkTests {
       #expect(growthFinding(of: 3)?["detail"].text.contains("not growing") == true)
       #expect(devnet.advances([3]) && devnet.agrees(), devnet.logs())
     }
+
+    private static let canMount: Bool =
+      Program.runTool(["unshare", "-m", "mount", "-t", "tmpfs", "none", "/mnt"]).code == 0
+
+    @Test(.enabled(if: canMount, "this account cannot mount a small disk"))
+    func theLedgerLeavesAReserveOnItsDisk() throws {
+      let ledger: String = devnet.home(0) + "/ledger"
+      #expect(devnet.signal(SIGTERM, 0))
+      try FileManager.default.moveItem(atPath: ledger, toPath: ledger + ".moved")
+      try FileManager.default.createDirectory(atPath: ledger, withIntermediateDirectories: false)
+      try #require(Program.runTool(["mount", "-t", "tmpfs", "-o", "size=100m,mode=700", "small", ledger]).code == 0)
+      defer {
+        if devnet.isAlive(0) { devnet.signal(SIGKILL, 0) }
+        Program.runTool(["umount", ledger])
+      }
+      try #require(Program.runTool(["cp", "-a", ledger + ".moved/.", ledger]).code == 0)
+      try #require(devnet.restart(0).code == 0, devnet.logs())
+      try #require(Program.runTool(["fallocate", "-l", "75M", ledger + "/other"]).code == 0)
+      #expect(Moment.wait(40) { !devnet.isAlive(0) }, devnet.logs())
+      #expect(devnet.log(0).contains("32 MiB are reserved for the journal and logs"), devnet.logs())
+      unlink(ledger + "/other")
+      #expect(devnet.restart(0).code == 0 && devnet.advances([0]) && devnet.agrees(), devnet.logs())
+    }
   }
 }

@@ -22,7 +22,9 @@ public final class LedgerWriter: @unchecked Sendable {
   }
 
   /// A step removes twice what was added since the last one, so that a long history shrinks, and at least this much.
-  private static let stepBytesMin: Int = 128 << 10
+  private static let stepBytesMin: Int = 512 << 10
+  /// Pruning by size removes at least this much, so that not every commit is followed by a second write.
+  private static let sizeStepMin: Int = 128 << 10
   private static let stepBlocksMax: Height = 4096
   /// Each step is a durable write, so age is looked at once in this much block time unless there is a backlog.
   private static let agePause: Int64 = Duration64.second
@@ -85,7 +87,7 @@ public final class LedgerWriter: @unchecked Sendable {
     var wanted: Height = min(holds.countEnd ?? 0, ceiling)
     let excess: Int = policy.excess(of: try store.footprint())
     if excess > 0 {
-      let bytes: Int = min(budget, max(excess, Self.stepBytesMin))
+      let bytes: Int = min(budget, max(excess, Self.sizeStepMin))
       wanted = max(wanted, try store.oldestBlocks(upTo: bytes, below: ceiling).end)
     }
     let isDue: Bool = head.timestamp >= ageDue

@@ -52,7 +52,7 @@ import Testing
     try write(writer, commits: 120, transactions: 20, holds: LedgerWriter.Holds(leased: 7))
     #expect(try store.firstHeight() == 7)
     try write(writer, commits: 3, transactions: 20)
-    #expect((8...100).contains(try #require(try store.firstHeight())))
+    #expect((8...300).contains(try #require(try store.firstHeight())))
     try write(writer, commits: 60, transactions: 20)
     #expect((200...215).contains(height - (try #require(try store.firstHeight()))))
   }
