@@ -50,7 +50,7 @@ private struct ConfigurationReader {
       }
       readSection(name, section)
     }
-    resolvePaths()
+    if problems.isEmpty { resolvePaths() }
     // A configuration with a short queue was right when messages were shorter.
     if table["limits"]?.table?["peer_message"] == nil {
       let queue = max(configuration.limits.peerQueue, 8 << 20)
