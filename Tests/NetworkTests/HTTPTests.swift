@@ -165,6 +165,11 @@ extension NetworkTests {
       #expect(text.matches(of: /\b(id|event):\s/).prefix(2).map(\.1) == ["event", "id"], "\(text)")
     }
 
+    @Test func aStreamWithNothingToResumeHasNoPosition() throws {
+      let text: String = try node.open(node.socket, get("/v1/stream?topics=certificates")).text(until: "certificate\n")
+      #expect(text.contains("event: certificate") && ids(in: text).isEmpty, "\(text)")
+    }
+
     @Test func anEventSourceIsToldToRetry() throws {
       let browser: String = "Accept: Text/Event-Stream;q=1\r\nCache-Control: no-cache\r\nConnection: close\r\n"
       let program: String = "Accept: text/event-stream\r\nConnection: close\r\n"

@@ -19,6 +19,9 @@ struct StreamTopics: Sendable {
   /// Trades, books and orders of these alone; empty for all.
   var instruments: [InstrumentID] = []
 
+  /// Certificates and greeks have no id, so a stream of nothing else has nothing to resume.
+  var isResumable: Bool { !topics.isSubset(of: ["certificates", "greeks"]) }
+
   func has(_ topic: String) -> Bool { topics.contains(topic) }
   func concerns(_ instrument: InstrumentID) -> Bool { instruments.isEmpty || instruments.contains(instrument) }
 }

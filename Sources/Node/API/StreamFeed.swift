@@ -22,9 +22,10 @@ struct StreamFeed: Sendable {
     (entries, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.backlogMax))
   }
 
-  /// False when the stream is over. Every block is queued, since it moves the position even if it has no wanted event.
+  /// False when the stream is over. A block moves the position even if it has no wanted event.
   func deliver(_ item: StreamItem) -> Bool {
     switch item {
+    case .block where request.wanted.topics == ["certificates"]: return true
     case .speculation where !request.speculates: return true
     case .certificate where !request.wanted.has("certificates"): return true
     default: break

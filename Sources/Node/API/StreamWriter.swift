@@ -28,7 +28,7 @@ struct StreamWriter {
 
   /// The position follows the snapshots: a client that lacks one of them must not resume.
   mutating func begin(snapshots: some Collection<String>) async throws {
-    guard !snapshots.isEmpty else { return try await write(": novation stream\n\(cursor.unwrittenID() ?? "")\n") }
+    guard !snapshots.isEmpty else { return try await write(": novation stream\n\(position() ?? "")\n") }
     try await write(": novation stream\n\n")
     for snapshot in snapshots { try await write(snapshot) }
     try await writePosition()
@@ -63,7 +63,9 @@ struct StreamWriter {
     try await body.finish(nil)
   }
 
+  private mutating func position() -> String? { events.wanted.isResumable ? cursor.unwrittenID() : nil }
+
   private mutating func writePosition() async throws {
-    if let id = cursor.unwrittenID() { try await body.write(ByteBuffer(string: ":\n\(id)\n")) }
+    if let id = position() { try await body.write(ByteBuffer(string: ":\n\(id)\n")) }
   }
 }
