@@ -74,6 +74,16 @@ extension APIServer {
     return try await host.readSpeculative { $0.mayExecute(hash) }
   }
 
+  /// ANSWER-1: a missing receipt proves nothing if a block that could have executed the transaction is pruned.
+  private func expiredHint(_ expiry: Timestamp) -> String {
+    let earliest: Timestamp = expiry.subtracting(Limits.nonceLifetime + Limits.nonceAhead) ?? .min
+    guard let first = try? host.store.firstHeight(), first > info.genesis.base,
+      let oldest = try? host.store.block(at: first), oldest.timestamp > earliest
+    else { return "Sign a new one." }
+    return
+      "This node's history does not reach back to its lifetime. If it was sent before, ask a node with more history whether it executed, before you sign a new one."
+  }
+
   private static func unknown(_ hash: Digest) -> APIError {
     APIError(
       .serviceUnavailable, "unknown", "the transaction was not final in time; it may still become final",
@@ -145,7 +155,7 @@ extension APIServer {
     guard transaction.expiry > now else {
       throw APIError(
         .conflict, "expired", "the transaction expired at \(ISO8601.format(transaction.expiry))",
-        hint: "Sign a new one.")
+        hint: expiredHint(transaction.expiry))
     }
     let drawn = Nonce.time(of: transaction.nonce)
     guard drawn > now - Limits.nonceLifetime, drawn < now + Limits.nonceAhead else {

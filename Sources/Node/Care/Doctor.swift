@@ -133,7 +133,9 @@ public struct Doctor {
     }
     let text = "\(DiskSpace.text(free)) free"
     if free < DiskSpace.wanted {
-      let isTooLittle: Bool = DiskBudget(home: diagnosis.home).map { $0.free < $0.neededToStart } ?? false
+      let isTooLittle: Bool =
+        DiskBudget(home: diagnosis.home).map { $0.free < $0.neededToStart(history: node.configuration.ledger.history) }
+        ?? false
       add("disk", isTooLittle ? .bad : .warning, text, "Free space, or move node.home to a larger disk.")
     } else {
       fine("disk", text)

@@ -4,6 +4,8 @@ import Glibc
 
 /// The disk of a ledger at one moment, in bytes.
 public struct DiskBudget: Sendable, Equatable {
+  static let reserveMin: Int64 = 32 << 20
+
   public var free: Int64
   public var total: Int64
 
@@ -28,9 +30,14 @@ public struct DiskBudget: Sendable, Equatable {
   }
 
   /// Left to the journal and the logs: 2 % of the disk, from 32 to 256 MiB.
-  public var reserve: Int64 { min(max(total / 50, 32 << 20), 256 << 20) }
+  public var reserve: Int64 { min(max(total / 50, Self.reserveMin), 256 << 20) }
   /// What the ledger may still take; negative once the reserve is touched.
   public var room: Int64 { free - reserve }
   /// Free space that a node waits for before it starts, so that it does not stop again at once.
-  public var neededToStart: Int64 { reserve + 32 << 20 }
+  public var neededToStart: Int64 { reserve + Self.reserveMin }
+
+  /// A pruned ledger reuses its pages, and can only clear a backlog once it runs. It may use all but the smallest reserve.
+  public func neededToStart(history: NodeConfiguration.History) -> Int64 {
+    history == .pruned ? 2 * Self.reserveMin : neededToStart
+  }
 }

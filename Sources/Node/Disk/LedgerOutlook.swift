@@ -56,7 +56,7 @@ struct LedgerOutlook: Sendable {
   }
 
   func render(into text: inout PrometheusText) {
-    guard let growth = forecast.growthBytesPerDay else { return }
+    let growth: Int64 = forecast.growthBytesPerDay ?? 0
     text.add(.gauge("novation_ledger_growth_bytes_per_day", "Recent growth of the ledger's data."), Double(growth))
     text.add(
       .gauge(

@@ -12,7 +12,7 @@ public final class LedgerWriter: @unchecked Sendable {
   public struct Holds: Sendable {
     /// Blocks below this are beyond `keep_blocks`.
     public var countEnd: Height?
-    /// Pruning by age stops here. Pruning by size does not.
+    /// Pruning by age stops here, and pruning by size as long as the file has room to spare.
     public var leased: Height?
 
     public init(countEnd: Height? = nil, leased: Height? = nil) {
@@ -85,10 +85,12 @@ public final class LedgerWriter: @unchecked Sendable {
     guard first < ceiling else { return false }
     let budget: Int = max(Self.stepBytesMin, 2 * addedSinceStep)
     var wanted: Height = min(holds.countEnd ?? 0, ceiling)
-    let excess: Int = policy.excess(of: try store.footprint())
+    let footprint: LedgerFootprint = try store.footprint()
+    let excess: Int = policy.excess(of: footprint)
     if excess > 0 {
       let bytes: Int = min(budget, max(excess, Self.sizeStepMin))
-      wanted = max(wanted, try store.oldestBlocks(upTo: bytes, below: ceiling).end)
+      let spared: Height = policy.mayDelayPruning(footprint) ? holds.leased ?? .max : .max
+      wanted = max(wanted, try store.oldestBlocks(upTo: bytes, below: min(ceiling, spared)).end)
     }
     let isDue: Bool = head.timestamp >= ageDue
     if let age = policy.age, isDue {
@@ -123,11 +125,15 @@ public final class LedgerWriter: @unchecked Sendable {
   }
 
   private func checkReserve() throws(StoreError) {
-    guard let disk = DiskBudget(at: store.path), disk.room < 0 else { return }
+    guard let disk = DiskBudget(at: store.path) else { return }
+    // The same rule as at the start, or the node would stop and start in turn.
+    let needed: Int64 = disk.neededToStart(history: policy == RetentionPolicy() ? .full : .pruned)
+    let reserve: Int64 = needed - DiskBudget.reserveMin
+    guard disk.free < reserve else { return }
     throw StoreError(
       .full,
       "No space left on device for \(store.path): \(DiskSpace.text(disk.free)) are free, and "
-        + "\(DiskSpace.text(disk.reserve)) are reserved for the journal and logs.",
-      advice: "Free space on that file system; the node starts again with \(DiskSpace.text(disk.neededToStart)) free.")
+        + "\(DiskSpace.text(reserve)) are reserved for the journal and logs.",
+      advice: "Free space on that file system; the node starts again with \(DiskSpace.text(needed)) free.")
   }
 }

@@ -50,6 +50,11 @@ public struct RetentionPolicy: Sendable, Equatable {
     Int(Double(footprint.history) * (1 - min(1, fittingShare(of: footprint) ?? 1)))
   }
 
+  /// Whether blocks that a peer needs may stay although they exceed the size limit: they get half of the spare quarter.
+  public func mayDelayPruning(_ footprint: LedgerFootprint) -> Bool {
+    RetentionPolicy(bytes: bytes.map { $0 + $0 / 6 }).excess(of: footprint) == 0
+  }
+
   /// No block at or above this height is pruned from a ledger that ends at `head`.
   public static func protectedHeight(head: Height) -> Height { head.subtracting(blocksMin - 1) ?? 0 }
 }

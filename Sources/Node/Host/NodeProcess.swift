@@ -104,13 +104,14 @@ public struct NodeProcess: Sendable {
   /// A node that stopped because its disk was full starts again when there is room.
   private func waitForRoom(_ notifier: SystemdNotifier, _ log: Logger) async throws {
     var turns = 0
-    while let disk = DiskBudget(home: configuration.node.home), disk.free < disk.neededToStart {
+    let history: NodeConfiguration.History = configuration.ledger.history
+    while let disk = DiskBudget(home: configuration.node.home), disk.free < disk.neededToStart(history: history) {
       if turns % 30 == 0 {
         log.warning(
           "waiting for room on the disk",
           metadata: [
             "home": "\(configuration.node.home)", "free": "\(DiskSpace.text(disk.free))",
-            "needed": "\(DiskSpace.text(disk.neededToStart))",
+            "needed": "\(DiskSpace.text(disk.neededToStart(history: history)))",
           ])
       }
       turns += 1

@@ -53,6 +53,11 @@ import Wire
     #expect(forecast(mapSize: 12 << 30).shortage == nil)
   }
 
+  @Test func aPrunedLedgerStartsInsideTheReserve() {
+    #expect(largeDisk.neededToStart(history: .full) == 288 << 20)
+    #expect(largeDisk.neededToStart(history: .pruned) == 64 << 20)
+  }
+
   @Test func retentionCountsOnlyIfItFits() {
     let level: LedgerForecast = forecast(mapSize: 1 << 30, RetentionPolicy(bytes: 128 << 20))
     #expect(level.daysLeft == nil && level.growthBytesPerDay == 0 && level.summary.contains("not growing"))
@@ -66,6 +71,9 @@ import Wire
   @Test func aSizeLimitLeavesRoomForFreePages() {
     #expect(RetentionPolicy(bytes: 1 << 30).excess(of: footprint) == 0)
     #expect((40 << 20...70 << 20).contains(RetentionPolicy(bytes: 64 << 20).excess(of: footprint)))
+    #expect(RetentionPolicy(bytes: 160 << 20).excess(of: footprint) > 0)
+    #expect(RetentionPolicy(bytes: 160 << 20).mayDelayPruning(footprint))
+    #expect(!RetentionPolicy(bytes: 128 << 20).mayDelayPruning(footprint))
     let crowded: LedgerFootprint = LedgerFootprint(state: 60 << 20, history: 1 << 20, index: 0)
     #expect(RetentionPolicy(bytes: 64 << 20).fittingShare(of: crowded) == 0)
   }
