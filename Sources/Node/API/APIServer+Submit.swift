@@ -75,11 +75,11 @@ extension APIServer {
   }
 
   /// ANSWER-1: a missing receipt proves nothing if a block that could have executed the transaction is pruned.
-  private func expiredHint(_ expiry: Timestamp) -> String {
-    let earliest: Timestamp = expiry.subtracting(Limits.nonceLifetime + Limits.nonceAhead) ?? .min
+  private func prunedHint(nonceTime: Timestamp) -> String? {
+    let earliest: Timestamp = nonceTime.subtracting(Limits.nonceAhead) ?? .min
     guard let first = try? host.store.firstHeight(), first > info.genesis.base,
       let oldest = try? host.store.block(at: first), oldest.timestamp > earliest
-    else { return "Sign a new one." }
+    else { return nil }
     return
       "This node's history does not reach back to its lifetime. If it was sent before, ask a node with more history whether it executed, before you sign a new one."
   }
@@ -155,13 +155,14 @@ extension APIServer {
     guard transaction.expiry > now else {
       throw APIError(
         .conflict, "expired", "the transaction expired at \(ISO8601.format(transaction.expiry))",
-        hint: expiredHint(transaction.expiry))
+        hint: prunedHint(nonceTime: Nonce.time(of: transaction.nonce)) ?? "Sign a new one.")
     }
     let drawn = Nonce.time(of: transaction.nonce)
     guard drawn > now - Limits.nonceLifetime, drawn < now + Limits.nonceAhead else {
       throw APIError(
         .conflict, "nonce", "the nonce was drawn at \(ISO8601.format(drawn)), outside the accepted window",
-        hint: "Draw it from the present time; check this machine's clock.")
+        hint: "Draw it from the present time; check this machine's clock."
+          + (prunedHint(nonceTime: drawn).map { " " + $0 } ?? ""))
     }
   }
 
