@@ -69,7 +69,7 @@ struct NodePaths {
     let name: String = configuration.api.socketGroup
     guard !name.isEmpty else { return nil }
     guard let group = SystemAccounts.group(name) else {
-      return "api.socket_group \"\(name)\" is unknown, and is ignored"
+      return "api.socket_group \"\(name)\" is unknown, and is ignored: \(SystemAccounts.missingGroup(name))"
     }
     var groups: [gid_t] = [gid_t](repeating: getegid(), count: Int(max(0, getgroups(0, nil))) + 1)
     _ = getgroups(Int32(groups.count - 1), &groups)
