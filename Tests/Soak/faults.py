@@ -33,6 +33,8 @@ class Fault(NamedTuple):
 def schedule(cluster: Cluster, generator: random.Random, interval: float) -> Iterator[Fault]:
     """Every kind once in each round of five. The survivor gets every other pause, and nothing else."""
     others = [validator for validator in cluster.validators if validator is not cluster.survivor]
+    # Longer than the limit on certificate pauses, so the others must go on without the victim.
+    longest_outage = min(20, interval / 3)
     pauses_survivor = True
     while True:
         for kind in generator.sample(list(Kind), len(Kind)):
@@ -40,8 +42,9 @@ def schedule(cluster: Cluster, generator: random.Random, interval: float) -> Ite
             if kind is Kind.PAUSE:
                 victim = cluster.survivor if pauses_survivor else victim
                 pauses_survivor = not pauses_survivor
-            # Up to 20 s: longer than the limit on certificate pauses, so the others must go on without the victim.
-            yield Fault(kind, victim, generator.uniform(0.3, 1) * min(20, interval / 3))
+            # The survivor's pauses are alike, because its tables keep the capacity that the longest one needed.
+            share = 1 if victim is cluster.survivor else generator.uniform(0.3, 1)
+            yield Fault(kind, victim, share * longest_outage)
 
 
 class Injector:

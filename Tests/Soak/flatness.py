@@ -4,21 +4,22 @@ A restart hides a leak, so one validator, the survivor, is only ever paused, and
 anew after each fault; they must stay at or below the levels of the first half.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from judges import Point, Verdict, excess, level, peak, trend
+from judges import Point, Verdict, excess, largest_rise, level, peak, trend
 
 MIB = 1 << 20
-# The node's bounded caches fill within this time under load; the largest holds 8,192 blocks.
+# The node's large caches fill within this time under load: 8,192 blocks for streams, and 211 s of nonces.
 CACHE_FILL_SECONDS = 450
-# Of the survivor's level. The allocator keeps what a burst needed, such as catching up after a pause.
-MEMORY_TOLERANCE = 0.05
-# A restarted node has also replayed its journal and caught up.
-RESTARTED_MEMORY_TOLERANCE = 0.25
+# Of the survivor's first-half peak. Three bounded tables still grow after 15 minutes, by about 1.5 MiB together: half
+# an hour of index prices, 8,192 reliability samples, and the hashes of the last 131,072 transactions of its own lane.
+MEMORY_TOLERANCE = 0.10
+# A restarted node has replayed up to 16 MiB of journal, and the allocator cannot return the free end of each heap.
+RESTARTED_MEMORY_TOLERANCE = 0.50
 # Requests in flight and two checkpoint files come and go. One descriptor lost per fault would be 15.
 DESCRIPTOR_TOLERANCE = 6
-# A ledger's file is as large as its busiest retention period needed, and the block rate varies.
+# Checkpoints come and go, and a ledger's free pages are never all reusable at once.
 DISK_TOLERANCE = 0.10
 # The journal is a sawtooth: it is rewritten at the first commit after it has passed 16 MiB.
 JOURNAL_LIMIT = 20 * MIB
@@ -35,12 +36,14 @@ class Usage:
     journal: list[Point] = field(default_factory=list)
 
 
-def judge_flatness(usage: Mapping[str, Usage], survivor: str, seconds: float, keep_seconds: float) -> list[Verdict]:
+def judge_flatness(
+    usage: Mapping[str, Usage], heights: Sequence[Point], survivor: str, seconds: float, keep_seconds: float
+) -> list[Verdict]:
     """If the first half is too short to reach a steady state, memory or disk is reported without a limit."""
     return [
         *judge_memory(usage, survivor, seconds),
         *judge_descriptors(usage, survivor, seconds),
-        *judge_disk(usage, seconds, is_steady=seconds / 2 >= 2 * keep_seconds),
+        *judge_disk(usage, heights, seconds, keep_seconds),
     ]
 
 
@@ -72,11 +75,20 @@ def judge_descriptors(usage: Mapping[str, Usage], survivor: str, seconds: float)
     return verdicts
 
 
-def judge_disk(usage: Mapping[str, Usage], seconds: float, is_steady: bool) -> list[Verdict]:
+def judge_disk(
+    usage: Mapping[str, Usage], heights: Sequence[Point], seconds: float, keep_seconds: float
+) -> list[Verdict]:
+    """A faster machine makes more blocks of the same load. If the second half had more to retain, it may need more."""
     half = seconds / 2
     baseline = peak([point for used in usage.values() for point in used.disk], 0, half)
-    limit = DISK_TOLERANCE * (baseline or 0) if is_steady else None
-    verdicts = [Verdict("disk: largest home in the first half, without its journal", baseline, None, "MiB")]
+    before, after = (largest_rise(heights, keep_seconds, start, start + half) for start in (0, half))
+    tolerance = DISK_TOLERANCE + max(0, after / max(1, before) - 1)
+    limit = tolerance * (baseline or 0) if half >= 2 * keep_seconds else None
+    verdicts = [
+        Verdict("most blocks in a retention period, first half", before, None),
+        Verdict("most blocks in a retention period, second half", after, None),
+        Verdict("disk: largest home in the first half, without its journal", baseline, None, "MiB"),
+    ]
     for name, used in usage.items():
         measured = excess(peak(used.disk, half, seconds), baseline)
         verdicts.append(Verdict(f"  second half, {name}: peak above that", measured, limit, "MiB"))

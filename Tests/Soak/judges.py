@@ -1,5 +1,6 @@
 """Pure functions that turn what a soak observed into figures, and the table that holds each against its limit."""
 
+import bisect
 import itertools
 import statistics
 from collections.abc import Iterable, Sequence
@@ -56,6 +57,17 @@ def trend(series: Sequence[Point], start: float, end: float) -> float | None:
     third = (end - start) / 3
     first, last = level(series, start, start + third), level(series, end - third, end)
     return None if first is None or last is None else (last - first) * 3 / 2
+
+
+def largest_rise(counter: Sequence[Point], window: float, start: float, end: float) -> float:
+    """The most that a counter rose within `window` seconds, of the windows that end in the period."""
+    times = [point.seconds for point in counter]
+    rises = (
+        point.value - counter[bisect.bisect_left(times, point.seconds - window)].value
+        for point in counter
+        if start <= point.seconds <= end
+    )
+    return max(rises, default=0)
 
 
 def excess(value: float | None, baseline: float | None) -> float | None:

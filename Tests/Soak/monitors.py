@@ -13,7 +13,7 @@ from pathlib import Path
 from background import Background
 from cluster import Validator
 from flatness import MIB, Usage
-from judges import Point
+from judges import Point, longest_gap
 from network import Failure
 
 
@@ -21,13 +21,17 @@ class CertificateWatch:
     """Follows the certificate streams of all validators, so that a fault of one is not mistaken for a pause."""
 
     def __init__(self, validators: list[Validator]) -> None:
-        # When a certificate above all earlier ones arrived, in monotonic seconds.
-        self.arrivals: list[float] = []
+        # Monotonic time and height of each certificate above all earlier ones.
+        self.arrivals: list[Point] = []
         self.height = 0
         self._lock = threading.Lock()
         self.threads = Background()
         for validator in validators:
             self.threads.repeat(functools.partial(self._follow, validator))
+
+    def longest_pause(self, since: float) -> float:
+        now = time.monotonic()
+        return longest_gap([arrival.seconds for arrival in self.arrivals], since, now).length
 
     def _follow(self, validator: Validator) -> float:
         # A fault may refuse the stream, or cut it in the middle of a line.
@@ -36,7 +40,7 @@ class CertificateWatch:
                 with self._lock:
                     if name == "certificate" and certificate["height"] > self.height:
                         self.height = certificate["height"]
-                        self.arrivals.append(time.monotonic())
+                        self.arrivals.append(Point(time.monotonic(), self.height))
         return 0.2
 
 

@@ -21,7 +21,7 @@ from audit import Audit
 from cluster import Cluster
 from faults import Fault, Injector, schedule
 from flatness import judge_flatness
-from judges import Verdict, longest_gap, table
+from judges import Point, Verdict, table
 from load import Load
 from monitors import CertificateWatch, UsageSampler
 from network import Failure, Program, say, wait
@@ -81,7 +81,7 @@ class Soak:
             self.recoveries.append(self.injector.inject(fault))
         except Failure as failure:
             raise Failure(f"{what}: {failure}") from None
-        pause = longest_gap(self.certificates.arrivals, began, time.monotonic()).length
+        pause = self.certificates.longest_pause(since=began)
         used = self.sampler.usage[self.cluster.survivor.name]
         say(
             f"{what}; back in {self.recoveries[-1]:.1f} s, certificate pause {pause:.1f} s, "
@@ -92,16 +92,19 @@ class Soak:
     def judge_run(self) -> list[Verdict]:
         """What was measured so far, also of a run that broke off."""
         seconds = self.elapsed()
-        pause = longest_gap(self.certificates.arrivals, self.began, self.began + seconds)
+        pause = self.certificates.longest_pause(since=self.began)
+        heights = [Point(at - self.began, height) for at, height in self.certificates.arrivals]
         alarms = self.cluster.alarming_log_lines()
         for line in alarms[:10]:
             say(line)
         return [
             Verdict("faults", len(self.recoveries), None),
             Verdict("slowest recovery", max(self.recoveries, default=None), RECOVERY_LIMIT, "s"),
-            Verdict("longest pause of certificates", pause.length, CERTIFICATE_PAUSE_LIMIT, "s"),
+            Verdict("longest pause of certificates", pause, CERTIFICATE_PAUSE_LIMIT, "s"),
             Verdict("errors and accusations in the logs", len(alarms), 0),
-            *judge_flatness(self.sampler.usage, self.cluster.survivor.name, seconds, self.options.keep_seconds),
+            *judge_flatness(
+                self.sampler.usage, heights, self.cluster.survivor.name, seconds, self.options.keep_seconds
+            ),
         ]
 
     def judge_end_state(self) -> list[Verdict]:
@@ -141,13 +144,21 @@ class Soak:
         ]
 
 
+def retention(options: argparse.Namespace, is_by_size: bool) -> dict[str, object]:
+    """The size is a little less than the age needs, so that validators differ in which blocks they still have."""
+    if options.keep_blocks:
+        return {"keep_blocks": options.keep_blocks}
+    if is_by_size:
+        return {"keep_size": f"{max(32, round(options.rate * options.keep_seconds / 200))}MiB"}
+    return {"keep_age": f"{options.keep_seconds}s"}
+
+
 def start(cluster: Cluster, options: argparse.Namespace) -> None:
-    retention = (
-        {"keep_blocks": options.keep_blocks} if options.keep_blocks else {"keep_age": f"{options.keep_seconds}s"}
-    )
     for validator in cluster.validators:
-        validator.set_ledger_options({"history": "pruned", **retention})
+        limit = retention(options, is_by_size=validator is cluster.validators[-1])
+        validator.set_ledger_options({"history": "pruned", **limit})
         validator.start()
+        say(f"started {validator.name} with {', '.join(f'{name} = {value}' for name, value in limit.items())}")
 
     def is_ready() -> bool:
         cluster.check_running()
@@ -157,7 +168,7 @@ def start(cluster: Cluster, options: argparse.Namespace) -> None:
     wait("the validators to be ready", is_ready, pause=0.5)
     for validator in cluster.validators:
         validator.healthy_since = time.monotonic()
-    say(f"four validators run with {retention}; {cluster.survivor.name} is never restarted")
+    say(f"all are ready; {cluster.survivor.name} is never restarted")
 
 
 def run(options: argparse.Namespace, scratch: Path, verdicts: list[Verdict]) -> None:

@@ -27,8 +27,9 @@ def healthy() -> dict[str, Usage]:
     return {"survivor": usage(lambda second: second), "restarted": usage(lambda second: second % 240)}
 
 
-def failures(usage: dict[str, Usage], seconds: int = SECONDS) -> list[str]:
-    return [row.name.strip() for row in judge_flatness(usage, "survivor", seconds, 180) if not row.passed]
+def failures(usage: dict[str, Usage], seconds: int = SECONDS, speedup: float = 0) -> list[str]:
+    heights = series(lambda second: 50 * (second + speedup * max(0, second - seconds / 2)))
+    return [row.name.strip() for row in judge_flatness(usage, heights, "survivor", seconds, 180) if not row.passed]
 
 
 class GapTests(unittest.TestCase):
@@ -59,14 +60,14 @@ class FlatnessTests(unittest.TestCase):
     def test_warming_up_and_restarts_pass(self) -> None:
         self.assertEqual(failures(healthy()), [])
 
-    def test_a_memory_leak_of_5_kib_a_second_fails(self) -> None:
+    def test_a_memory_leak_of_10_kib_a_second_fails(self) -> None:
         usage = healthy()
-        usage["survivor"].memory = series(lambda second: 60 + second * 5 / 1024)
+        usage["survivor"].memory = series(lambda second: 60 + second * 10 / 1024)
         self.assertEqual(failures(usage), ["second half, survivor: growth"])
 
     def test_memory_that_grows_with_each_restart_fails(self) -> None:
         usage = healthy()
-        usage["restarted"].memory = series(lambda second: 50 + second // 240 * 8)
+        usage["restarted"].memory = series(lambda second: 50 + second // 240 * 12)
         self.assertEqual(failures(usage), ["second half, restarted: median above that"])
 
     def test_a_descriptor_lost_in_every_other_fault_fails(self) -> None:
@@ -78,6 +79,12 @@ class FlatnessTests(unittest.TestCase):
         usage = healthy()
         usage["restarted"].disk = series(lambda second: 180 + second // 240 * 10)
         self.assertEqual(failures(usage), ["second half, restarted: peak above that"])
+
+    def test_disk_may_follow_the_block_rate_and_no_more(self) -> None:
+        usage = healthy()
+        usage["survivor"].disk = series(lambda second: 180 if second < 1000 else 270)
+        self.assertEqual(failures(usage, speedup=0.5), [])
+        self.assertEqual(failures(usage, speedup=0.2), ["second half, survivor: peak above that"])
 
     def test_a_journal_that_is_never_rewritten_fails(self) -> None:
         usage = healthy()
