@@ -80,6 +80,27 @@ extension NetworkTests {
       #expect(nodes.contains { $0.log.contains("in use") })
     }
 
+    /// Around the length at which the name that the server first binds no longer fits.
+    @Test func longPathsServeOrAreRefusedByTheCheck() throws {
+      defer { devnet.tearDown() }
+      var configured: String = path
+      func configure(bytes: Int) throws {
+        let next: String = devnet.folder.path(String(repeating: "s", count: bytes - devnet.folder.path("").utf8.count))
+        try devnet.configure(1, "\"\(configured)\"", "\"\(next)\"")
+        configured = next
+      }
+      for bytes in [95, 97, 99, 101, 103] {
+        try configure(bytes: bytes)
+        let node: ForegroundNode = try ForegroundNode(rivalConfiguration, log: devnet.folder.path("long"))
+        _ = Moment.wait(20) { node.exitCode != nil || API(socket: configured).get("/healthz").status == 200 }
+        node.send(SIGINT)
+        #expect(node.waitForExit() == 0, node.summary)
+      }
+      try configure(bytes: 104)
+      let checked: Program.Result = devnet.run(["start", "--check", "--config", rivalConfiguration])
+      #expect(checked.code == 1 && checked.error.contains("at most 103"), checked.summary)
+    }
+
     @Test func whatBelongsToOthersIsNeverRemoved() throws {
       defer { devnet.tearDown() }
       // Another program replaces the socket of a running node, which then stops.

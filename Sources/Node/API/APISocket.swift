@@ -24,7 +24,8 @@ final class APISocket: Sendable {
 
   /// Names the descriptor of the lock for the program that replaces this one.
   private static let inheritedLockVariable: String = "NOVATION_SOCKET_LOCK"
-  private static let pathBytesMax: Int = 107
+  /// The limit of NIO, for server and client alike. The kernel would take 107.
+  static let pathBytesMax: Int = 103
 
   let path: String
   /// Where the server binds. NIO unlinks this path when the listener closes, whoever owns it by then, so it is a private
@@ -35,6 +36,7 @@ final class APISocket: Sendable {
 
   /// Claims `path` and removes a socket that a crashed process left there.
   init(claiming path: String) throws(NodeError) {
+    try Self.checkLength(path)
     let privatePath: String = "\(path).\(getpid())"
     self.path = path
     bindPath = privatePath.utf8.count <= Self.pathBytesMax ? privatePath : path
@@ -81,6 +83,7 @@ final class APISocket: Sendable {
 
   /// For `start --check`: throws if the claim would fail. The node that has `ledger` open may be the one that listens.
   static func check(_ path: String, ledger: String, chain: Digest) throws(NodeError) {
+    try checkLength(path)
     switch occupant(of: path) {
     case .nothing, .staleSocket, .unknown: return
     case .otherFile: throw notASocket(path)
@@ -111,6 +114,13 @@ final class APISocket: Sendable {
     case ENOENT: return .nothing
     case let code: return .unknown(code)
     }
+  }
+
+  private static func checkLength(_ path: String) throws(NodeError) {
+    guard path.utf8.count > pathBytesMax else { return }
+    throw NodeError(
+      "api.socket \(path) has \(path.utf8.count) bytes, and the server takes at most \(pathBytesMax): choose a shorter path"
+    )
   }
 
   private static func notASocket(_ path: String) -> NodeError {

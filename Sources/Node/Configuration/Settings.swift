@@ -119,7 +119,7 @@ extension Setting {
       setting(
         "network", "max_peers", .integer(\.network.maxPeers, 1...1024),
         "Observers that this node serves at once, besides the validators."),
-      setting("api", "socket", .path(\.api.socket), "Unix socket of the interface, at most 107 bytes."),
+      setting("api", "socket", .path(\.api.socket), "Unix socket of the interface, at most 103 bytes."),
       setting(
         "api", "socket_mode",
         .text(\.api.socketMode, accepted: "four octal digits from \"0600\" to \"0777\"", isAccepted: isSocketMode),

@@ -44,7 +44,7 @@ public struct Devnet: Sendable {
   public private(set) var document: DevnetDocument
 
   /// Longest path of a Unix socket.
-  private static let socketPathMax = 107
+  private static let socketPathMax: Int = APISocket.pathBytesMax
 
   /// The network that lies in a directory.
   public init(at directory: String) throws {
