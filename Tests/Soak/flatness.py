@@ -21,6 +21,9 @@ RESTARTED_MEMORY_TOLERANCE = 0.50
 DESCRIPTOR_TOLERANCE = 6
 # Checkpoints come and go, and a ledger's free pages are never all reusable at once.
 DISK_TOLERANCE = 0.10
+# Four state syncs in a row keep a checkpoint, and the blocks after it, for up to this long (SYNC-4). With a shorter
+# retention the faults decide how large a ledger gets.
+CHECKPOINT_HOLD_SECONDS = 270
 # The journal is a sawtooth: it is rewritten at the first commit after it has passed 16 MiB.
 JOURNAL_LIMIT = 20 * MIB
 
@@ -83,7 +86,7 @@ def judge_disk(
     baseline = peak([point for used in usage.values() for point in used.disk], 0, half)
     before, after = (largest_rise(heights, keep_seconds, start, start + half) for start in (0, half))
     tolerance = DISK_TOLERANCE + max(0, after / max(1, before) - 1)
-    limit = tolerance * (baseline or 0) if half >= 2 * keep_seconds else None
+    limit = tolerance * (baseline or 0) if CHECKPOINT_HOLD_SECONDS <= keep_seconds <= half / 2 else None
     verdicts = [
         Verdict("most blocks in a retention period, first half", before, None),
         Verdict("most blocks in a retention period, second half", after, None),

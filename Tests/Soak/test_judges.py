@@ -29,7 +29,7 @@ def healthy() -> dict[str, Usage]:
 
 def failures(usage: dict[str, Usage], seconds: int = SECONDS, speedup: float = 0) -> list[str]:
     heights = series(lambda second: 50 * (second + speedup * max(0, second - seconds / 2)))
-    return [row.name.strip() for row in judge_flatness(usage, heights, "survivor", seconds, 180) if not row.passed]
+    return [row.name.strip() for row in judge_flatness(usage, heights, "survivor", seconds, 300) if not row.passed]
 
 
 class GapTests(unittest.TestCase):
