@@ -15,7 +15,10 @@ extension PasswordOption {
 
   /// The password of a key that is being made.
   func new() throws -> SecretBytes {
-    if let source = try source { return Password.typed(try Password.read(from: source)) }
-    return try Password.promptNew()
+    guard let source = try source else { return try Password.promptNew() }
+    guard let password = Password.typed(try Password.read(from: source)) else {
+      throw KeyError("\(try source.resolved()): the first line is empty", hint: "write the password there")
+    }
+    return password
   }
 }

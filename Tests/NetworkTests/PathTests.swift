@@ -140,7 +140,7 @@ extension NetworkTests {
       defer { home.remove() }
       let result: Program.Result = home.reset(
         then: """
-          echo 'grün horse' >plain; bom <plain >marked; utf16 <plain >wide; echo 'grün horse ' >pasted
+          echo 'grün č horse' >plain; bom <plain >marked; utf16 <plain >wide; echo 'grün č horse ' >pasted
           chmod 644 plain marked wide pasted
           rewrite keys/identity.key utf16
           novation key import sealed keys/identity.key --keystore keys --password-file marked
@@ -149,6 +149,9 @@ extension NetworkTests {
           for file in wide pasted; do put password_file $file; novation start --check --config novation.toml; done
           """)
       #expect(result.code == 0, result.summary)
+      let empty: Program.Result = home.run(
+        "echo | bom >empty; chmod 644 empty; novation key new k --keystore keys --password-file empty")
+      #expect(empty.code == 1 && empty.error.contains("the first line is empty"), empty.summary)
       let unset: Program.Result = home.run(
         "put password_file ''; setsid -w $user /proc/self/fd/9 start --check --config novation.toml")
       #expect(unset.code == 1 && unset.error.contains("set identity.password_file"), unset.summary)

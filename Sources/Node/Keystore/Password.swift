@@ -8,7 +8,7 @@ public enum Password {
   /// Longest password, in bytes.
   static let limit = 1024
 
-  /// The first line of the file.
+  /// The first line of the file; of a UTF-16 file everything, since its lines are known only after `typed` has decoded it.
   public static func read(from source: SecretSource) throws(KeyError) -> SecretBytes {
     let path = try source.resolved()
     var bytes: [UInt8]
@@ -22,7 +22,8 @@ public enum Password {
     guard (1...limit).contains(line.count) else {
       throw KeyError("\(path): expected a password of 1 to \(limit) bytes in the first line")
     }
-    return line.withUnsafeBytes { SecretBytes(copying: $0) }
+    let isUTF16: Bool = bytes.starts(with: [0xff, 0xfe]) || bytes.starts(with: [0xfe, 0xff])
+    return (isUTF16 ? bytes[...] : line).withUnsafeBytes { SecretBytes(copying: $0) }
   }
 
   /// Writes 256 bits of chance into a new file that only its owner may read, and gives them.
