@@ -183,8 +183,10 @@ extension APIServer {
 
   private func transactionBytes(_ request: Request) async throws -> [UInt8] {
     let field: String = request.headers[.contentType] ?? ""
-    let type: String? = MediaType.essence(of: field)
-    guard type == MediaType.bytes || type == MediaType.json else {
+    try request.checkDeclaredLength(limit: Int(limits.requestBody))
+    // By prefix, as version 1 matched them.
+    let essence: String = MediaType.essence(of: field) ?? ""
+    guard let type = [MediaType.bytes, MediaType.json].first(where: { essence.hasPrefix($0) }) else {
       throw APIError.malformed(
         "content type \"\(field.prefix(80))\"", hint: "Send application/octet-stream or application/json.")
     }

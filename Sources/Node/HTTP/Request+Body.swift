@@ -21,9 +21,14 @@ extension Request {
       hint: "Send Expect: 100-continue, or no Expect header.")
   }
 
+  /// Throws 413 if the body is declared to be longer than `limit`.
+  func checkDeclaredLength(limit: Int) throws(APIError) {
+    if let length = declaredLength, length > limit { throw Self.tooLarge(limit) }
+  }
+
   /// The whole body, of at most `limit` bytes. From here on the request is cancelled if its client leaves.
   func readBody(limit: Int) async throws -> ByteBuffer {
-    if let length = declaredLength, length > limit { throw Self.tooLarge(limit) }
+    try checkDeclaredLength(limit: limit)
     let connection: HTTPConnection? = HTTPConnection.current
     if headers.contains(.expect) { connection?.requestBody() }
     do {
