@@ -142,14 +142,18 @@ struct BenchPhases {
     let clients = network.sockets.map { UnixHTTPClient(socket: $0) }
     defer { for client in clients { client.close() } }
     var lost = 0
+    // One wait for all: a node that has pruned them will never answer.
+    var retries: Int = 100
     for (place, entry) in sample.enumerated() {
       if place % 100 == 0 { progress("reading receipts again: \(place) of \(sample.count)") }
       let other = clients[(entry.node + 1) % clients.count]
       let path = RequestPath("transactions", entry.hash.hex).description
       var found = false
-      for _ in 0..<50 where !found {
+      while !found {
         found = (try? await other.send(.get(path), timeout: .seconds(5)))?.status == 200
-        if !found { try? await Task.sleep(for: .milliseconds(100)) }
+        guard !found, retries > 0 else { break }
+        retries -= 1
+        try? await Task.sleep(for: .milliseconds(100))
       }
       if !found { lost += 1 }
     }
