@@ -28,7 +28,16 @@ public struct FileError: Error, Equatable, CustomStringConvertible {
 public enum FileAccess {
   /// The whole file. Refused if it is no regular file (a pipe is fine) or longer than `limit`.
   public static func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
-    let descriptor = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC)
+    try read(path, limit: limit, flags: O_NONBLOCK)
+  }
+
+  /// The same, but waits as long as it takes for a pipe's writer, who may be a person typing a password.
+  static func readWaiting(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
+    try read(path, limit: limit, flags: 0)
+  }
+
+  private static func read(_ path: String, limit: Int, flags: Int32) throws(FileError) -> [UInt8] {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC | flags)
     guard descriptor >= 0 else { throw .system(path, "open") { PathProblem.find(reading: path) } }
     defer { close(descriptor) }
     var status: stat = stat()

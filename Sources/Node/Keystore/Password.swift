@@ -13,7 +13,7 @@ public enum Password {
     let path = try source.resolved()
     var bytes: [UInt8]
     do {
-      bytes = try FileAccess.read(path, limit: 4 * limit)
+      bytes = try FileAccess.readWaiting(path, limit: 4 * limit)
     } catch {
       throw KeyError("password file: \(error.description)")
     }
