@@ -11,7 +11,7 @@ extension NetworkTests {
 
     private func talk(_ requests: String..., finish: Bool = false) throws -> (text: String, isClosed: Bool) {
       let socket = try #require(Socket(unix: devnet.socket(0)))
-      for request in requests { socket.send(request) }
+      for request in requests { socket.send(Array(request.utf8), stopsAtAnswer: false) }
       if finish { socket.finishSending() }
       let heard = socket.receive(seconds: 10)
       return (String(decoding: heard.bytes, as: UTF8.self), heard.isClosed)

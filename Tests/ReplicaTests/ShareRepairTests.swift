@@ -172,6 +172,8 @@ extension Cluster {
     let held = [try #require(cluster.nodes[0].replica?.groupKeys).hash]
     var asked = 0
     cluster.forge = { [unowned cluster] message, from, _ in
+      // Five of the six are asked. Node 5 is unheard at first, so that node 2 is among them.
+      if from == 5, helper != .down, asked == 0, case .repair(.status) = message { return nil }
       guard from == 2, case .repair(.answer(var answer)) = message else { return message }
       asked += 1
       if helper == .withdrawing {

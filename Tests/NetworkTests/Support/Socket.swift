@@ -58,10 +58,10 @@ final class Socket {
   }
 
   /// False if the other side has gone, has answered already, or takes nothing more for five seconds.
-  @discardableResult func send(_ bytes: [UInt8]) -> Bool {
+  @discardableResult func send(_ bytes: [UInt8], stopsAtAnswer: Bool = true) -> Bool {
     var sent = 0
     while sent < bytes.count {
-      var poller = pollfd(fd: descriptor, events: Int16(POLLIN | POLLOUT), revents: 0)
+      var poller = pollfd(fd: descriptor, events: Int16(stopsAtAnswer ? POLLIN | POLLOUT : POLLOUT), revents: 0)
       guard poll(&poller, 1, 5_000) > 0, poller.revents & Int16(POLLOUT) != 0 else { return false }
       if poller.revents & Int16(POLLIN) != 0, sent > 0 { return false }
       let count = bytes.withUnsafeBytes { buffer in
