@@ -134,13 +134,13 @@ extension Mutant {
   var seed: UInt64 { Self.seeds[self] ?? 1 }
 
   private static let seeds: [Mutant: UInt64] = [
-    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 17, .finalizeAfterFallback: 14,
-    .voteUnverified: 5, .headerUnverified: 14, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 13,
+    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 21, .finalizeAfterFallback: 14,
+    .voteUnverified: 5, .headerUnverified: 17, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 16,
     .timestampUnchecked: 13, .amnesiacVotes: 21, .amnesiaFloorForgotten: 9, .votesNotRewritten: 42,
-    .batchesNotRewritten: 1, .readAsksOnlyItself: 3, .readBeforeExecution: 101, .journalChecksumIgnored: 21,
-    .journalEndMarkIgnored: 2, .rollbackKeepsTree: 62, .lastComeFirstServed: 7, .settlementUnrounded: 3,
+    .batchesNotRewritten: 1, .readAsksOnlyItself: 3, .readBeforeExecution: 103, .journalChecksumIgnored: 21,
+    .journalEndMarkIgnored: 2, .rollbackKeepsTree: 78, .lastComeFirstServed: 7, .settlementUnrounded: 3,
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
-    .seedNotRenewed: 5,
+    .seedNotRenewed: 6, .epochIgnoresTime: 2,
     .undoForgetsChange: 2, .stalledChainNotCut: 5,
   ]
 }
