@@ -171,9 +171,9 @@ extension Cluster {
     let cluster = try Cluster.signing(validators: 7)
     let held = [try #require(cluster.nodes[0].replica?.groupKeys).hash]
     var asked = 0
+    // The first five that are heard are asked. Node 5 is slow, so that node 2 is among them.
+    cluster.heldBack = { _, from, to in from == 5 && to == 6 ? 20 * Duration64.millisecond : 0 }
     cluster.forge = { [unowned cluster] message, from, _ in
-      // Five of the six are asked. Node 5 is unheard at first, so that node 2 is among them.
-      if from == 5, helper != .down, asked == 0, case .repair(.status) = message { return nil }
       guard from == 2, case .repair(.answer(var answer)) = message else { return message }
       asked += 1
       if helper == .withdrawing {
