@@ -18,10 +18,10 @@ if [ $# -gt 0 ]; then
 fi
 say "testing the package"
 deploy/test-package.sh || [ $? -eq 77 ]
-# What starts processes or waits for sockets goes by itself, one test after the other: beside the suites that use every
-# core it would wait for a processor and not for the program.
 say "testing the judges of the soak"
 python3 -B -m unittest discover --quiet --start-directory Tests/Soak
+# What starts processes or waits for sockets goes by itself, one test after the other: beside the suites that use every
+# core it would wait for a processor and not for the program.
 say "testing the modules"
 run --skip-build --skip '^(ArchitectureTests|NodeTests|NetworkTests)\.'
 
