@@ -73,16 +73,7 @@ public final class LogBuffer: Sendable {
     sigfillset(&all)
     pthread_sigmask(SIG_SETMASK, &all, &previous)
     defer { pthread_sigmask(SIG_SETMASK, &previous, nil) }
-    var thread: pthread_t = pthread_t()
-    let reference: Unmanaged<LogBuffer> = Unmanaged.passRetained(self)
-    let code: Int32 = pthread_create(
-      &thread, nil,
-      { argument in
-        if let argument { Unmanaged<LogBuffer>.fromOpaque(argument).takeUnretainedValue().writeLines() }
-        return nil
-      }, reference.toOpaque())
-    if code == 0 { pthread_detach(thread) } else { reference.release() }
-    return code == 0
+    return DetachedThread.start { [self] in writeLines() } == 0
   }
 
   private func writeLines() {
