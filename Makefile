@@ -9,35 +9,35 @@ build: ## the stripped, fully static executable, at .build/novation
 	@deploy/build.sh
 
 demo: build ## four validators on this machine, one real session, end to end
-	@deploy/demo.sh
+	@deploy/dev/demo.sh
 
 test: ## the whole test suite
-	@deploy/test.sh
+	@deploy/dev/test.sh
 
 test-upgrade: ## upgrade a network of the released executable to this one and to protocol version 2, under load
-	@deploy/test-upgrade.sh
+	@deploy/dev/test-upgrade.sh
 
 test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, four hosts (root)
-	@deploy/test-systemd.sh
-	@deploy/test-hosts.sh
+	@Tests/System/test-systemd.sh
+	@Tests/System/test-hosts.sh
 
 soak: ## four validators with retention under load for 30 minutes, with a kill, a pause or a lost disk every minute
-	@deploy/soak.sh
+	@deploy/dev/soak.sh
 
-campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/campaign.sh)
-	@deploy/campaign.sh
+campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
+	@deploy/dev/campaign.sh
 
 bench: build ## throughput and latency of four validators on this machine, beside its limits
-	@deploy/bench.sh
+	@deploy/dev/bench.sh
 
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 	@deploy/package.sh
 
 format: ## rewrite the sources in the project's format
-	@deploy/lint.sh --fix
+	@deploy/dev/lint.sh --fix
 
 lint: ## refuse what the format, the linters or the shell checker object to
-	@deploy/lint.sh
+	@deploy/dev/lint.sh
 
 install: build ## executable, units, user and configuration into this system (root)
 	@deploy/install.sh

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Builds the executable and leaves it, stripped and fully static, at .build/novation. The first build compiles every
 # dependency and takes minutes; later ones take what changed.
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-deploy/dependencies.sh
+source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
+deploy/dev/dependencies.sh
 
 say "building novation ($(swift --version 2>/dev/null | sed -n 's/^Swift version \([^ ]*\).*/Swift \1/p'))"
 swift build "${swift_flags[@]}" --product novation

@@ -3,7 +3,7 @@
 # ledger, and starts nothing. For distributions without Debian's packages; `make install` builds first.
 #
 #   DESTDIR=/tmp/root deploy/install.sh    into a folder instead (needs no root)
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
 
 destination=${DESTDIR:-}
 novation=.build/novation

@@ -2,7 +2,7 @@
 # Builds a Debian package from .build/novation, at .build/novation_VERSION_ARCHITECTURE.deb.
 # `make package` builds the executable first, and notices.sh reads that build.
 # VERSION=1.2.3~test deploy/package.sh gives it another version.
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
 
 novation=.build/novation
 [ -x "$novation" ] || refuse "no $novation: run make build first"
@@ -19,8 +19,8 @@ umask 022
 rm -rf "$root"
 DESTDIR="$PWD/$root" deploy/install.sh
 documents=$root/usr/share/doc/novation
-deploy/notices.sh >"$documents/THIRD-PARTY-NOTICES"
-built_using=$(deploy/notices.sh --built-using)
+deploy/debian/notices.sh >"$documents/THIRD-PARTY-NOTICES"
+built_using=$(deploy/debian/notices.sh --built-using)
 {
   cat deploy/debian/copyright
   # The headings of the notices, each between two rules.

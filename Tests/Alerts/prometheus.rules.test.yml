@@ -1,6 +1,6 @@
 # A firing and a quiet case for every alert: promtool test rules Tests/Alerts/prometheus.rules.test.yml
 # AlertTests checks that no alert lacks either, and that a real node exports every series here with these labels.
-rule_files: [../../deploy/prometheus.rules.yml]
+rule_files: [../../deploy/monitoring/prometheus.rules.yml]
 evaluation_interval: 1m
 tests:
   - name: a node misses one scrape, and later goes down

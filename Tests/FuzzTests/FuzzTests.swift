@@ -3,7 +3,7 @@ import FuzzTargets
 import Testing
 
 /// The seeds of every fuzz target and their mutations, without a sanitizer: a trap here ends the run and is the finding.
-/// Long runs are `deploy/campaign.sh`.
+/// Long runs are `deploy/dev/campaign.sh`.
 @Suite struct FuzzTests {
   @Test(arguments: FuzzTarget.all.map(\.name)) func seedsAndTheirMutationsDoNotTrap(name: String) throws {
     try #require(FuzzTarget.named(name)).replay(rounds: 400)

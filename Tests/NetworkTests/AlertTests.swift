@@ -7,7 +7,7 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct AlertTests {
-    private static let rules: String = "deploy/prometheus.rules.yml"
+    private static let rules: String = "deploy/monitoring/prometheus.rules.yml"
     private static let cases: String = "Tests/Alerts/prometheus.rules.test.yml"
     private static let hasPromtool: Bool = Program.runTool(["promtool", "--version"]).code == 0
     private static let noPromtool: Comment = "no promtool: install Debian's prometheus package"

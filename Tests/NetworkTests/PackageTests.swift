@@ -75,7 +75,7 @@ extension NetworkTests {
     }
 
     @Test func theSamplesAreGood() throws {
-      let genesis = Program.run(["genesis", "check", Package.path("deploy/genesis.json")])
+      let genesis = Program.run(["genesis", "check", Package.path("deploy/examples/genesis.json")])
       #expect(genesis.code == 0, genesis.summary)
     }
   }

@@ -55,7 +55,7 @@ extension NetworkTests {
     }
 
     /// An alert on a metric that does not exist never fires.
-    @Test(arguments: ["deploy/prometheus.rules.yml", "deploy/grafana.json"])
+    @Test(arguments: ["deploy/monitoring/prometheus.rules.yml", "deploy/monitoring/grafana.json"])
     func everyMetricThatIsWatchedExists(_ file: String) throws {
       // A new chain has no estimate for its first few seconds.
       #expect(Moment.wait(30) { devnet.api(0).metric("novation_ledger_days_left") != nil })

@@ -1,5 +1,5 @@
 // The seeds of the fuzz targets for texts and their mutations, without a sanitizer: a trap here is the finding. Long runs are
-// `deploy/campaign.sh texts`.
+// `deploy/dev/campaign.sh texts`.
 
 import Foundation
 import FuzzTargets

@@ -15,7 +15,7 @@ import Testing
     let process = Process()
     let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
-    let script = root.appendingPathComponent("deploy/black76-cases.py").path
+    let script = root.appendingPathComponent("deploy/dev/black76-cases.py").path
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     process.arguments = ["python3", script, String(Self.seed), String(Self.count)]
     let pipe = Pipe()

@@ -1,6 +1,6 @@
 """Runs four validators with retention under load, with one fault after another, and judges the run.
 
-deploy/soak.sh builds the executable and calls this; docs/TESTING.md lists what it checks.
+deploy/dev/soak.sh builds the executable and calls this; docs/TESTING.md lists what it checks.
 """
 
 import argparse
@@ -186,7 +186,7 @@ def run(options: argparse.Namespace, scratch: Path, verdicts: list[Verdict]) -> 
 
 
 def parse_options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="deploy/soak.sh", description=__doc__.splitlines()[0])
+    parser = argparse.ArgumentParser(prog="deploy/dev/soak.sh", description=__doc__.splitlines()[0])
     add = parser.add_argument
     add("--executable", type=Path, default=Path(".build/novation"), help="default: build this checkout")
     add("--minutes", type=float, default=30, help="length of the run (default: 30)")
@@ -231,7 +231,7 @@ def main() -> int:
         say(f"FAILED: {failure or 'see the table'}")
         say(f"logs are in {scratch}/net/node*/log, samples in {scratch}/usage.csv")
         repeated = sys.argv[1:] if "--seed" in sys.argv else [*sys.argv[1:], "--seed", str(options.seed)]
-        say(f"the same faults again: {shlex.join(['deploy/soak.sh', *repeated])}")
+        say(f"the same faults again: {shlex.join(['deploy/dev/soak.sh', *repeated])}")
         return 1
     if not options.keep_files:
         shutil.rmtree(scratch)

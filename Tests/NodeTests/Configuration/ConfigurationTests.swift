@@ -32,7 +32,7 @@ import Testing
 
   /// What is commented out in the sample is the default, as it says.
   @Test func theSampleShowsTheDefaults() throws {
-    let sample = FilePaths.resolve("../../../../deploy/novation.toml", in: #filePath)
+    let sample = FilePaths.resolve("../../../../deploy/examples/novation.toml", in: #filePath)
     let text = String(decoding: try FileAccess.read(sample, limit: 1 << 16), as: UTF8.self)
     let shown = text.replacing(/# ([a-z_]+ = )/) { $0.1 }
     #expect(shown.contains("\nidle_timeout = ") && !text.contains("\nidle_timeout = "))

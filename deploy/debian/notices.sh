@@ -2,9 +2,9 @@
 # Prints the licence notices of everything that is linked into the executable. The list comes from the last release build
 # and the texts from the installed sources, so a new dependency is either included or stops the script. Needs dpkg.
 #
-#   deploy/notices.sh                  the notices
-#   deploy/notices.sh --built-using    the Debian source packages of the system libraries, as a control field lists them
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+#   deploy/debian/notices.sh                  the notices
+#   deploy/debian/notices.sh --built-using    the Debian source packages of the system libraries, as a control field lists them
+source "$(dirname "${BASH_SOURCE[0]}")/../dev/common.sh"
 shopt -s inherit_errexit nullglob
 export LC_ALL=C
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# The whole test suite. Arguments go to `swift test`: deploy/test.sh --filter ConsensusTests
+# The whole test suite. Arguments go to `swift test`: deploy/dev/test.sh --filter ConsensusTests
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 run() { swift test "${swift_flags[@]}" --disable-testable-imports "$@"; }
 
 # Program and tests in one build: the compiler has one long module after the other, and the tests keep the other cores busy.
-deploy/dependencies.sh
+deploy/dev/dependencies.sh
 say "building everything, and holding the sources against the rules of the architecture"
 run --filter ArchitectureTests
 deploy/build.sh
@@ -17,7 +17,7 @@ if [ $# -gt 0 ]; then
   exit
 fi
 say "testing the package"
-deploy/test-package.sh || [ $? -eq 77 ]
+Tests/System/test-package.sh || [ $? -eq 77 ]
 say "testing the judges of the soak"
 python3 -B -m unittest discover --quiet --start-directory Tests/Soak
 # What starts processes or waits for sockets goes by itself, one test after the other: beside the suites that use every

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Long hunts that the test suite has no time for. Each part can be run by itself, again and again:
-#   deploy/campaign.sh simulate [HOURS] [ARG...]   simulated networks until HOURS cluster-hours are done (default 2000), then
+#   deploy/dev/campaign.sh simulate [HOURS] [ARG...]   simulated networks until HOURS cluster-hours are done (default 2000), then
 #                                                  all Twins scenarios of three views; both go on where they stopped
-#   deploy/campaign.sh succession [SEEDS]          committees that change hundreds of times an hour (default 2000 seeds)
-#   deploy/campaign.sh mutants [SEEDS] [FIRST]     kills every mutant with fresh seeds, at most SEEDS each (default 300)
-#   deploy/campaign.sh crash [FACTOR]              disk images of crashes: FACTOR x 1,600 images, and rot (default 13)
-#   deploy/campaign.sh fuzz [SECONDS] [TARGET...]  libFuzzer with AddressSanitizer, SECONDS for each target (default 600)
-#   deploy/campaign.sh texts [SECONDS] [TARGET...] the same for JSON, TOML, CSV and requests; needs the fetched packages
+#   deploy/dev/campaign.sh succession [SEEDS]          committees that change hundreds of times an hour (default 2000 seeds)
+#   deploy/dev/campaign.sh mutants [SEEDS] [FIRST]     kills every mutant with fresh seeds, at most SEEDS each (default 300)
+#   deploy/dev/campaign.sh crash [FACTOR]              disk images of crashes: FACTOR x 1,600 images, and rot (default 13)
+#   deploy/dev/campaign.sh fuzz [SECONDS] [TARGET...]  libFuzzer with AddressSanitizer, SECONDS for each target (default 600)
+#   deploy/dev/campaign.sh texts [SECONDS] [TARGET...] the same for JSON, TOML, CSV and requests; needs the fetched packages
 # What the fuzzer learns is kept in .build/fuzz/corpus, so that the next run goes on from there; what breaks a target
 # lies in .build/fuzz as crash-TARGET-...
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -88,5 +88,5 @@ simulate | succession | mutants | crash | fuzz | texts) "$@" ;;
   fuzz
   texts
   ;;
-*) refuse "usage: deploy/campaign.sh [simulate [HOURS] | succession [SEEDS] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...]]" ;;
+*) refuse "usage: deploy/dev/campaign.sh [simulate [HOURS] | succession [SEEDS] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...]]" ;;
 esac

@@ -10,7 +10,7 @@ if [ "${1:-}" = --fix ]; then
 fi
 
 swift format lint --strict --parallel --recursive "${swift_paths[@]}"
-scripts=(deploy/*.sh deploy/debian/{postinst,prerm,postrm} .ci/run)
+scripts=(deploy/*.sh deploy/*/*.sh deploy/debian/{postinst,prerm,postrm} Tests/*/*.sh .ci/run)
 for script in "${scripts[@]}"; do bash -n "$script"; done
 # It does not see what common.sh sets: names that come from there or are for there, calls by "$@",
 # and that a failing `cd` ends a script.
@@ -19,7 +19,7 @@ if command -v shellcheck >/dev/null; then
 fi
 # The excluded files are older than these checks.
 mapfile -t python_files < <(git ls-files --cached --others --exclude-standard '*.py' \
-  ':!deploy/black76-cases.py' ':!deploy/picture.py' ':!deploy/pricing-tables.py' ':!docs/examples/verify.py')
+  ':!deploy/dev/black76-cases.py' ':!deploy/dev/picture.py' ':!deploy/dev/pricing-tables.py' ':!docs/examples/verify.py')
 if [ ${#python_files[@]} -gt 0 ] && command -v ruff >/dev/null; then
   ruff check --quiet "${python_files[@]}"
   ruff format --quiet --diff "${python_files[@]}"

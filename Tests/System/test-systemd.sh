@@ -4,9 +4,9 @@
 # up, restores, reloads during a state sync, removes and purges. Needs root, debootstrap and systemd-nspawn; a machine that
 # cannot boot a container gets exit code 77, which means skipped. `make test-systemd` builds the package first.
 #
-#   PREVIOUS=old.deb deploy/test-systemd.sh    upgrades from that package; else from this one under an older version
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-source "$PWD/deploy/container.sh"
+#   PREVIOUS=old.deb Tests/System/test-systemd.sh    upgrades from that package; else from this one under an older version
+source "$(dirname "${BASH_SOURCE[0]}")/../../deploy/dev/common.sh"
+source "$PWD/Tests/System/container.sh"
 prepare
 
 previous=${PREVIOUS:-}

@@ -1,8 +1,8 @@
-# Shared by the scripts of this folder: sourced, not run. Leaves the caller at the package root with `swift` in PATH.
+# Shared by the scripts of the project: sourced, not run. Leaves the caller at the package root with `swift` in PATH.
 # shellcheck shell=bash
 
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 if ! command -v swift >/dev/null && [ -x /opt/swift/usr/bin/swift ]; then
   export PATH="/opt/swift/usr/bin:$PATH"

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Draws docs/terminal.svg: `novation top` as a terminal shows it, while a generated session clears on a local network.
 
-usage: deploy/picture.py     (needs tmux and .build/novation; takes half a minute)
+usage: deploy/dev/picture.py     (needs tmux and .build/novation; takes half a minute)
 """
 import html
 import os
@@ -12,7 +12,7 @@ import tempfile
 import time
 import unicodedata
 
-os.chdir(os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+os.chdir(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", ".."))
 NOVATION = os.path.abspath(".build/novation")
 COLUMNS, ROWS = 96, 30
 # Of one character, in pixels; every run of characters is stretched to its columns, whatever font there is.

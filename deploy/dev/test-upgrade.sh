@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Upgrades a running network from the released executable to this one, during a market replay (docs/spec/fixtures.md).
 #
-#   deploy/test-upgrade.sh [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
+#   deploy/dev/test-upgrade.sh [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
 #
 # Without --old it builds the release from the repository's history, once, and keeps it in .build/releases. Without --new it
 # builds this checkout. Paths are relative to the repository.

@@ -2,8 +2,8 @@
 # Starts four validators on this machine, clears a session that the program generates from a seed (with a crash of the
 # market in it), prints what happened, and stops everything it started. `make demo` builds first.
 #
-#   SEED=7 deploy/demo.sh      another session
-#   KEEP=1 deploy/demo.sh      leaves the nodes' directories, with their logs
+#   SEED=7 deploy/dev/demo.sh      another session
+#   KEEP=1 deploy/dev/demo.sh      leaves the nodes' directories, with their logs
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 novation=.build/novation

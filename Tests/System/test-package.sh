@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the Debian package from .build/novation and checks it without installing it: the licence notices, and lintian.
 # Exit code 77 means skipped. With an argument it checks that package file instead.
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../deploy/dev/common.sh"
 
 if ! command -v lintian >/dev/null; then
   say "${bold}skipped:${plain} no lintian: apt-get install lintian"
