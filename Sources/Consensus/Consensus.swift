@@ -3,7 +3,7 @@
 //
 // SPECIFICATION. n validators, at most f = floor((n-1)/3) Byzantine, partial synchrony. A view has one leader. Order is
 // final after two message delays when n - p validators vote, after three otherwise. Rules C1-C15 stand as numbers at
-// their code; docs/PROTOCOL.md has them in full, with liveness.
+// their code; docs/spec/protocol.md has them in full, with liveness.
 //   C1 enter, timers: +Timers         C2, C13 propose: +Propose      C3, C10 first vote, casting: +Vote
 //   C4 headers, evidence: +Messages   C5-C8 certificates: +Certificates, +Finality
 //   C9 fallback: +Fallback, VoteRules C11 standstill: +Status        C12 leaders: Committee

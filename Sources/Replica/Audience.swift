@@ -1,4 +1,4 @@
-// Who follows this node without being a validator, and what each of them may ask: rules O1 to O3 of docs/PROTOCOL.md.
+// Who follows this node without being a validator, and what each of them may ask: rules O1 to O3 of docs/spec/protocol.md.
 //
 // An observer costs what stands here and not more: a few words of memory, its allowances, and the answers on their way.
 

@@ -1,4 +1,4 @@
-// What the overlay (N1 to N9 of docs/PROTOCOL.md) asks for, in terms of a replica: its neighbours are peers whose numbers
+// What the overlay (N1 to N9 of docs/spec/protocol.md) asks for, in terms of a replica: its neighbours are peers whose numbers
 // lie above the validators'. They are served as validators serve observers, by `Audience` and `Replica+Observers`.
 
 import Clearing

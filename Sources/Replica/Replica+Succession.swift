@@ -1,4 +1,4 @@
-// One committee hands over to the next: rules E1 to E5 of docs/PROTOCOL.md.
+// One committee hands over to the next: rules E1 to E5 of docs/spec/protocol.md.
 //
 // E1  The last block of a committee is the one whose execution makes another one the committee. What the old one orders
 //     above it is void: nobody executes it.

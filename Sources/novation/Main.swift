@@ -3,6 +3,7 @@
 import ArgumentParser
 import Glibc
 import Node
+import Primitives
 
 @main
 enum Program {
@@ -11,6 +12,8 @@ enum Program {
   /// commands.
   static func main() {
     Hardening.apply()
+    Assertions.areEnabled =
+      CommandLine.arguments.dropFirst().first == "simulate" || getenv("NOVATION_ASSERTIONS") != nil
     // Before the arguments are parsed: until then a reload would end the process.
     if CommandLine.arguments.dropFirst().first == "start" { NodeSignals.install() }
     Task.detached {

@@ -25,7 +25,7 @@ extension RejectionCode {
     case .wouldCross: "Take a price on your side of the book, or leave out --post-only."
     case .cannotFill: "`novation book NAME` shows what there is; ask for less, or give another price."
     case .protected: "`novation query account NAME` shows what was used up, and until when quotes are refused."
-    case .limitReached: "docs/CLEARING.md, 'Limits', says how many there may be."
+    case .limitReached: "docs/spec/clearing.md, 'Limits', says how many there may be."
     case .dailyLimit: "What is left may be withdrawn after midnight UTC."
     case .badTime: "Give a time or height that is still to come, and not too far away; `novation status` shows both."
     case .badAmount: "`novation query account NAME` shows what there is; what is bonded or withdrawn is not in it."

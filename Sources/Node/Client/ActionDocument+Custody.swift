@@ -101,7 +101,7 @@ extension ActionDocument {
       throw CommandFailure(
         .failed, "\(place): the rule asks for something that cannot be listed",
         hint:
-          "ticks are multiples of 0.001 USD; strikes need stepPpm, tick and lot; see rules E1 to E4 of docs/CLEARING.md"
+          "ticks are multiples of 0.001 USD; strikes need stepPpm, tick and lot; see rules E1 to E4 of docs/spec/clearing.md"
       )
     }
     return .setListingRule(rule)

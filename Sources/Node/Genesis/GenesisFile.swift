@@ -19,7 +19,7 @@ public struct GenesisError: Error, CustomStringConvertible {
   }
 }
 
-/// The document. docs/CLEARING.md lists the market's parameters with their defaults.
+/// The document. docs/spec/clearing.md lists the market's parameters with their defaults.
 public struct GenesisFile: Codable, Sendable {
   public struct Validator: Codable, Sendable {
     public var name: String
@@ -98,7 +98,7 @@ public struct GenesisFile: Codable, Sendable {
     public var makerPpm: Int64
   }
 
-  /// Liquidation and default; what is left out has the engine's value (see `docs/CLEARING.md`).
+  /// Liquidation and default; what is left out has the engine's value (see `docs/spec/clearing.md`).
   public struct Liquidation: Codable, Sendable {
     public var enabled: Bool?
     /// What the insurance fund and the house's own capital begin with, USD.
@@ -111,7 +111,7 @@ public struct GenesisFile: Codable, Sendable {
     public var lastTurns: Int64?
   }
 
-  /// Key generation, in blocks; what is left out has its default (see `docs/THRESHOLD.md`).
+  /// Key generation, in blocks; what is left out has its default (see `docs/spec/threshold.md`).
   public struct Keys: Codable, Sendable {
     public var epochBlocks: UInt64?
     public var windowBlocks: UInt64?
@@ -134,7 +134,7 @@ public struct GenesisFile: Codable, Sendable {
     public var leastAllocation: String?
   }
 
-  /// Who attests money elsewhere, and how much of it may leave; the custodian alone if left out (see `docs/CLEARING.md`).
+  /// Who attests money elsewhere, and how much of it may leave; the custodian alone if left out (see `docs/spec/clearing.md`).
   public struct Custody: Codable, Sendable {
     public var sources: [String]
     /// Least that one withdrawal takes.

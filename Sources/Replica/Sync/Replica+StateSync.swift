@@ -1,4 +1,4 @@
-// Beginning with a state instead of every block before it: when, and from whom (rules S1 and S3 to S6 of docs/PROTOCOL.md).
+// Beginning with a state instead of every block before it: when, and from whom (rules S1 and S3 to S6 of docs/spec/protocol.md).
 // Meanwhile the node goes on by blocks as far as it gets them: whichever is there first, counts.
 
 import Consensus

@@ -1,4 +1,4 @@
-// From the chunks of a state to a ledger (rule S5 of docs/PROTOCOL.md).
+// From the chunks of a state to a ledger (rule S5 of docs/spec/protocol.md).
 
 public import Ledger
 public import Primitives

@@ -1,5 +1,5 @@
 // What a node remembers of whole states: of those that it serves, and of the one that it fetches (rules S1 to S6 of
-// docs/PROTOCOL.md).
+// docs/spec/protocol.md).
 
 import Ledger
 public import Primitives

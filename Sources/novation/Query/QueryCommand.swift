@@ -145,7 +145,7 @@ struct QueryCommand: AsyncParsableCommand {
   struct Withdrawal: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       abstract: "An open withdrawal, or all.",
-      discussion: "With --proof --json it is what whoever keeps the money checks before paying; see docs/VERIFYING.md.")
+      discussion: "With --proof --json it is what whoever keeps the money checks before paying; see docs/spec/proofs.md.")
     @Argument(help: "Its number; all if left out.") var number: UInt64?
     @OptionGroup var query: QueryOptions
 
