@@ -15,8 +15,7 @@ put 0755 "$novation" /usr/bin/novation
 for unit in systemd/*.service systemd/*.timer; do put 0644 "$unit" "/usr/lib/systemd/system/${unit##*/}"; done
 put 0644 systemd/novation.sysusers /usr/lib/sysusers.d/novation.conf
 put 0644 systemd/novation.tmpfiles /usr/lib/tmpfiles.d/novation.conf
-samples=(novation.toml genesis.json prometheus.rules.yml grafana.json firewall.nft)
-for sample in "${samples[@]}"; do put 0644 "deploy/$sample" "/usr/share/doc/novation/$sample"; done
+for sample in deploy/examples/* deploy/monitoring/*; do put 0644 "$sample" "/usr/share/doc/novation/${sample##*/}"; done
 put 0644 README.md /usr/share/doc/novation/README.md
 for page in OPERATIONS.md FILES.md; do put 0644 "docs/$page" "/usr/share/doc/novation/$page"; done
 

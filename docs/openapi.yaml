@@ -1573,7 +1573,7 @@ components:
           description: "local"
     RiskTerms:
       type: object
-      description: "Parameters of the margin (rules 21 to 23, Z1, Z2 and Y3 of docs/CLEARING.md), in parts per million."
+      description: "Parameters of the margin (rules 21 to 23, Z1, Z2 and Y3 of docs/spec/clearing.md), in parts per million."
       required: [priceRangePpm, priceRangeMostPpm, shortOptionPpm, deltaPpm, maintenancePpm, maintenanceShortOptionPpm, basisPpm, vegaPpm, skewPpm, termPpm, haircutPpm, surfaceMovePpm]
       properties:
         priceRangePpm:
@@ -2651,7 +2651,7 @@ components:
           $ref: "#/components/schemas/Hash"
         layer:
           type: integer
-          description: "2 to 8, see docs/CLEARING.md"
+          description: "2 to 8, see docs/spec/clearing.md"
         payer:
           $ref: "#/components/schemas/Hash"
         amount:
@@ -3647,7 +3647,7 @@ components:
           description: "Account of the resting order that was met."
     Certificate:
       type: object
-      description: "docs/VERIFYING.md says how to check it."
+      description: "docs/spec/proofs.md says how to check it."
       required: [height, header, headerHash, stateRoot, message, signature, groupKey, votes, chainId, certificate, epoch, view, receipt]
       properties:
         height:

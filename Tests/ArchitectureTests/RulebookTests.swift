@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// docs/CLEARING.md can be walked rule by rule: each number stands in a comment at the code that applies the rule, and
+/// docs/spec/clearing.md can be walked rule by rule: each number stands in a comment at the code that applies the rule, and
 /// in the name of a test that holds it.
 @Suite struct RulebookTests {
   /// The engine, and what the API makes of its events.
@@ -9,10 +9,10 @@ import Testing
   private static let tests = ["Clearing", "Pricing", "Reference", "Network"].map { "Tests/\($0)Tests" }
 
   @Test func everyRuleStandsAtItsCodeAndAtItsTest() throws {
-    let book = try #require(FileManager.default.contents(atPath: PackageRoot.path("docs/CLEARING.md")))
+    let book = try #require(FileManager.default.contents(atPath: PackageRoot.path("docs/spec/clearing.md")))
     let rules = numbers(of: String(decoding: book, as: UTF8.self))
     #expect(rules.count > 100)
-    #expect(Set(rules).count == rules.count, "Two rules of docs/CLEARING.md have the same number.")
+    #expect(Set(rules).count == rules.count, "Two rules of docs/spec/clearing.md have the same number.")
     let comments = text(in: Self.code).split(separator: "\n").compactMap { line in
       line.range(of: "//").map { line[$0.lowerBound...] }
     }

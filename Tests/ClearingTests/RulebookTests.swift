@@ -6,11 +6,11 @@ import Primitives
 import Testing
 
 @Suite struct RulebookTests {
-  /// docs/CLEARING.md, three levels above this file.
+  /// docs/spec/clearing.md, three levels above this file.
   private func rulebook() throws -> String {
     let file = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
     let root = file.deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    return try String(contentsOf: root.appendingPathComponent("docs/CLEARING.md"), encoding: .utf8)
+    return try String(contentsOf: root.appendingPathComponent("docs/spec/clearing.md"), encoding: .utf8)
   }
 
   /// Programs know these codes: a number or a name that changes breaks them.
@@ -18,8 +18,8 @@ import Testing
     let rows = try rulebook().split(separator: "\n").map(String.init).filter { $0.contains(/^\| \d+ \| `/) }
     let codes = RejectionCode.allCases.sorted { $0.rawValue < $1.rawValue }
       .map { "| \($0.rawValue) | `\($0.name)` | \($0.message) |" }
-    for row in codes where !rows.contains(row) { Issue.record("docs/CLEARING.md lacks this row: \(row)") }
-    for row in rows where !codes.contains(row) { Issue.record("docs/CLEARING.md has a row of no code: \(row)") }
+    for row in codes where !rows.contains(row) { Issue.record("docs/spec/clearing.md lacks this row: \(row)") }
+    for row in rows where !codes.contains(row) { Issue.record("docs/spec/clearing.md has a row of no code: \(row)") }
     #expect(rows == codes, "the rows stand in the order of their numbers")
   }
 

@@ -1,5 +1,5 @@
 // Whole replicas heal themselves: who is dead gives its place to who stands by, and nobody else does (H1 to H9 of
-// docs/VALIDATORS.md).
+// docs/spec/validators.md).
 
 import Clearing
 import Consensus

@@ -19,13 +19,13 @@ import Testing
   @Test func everyParameterIsToldAndInTheRulebook() throws {
     // Tests/NodeTests/Genesis/GenesisTermsTests.swift
     let root = (0..<4).reduce(#filePath) { path, _ in FilePaths.directory(of: path) }
-    let book = String(decoding: try FileAccess.read(root + "/docs/CLEARING.md", limit: 1 << 20), as: UTF8.self)
+    let book = String(decoding: try FileAccess.read(root + "/docs/spec/clearing.md", limit: 1 << 20), as: UTF8.self)
     for section in sections {
       #expect(section.values.children.count > 5)
       for (label, value) in section.values.children {
         let name = "\(section.name).\(label ?? "")"
         #expect("\(value)" != "nil", "\(name) is missing in Sources/Node/Genesis/GenesisFile+Terms.swift")
-        #expect(book.contains("| `\(name)` |"), "\(name) is missing in docs/CLEARING.md")
+        #expect(book.contains("| `\(name)` |"), "\(name) is missing in docs/spec/clearing.md")
       }
     }
   }
