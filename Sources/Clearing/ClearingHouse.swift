@@ -127,6 +127,7 @@ public struct ClearingHouse: Sendable {
   }
 
   mutating func emit(_ kind: EventKind) {
+    invariant(rules.includes(kind.tag.since), "event emitted before its protocol version")
     events.append(Event(sequence: totals.nextEvent, kind: kind))
     totals.nextEvent &+= 1
   }

@@ -1,7 +1,9 @@
-// The registry of events: the first byte of each.
+// The registry of events: the first byte of each, and the protocol version that introduced it.
 //
-// `tag` and encoding switch over `EventKind`, and decoding over `EventTag`, all without a default, so an event that lacks a tag,
-// an encoder or a decoder does not compile.
+// `tag` and encoding switch over `EventKind`, and `since` and decoding over `EventTag`. None has a default, so an event that
+// lacks any of them does not compile.
+
+public import Primitives
 
 /// A raw value is never changed, and never used for another event.
 public enum EventTag: UInt8, CaseIterable, Sendable {
@@ -42,6 +44,18 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case gainPaid = 39
   case bond = 44
   case offence = 45
+
+  /// The engine must not emit the event under an earlier version: events are hashed into the state root.
+  public var since: ProtocolVersion {
+    switch self {
+    case .accountOpened, .deposit, .withdrawalRequested, .withdrawalClosed, .transfer, .listed, .stateChanged, .trade,
+      .book, .orderCancelled, .price, .expirySettled, .settled, .marginCall, .marginRestored, .liquidation,
+      .liquidationEnded, .positionMoved, .waterfall, .fundShare, .claimPaid, .quotesProtected, .leaseEnded,
+      .auctionCalled, .auctionEnded, .comboCreated, .comboRetired, .comboTrade, .negotiatedTrade, .triggerFired,
+      .triggerRejected, .triggerCancelled, .subAccountOpened, .positionsTransferred, .gainPaid, .bond, .offence:
+      1
+    }
+  }
 }
 
 extension EventKind {

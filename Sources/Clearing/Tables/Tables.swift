@@ -2,7 +2,8 @@
 
 public import Ledger
 
-/// The tables, in ascending order of number. The engine reads and writes state nowhere else.
+/// The tables. The engine reads and writes state nowhere else. A new table does not compile until it is in `list`, from which
+/// sealing, rollback, release, savepoints and visiting derive.
 public struct ClearingTables: StateTables {
   public var totals = Table<SingletonKey, TotalsRecord>(id: TableID(1))
   public var accounts = Table<AccountKey, AccountRecord>(id: TableID(2))
@@ -53,139 +54,26 @@ public struct ClearingTables: StateTables {
   public var cooldowns = Table<InstrumentID, CooldownRecord>(id: TableID(57), since: 2)
   public var instantOutflow = Table<SingletonKey, InstantOutflowRecord>(id: TableID(58), limit: 1, since: 2)
 
-  public init() {}
-
-  public mutating func visit(_ visitor: inout some TableVisitor) {
-    visitor.visit(&totals)
-    visitor.visit(&accounts)
-    visitor.visit(&positions)
-    visitor.visit(&instruments)
-    visitor.visit(&orders)
-    visitor.visit(&commands)
-    visitor.visit(&deposits)
-    visitor.visit(&withdrawals)
-    visitor.visit(&feeds)
-    visitor.visit(&observations)
-    visitor.visit(&history)
-    visitor.visit(&liquidations)
-    visitor.visit(&fundShares)
-    visitor.visit(&backstops)
-    visitor.visit(&claims)
-    visitor.visit(&graces)
-    visitor.visit(&protections)
-    visitor.visit(&leases)
-    visitor.visit(&auctions)
-    visitor.visit(&combos)
-    visitor.visit(&delegations)
-    visitor.visit(&members)
-    visitor.visit(&committees)
-    visitor.visit(&changes)
-    visitor.visit(&bonds)
-    visitor.visit(&offences)
-    visitor.visit(&offenders)
-    visitor.visit(&health)
-    visitor.visit(&standbys)
-    visitor.visit(&triggers)
-    visitor.visit(&links)
-    visitor.visit(&icebergs)
-    visitor.visit(&subAccounts)
-    visitor.visit(&acceptances)
-    visitor.visit(&turnovers)
-    visitor.visit(&solvency)
-    visitor.visit(&volatilities)
-    visitor.visit(&surfaces)
-    visitor.visit(&versions)
-    visitor.visit(&attestations)
-    visitor.visit(&sources)
-    visitor.visit(&outflows)
-    visitor.visit(&listingRules)
-    visitor.visit(&ranges)
-    visitor.visit(&activations)
-    visitor.visit(&parameters)
-    visitor.visit(&cooldowns)
-    visitor.visit(&instantOutflow)
+  public mutating func list(_ visitor: inout some TableVisitor) {
+    let listed = (
+      visitor.list(&totals), visitor.list(&accounts), visitor.list(&positions), visitor.list(&instruments),
+      visitor.list(&orders), visitor.list(&commands), visitor.list(&deposits), visitor.list(&withdrawals),
+      visitor.list(&feeds), visitor.list(&observations), visitor.list(&history), visitor.list(&liquidations),
+      visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims), visitor.list(&graces),
+      visitor.list(&protections), visitor.list(&leases), visitor.list(&auctions), visitor.list(&combos),
+      visitor.list(&delegations), visitor.list(&members), visitor.list(&committees), visitor.list(&changes),
+      visitor.list(&bonds), visitor.list(&offences), visitor.list(&offenders), visitor.list(&health),
+      visitor.list(&standbys), visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs),
+      visitor.list(&subAccounts), visitor.list(&acceptances), visitor.list(&turnovers), visitor.list(&solvency),
+      visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&versions), visitor.list(&attestations),
+      visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
+      visitor.list(&activations), visitor.list(&parameters), visitor.list(&cooldowns), visitor.list(&instantOutflow)
+    )
+    _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
 }
 
-/// Where a transaction began, in every table that an action can change and may have to give back.
-struct TableMarks {
-  var accounts, positions, instruments, orders, withdrawals, deposits, observations: Int
-  var liquidations, fundShares, backstops, protections, leases, auctions, combos, delegations, changes: Int
-  var bonds, offences, offenders: Int
-  var health, standbys: Int
-  var triggers, links, icebergs: Int
-  var subAccounts, acceptances, turnovers, volatilities: Int
-  var attestations, sources, outflows, instantOutflow, listingRules: Int
-
-  init(_ tables: inout ClearingTables) {
-    accounts = tables.accounts.mark()
-    positions = tables.positions.mark()
-    instruments = tables.instruments.mark()
-    orders = tables.orders.mark()
-    withdrawals = tables.withdrawals.mark()
-    deposits = tables.deposits.mark()
-    observations = tables.observations.mark()
-    liquidations = tables.liquidations.mark()
-    fundShares = tables.fundShares.mark()
-    backstops = tables.backstops.mark()
-    protections = tables.protections.mark()
-    leases = tables.leases.mark()
-    auctions = tables.auctions.mark()
-    combos = tables.combos.mark()
-    delegations = tables.delegations.mark()
-    changes = tables.changes.mark()
-    bonds = tables.bonds.mark()
-    offences = tables.offences.mark()
-    offenders = tables.offenders.mark()
-    health = tables.health.mark()
-    standbys = tables.standbys.mark()
-    triggers = tables.triggers.mark()
-    links = tables.links.mark()
-    icebergs = tables.icebergs.mark()
-    subAccounts = tables.subAccounts.mark()
-    acceptances = tables.acceptances.mark()
-    turnovers = tables.turnovers.mark()
-    volatilities = tables.volatilities.mark()
-    attestations = tables.attestations.mark()
-    sources = tables.sources.mark()
-    outflows = tables.outflows.mark()
-    instantOutflow = tables.instantOutflow.mark()
-    listingRules = tables.listingRules.mark()
-  }
-
-  func rollback(_ tables: inout ClearingTables) {
-    tables.accounts.rollback(to: accounts)
-    tables.positions.rollback(to: positions)
-    tables.instruments.rollback(to: instruments)
-    tables.orders.rollback(to: orders)
-    tables.withdrawals.rollback(to: withdrawals)
-    tables.deposits.rollback(to: deposits)
-    tables.observations.rollback(to: observations)
-    tables.liquidations.rollback(to: liquidations)
-    tables.fundShares.rollback(to: fundShares)
-    tables.backstops.rollback(to: backstops)
-    tables.protections.rollback(to: protections)
-    tables.leases.rollback(to: leases)
-    tables.auctions.rollback(to: auctions)
-    tables.combos.rollback(to: combos)
-    tables.delegations.rollback(to: delegations)
-    tables.changes.rollback(to: changes)
-    tables.bonds.rollback(to: bonds)
-    tables.offences.rollback(to: offences)
-    tables.offenders.rollback(to: offenders)
-    tables.health.rollback(to: health)
-    tables.standbys.rollback(to: standbys)
-    tables.triggers.rollback(to: triggers)
-    tables.links.rollback(to: links)
-    tables.icebergs.rollback(to: icebergs)
-    tables.subAccounts.rollback(to: subAccounts)
-    tables.acceptances.rollback(to: acceptances)
-    tables.turnovers.rollback(to: turnovers)
-    tables.volatilities.rollback(to: volatilities)
-    tables.attestations.rollback(to: attestations)
-    tables.sources.rollback(to: sources)
-    tables.outflows.rollback(to: outflows)
-    tables.instantOutflow.rollback(to: instantOutflow)
-    tables.listingRules.rollback(to: listingRules)
-  }
+extension ClearingTables {
+  /// Empty tables. Declared in an extension, and with an unused parameter, so that Swift still synthesizes its initializers.
+  public init(_: Void = ()) { self.init() }
 }

@@ -213,126 +213,55 @@ extension LiquidationBid: WireCodable {
 
 extension Action: WireCodable {
   public func encode(to writer: inout WireWriter) {
+    writer.write(tag)
     switch self {
-    case .place(let order):
-      writer.write(ActionTag.place)
-      writer.write(order)
-    case .cancel(let selector):
-      writer.write(ActionTag.cancel)
-      writer.write(selector)
-    case .amend(let amend):
-      writer.write(ActionTag.amend)
-      writer.write(amend)
-    case .deposit(let deposit):
-      writer.write(ActionTag.deposit)
-      writer.write(deposit)
+    case .place(let order): writer.write(order)
+    case .cancel(let selector): writer.write(selector)
+    case .amend(let amend): writer.write(amend)
+    case .deposit(let deposit): writer.write(deposit)
     case .withdraw(let amount, let destination, let source):
-      writer.write(source == 0 ? ActionTag.withdraw : .withdrawFromSource)
       writer.write(amount)
       writer.write(bytes: destination)
       if source != 0 { writer.write(source) }
     case .closeWithdrawal(let number, let paid):
-      writer.write(ActionTag.closeWithdrawal)
       writer.write(number)
       writer.write(paid)
     case .transfer(let to, let amount):
-      writer.write(ActionTag.transfer)
       writer.write(to)
       writer.write(amount)
-    case .observe(let observation):
-      writer.write(ActionTag.observe)
-      writer.write(observation)
-    case .list(let listings):
-      writer.write(ActionTag.list)
-      writer.write(listings)
+    case .observe(let observation): writer.write(observation)
+    case .list(let listings): writer.write(listings)
     case .setState(let instrument, let state):
-      writer.write(ActionTag.setState)
       writer.write(instrument)
       writer.write(state)
-    case .bid(let bid):
-      writer.write(ActionTag.bid)
-      writer.write(bid)
-    case .backstop(let limit):
-      writer.write(ActionTag.backstop)
-      writer.write(limit)
-    case .fund(let amount):
-      writer.write(ActionTag.fund)
-      writer.write(amount)
-    case .quote(let quotes):
-      writer.write(ActionTag.quote)
-      writer.write(quotes)
-    case .protect(let limits):
-      writer.write(ActionTag.protect)
-      writer.write(limits)
-    case .lease(let span):
-      writer.write(ActionTag.lease)
-      writer.write(span)
-    case .createCombo(let legs):
-      writer.write(ActionTag.createCombo)
-      writer.write(legs)
-    case .negotiate(let uses):
-      writer.write(ActionTag.negotiate)
-      writer.write(uses)
-    case .delegate(let terms):
-      writer.write(ActionTag.delegate)
-      writer.write(terms)
-    case .revoke(let key):
-      writer.write(ActionTag.revoke)
-      writer.write(key)
-    case .proposeChange(let change):
-      writer.write(ActionTag.proposeChange)
-      writer.write(change)
-    case .approveChange(let id):
-      writer.write(ActionTag.approveChange)
-      writer.write(id)
-    case .withdrawChange(let id):
-      writer.write(ActionTag.withdrawChange)
-      writer.write(id)
-    case .standby(let step):
-      writer.write(ActionTag.standby)
-      writer.write(step)
-    case .report(let word):
-      writer.write(ActionTag.report)
-      writer.write(word)
-    case .trigger(let trigger):
-      writer.write(ActionTag.trigger)
-      writer.write(trigger)
-    case .linked(let linked):
-      writer.write(ActionTag.linked)
-      writer.write(linked)
-    case .postBond(let amount):
-      writer.write(ActionTag.postBond)
-      writer.write(amount)
-    case .releaseBond(let amount):
-      writer.write(ActionTag.releaseBond)
-      writer.write(amount)
-    case .reportEvidence(let report):
-      writer.write(ActionTag.reportEvidence)
-      writer.write(report)
-    case .openSubAccount(let number):
-      writer.write(ActionTag.openSubAccount)
-      writer.write(number)
-    case .transferPositions(let transfer):
-      writer.write(ActionTag.transferPositions)
-      writer.write(transfer)
-    case .acceptPositions(let acceptance):
-      writer.write(ActionTag.acceptPositions)
-      writer.write(acceptance)
-    case .placeInVolatility(let wanted):
-      writer.write(ActionTag.placeInVolatility)
-      writer.write(wanted)
-    case .setMarginMode(let collateralised):
-      writer.write(ActionTag.setMarginMode)
-      writer.write(collateralised)
-    case .cancelWithdrawal(let number):
-      writer.write(ActionTag.cancelWithdrawal)
-      writer.write(number)
-    case .attest(let word):
-      writer.write(ActionTag.attest)
-      writer.write(word)
-    case .setListingRule(let rule):
-      writer.write(ActionTag.setListingRule)
-      writer.write(rule)
+    case .bid(let bid): writer.write(bid)
+    case .backstop(let limit): writer.write(limit)
+    case .fund(let amount): writer.write(amount)
+    case .quote(let quotes): writer.write(quotes)
+    case .protect(let limits): writer.write(limits)
+    case .lease(let span): writer.write(span)
+    case .createCombo(let legs): writer.write(legs)
+    case .negotiate(let uses): writer.write(uses)
+    case .delegate(let terms): writer.write(terms)
+    case .revoke(let key): writer.write(key)
+    case .proposeChange(let change): writer.write(change)
+    case .approveChange(let id): writer.write(id)
+    case .withdrawChange(let id): writer.write(id)
+    case .standby(let step): writer.write(step)
+    case .report(let word): writer.write(word)
+    case .trigger(let trigger): writer.write(trigger)
+    case .linked(let linked): writer.write(linked)
+    case .postBond(let amount): writer.write(amount)
+    case .releaseBond(let amount): writer.write(amount)
+    case .reportEvidence(let report): writer.write(report)
+    case .openSubAccount(let number): writer.write(number)
+    case .transferPositions(let transfer): writer.write(transfer)
+    case .acceptPositions(let acceptance): writer.write(acceptance)
+    case .placeInVolatility(let wanted): writer.write(wanted)
+    case .setMarginMode(let collateralised): writer.write(collateralised)
+    case .cancelWithdrawal(let number): writer.write(number)
+    case .attest(let word): writer.write(word)
+    case .setListingRule(let rule): writer.write(rule)
     }
   }
 

@@ -1,7 +1,7 @@
 // The registry of actions: the first byte of each, and the protocol version that introduced it (VER-2 of docs/spec/versions.md).
 //
-// Encoding switches over `Action` and decoding over `ActionTag`, both without a default, so an action that lacks either does not
-// compile.
+// `tag`, encoding and execution switch over `Action`; `since` and decoding switch over `ActionTag`. None has a default, so an
+// action that lacks any of them does not compile.
 
 public import Primitives
 
@@ -56,6 +56,51 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
       .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .placeInVolatility, .withdrawFromSource,
       .cancelWithdrawal, .attest, .setListingRule:
       1
+    }
+  }
+}
+
+extension Action {
+  public var tag: ActionTag {
+    switch self {
+    case .place: .place
+    case .cancel: .cancel
+    case .amend: .amend
+    case .deposit: .deposit
+    case .withdraw(_, _, let source): source == 0 ? .withdraw : .withdrawFromSource
+    case .closeWithdrawal: .closeWithdrawal
+    case .transfer: .transfer
+    case .observe: .observe
+    case .list: .list
+    case .setState: .setState
+    case .bid: .bid
+    case .backstop: .backstop
+    case .fund: .fund
+    case .quote: .quote
+    case .protect: .protect
+    case .lease: .lease
+    case .createCombo: .createCombo
+    case .negotiate: .negotiate
+    case .delegate: .delegate
+    case .revoke: .revoke
+    case .proposeChange: .proposeChange
+    case .approveChange: .approveChange
+    case .withdrawChange: .withdrawChange
+    case .standby: .standby
+    case .report: .report
+    case .trigger: .trigger
+    case .linked: .linked
+    case .postBond: .postBond
+    case .releaseBond: .releaseBond
+    case .reportEvidence: .reportEvidence
+    case .openSubAccount: .openSubAccount
+    case .transferPositions: .transferPositions
+    case .acceptPositions: .acceptPositions
+    case .placeInVolatility: .placeInVolatility
+    case .setMarginMode: .setMarginMode
+    case .cancelWithdrawal: .cancelWithdrawal
+    case .attest: .attest
+    case .setListingRule: .setListingRule
     }
   }
 }

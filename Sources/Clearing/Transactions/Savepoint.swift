@@ -21,7 +21,7 @@ extension ClearingHouse {
   mutating func savepoint() -> Savepoint {
     live.hasSavepoint = true
     return Savepoint(
-      marks: TableMarks(&tables), undo: live.undo.count, events: events.count, fills: outcome.fills.count,
+      marks: tables.mark(), undo: live.undo.count, events: events.count, fills: outcome.fills.count,
       orders: outcome.orders.count, withdrawals: outcome.withdrawals.count, combos: outcome.combos.count,
       clientOrders: commands.orders.count,
       used: commands.used.count, totals: totals, drawn: drawn)
@@ -54,7 +54,7 @@ extension ClearingHouse {
 
   /// Everything since `point` has not happened.
   mutating func restore(_ point: Savepoint) {
-    point.marks.rollback(&tables)
+    tables.rollback(to: point.marks)
     undoLive(to: point.undo)
     events.removeLast(events.count - point.events)
     outcome.fills.removeLast(outcome.fills.count - point.fills)

@@ -16,18 +16,18 @@ public struct SystemTables: StateTables {
   public var keySupplement = Table<SystemKey, KeySchedule.Supplement>(id: TableID(67), limit: 1, since: 2)
   public var successions = Table<GenerationKey, ActivatedSuccession>(id: TableID(68), since: 2)
 
-  public init() {}
-
-  public mutating func visit(_ visitor: inout some TableVisitor) {
-    visitor.visit(&blocks)
-    visitor.visit(&keys)
-    visitor.visit(&keyMessages)
-    visitor.visit(&keySupplement)
-    visitor.visit(&successions)
+  public mutating func list(_ visitor: inout some TableVisitor) {
+    let listed = (
+      visitor.list(&blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
+      visitor.list(&successions)
+    )
+    _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
+}
 
-  /// The numbers of all these tables.
-  var ids: [TableID] { [blocks.id, keys.id, keyMessages.id, keySupplement.id, successions.id] }
+extension SystemTables {
+  /// Empty tables. Declared in an extension, and with an unused parameter, so that Swift still synthesizes its initializers.
+  public init(_: Void = ()) { self.init() }
 }
 
 public struct SystemState: Sendable {
