@@ -23,6 +23,8 @@ let strict: [SwiftSetting] =
     .enableUpcomingFeature("InternalImportsByDefault"),
     .treatAllWarnings(as: .error),
     .unsafeFlags(["-cross-module-optimization"], .when(configuration: .release)),
+    // Enough for backtraces and profiles, and quicker to compile and link than full debug information.
+    .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
   ] + (fuzzing ? [.unsafeFlags(sanitized)] : []) + (mutated ? [.define("MUTANTS")] : [])
 
 /// One of our modules with the modules of lower layers that it imports; `Tests/ArchitectureTests` holds them against the
@@ -59,7 +61,8 @@ let cores: [Target] = [
   module("Wire", ["Primitives"]),
   module("Sodium", ["CSodium", "Primitives"]),
   module("Pricing", ["Primitives"]),
-  module("Threshold", ["Wire", "Sodium", "Primitives"]),
+  module("Curve", ["Sodium", "Primitives"]),
+  module("Threshold", ["Curve", "Wire", "Sodium", "Primitives"]),
   module("Channel", ["Wire", "Sodium", "Primitives"]),
   module("Ledger", ["Wire", "Sodium", "Primitives"]),
   module("Clearing", ["Pricing", "Wire", "Ledger", "Primitives"]),
@@ -71,12 +74,14 @@ let cores: [Target] = [
   module(
     "Simulator",
     [
-      "Clearing", "Consensus", "Gossip", "Ledger", "Primitives", "Reference", "Replica", "Sodium", "Storage",
+      "Clearing", "Consensus", "Curve", "Gossip", "Ledger", "Primitives", "Reference", "Replica", "Sodium", "Storage",
       "Threshold", "Wire",
     ], settings: oneWorld),
 ]
 
 let tested: [Target] = [
+  .target(name: "TestSupport", path: "Tests/TestSupport", swiftSettings: strict),
+
   // Opens what crashes leave of ledgers and journals; `StorageTests` starts it.
   .target(name: "DiskRecorder", path: "Tests/DiskRecorder"),
   .executableTarget(
@@ -97,7 +102,7 @@ let tested: [Target] = [
   tests(of: "Wire", ["Primitives"]),
   tests(of: "Sodium", ["Primitives"]),
   tests(of: "Pricing", ["Primitives"]),
-  tests(of: "Threshold", ["Sodium", "Wire", "Primitives"]),
+  tests(of: "Threshold", ["Curve", "Sodium", "Wire", "Primitives"]),
   tests(of: "Channel", ["Sodium", "Primitives"]),
   tests(of: "Ledger", ["Sodium", "Wire", "Primitives"]),
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),
@@ -109,10 +114,13 @@ let tested: [Target] = [
   tests(of: "Gossip", ["Sodium", "Wire", "Primitives"]),
   tests(
     of: "Replica",
-    ["Clearing", "Consensus", "Gossip", "Ledger", "Sodium", "Storage", "Threshold", "Wire", "Primitives"]),
+    [
+      "Clearing", "Consensus", "Curve", "Gossip", "Ledger", "Sodium", "Storage", "TestSupport", "Threshold", "Wire",
+      "Primitives",
+    ]),
   tests(
     of: "Simulator",
-    ["Clearing", "Consensus", "Gossip", "Ledger", "Replica", "Sodium", "Storage", "Wire", "Primitives"]),
+    ["Clearing", "Consensus", "Gossip", "Ledger", "Replica", "Sodium", "Storage", "TestSupport", "Wire", "Primitives"]),
 ]
 
 let mutants: Target = .testTarget(
@@ -178,7 +186,8 @@ let shell: [Target] = [
   .testTarget(name: "ArchitectureTests", swiftSettings: unoptimised),
   // Drives the real executable as a black box. The modules sign what no executable of ours would.
   .testTarget(
-    name: "NetworkTests", dependencies: ["Clearing", "Consensus", "Primitives", "Simulator", "Sodium", "Wire"],
+    name: "NetworkTests",
+    dependencies: ["Clearing", "Consensus", "Primitives", "Simulator", "Sodium", "TestSupport", "Wire"],
     swiftSettings: unoptimised),
 ]
 

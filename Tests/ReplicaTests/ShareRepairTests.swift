@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Curve
 import Ledger
 import Primitives
 import Replica

@@ -1,5 +1,6 @@
 // The published transcript of a key generation among three: polynomials, commitments, proofs of knowledge, shares.
 
+import Curve
 import Primitives
 import Sodium
 import Testing

@@ -1,5 +1,6 @@
-// The public arithmetic of this module against libsodium: random points, the edges, small orders, bad encodings.
+// The arithmetic of `Curve` against libsodium: random points, the edges, small orders, bad encodings.
 
+import Curve
 import Primitives
 import Sodium
 import Testing

@@ -1,6 +1,7 @@
 // RFC 9591, appendix E.1, FROST(Ed25519, SHA-512): every value in between. The vector stands here; where the published
 // file lies beside the package it is read as well, and must be the same.
 
+import Curve
 import Primitives
 import Sodium
 import Testing

@@ -1,6 +1,7 @@
 // Whole key generations and resharings, honest and attacked: every node reaches the same verdict, honest shares stay
 // secret, and whatever fails leaves the old shares in place.
 
+import Curve
 import Primitives
 import Sodium
 import Testing

@@ -1,5 +1,6 @@
 // What threshold signatures cost; printed with NOVATION_MEASURE=1, nothing is asserted about time.
 
+import Curve
 import Foundation
 import Primitives
 import Sodium

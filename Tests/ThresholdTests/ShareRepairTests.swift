@@ -1,5 +1,6 @@
 // The arithmetic of share repair, the choice of helpers, and resharing from a repaired share.
 
+import Curve
 import Primitives
 import Sodium
 import Testing

@@ -1,5 +1,6 @@
 // T2, T6: who signs next, and what a dishonest signer can spoil.
 
+import Curve
 import Primitives
 import Sodium
 import Testing

@@ -1,5 +1,6 @@
 // What the tests of this module share: deterministic randomness, keys split by a trusted dealer, published vectors.
 
+import Curve
 import Foundation
 import Primitives
 import Sodium

@@ -2,6 +2,7 @@
 // points is, it stays silent, or it withdraws until its next status. The requester must keep no wrong share (SHARE-3) and
 // turn to other helpers (SHARE-4).
 
+import Curve
 import Primitives
 import Replica
 import Sodium

@@ -4,6 +4,7 @@
 // Phases: recipients publish keys; dealers deal; recipients complain or acknowledge; recipients prove that they hold
 // their shares. Each ends when everybody has spoken or its window is over. Whatever fails, the old shares stay.
 
+import Curve
 public import Primitives
 public import Sodium
 

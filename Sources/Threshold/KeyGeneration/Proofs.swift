@@ -1,5 +1,6 @@
 // Proofs about discrete logarithms that key generation rests on, made non-interactive by hashing (Fiat and Shamir).
 
+public import Curve
 public import Primitives
 public import Sodium
 public import Wire

@@ -1,5 +1,6 @@
 // SHARE-5: public shares of participants that a key generation left out.
 
+import Curve
 public import Primitives
 public import Sodium
 

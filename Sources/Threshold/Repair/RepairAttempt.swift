@@ -1,5 +1,6 @@
 // The requester's side of one share repair: collects the answers, adds them up, and finds who spoiled the sum (SHARE-3).
 
+import Curve
 import Primitives
 public import Sodium
 

@@ -1,5 +1,6 @@
 // What a signer publishes before it signs: the two points of a nonce pair (RFC 9591, section 5.1).
 
+import Curve
 public import Primitives
 public import Sodium
 public import Wire

@@ -1,5 +1,6 @@
 // T6: shares of votes gathered into certificates by everybody, without a coordinator.
 
+import Curve
 public import Primitives
 import Sodium
 

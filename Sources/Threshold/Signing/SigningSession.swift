@@ -1,6 +1,7 @@
 // One signing session of RFC 9591, section 5: everything that follows from group key, message and commitments, and is
 // the same for every signer and for everybody who aggregates.
 
+public import Curve
 public import Primitives
 public import Sodium
 
