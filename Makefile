@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo test test-upgrade test-systemd soak campaign bench package format lint install clean
+.PHONY: help build demo test test-full test-upgrade test-systemd soak campaign bench package format lint install clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 14
@@ -11,8 +11,11 @@ build: ## the stripped, fully static executable, at .build/novation
 demo: build ## four validators on this machine, one real session, end to end
 	@deploy/dev/demo.sh
 
-test: ## the whole test suite
-	@deploy/dev/test.sh
+test: ## the quick test suite; FILTER=REGEX runs the tests whose names match
+	@deploy/dev/test.sh $${FILTER:+--filter "$$FILTER"}
+
+test-full: ## what `test` leaves out: larger seed counts and the mutants
+	@deploy/dev/test-full.sh
 
 test-upgrade: ## upgrade a network of the released executable to this one and to protocol version 2, under load
 	@deploy/dev/test-upgrade.sh

@@ -85,12 +85,6 @@ import Testing
     }
   }
 
-  @Test(.disabled("this module has BLAKE2b alone; the vector is known to exist"))
-  func vectorOfBLAKE2s() throws {
-    let names = Set(NoisePattern.allCases.map(\.protocolName))
-    #expect(try NoiseVectors.load().allSatisfy { names.contains($0.protocolName) })
-  }
-
   static func seal(_ text: [UInt8], _ cipher: inout NoiseCipher) throws -> [UInt8] {
     var sealed: [UInt8] = []
     try text.withUnsafeBytes {

@@ -8,6 +8,7 @@ import Ledger
 import Primitives
 import Replica
 import Sodium
+import TestSupport
 import Testing
 import Threshold
 import Wire
@@ -187,7 +188,9 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
 
   /// Changes at random, while messages are lost and nodes crash and come back, one at a time: one chain, one key, and no
   /// standstill afterwards.
-  @Test(arguments: 0..<4 * campaign) func committeesComeAndGoUnderFaults(seed: UInt64) throws {
+  @Test(arguments: 0..<TestVolume.choose(quick: 1, full: 4) * campaign) func committeesComeAndGoUnderFaults(
+    seed: UInt64
+  ) throws {
     var random = SeededRandom(seed: 900 + seed)
     let cluster = Self.network(joiners: 4, seed: 40 + seed)
     let key = try #require(cluster.groupKey())

@@ -18,7 +18,7 @@ import Testing
 
   @Test func moreThanFEquivocatorsAreNoticed() {
     var noticed = 0
-    for seed in 1...10 as ClosedRange<UInt64> {
+    for seed in 1...10 as ClosedRange<UInt64> where noticed < 3 {
       let report = Simulation(Self.collusion(seed: seed)).run()
       if !report.violations.isEmpty { noticed += 1 }
     }

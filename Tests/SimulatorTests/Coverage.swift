@@ -2,12 +2,14 @@
 // seeds would keep reaching them.
 
 import Simulator
+import TestSupport
 import Testing
 
-/// Runs at least `seeds` seeds and at most 48. None may break a rule, and together they must reach every mark of the family.
+/// Runs `seeds` seeds, of which none may break a rule. At full volume it goes on, up to seed 48, until every mark of the
+/// family is reached.
 func cover(_ family: SimulationFamily, seeds: UInt64, options: (UInt64) -> SimulationOptions) -> [SimulationReport] {
   var reports: [SimulationReport] = []
-  var missing: [Mark] = family.marks
+  var missing: [Mark] = TestVolume.choose(quick: [], full: family.marks)
   for seed in 1...48 as ClosedRange<UInt64> where seed <= seeds || !missing.isEmpty {
     let report: SimulationReport = Simulation(options(seed)).run()
     #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")

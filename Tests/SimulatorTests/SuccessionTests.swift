@@ -3,6 +3,7 @@
 import Foundation
 import Primitives
 import Simulator
+import TestSupport
 import Testing
 
 @Suite struct SuccessionTests {
@@ -10,7 +11,8 @@ import Testing
   private static let campaign = max(
     1, ProcessInfo.processInfo.environment["NOVATION_CAMPAIGN"].flatMap { UInt64($0) } ?? 1)
 
-  @Test(arguments: 1...4 * SuccessionTests.campaign) func committeesChangeUnderFaults(seed: UInt64) {
+  @Test(arguments: 1...TestVolume.choose(quick: 2, full: 4) * SuccessionTests.campaign)
+  func committeesChangeUnderFaults(seed: UInt64) {
     let report = Simulation(.succession(seed: seed)).run()
     #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
     if Self.campaign > 1 {

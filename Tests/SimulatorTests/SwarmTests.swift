@@ -1,14 +1,16 @@
-// Mixed faults on whole networks: 120 seeds of twelve minutes each, above 20 cluster-hours: costly networks run shorter. No
-// rule is broken, finality returns after each healing, and the rare states are reached.
+// Mixed faults on whole networks: no rule is broken, and finality returns after each healing. At full volume 120 seeds of
+// twelve minutes (costly networks run shorter) exceed 20 cluster-hours and reach the rare states.
 
 import Primitives
 import Simulator
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite struct SwarmTests {
-  private static let parts: UInt64 = 12
-  private static let seedsInPart: UInt64 = 10
+  private static let parts: UInt64 = TestVolume.choose(quick: 2, full: 12)
+  private static let seedsInPart: UInt64 = TestVolume.choose(quick: 8, full: 10)
+  private static let minutes: Int64 = TestVolume.choose(quick: 5, full: 12)
 
   /// Marks reached so far, and parts that are done.
   private static let reached = Mutex((marks: Marks(), parts: 0 as UInt64, hours: 0.0))
@@ -17,7 +19,7 @@ import Testing
     var marks = Marks()
     var hours = 0.0
     for seed in (part * Self.seedsInPart + 1)...(part + 1) * Self.seedsInPart {
-      let report = Simulation(.swarm(seed: seed, duration: 12 * Duration64.minute)).run()
+      let report = Simulation(.swarm(seed: seed, duration: Self.minutes * Duration64.minute)).run()
       #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
       marks.add(report.marks)
       hours += Double(report.elapsed / Duration64.millisecond) / 3_600_000
@@ -26,7 +28,7 @@ import Testing
       all.marks.add(marks)
       all.hours += hours
       all.parts += 1
-      guard all.parts == Self.parts else { return }
+      guard TestVolume.isFull, all.parts == Self.parts else { return }
       // Too rare for 120 seeds; the test of that adversary alone reaches it every time.
       let missing = all.marks.missing.filter { $0 != .signerCaughtWrong && $0 != .voteListsSpared }
       #expect(missing.isEmpty, "never reached: \(missing)")
@@ -35,7 +37,9 @@ import Testing
   }
 
   /// Links, disks and checks that are slow all the time, and lanes that fork.
-  @Test(arguments: 0..<2 as Range<UInt64>) func norWhereEverythingIsSlow(part: UInt64) {
+  @Test(arguments: 0..<TestVolume.choose(quick: 1, full: 2) as Range<UInt64>) func norWhereEverythingIsSlow(
+    part: UInt64
+  ) {
     var forked: UInt64 = 0
     for seed in (part * 16 + 1)...(part + 1) * 16 {
       let report = Simulation(.strained(seed: seed, duration: 120 * Duration64.second)).run()

@@ -4,6 +4,7 @@
 import Foundation
 import Primitives
 import Simulator
+import TestSupport
 import Testing
 
 @Suite struct ThresholdNetworkTests {
@@ -98,7 +99,8 @@ import Testing
 
   /// T4: restarts at any moment, older disks among them; the checker holds every share against every other. As many seeds
   /// as `NOVATION_CAMPAIGN` says, 1,000 restarts with 20 of them.
-  @Test(arguments: 1...UInt64(max(4, campaign))) func t3t4NoNonceIsUsedTwiceWhateverRestarts(seed: UInt64) {
+  @Test(arguments: 1...UInt64(max(TestVolume.choose(quick: 1, full: 4), campaign)))
+  func t3t4NoNonceIsUsedTwiceWhateverRestarts(seed: UInt64) {
     let report = Simulation(
       restless(seed, [.crash, .crashAll, .olderDisk, .lostJournal, .clockJump, .isolateOne, .stall])
     ).run()
@@ -111,7 +113,9 @@ import Testing
 
   /// Who keeps its disk keeps its share, however often it restarts; who missed the first key gets one of the next epochs',
   /// of which two may wait in vain for another.
-  @Test(arguments: 1...UInt64(max(2, campaign))) func restartsLockNobodyOut(seed: UInt64) {
+  @Test(arguments: 1...UInt64(max(TestVolume.choose(quick: 1, full: 2), campaign))) func restartsLockNobodyOut(
+    seed: UInt64
+  ) {
     let options = restless(100 + seed, [.crash, .crashAll, .clockJump, .isolateOne, .stall])
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations.prefix(3))")

@@ -1,11 +1,13 @@
-// Every scenario of two views with one identity run twice. `novation simulate --twins 3` runs those of three.
+// Scenarios of two views with one identity run twice: all of them at full volume.
+// `novation simulate --twins 3` runs those of three.
 
 import Primitives
 import Simulator
+import TestSupport
 import Testing
 
 @Suite struct TwinsTests {
-  @Test(arguments: 0..<8) func everyScenarioOfTwoViewsAgrees(part: Int) {
+  @Test(arguments: TestVolume.choose(quick: [0, 5], full: Array(0..<8))) func everyScenarioOfTwoViewsAgrees(part: Int) {
     for number in stride(from: part, to: TwinsScenario.count(rounds: 2), by: 8) {
       let scenario = TwinsScenario(number, rounds: 2)
       let report = scenario.run()

@@ -1,0 +1,36 @@
+"""The test runner, on the built tests: it must not report success for what failed, skipped or never ran."""
+
+import subprocess
+import tempfile
+import unittest
+
+QUICK = "^WireTests"
+SKIPPING = "^LedgerTests.LedgerMeasurements/"
+
+
+def run(*options: str, expected: str = "") -> subprocess.CompletedProcess[str]:
+    with tempfile.NamedTemporaryFile("w") as file:
+        file.write(expected)
+        file.flush()
+        tests = ".build/release/novationPackageTests.xctest"
+        command = ["env", "-u", "NOVATION_MEASURE", "deploy/dev/run-tests.py", tests, "--expected-skips", file.name]
+        return subprocess.run([*command, *options], capture_output=True, text=True, timeout=600)
+
+
+class RunnerTests(unittest.TestCase):
+    def test_an_unexpected_skip_fails_only_a_strict_run(self) -> None:
+        strict = run("--filter", SKIPPING, "--strict", expected="# a comment\n\n^Other\n")
+        self.assertEqual(strict.returncode, 1)
+        self.assertIn("LedgerMeasurements/treeUpdates()", strict.stdout)
+        self.assertEqual(run("--filter", SKIPPING).returncode, 0)
+        self.assertEqual(run("--filter", SKIPPING, "--strict", expected="Measurements/\n").returncode, 0)
+
+    def test_a_script_can_fail_or_skip(self) -> None:
+        failing = run("--filter", QUICK, "--script", "sh -c 'echo broken$((1 + 1)); exit 3'")
+        self.assertEqual(failing.returncode, 1)
+        self.assertIn("broken2", failing.stdout)
+        self.assertEqual(run("--filter", QUICK, "--script", "sh -c 'exit 77'", "--strict").returncode, 1)
+
+    def test_a_filter_that_selects_nothing_is_an_error(self) -> None:
+        self.assertEqual(run("--filter", "NoSuchTest").returncode, 2)
+        self.assertEqual(run("--filter", "(").returncode, 2)

@@ -1,0 +1,209 @@
+#!/usr/bin/env python3
+"""Runs built Swift tests as several processes, and checks that every selected test ran or was expected to skip.
+
+Suites that start nodes mostly wait, and they block their threads while they do, so each gets a process of its own.
+The other test targets only compute. They run at the lowest priority, on the processor time that the nodes leave.
+"""
+
+import argparse
+import contextlib
+import json
+import os
+import re
+import shlex
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections import defaultdict
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Literal
+
+Lane = Literal["waiting", "computing"]
+
+WAITING_TARGETS: tuple[str, ...] = ("NetworkTests", "NodeTests")
+# These start first, so that no long job is left to run alone at the end.
+LONGEST: tuple[str, ...] = ("SimulatorTests", "ReplicaTests")
+JOB_SECONDS_MAX: int = 1200
+# A script reports a skip with this exit code, as Automake's tests do.
+SKIPPED: int = 77
+
+
+@dataclass(frozen=True)
+class Job:
+    """One process: some Swift tests, or a script."""
+
+    name: str
+    lane: Lane
+    command: tuple[str, ...]
+    tests: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True)
+class Outcome:
+    passed: int
+    skipped: list[str]
+    failure: str | None
+
+
+class Run:
+    """A started job. It leads a process group, so that whatever it leaves behind can be ended with it."""
+
+    def __init__(self, job: Job, folder: Path) -> None:
+        self.job: Job = job
+        self.began: float = time.monotonic()
+        stem: str = re.sub(r"\W+", "-", job.name)
+        self._log: Path = folder / f"{stem}.log"
+        self._events: Path = folder / f"{stem}.events"
+        command: list[str] = list(job.command)
+        if job.tests:
+            command += ["--event-stream-output-path", str(self._events), "--event-stream-version", "0"]
+        if job.lane == "computing":
+            command = ["nice", "-n", "19", *command]
+        with self._log.open("wb") as log:
+            self._process: subprocess.Popen[bytes] = subprocess.Popen(
+                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0
+            )
+
+    def is_over(self) -> bool:
+        return self._process.poll() is not None or time.monotonic() - self.began > JOB_SECONDS_MAX
+
+    def stop(self) -> None:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self._process.pid, signal.SIGKILL)
+        self._process.wait()
+
+    def finish(self) -> Outcome:
+        code: int | None = self._process.poll()
+        self.stop()
+        if not self.job.tests and code in (0, SKIPPED):
+            return Outcome(1, [], None) if code == 0 else Outcome(0, [self.job.name], None)
+        ended, skipped = self._tests_with("testEnded"), self._tests_with("testSkipped")
+        missing: list[str] = sorted(self.job.tests - ended - skipped)
+        if code == 0 and not missing:
+            return Outcome(len(ended), sorted(skipped), None)
+        reason: str = f"stopped after {JOB_SECONDS_MAX} s" if code is None else f"exit code {code}"
+        if missing:
+            reason += f"; {len(missing)} tests did not finish, such as {missing[0]}"
+        lines: list[str] = self._log.read_text(errors="replace").splitlines()
+        shown: list[str] = [line for line in lines if not line.startswith(("◇", "✔"))]
+        return Outcome(0, sorted(skipped), "\n".join([*shown, f"{self.job.name}: {reason}"]))
+
+    def _tests_with(self, kind: str) -> set[str]:
+        found: set[str] = set()
+        for line in self._events.read_text(errors="replace").splitlines() if self._events.exists() else []:
+            # A process that crashed can leave half a line.
+            with contextlib.suppress(json.JSONDecodeError):
+                payload = json.loads(line)["payload"]
+                if payload.get("kind") == kind:
+                    # An event adds the source location to the name.
+                    found.add(payload.get("testID", "").rpartition("/")[0])
+        return found & self.job.tests
+
+
+def swift_jobs(executable: str, pattern: str) -> list[Job]:
+    base: tuple[str, ...] = (executable, "--testing-library", "swift-testing")
+    listing: str = subprocess.run([*base, "--list-tests"], check=True, capture_output=True, text=True).stdout
+    groups: defaultdict[str, set[str]] = defaultdict(set)
+    for test in listing.splitlines():
+        if re.search(pattern, test):
+            target: str = test.partition(".")[0]
+            suite: str = test.partition("`")[0].rpartition("/")[0]
+            groups[suite if target in WAITING_TARGETS and suite else target].add(test)
+    jobs: list[Job] = []
+    for name, tests in groups.items():
+        is_waiting: bool = name.partition(".")[0] in WAITING_TARGETS
+        selection: str = "|".join(sorted(re.escape(test) for test in tests))
+        if not is_waiting and not pattern:
+            selection = re.escape(f"{name}.")
+        options: tuple[str, ...] = ("--filter", f"^({selection})", *(["--no-parallel"] if is_waiting else []))
+        jobs.append(Job(name, "waiting" if is_waiting else "computing", base + options, frozenset(tests)))
+    return jobs
+
+
+def rank(job: Job) -> int:
+    return next((place for place, name in enumerate(LONGEST) if job.name.endswith(name)), len(LONGEST))
+
+
+def run_all(jobs: list[Job], slots: dict[Lane, int], folder: Path) -> dict[str, Outcome]:
+    pending: list[Job] = sorted(jobs, key=rank)
+    running: list[Run] = []
+    outcomes: dict[str, Outcome] = {}
+    try:
+        while pending or running:
+            for job in list(pending):
+                if sum(run.job.lane == job.lane for run in running) < slots[job.lane]:
+                    pending.remove(job)
+                    running.append(Run(job, folder))
+            time.sleep(0.1)
+            for run in [run for run in running if run.is_over()]:
+                running.remove(run)
+                outcome = outcomes[run.job.name] = run.finish()
+                verdict: str = "FAILED" if outcome.failure else "ok" if outcome.passed else "skipped"
+                seconds: float = time.monotonic() - run.began
+                print(f"[{len(outcomes):3}/{len(jobs)}] {verdict:7} {seconds:4.0f} s  {run.job.name}", flush=True)
+                if outcome.failure:
+                    print(outcome.failure, flush=True)
+    finally:
+        for run in running:
+            run.stop()
+    return outcomes
+
+
+def unexpected(skipped: list[str], expectations: Path) -> list[str]:
+    lines: list[str] = expectations.read_text().splitlines()
+    patterns: list[str] = [line for line in lines if line and not line.startswith("#")]
+    return [test for test in skipped if not any(re.search(pattern, test) for pattern in patterns)]
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("executable", help="the built tests")
+    parser.add_argument("--filter", default="", help="run the tests whose names match this regular expression")
+    parser.add_argument("--script", action="append", default=[], help="also run this command as a test")
+    parser.add_argument("--suites", type=int, help="suites with nodes to run at once (default: two for each processor)")
+    parser.add_argument("--expected-skips", type=Path, required=True, help="patterns of the tests that may skip")
+    parser.add_argument("--strict", action="store_true", help="fail if any other test skips")
+    arguments: argparse.Namespace = parser.parse_args()
+    try:
+        re.compile(arguments.filter)
+    except re.error as error:
+        parser.error(f"--filter {arguments.filter!r} is not a regular expression: {error}")
+    if arguments.suites is not None and arguments.suites < 1:
+        parser.error(f"--suites is {arguments.suites}, and must be at least 1")
+    return arguments
+
+
+def main() -> int:
+    arguments: argparse.Namespace = parse_arguments()
+    began: float = time.monotonic()
+    jobs: list[Job] = swift_jobs(arguments.executable, arguments.filter)
+    if not jobs:
+        print(f"No test matches {arguments.filter!r}. Names look like ConsensusTests.Suite/test().", file=sys.stderr)
+        return 2
+    jobs += [Job(script, "computing", tuple(shlex.split(script))) for script in arguments.script]
+    processors: int = len(os.sched_getaffinity(0))
+    slots: dict[Lane, int] = {"waiting": arguments.suites or 2 * processors, "computing": processors}
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    with tempfile.TemporaryDirectory(prefix="novation-tests-") as folder:
+        outcomes: dict[str, Outcome] = run_all(jobs, slots, Path(folder))
+
+    skipped: list[str] = [test for outcome in outcomes.values() for test in outcome.skipped]
+    surprises: list[str] = unexpected(skipped, arguments.expected_skips)
+    failed: list[str] = [name for name, outcome in outcomes.items() if outcome.failure]
+    for test in surprises:
+        print(f"skipped, but not listed in {arguments.expected_skips}: {test}")
+    for name in failed:
+        print(f"failed: {name}")
+    passed: int = sum(outcome.passed for outcome in outcomes.values())
+    print(f"{passed} passed, {len(skipped)} skipped, {len(failed)} suites failed, {time.monotonic() - began:.0f} s")
+    return 1 if failed or (surprises and arguments.strict) else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit(130)
