@@ -28,7 +28,7 @@ struct Novation: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "novation", abstract: "A decentralised clearing house for options.",
     discussion: """
-      Exit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 the node cannot be reached, 4 outcome unknown.
+      Exit codes: 0 success, 1 rejected or failed, 2 usage error, 3 node unreachable, 4 outcome unknown.
       Shell completions: novation --generate-completion-script bash|zsh|fish
       """,
     version: NodeProcess.version,
@@ -38,10 +38,10 @@ struct Novation: AsyncParsableCommand {
         subcommands: [
           OrderCommand.self, CancelCommand.self, ComboCommand.self, QuoteCommand.self, RFQCommand.self,
           LeaseCommand.self, SubmitCommand.self, AccountCommand.self, TransferCommand.self,
-          WithdrawCommand.self, LiquidationCommand.self, FundCommand.self,
+          WithdrawCommand.self, LiquidationCommand.self, FundCommand.self, KeyCommand.self,
         ]),
       CommandGroup(
-        name: "Look:",
+        name: "Query:",
         subcommands: [
           StatusCommand.self, TopCommand.self, BookCommand.self, TradesCommand.self, ChainCommand.self,
           QueryCommand.self, ReliabilityCommand.self, PriceCommand.self, VerifyCommand.self, ExportCommand.self,
@@ -49,15 +49,17 @@ struct Novation: AsyncParsableCommand {
       CommandGroup(
         name: "Operate:",
         subcommands: [
-          DevnetCommand.self, ReplayCommand.self, BenchCommand.self, InitCommand.self, GenesisCommand.self,
-          StartCommand.self, ValidatorCommand.self, AttestCommand.self, OracleCommand.self, KeyCommand.self,
-          SimulateCommand.self,
+          InitCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self, AttestCommand.self,
+          OracleCommand.self,
         ]),
       CommandGroup(
-        name: "Care:",
+        name: "Maintenance:",
         subcommands: [
           DoctorCommand.self, BackupCommand.self, SnapshotCommand.self, RestoreCommand.self, PruneCommand.self,
           ExportStateCommand.self, ManualCommand.self,
         ]),
+      CommandGroup(
+        name: "Develop:",
+        subcommands: [DevnetCommand.self, ReplayCommand.self, BenchCommand.self, SimulateCommand.self]),
     ])
 }

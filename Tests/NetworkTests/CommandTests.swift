@@ -103,7 +103,7 @@ extension NetworkTests {
       let free = devnet.account("alice")
       for (words, reason) in [
         (["propose", "remove", "node3"], "needs four validators"),
-        (["propose", "remove", "nobody"], "no validator \"nobody\""),
+        (["propose", "remove", "nobody"], "unknown validator \"nobody\""),
         (["propose", "add", "node1", free, "127.0.0.1:9"], "has this key, name or address"),
         (["propose", "add", "new", taken, "127.0.0.1:9"], "has this key, name or address"),
         (["propose", "replace-key", "node2", taken], "has this key, name or address"),
@@ -182,7 +182,7 @@ extension NetworkTests {
       #expect(abs(lost - held * Decimal(future.mark) / 10) < Decimal(future.mark) / 1000, supposed.summary)
       let shown = devnet.run(
         ["query", "margin", "maker2", "--what-if", "-", "--socket", devnet.socket(1)], input: question)
-      #expect(shown.code == 0 && shown.output.contains("SUPPOSED"), shown.summary)
+      #expect(shown.code == 0 && shown.output.contains("WHAT-IF"), shown.summary)
       for (input, word) in [("", "JSON"), (#"{"cash": "lots"}"#, "cash"), (#"{"moves": [{"underlying": "X"}]}"#, "X")] {
         let refused = devnet.ask(["query", "margin", "maker2", "--what-if", "-"], input: input)
         #expect(refused.code == 1 && refused.errorLines.count == 1 && refused.error.contains(word), refused.summary)
@@ -255,7 +255,7 @@ extension NetworkTests {
       let over = shown().json["protections"][0]
       #expect(over["isFrozen"] == .bool(true) && over["frozenUntil"].text.hasSuffix("Z"), "\(over)")
       let text = devnet.run(["query", "account", "maker1", "--socket", devnet.socket(0)])
-      #expect(text.output.contains("0.02 of 0.02") && text.output.contains("refused until "), text.summary)
+      #expect(text.output.contains("0.02 of 0.02") && text.output.contains("frozen until "), text.summary)
       // Nobody is there any more, and the receipt says so. That is no failure of an immediate order.
       let late = take()
       #expect(late.code == 0 && late.json["orders"][0]["error"].text == "cannotFill", late.summary)

@@ -99,7 +99,7 @@ extension NetworkTests {
       #expect(run("key", "new", "k", "--unencrypted", "--keystore", folder.path("keys")).code == 0)
       #expect(try shell(">&- 2>&- <&-", "key", "show", "k", "--keystore", folder.path("keys")).code == 0)
       let empty = try shell("<&-", "submit", "-")
-      #expect(empty.code == 1 && empty.error.contains("no signed transaction"), empty.summary)
+      #expect(empty.code == 1 && empty.error.contains("not a signed transaction"), empty.summary)
     }
 
     // MARK: price

@@ -24,14 +24,14 @@ extension NetworkTests {
       #expect(replaced.contains(/spare +active/) && replaced.contains(/node3 +resting/), "\(replaced)")
       // How far it has got since depends on the machine.
       let back = try book.run(4).output
-      #expect(back.contains(/standby +(rests|says by itself|ready)/), "\(back)")
+      #expect(back.contains(/standby +(in cooldown|signals readiness|ready)/), "\(back)")
 
       let report = try DoubleVote.report(
         of: book.directory + "/node4/identity.key", by: book.directory + "/keys/alice.key", to: api)
       let accused = api.post("/v1/transactions", type: "application/octet-stream", report)
       #expect(accused.status == 200, accused.summary)
       let barred = try book.run(5).output
-      #expect(barred.contains(" 37500.000000  for ever ") && barred.contains("remove node4"), "\(barred)")
+      #expect(barred.contains(" 37500.000000  permanently ") && barred.contains("remove node4"), "\(barred)")
       #expect(Moment.wait(20) { book.api("node4").status["role"].text == "observer" }, book.logs())
       let goal = api.height + 5
       #expect(Moment.wait(20) { ["node0", "spare", "node3"].allSatisfy { book.api($0).height >= goal } }, book.logs())

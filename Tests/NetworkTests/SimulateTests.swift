@@ -48,7 +48,7 @@ extension NetworkTests {
       defer { folder.remove() }
       folder.write("runs", "[node]")
       let result = campaign("--duration", "3")
-      #expect(result.code == 1 && result.error.contains("not the file of a campaign"), result.summary)
+      #expect(result.code == 1 && result.error.contains("not a campaign file"), result.summary)
       #expect(folder.read("runs") == "[node]")
     }
   }

@@ -100,7 +100,7 @@ extension NetworkTests {
         let legs = made.json["legs"].list
         #expect(made.code == 0 && legs.map { $0["instrument"].text } == [low, high], made.summary)
         #expect(legs.map { $0["ratio"].integer } == [1, -1], made.summary)
-        #expect(made.json["note"].text.contains("sells what you typed") == isTurned, made.summary)
+        #expect(made.json["note"].text.contains("sells the strategy you entered") == isTurned, made.summary)
       }
     }
 

@@ -5,38 +5,46 @@ import Node
 
 struct BenchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "bench", abstract: "Load a running test network and measure it.",
+    commandName: "bench", abstract: "Benchmark a running test network.",
     discussion: """
-      Measures what this machine could do at most, then: one order at a time; reads of an account; as many single-action \
-      transactions as go; a held rate (half of that); batches; and reads receipts again from other nodes. It also says how \
-      long before they are final a speculative reader sees trades. It shares the cores with the nodes. Fails if an \
-      acknowledged transaction is lost or the nodes' states differ; speed alone does not fail it.
+      Measures the machine's limits, then sequential orders, account reads, saturation with single-action \
+      transactions, a sustained rate (half of saturation) and batches. It re-reads receipts from other nodes, and \
+      reports how long before finality a speculative reader sees trades. The load generator shares the cores with \
+      the nodes. Fails if an acknowledged transaction is lost or the nodes' states differ, but never because of \
+      speed. See docs/benchmarks.md.
       """)
 
   @Option(help: "Directory of the devnet.") var dir: String?
   @Option(name: .customLong("socket"), help: "Socket of a node instead of a devnet; repeat for more.")
   var sockets: [String] = []
   @Option(help: "Key file of the custodian. (default: that of the devnet)") var custodian: String?
-  @Option(help: "Transactions a second of the held load. (default: half of saturation)") var rate: Double?
-  @Option(help: "Length of each phase, 1 to 120.") var seconds = 10.0
-  @Option(help: "Actions of a transaction in the batch phase, 2 to 1024.") var batch = 64
-  @Option(help: "Keep-alive connections over all nodes, 4 to 1024.") var connections = 128
-  @Option(help: "Seed of accounts and orders.") var seed: UInt64 = 1
-  @Flag(help: "Also kill the last node under load and start it again.") var kill = false
+  @Option(help: "Transactions per second in the sustained phase. (default: half of saturation)") var rate: Double?
+  @Option(help: "Seconds per phase, from 1 to 120.") var seconds = 10.0
+  @Option(help: "Actions per transaction in the batch phase, from 2 to 1024.") var batch = 64
+  @Option(help: "Keep-alive connections across all nodes, from 4 to 1024.") var connections = 128
+  @Option(help: "Seed for accounts and orders.") var seed: UInt64 = 1
+  @Flag(help: "Also kill and restart the last node under load.") var kill = false
   @Flag(
-    help: "Instead measure how finality stands while the last validator's key and 50 strangers attack the other nodes.")
+    help: """
+      Run a denial-of-service test instead: measure finality while the last validator's key and 50 untrusted \
+      peers flood the other nodes.
+      """)
   var siege = false
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
-    guard (dir == nil) != sockets.isEmpty else { throw ValidationError("give either --dir or --socket") }
+    guard (dir == nil) != sockets.isEmpty else { throw ValidationError("Give either --dir or --socket.") }
     guard dir != nil || custodian != nil else { throw ValidationError("--socket needs --custodian") }
     guard dir != nil || !(kill || siege) else { throw ValidationError("--kill and --siege need --dir") }
-    guard (1...120).contains(seconds) else { throw ValidationError("--seconds is 1 to 120") }
-    guard (2...1024).contains(batch) else { throw ValidationError("--batch is 2 to 1024") }
-    guard (4...1024).contains(connections) else { throw ValidationError("--connections is 4 to 1024") }
+    guard (1...120).contains(seconds) else {
+      throw ValidationError("--seconds is \(seconds), but must be from 1 to 120.")
+    }
+    guard (2...1024).contains(batch) else { throw ValidationError("--batch is \(batch), but must be from 2 to 1024.") }
+    guard (4...1024).contains(connections) else {
+      throw ValidationError("--connections is \(connections), but must be from 4 to 1024.")
+    }
     guard rate.map({ $0 >= 1 && $0 <= 1_000_000 }) ?? true else {
-      throw ValidationError("--rate is 1 to 1000000")
+      throw ValidationError("--rate is \(rate ?? 0), but must be from 1 to 1000000.")
     }
   }
 

@@ -30,7 +30,7 @@ final class CampaignFile: @unchecked Sendable {
     }
     guard Self.openings.contains(where: { text.starts(with: $0) || $0.starts(with: text) }) else {
       throw CommandFailure(
-        .failed, "\(path) is not the file of a campaign: name one that is, or one that does not exist")
+        .failed, "\(path) is not a campaign file: give an existing campaign file or a new path")
     }
     // A line that a kill cut short is run again.
     let runs = text.split(separator: UInt8(ascii: "\n")).compactMap { JSONText.parse(RunRecord.self, Array($0)) }
@@ -91,7 +91,7 @@ struct Campaign {
     let total = TwinsScenario.count(rounds: rounds)
     let done = Set(passed.filter { $0.command == Self.twinsCommand(rounds) }.map(\.seed))
     var waiting = stride(from: 0, to: total, by: 1_000).filter { !done.contains(UInt64($0)) }[...]
-    return try await run(marks: nil, goal: "\(total) Twins scenarios, a thousand a run") { _ in
+    return try await run(marks: nil, goal: "\(total) Twins scenarios, 1,000 per run") { _ in
       guard let block = waiting.popFirst() else { return nil }
       return { Self.twins(block..<min(block + 1_000, total), rounds: rounds) }
     }

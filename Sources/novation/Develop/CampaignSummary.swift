@@ -196,12 +196,12 @@ struct CampaignSummary: Encodable {
     }
     add("trades", total.trades ?? 0)
     add("linearizable reads", total.reads)
-    add("transactions judged by the model", total.judged)
+    add("transactions checked against the model", total.judged)
     if total.committees > 0 {
-      add("committees that took over", total.committees)
-      add("validators in, out or with another key", total.memberChanges)
-      add("of these with another key", total.keysReplaced)
-      add("of these replaced for their health", total.validatorsReplaced)
+      add("reconfigurations", total.committees)
+      add("validators added, removed or rekeyed", total.memberChanges)
+      add("of these rekeyed", total.keysReplaced)
+      add("of these replaced as unhealthy", total.validatorsReplaced)
     }
     for (name, count) in total.faults.sorted(by: { $0.key < $1.key }) { add("fault: \(name)", count) }
     for (name, count) in total.marks.sorted(by: { $0.key < $1.key }) { add("reached: \(name)", count) }

@@ -6,10 +6,11 @@ import Primitives
 
 struct DevnetCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "devnet", abstract: "A local network of real processes.",
+    commandName: "devnet", abstract: "Run a local test network.",
     discussion: """
-      One directory holds everything: genesis.json, keys/NAME.key (unencrypted: for tests only), and for each validator nodeK/ \
-      and each observer observerK/ with its configuration, socket, process id, log and ledger.
+      One directory holds everything: genesis.json, keys/NAME.key (unencrypted, for tests only), and a nodeK/ or \
+      observerK/ directory for each validator or observer, with its configuration, socket, process ID, log and \
+      ledger.
       """,
     subcommands: [Up.self, Down.self, Status.self, Restart.self])
 
@@ -21,23 +22,23 @@ struct DevnetCommand: AsyncParsableCommand {
 
   struct Up: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Make and start a network, or start one that was stopped.",
+      abstract: "Create and start a network, or start a stopped one.",
       discussion: """
-        Without --detach it stays in the foreground with a table of the nodes, and stops them on ^C. What is chosen about \
-        a network (validators, clock, seed, instruments) is chosen once, when it is made.
+        Without --detach, the command stays in the foreground, shows the nodes and stops them on ^C. The \
+        validators, clock, seed and instruments are fixed when the network is created.
         """)
 
     @OptionGroup var directory: Directory
     @Option(help: "Validators of a new network, 1 to 31. (default: 4)") var validators: Int?
     @Option(help: "Observers of a new network, 0 to 64. (default: 0)") var observers: Int?
-    @Flag(help: "Return when every node serves and blocks advance.") var detach = false
+    @Flag(help: "Return once every node is serving and blocks are advancing.") var detach = false
     @Flag(help: "Print the network as one JSON document.") var json = false
     @Option(help: ArgumentHelp("Market time at genesis, ISO 8601. (default: now)", valueName: "time"))
     var clockStart: String?
-    @Option(help: "Market seconds in a real one, 1 to 100000. (default: 1)") var clockRate: Int64?
+    @Option(help: "Market seconds per real second, 1 to 100000. (default: 1)") var clockRate: Int64?
     @Option(
       help: """
-        Blocks after which the shares of the group key are renewed, at least 64. (default: the first multiple of 200 \
+        Blocks per epoch, after which the group key is reshared; at least 64. (default: the first multiple of 200 \
         that makes an epoch last 30 seconds)
         """)
     var epochBlocks: UInt64?
@@ -47,16 +48,20 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(help: "Protocol version of a new network; an older one lets you rehearse an upgrade. (default: the newest)")
     var protocolVersion: UInt32?
     @Option(help: "Seed of the synthetic market. (default: 1)") var seed: UInt64?
-    @Option(help: "Accounts that a new network begins with, to measure a large state: 600 bytes each. (default: 0)")
+    @Option(help: "Accounts to create at genesis, for testing a large state; 600 bytes each. (default: 0)")
     var accounts: Int?
-    @Flag(help: "List nothing at genesis.") var noInstruments = false
-    @Flag(help: "Protect a new market as a venue does: price bands, fitted surfaces, an insurance fund.")
+    @Flag(help: "List no instruments at genesis.") var noInstruments = false
+    @Flag(help: "Enable production safeguards: price bands, fitted volatility surfaces and an insurance fund.")
     var protected = false
     @Flag(help: "Give each node of a new network a dashboard on a free port.") var dashboard = false
 
     func validate() throws {
-      if let validators, !(1...31).contains(validators) { throw ValidationError("--validators is 1 to 31") }
-      if let observers, !(0...64).contains(observers) { throw ValidationError("--observers is 0 to 64") }
+      if let validators, !(1...31).contains(validators) {
+        throw ValidationError("--validators is \(validators), but must be from 1 to 31.")
+      }
+      if let observers, !(0...64).contains(observers) {
+        throw ValidationError("--observers is \(observers), but must be from 0 to 64.")
+      }
       if let protocolVersion, !(1...newestProtocolVersion).contains(protocolVersion) {
         throw ValidationError(
           "--protocol-version is \(protocolVersion), but must be from 1 to \(newestProtocolVersion).")
@@ -65,14 +70,16 @@ struct DevnetCommand: AsyncParsableCommand {
         throw ValidationError("--heartbeat is \(heartbeat), but must be a duration from 100ms to 60s.")
       }
       if let epochBlocks, !(64...10_000_000).contains(epochBlocks) {
-        throw ValidationError("--epoch-blocks is 64 to 10000000")
+        throw ValidationError("--epoch-blocks is \(epochBlocks), but must be from 64 to 10000000.")
       }
       if let accounts, !(0...3_900_000).contains(accounts) {
-        throw ValidationError("--accounts is 0 to 3900000")
+        throw ValidationError("--accounts is \(accounts), but must be from 0 to 3900000.")
       }
-      if let clockRate, !(1...100_000).contains(clockRate) { throw ValidationError("--clock-rate is 1 to 100000") }
+      if let clockRate, !(1...100_000).contains(clockRate) {
+        throw ValidationError("--clock-rate is \(clockRate), but must be from 1 to 100000.")
+      }
       if let clockStart, ISO8601.parse(clockStart) == nil {
-        throw ValidationError("--clock-start \"\(clockStart)\" is not a time such as 2026-03-02T08:00:00Z")
+        throw ValidationError("--clock-start is \"\(clockStart)\", but must be a time such as 2026-03-02T08:00:00Z.")
       }
     }
 
@@ -80,7 +87,7 @@ struct DevnetCommand: AsyncParsableCommand {
       var devnet = try explained { try Devnet.exists(at: directory.dir) ? existing() : create() }
       let alreadyRunning = devnet.runningCount
       if alreadyRunning == devnet.nodeCount {
-        Terminal.error.line("the network in \(devnet.layout.directory) runs already")
+        Terminal.error.line("the network in \(devnet.layout.directory) is already running")
       } else {
         try await start(&devnet)
       }
@@ -108,7 +115,11 @@ struct DevnetCommand: AsyncParsableCommand {
       {
         throw CommandFailure(
           .failed,
-          "there is a network of \(devnet.validatorCount) validators and \(devnet.nodeCount - devnet.validatorCount) observers in \(devnet.layout.directory) already, and its nodes, clock, seed and instruments were chosen when it was made",
+          """
+          \(devnet.layout.directory) already has a network of \(devnet.validatorCount) validators and \
+          \(devnet.nodeCount - devnet.validatorCount) observers, whose nodes, clock, seed and instruments \
+          cannot be changed
+          """,
           hint: "start it without these options, or choose another directory")
       }
       return devnet
@@ -165,7 +176,7 @@ struct DevnetCommand: AsyncParsableCommand {
   }
 
   struct Down: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Stop a network; everything it knows stays.")
+    static let configuration = CommandConfiguration(abstract: "Stop a network and keep its data.")
     @OptionGroup var directory: Directory
 
     func run() async throws {
@@ -178,7 +189,8 @@ struct DevnetCommand: AsyncParsableCommand {
 
   struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Look at a network.", discussion: "Fails if two nodes have different state roots at one height.")
+      abstract: "Show the status of a network's nodes.",
+      discussion: "Fails if two nodes have different state roots at one height.")
     @OptionGroup var directory: Directory
     @Flag(help: "Print one JSON document.") var json = false
 
@@ -190,27 +202,27 @@ struct DevnetCommand: AsyncParsableCommand {
         Terminal.output.write(status.render(style: Terminal.output.style))
       }
       if status.agreement?.rootsEqual == false {
-        throw CommandFailure(.failed, "the nodes do not have one state root")
+        throw CommandFailure(.failed, "the nodes' state roots differ")
       }
     }
   }
 
   struct Restart: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Start one node again, stopping it first if it runs.",
-      discussion: "Returns when the node serves and has caught up with the others that run.")
+      abstract: "Restart one node, or start it if it is stopped.",
+      discussion: "Returns once the node is serving and has caught up with the running nodes.")
     @OptionGroup var directory: Directory
     @Option(help: "Number of the node, from 0, or its name: node0, observer0.") var node: String
-    @Option(help: "Let it claim to run this version of the protocol from now on, to try an upgrade.")
+    @Option(help: "Advertise this protocol version from now on, to rehearse an upgrade.")
     var claimedVersion: UInt32?
-    @Option(help: "Let its clock seem so many seconds ahead, or behind below zero, until it is started again.")
+    @Option(help: "Offset the node's clock by this many seconds (negative for behind) until its next restart.")
     var clockAhead: Int32 = 0
 
     func run() async throws {
       var devnet = try directory.open()
       guard let node = devnet.node(node) else {
         throw CommandFailure(
-          .failed, "there is no node \(self.node)",
+          .failed, "unknown node \(self.node)",
           hint: "the nodes are \(devnet.document.nodes.map(\.name).joined(separator: ", "))")
       }
       let name = devnet.document.nodes[node].name
@@ -224,7 +236,7 @@ struct DevnetCommand: AsyncParsableCommand {
         throw CommandFailure(.failed, "\(error)")
       }
       progress.finish()
-      Terminal.error.line("\(name) serves")
+      Terminal.error.line("\(name) is serving")
     }
   }
 }

@@ -22,7 +22,7 @@ extension SimulateCommand {
     }
     if let broken = documents.first(where: { !$0.violations.isEmpty }) {
       throw CommandFailure(
-        .failed, "seed \(broken.seed) broke a rule: \(broken.violations[0])\nrun it again: \(broken.command)")
+        .failed, "seed \(broken.seed) violated an invariant: \(broken.violations[0])\nrun it again: \(broken.command)")
     }
   }
 

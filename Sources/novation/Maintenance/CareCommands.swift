@@ -6,11 +6,11 @@ import Node
 
 struct DoctorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "doctor", abstract: "Look for what keeps a node from starting or voting, and for damage.",
+    commandName: "doctor", abstract: "Diagnose why a node cannot start or vote, and check for corruption.",
     discussion: """
-      Reads configuration, genesis, key file, disk, every checksum and root of the ledger, its newest certificate, the \
-      share of the group key, the journal and the clock. Changes nothing. The node may run; its journal is then left \
-      out. Fails if the node would not start or not vote, or if something of its ledger is damaged.
+      Checks the configuration, genesis, key file, disk, every ledger checksum and root, the latest certificate, \
+      the group key share, the journal and the clock. It changes nothing. On a running node it skips the journal. \
+      Fails if the node could not start or vote, or if the ledger is corrupt.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
@@ -36,7 +36,7 @@ struct DoctorCommand: AsyncParsableCommand {
   }
 
   private static func render(_ diagnosis: Diagnosis, style: Style) -> String {
-    var table = TextTable([.init("check"), .init("state"), .init("what was found")])
+    var table = TextTable([.init("check"), .init("state"), .init("finding")])
     for finding in diagnosis.findings {
       let colour: Style.Colour =
         switch finding.state {
@@ -55,26 +55,29 @@ struct DoctorCommand: AsyncParsableCommand {
 
 struct BackupCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "backup", abstract: "Copy a node's ledger, and verify the copy; the node may run.",
+    commandName: "backup", abstract: "Back up a node's ledger and verify the copy; the node may be running.",
     discussion: """
-      --to makes one copy that is complete in itself. --into adds a backup, named after the time, to a folder: it writes the \
-      state and the blocks since the backup before, shares the files of older blocks with it, after reading them again, and \
-      removes the oldest beyond --keep. A backup holds no key and no journal, so that a node restored from it cannot vote \
-      twice. Keep the identity key apart.
+      --to creates one self-contained backup. --into adds a timestamped incremental backup to a directory: it \
+      writes the state and the new blocks, verifies and shares older block files with the previous backup, and \
+      removes the oldest backups beyond --keep. A backup contains no keys and no journal, so a restored node \
+      cannot vote twice. Back up the identity key separately.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
-  @Option(name: .customLong("to"), help: "Directory to make; it must not exist.", completion: .directory)
+  @Option(name: .customLong("to"), help: "Directory to create; it must not exist.", completion: .directory)
   var target: String?
-  @Option(name: .customLong("into"), help: "Folder that holds backups.", completion: .directory) var folder: String?
+  @Option(name: .customLong("into"), help: "Directory of incremental backups.", completion: .directory) var folder:
+    String?
   @Option(help: "Backups to keep in --into. (default: 7)") var keep: Int?
-  @Flag(help: "Share nothing with the earlier backups in --into.") var full = false
+  @Flag(help: "Make a full backup that shares no files with earlier ones in --into.") var full = false
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
-    if (target == nil) == (folder == nil) { throw ValidationError("give either --to or --into.") }
-    if target != nil, full || keep != nil { throw ValidationError("--full and --keep go with --into.") }
-    if let keep, !(1...10_000).contains(keep) { throw ValidationError("--keep: 1 to 10000.") }
+    if (target == nil) == (folder == nil) { throw ValidationError("Give either --to or --into.") }
+    if target != nil, full || keep != nil { throw ValidationError("--full and --keep need --into.") }
+    if let keep, !(1...10_000).contains(keep) {
+      throw ValidationError("--keep is \(keep), but must be from 1 to 10000.")
+    }
   }
 
   func run() throws {
@@ -93,7 +96,7 @@ struct BackupCommand: ParsableCommand {
     if json.json { return Terminal.output.line(JSONText.render(added)) }
     report(added.backup, added.path)
     let size = "\(HumanText.count((added.newBytes + 999_999) / 1_000_000)) MB"
-    let kind = added.isFull ? "a full backup" : "the history before is shared with earlier backups"
+    let kind = added.isFull ? "a full backup" : "older history is shared with earlier backups"
     Terminal.output.line("written: \(size), \(kind)" + (added.reason.map { " (\(printable($0)))" } ?? ""))
     if !added.removed.isEmpty { Terminal.output.line("removed: \(added.removed.joined(separator: " "))") }
   }
@@ -107,14 +110,14 @@ struct BackupCommand: ParsableCommand {
 
 struct SnapshotCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "snapshot", abstract: "Copy a node's state and newest blocks, and verify the copy; the node may run.",
+    commandName: "snapshot", abstract: "Copy and verify a node's state and latest blocks; the node may be running.",
     discussion: """
-      Like a backup, but without the history: enough to start a node from with `novation restore`, which then has the blocks \
-      from there on, as a pruned one. The manifest names height, state root and certified height.
+      A snapshot is a backup without the history. `novation restore` turns it into a pruned ledger that a node \
+      can start from. Its manifest records the height, state root and certified height.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
-  @Option(name: .customLong("to"), help: "Directory to make; it must not exist.", completion: .directory)
+  @Option(name: .customLong("to"), help: "Directory to create; it must not exist.", completion: .directory)
   var target: String
   @OptionGroup var json: JSONFlag
 
@@ -132,24 +135,25 @@ struct SnapshotCommand: ParsableCommand {
 
 struct RestoreCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "restore", abstract: "Put a backup, or the peers' chain, in the place of a stopped node's ledger.",
+    commandName: "restore", abstract: "Replace a stopped node's ledger from a backup or from its peers.",
     discussion: """
-      The copy is read whole, with the files of older blocks that it names, and its certificate held against the genesis \
-      before anything is touched; the old ledger is kept beside the new one. The journal stays in place: without a whole one a \
-      validator votes again when its peers prove that this is safe. With --from-peers the ledger alone is put aside, and the node fetches the chain when \
-      it starts.
+      Before changing anything, the command reads the whole backup, including shared block files, and verifies \
+      its certificate against the genesis. The old ledger is kept next to the new one. The journal stays in \
+      place; a validator without an intact journal resumes voting once its peers prove that this is safe. With \
+      --from-peers, only the ledger is moved aside, and the node fetches the chain when it starts. See \
+      docs/recovery.md.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
-  @Option(name: .customLong("from"), help: "Directory that `novation backup` made.", completion: .directory)
+  @Option(name: .customLong("from"), help: "Directory created by `novation backup`.", completion: .directory)
   var source: String?
-  @Flag(help: "Without a copy: put the ledger aside, and let the node fetch the chain from its peers.")
+  @Flag(help: "Move the ledger aside and let the node fetch the chain from its peers.")
   var fromPeers = false
-  @Option(help: "File of `novation export-state` that the genesis goes on from.", completion: .file())
+  @Option(help: "File from `novation export-state` that the genesis resumes from.", completion: .file())
   var state: String?
-  @Flag(help: "With --state: the chain that goes on has made no block yet, so this node cannot have voted on it.")
+  @Flag(help: "With --state: confirm that the resumed chain has no blocks yet, so this node cannot have voted on it.")
   var newChain = false
-  @Flag(help: "Take the state and the newest blocks alone: quicker, and possible when older files are lost.")
+  @Flag(help: "Restore only the state and latest blocks; faster, and works when older files are lost.")
   var withoutHistory = false
   @OptionGroup var json: JSONFlag
 
@@ -171,10 +175,10 @@ struct RestoreCommand: ParsableCommand {
 
   func validate() throws {
     if [source != nil, state != nil, fromPeers].count(where: { $0 }) != 1 {
-      throw ValidationError("give one of --from, --from-peers and --state.")
+      throw ValidationError("Give exactly one of --from, --from-peers and --state.")
     }
-    if state == nil, newChain { throw ValidationError("--new-chain goes with --state.") }
-    if source == nil, withoutHistory { throw ValidationError("--without-history goes with --from.") }
+    if state == nil, newChain { throw ValidationError("--new-chain needs --state.") }
+    if source == nil, withoutHistory { throw ValidationError("--without-history needs --from.") }
   }
 
   func run() throws {
@@ -193,11 +197,14 @@ struct RestoreCommand: ParsableCommand {
         return Terminal.output.line(
           JSONText.render(Resumed(height: height, stateRoot: root.hex, kept: kept, mayHaveVoted: mayHaveVoted)))
       }
-      Terminal.output.line("goes on at height \(height), state root \(root.hex)")
-      if let kept { Terminal.output.line("what was there is kept at \(printable(kept))") }
+      Terminal.output.line("resumes at height \(height), state root \(root.hex)")
+      if let kept { Terminal.output.line("the previous data is kept at \(printable(kept))") }
       if mayHaveVoted {
         Terminal.output.line(
-          "nothing here shows that this node has not voted on this chain: a validator votes again when its peers prove that this is safe. Has the chain made no block yet, then begin again with --new-chain"
+          """
+          this node may already have voted on this chain, so a validator resumes voting only once its peers \
+          prove that this is safe. If the chain has no blocks yet, run the command again with --new-chain
+          """
         )
       }
       return
@@ -210,31 +217,31 @@ struct RestoreCommand: ParsableCommand {
     if json.json { return Terminal.output.line(JSONText.render(Result(restored: manifest, kept: kept))) }
     Terminal.output.line("restored height \(manifest.height) of \(manifest.time), state root \(manifest.stateRoot)")
     if let kept {
-      Terminal.output.line("the old ledger is kept at \(printable(kept)); remove it when the node is well")
+      Terminal.output.line("the old ledger is kept at \(printable(kept)); remove it once the node is healthy")
     }
   }
 }
 
 struct PruneCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "prune", abstract: "Forget the old blocks of a stopped node's ledger.",
+    commandName: "prune", abstract: "Delete old blocks from a stopped node's ledger.",
     discussion: """
-      The state stays whole, and so do the newest blocks. The room goes to new blocks, or with --compact back to the disk: then \
-      what stays is copied, verified, and put in the place of the file, for which there must be room beside it. A node that \
-      runs forgets by itself, when its configuration says history = "pruned", without which this command refuses: others \
-      catch up from the nodes that keep the full history.
+      The state and the latest blocks are kept. New blocks reuse the freed space. With --compact, the remaining \
+      data is copied, verified and swapped in to shrink the file, which needs free space for the copy. The \
+      command requires history = "pruned" in the configuration, because peers catch up from nodes with full \
+      history. With that setting, a running node prunes automatically.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
-  @Option(help: "Blocks to keep, at least 100. (default: by ledger.keep_blocks, keep_age and keep_size)")
+  @Option(help: "Blocks to keep, at least 100. (default: from ledger.keep_blocks, keep_age and keep_size)")
   var keepBlocks: UInt64?
-  @Flag(help: "Give the room back to the disk.") var compact = false
-  @Flag(help: "Say what would be forgotten, and change nothing.") var dryRun = false
+  @Flag(help: "Shrink the ledger file to release disk space.") var compact = false
+  @Flag(help: "Show what would be deleted, and change nothing.") var dryRun = false
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
     if let keepBlocks, !(100...1 << 40).contains(keepBlocks) {
-      throw ValidationError("--keep-blocks: 100 to \(1 << 40).")
+      throw ValidationError("--keep-blocks is \(keepBlocks), but must be from 100 to \(1 << 40).")
     }
   }
 
@@ -249,12 +256,14 @@ struct PruneCommand: ParsableCommand {
     func count(_ value: UInt64) -> String { HumanText.count(Int64(clamping: value)) }
     func size(_ bytes: Int64) -> String { "\(HumanText.count(bytes >> 20)) MiB" }
     Terminal.output.line(
-      "\(dryRun ? "would forget" : "forgot") \(count(report.forgotten)) blocks; \(count(report.kept)) stay, from height "
-        + "\(report.firstHeight) on")
+      """
+      \(dryRun ? "would prune" : "pruned") \(count(report.forgotten)) blocks; \(count(report.kept)) remain, \
+      from height \(report.firstHeight)
+      """)
     Terminal.output.line(
       compact
-        ? "ledger's file: \(size(report.bytesBefore)), \(dryRun ? "then about" : "now") \(size(report.bytesAfter))"
-        : "ledger's file: \(size(report.bytesBefore)) as before; new blocks use the room, or --compact gives it back")
+        ? "ledger file: \(size(report.bytesBefore)), \(dryRun ? "then about" : "now") \(size(report.bytesAfter))"
+        : "ledger file: \(size(report.bytesBefore)), unchanged; new blocks reuse the space, or --compact releases it")
   }
 }
 

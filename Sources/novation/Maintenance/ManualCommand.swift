@@ -5,15 +5,15 @@ import Node
 
 struct ManualCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "manual", abstract: "Write the manual pages.",
+    commandName: "manual", abstract: "Generate the man pages.",
     discussion:
-      "One page for the program and one for each command, in the format of man(7): novation.1, novation-start.1.")
+      "Writes one man(7) page for the program and one for each command, such as novation.1 and novation-start.1.")
 
-  @Option(help: "Directory to write them to.", completion: .directory) var to: String
+  @Option(help: "Output directory.", completion: .directory) var to: String
 
   func run() throws {
     guard let help = JSONText.parse(HelpDump.self, Array(Novation._dumpHelp().utf8)) else {
-      throw CommandFailure(.failed, "the help cannot be read")
+      throw CommandFailure(.failed, "cannot parse the program's own help; please report this bug")
     }
     let program = help.command
     try explained {
@@ -95,15 +95,15 @@ enum ManualPage {
     }
     text += """
       .SH EXIT STATUS
-      0 done; 1 refused or failed; 2 wrong usage; 3 the node cannot be reached; 4 outcome unknown: nothing became final \
-      in time, and for 3 minutes asking again with the same client id is safe.
+      0 success; 1 rejected or failed; 2 usage error; 3 node unreachable; 4 outcome unknown: nothing became final \
+      in time, and for 3 minutes it is safe to retry with the same client ID.
       .SH ENVIRONMENT
       .TP
       .B NOVATION_SOCKET
       Unix socket of the node, where \\fB\\-\\-socket\\fR is not given.
       .TP
       .B NO_COLOR
-      No colours.
+      Disables colour.
 
       """
     let others = siblings.map { "novation-\($0)" } + (path.isEmpty ? [] : ["novation"])

@@ -7,11 +7,11 @@ import Primitives
 
 struct ExportStateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "export-state", abstract: "Write the last certified state of a stopped node, to go on from.",
+    commandName: "export-state", abstract: "Export a stopped node's last certified state, to resume the chain from it.",
     discussion: """
-      For a network that stands still for good, or whose validators' keys all have to be replaced: see "Halt and resume" in \
-      docs/OPERATIONS.md. The file holds every record, the block and the votes that certified it; `novation verify` checks \
-      it, `novation genesis resume` makes the genesis that goes on from it.
+      Use this when a network has stalled permanently or all validator keys must be replaced; see \
+      docs/recovery.md. The file contains every record, the block and the votes that certified it. `novation \
+      verify` checks it, and `novation genesis resume` creates a genesis from it.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
@@ -27,16 +27,17 @@ struct ExportStateCommand: ParsableCommand {
 
 struct GenesisResume: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "resume", abstract: "Make a genesis that goes on from an exported state.",
+    commandName: "resume", abstract: "Create a genesis that resumes from an exported state.",
     discussion: """
-      The terms of the market stay those of the former genesis, the validators are given anew with `novation genesis add`. \
-      Every operator checks the state by itself, with `novation verify`, before it starts under the new genesis.
+      The market parameters are copied from the former genesis. Add the validators with `novation genesis add`. \
+      Each operator should check the state independently with `novation verify` before starting with the new \
+      genesis.
       """)
 
   @Argument(help: "File to write.") var file: String
   @Option(help: "The exported state.", completion: .file()) var from: String
   @Option(help: "Genesis of the former chain.", completion: .file()) var former: String
-  @Option(help: "Name of the network. (default: as before)") var name: String?
+  @Option(help: "Name of the network. (default: unchanged)") var name: String?
   @Flag(help: "Replace an existing file.") var force = false
 
   func run() throws {
@@ -46,7 +47,7 @@ struct GenesisResume: ParsableCommand {
       try made.save(to: file, replacing: force)
     }
     Terminal.error.line(
-      "\(printable(file)) is made; add validators with `novation genesis add \(printable(file)) ...`")
+      "created \(printable(file)); add validators with `novation genesis add \(printable(file)) ...`")
   }
 }
 

@@ -7,30 +7,30 @@ import Node
 extension ValidatorCommand {
   struct Bond: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Collateral that a validator loses where it is proven to break the rules.",
+      abstract: "Manage a validator's bond, which is slashed for proven misbehaviour.",
       subcommands: [Post.self, Release.self])
 
     struct Post: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        abstract: "Set money of the key's own account aside.",
-        discussion: "It is locked while the key is a validator's, and for the evidence window after.")
+        abstract: "Post a bond from the key's own account.",
+        discussion: "The bond is locked while the key belongs to a validator, and for the evidence window afterwards.")
       @Argument(help: "USD, at most 6 decimals.") var amount: MoneyArgument
       @OptionGroup var signing: SigningOptions
 
       func validate() throws {
-        if amount.value <= 0 { throw ValidationError("The amount must be above zero.") }
+        if amount.value <= 0 { throw ValidationError("The amount is \(amount), but must be above zero.") }
       }
 
       func run() async throws { try await signing.send { _ in [.postBond(amount: amount.value)] } }
     }
 
     struct Release: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(abstract: "Take it back, when no evidence can count any more.")
+      static let configuration = CommandConfiguration(abstract: "Release a bond after the evidence window has ended.")
       @Argument(help: "USD, at most 6 decimals.") var amount: MoneyArgument
       @OptionGroup var signing: SigningOptions
 
       func validate() throws {
-        if amount.value <= 0 { throw ValidationError("The amount must be above zero.") }
+        if amount.value <= 0 { throw ValidationError("The amount is \(amount), but must be above zero.") }
       }
 
       func run() async throws { try await signing.send { _ in [.releaseBond(amount: amount.value)] } }

@@ -8,33 +8,33 @@ import Replica
 
 struct GenesisCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "genesis", abstract: "Put a network together from the public identities of its validators.",
+    commandName: "genesis", abstract: "Build a network's genesis file from its validators' public keys.",
     discussion: """
-      Make the file, add each validator's public key and address and any accounts with money, check it, and give the same \
-      file to every node. Its hash is the chain id: one byte of difference is another network.
+      Create the file, add each validator's public key and address and any funded accounts, check it, and give \
+      the same file to every node. Its hash is the chain ID, so any difference defines a different network.
       """,
     subcommands: [Create.self, Add.self, Show.self, Check.self, GenesisResume.self])
 
   struct Create: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Make a genesis file without validators.")
+    static let configuration = CommandConfiguration(abstract: "Create a genesis file with no validators.")
 
     @Argument(help: "File to write.") var file: String
     @Option(help: "Name of the network.") var name: String
-    @Option(help: "Kind of the network; \"test\" allows a market clock of its own.") var network = "main"
+    @Option(help: "Network type; \"test\" allows a custom market clock.") var network = "main"
     @Option(help: "Time of the genesis block, ISO 8601. (default: now)") var time: String?
     @Option(help: "Market time at genesis; test networks only.") var clockStart: String?
-    @Option(help: "Market seconds in a real one; test networks only.") var clockRate: Int64?
+    @Option(help: "Market seconds per real second; test networks only.") var clockRate: Int64?
     @Option(name: .customLong("underlying"), help: "Symbol of an underlying; repeat for more.") var underlyings:
       [String] =
         ["BTC", "ETH"]
-    @Option(help: "Public key that may deposit money.") var custodian: String
-    @Option(help: "Public key that may list instruments.") var listingAuthority: String
+    @Option(help: "Public key authorised to credit deposits.") var custodian: String
+    @Option(help: "Public key authorised to list instruments.") var listingAuthority: String
     @Flag(help: "Replace an existing file.") var force = false
 
     func validate() throws {
       for (option, text) in [("time", time), ("clock-start", clockStart)] {
         if let text, ISO8601.parse(text) == nil {
-          throw ValidationError("--\(option) \"\(text)\" is not a time such as 2026-03-02T08:00:00Z")
+          throw ValidationError("--\(option) is \"\(text)\", but must be a time such as 2026-03-02T08:00:00Z.")
         }
       }
     }
@@ -49,35 +49,35 @@ struct GenesisCommand: ParsableCommand {
         try created.save(to: file, replacing: force)
       }
       Terminal.error.line(
-        "\(printable(file)) is made; add validators with `novation genesis add \(printable(file)) ...`")
+        "created \(printable(file)); add validators with `novation genesis add \(printable(file)) ...`")
     }
   }
 
   struct Add: ParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Add a validator, or an account with money.",
+      abstract: "Add a validator or a funded account.",
       discussion: """
-        A validator: --validator NAME --key PUBLICKEY --address HOST:PORT, and who runs it where, from which `novation \
-        reliability` tells how few operators can stop the network. An account: --account PUBLICKEY --amount USD. Either \
-        changes the chain id.
+        For a validator, give --validator NAME --key PUBLICKEY --address HOST:PORT. The optional operator details \
+        let `novation reliability` report how few operators could halt the network. For an account, give \
+        --account PUBLICKEY --amount USD. Either changes the chain ID.
         """)
 
     @Argument(help: "Genesis file.") var file: String
     @Option(help: "Name of a validator.") var validator: String?
-    @Option(help: "Its public identity key.") var key: String?
-    @Option(help: "Where the others reach it.") var address: String?
+    @Option(help: "The validator's public identity key.") var key: String?
+    @Option(help: "Address at which peers reach the validator: HOST:PORT.") var address: String?
     @OptionGroup var about: OperatorOptions
     @Option(help: "Account to fund.") var account: String?
-    @Option(help: "Money at genesis, in USD.") var amount: String?
+    @Option(help: "Opening balance in USD.") var amount: String?
 
     func validate() throws {
       let isValidator = validator != nil && key != nil && address != nil && account == nil && amount == nil
       let isAccount = account != nil && amount != nil && validator == nil && key == nil && address == nil
       guard isValidator || isAccount else {
-        throw ValidationError("give --validator, --key and --address, or --account and --amount")
+        throw ValidationError("Give either --validator, --key and --address, or --account and --amount.")
       }
       if isAccount, about.data() != OperatorData() {
-        throw ValidationError("--operator, --network, --country and --node-version are about a validator")
+        throw ValidationError("--operator, --network, --country and --node-version apply only with --validator.")
       }
     }
 
@@ -95,7 +95,7 @@ struct GenesisCommand: ParsableCommand {
   }
 
   struct Show: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Print what it says.")
+    static let configuration = CommandConfiguration(abstract: "Show the contents of a genesis file.")
     @Argument(help: "Genesis file.") var file: String
     @Flag(help: "Print the file as one JSON document, in its canonical form.") var json = false
 
@@ -111,9 +111,9 @@ struct GenesisCommand: ParsableCommand {
 
   struct Check: ParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Check that a network can start from it, and print the chain id.")
+      abstract: "Validate a genesis file and print its chain ID.")
     @Argument(help: "Genesis file.") var file: String
-    @Option(help: "Refuse any chain but this one.") var chain: String?
+    @Option(help: "Fail unless the chain ID equals this value.") var chain: String?
     @Flag(help: "Print one JSON document.") var json = false
 
     private struct Document: Encodable {

@@ -7,38 +7,44 @@ import Sodium
 
 struct InitCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "init", abstract: "Make a node's home: identity key, configuration, empty ledger.",
+    commandName: "init", abstract: "Create a node's identity key, configuration and empty ledger.",
     discussion: """
-      Nothing that exists is replaced. Hand the printed public key to whoever makes the genesis. Where there is no terminal to \
-      ask for a password, one is made up and lies beside the key, for its owner alone. With --service the files \
-      lie where the systemd units look for them: configuration and encrypted key in /etc/novation, ledger in \
-      /var/lib/novation.
+      Existing files are never replaced. Give the printed public key to whoever builds the genesis. If there is \
+      no terminal to prompt for a password, one is generated and stored next to the key, readable only by its \
+      owner. With --service, the files go where the systemd units expect them: the configuration and encrypted \
+      key in /etc/novation, and the ledger in /var/lib/novation.
       """)
 
   enum Role: String, ExpressibleByArgument, CaseIterable { case validator, observer }
 
-  @Option(help: "Directory to make.", completion: .directory) var home: String?
-  @Flag(help: "For novation.service, as root; in place of --home.") var service = false
-  @Option(help: "With --service: for novation@INSTANCE.service.") var instance: String?
+  @Option(help: "Home directory to create.", completion: .directory) var home: String?
+  @Flag(help: "Set up novation.service instead of a --home directory; requires root.") var service = false
+  @Option(help: "With --service: set up novation@INSTANCE.service.") var instance: String?
   @Option(help: "Name of the identity key.") var name = "identity"
   @Option(help: "validator or observer.") var role = Role.validator
-  @Option(help: "Where other nodes reach this one.") var listen = "0.0.0.0:7470"
-  @Flag(help: "Do not encrypt the key: for test networks only.") var unencrypted = false
+  @Option(help: "Address to listen on for peers.") var listen = "0.0.0.0:7470"
+  @Flag(help: "Store the key unencrypted; for test networks only.") var unencrypted = false
   @OptionGroup var password: PasswordOption
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
-    if !KeyFile.isName(name) { throw ValidationError("--name: use 1 to 64 letters, digits, '.', '-', '_'.") }
-    if service == (home != nil) { throw ValidationError("give either --home or --service.") }
+    if !KeyFile.isName(name) {
+      throw ValidationError("--name is \"\(name)\", but must be 1 to 64 letters, digits, '.', '-' or '_'.")
+    }
+    if service == (home != nil) { throw ValidationError("Give either --home or --service.") }
     if let instance, !service || !ServiceLayout.isInstance(instance) {
-      throw ValidationError("--instance: with --service, 1 to 32 letters, digits, '-', '_', no reserved name.")
+      throw ValidationError(
+        """
+        --instance is "\(instance)", but needs --service and an unreserved name of 1 to 32 letters, digits, '-' \
+        or '_'.
+        """)
     }
     if service, unencrypted || password.passwordFile != nil {
-      throw ValidationError("--service makes a password of its own: leave out --unencrypted and --password-file.")
+      throw ValidationError("--service generates its own password: omit --unencrypted and --password-file.")
     }
-    if SocketAddressText(listen) == nil { throw ValidationError("--listen: expected host:port.") }
+    if SocketAddressText(listen) == nil { throw ValidationError("--listen is \"\(listen)\", but must be host:port.") }
     if unencrypted && password.passwordFile != nil {
-      throw ValidationError("--unencrypted and --password-file exclude each other.")
+      throw ValidationError("--unencrypted and --password-file cannot be used together.")
     }
   }
 
@@ -46,7 +52,7 @@ struct InitCommand: ParsableCommand {
     guard let home = home.map(FilePaths.absolute) else { return try makeService() }
     let path = home + "/novation.toml"
     guard !FileAccess.exists(path) else {
-      throw CommandFailure(.failed, "\(path) exists already", hint: "choose another --home, or edit it")
+      throw CommandFailure(.failed, "\(path) already exists", hint: "choose another --home, or edit it")
     }
     let store = Keystore(directory: home + "/keys")
     let key = SigningKey.generate()
@@ -113,7 +119,7 @@ struct InitCommand: ParsableCommand {
     facts.add("home", home)
     facts.add("configuration", configuration)
     facts.add("identity", identity)
-    facts.add("password", password.map { "made up, in \($0): whoever has both has the key" })
+    facts.add("password", password.map { "generated in \($0); anyone with both files can use the key" })
     facts.add("public key", key.hex)
     Terminal.output.write(facts.render(style: Terminal.output.style))
     Terminal.output.line("\nNext: \(next).")

@@ -6,15 +6,15 @@ import Node
 import Primitives
 
 struct MarketOptions: ParsableArguments {
-  @Flag(help: "At the best prices there are, at once, in the place of --price; what finds none is cancelled.")
+  @Flag(help: "Trade immediately at the best available prices instead of --price; any remainder is cancelled.")
   var market = false
   @Option(
-    help: "With --market: how much worse than others' best price it may trade, with a % sign; 1% if left out.",
+    help: "With --market: maximum slippage from the best price of other accounts, with a % sign. (default: 1%)",
     transform: Self.percent)
   var protection: Int64?
 
   func validate() throws {
-    if protection != nil, !market { throw ValidationError("--protection belongs to --market.") }
+    if protection != nil, !market { throw ValidationError("--protection needs --market.") }
   }
 
   func price(_ side: Side, _ instrument: String, by signing: SigningOptions) async throws -> Price {
@@ -34,7 +34,7 @@ struct MarketOptions: ParsableArguments {
   /// In 1e-6. Other options name parts of one, so a bare number could mean either.
   @Sendable private static func percent(_ text: String) throws -> Int64 {
     guard text.hasSuffix("%"), let value = Decimal.parse(text.dropLast(), scale: 4), (0..<1_000_000).contains(value)
-    else { throw ValidationError("Expected per cent below 100 with their sign, such as 1% or 0.5%.") }
+    else { throw ValidationError("Expected a percentage below 100 with a % sign, such as 1% or 0.5%.") }
     return value
   }
 }

@@ -6,26 +6,29 @@ import Node
 
 struct OracleCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "oracle", abstract: "Bring real prices in.", subcommands: [Publish.self])
+    commandName: "oracle", abstract: "Feed external prices to a validator.", subcommands: [Publish.self])
 
   struct Publish: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Have a validator sign and publish the prices that come as JSON lines on standard input.",
+      abstract: "Have a validator sign and publish prices read as JSON lines from standard input.",
       discussion: """
-        A feeder beside each validator, in any language, writes lines such as
+        Run a price feeder, in any language, next to each validator. It writes lines such as
           {"underlying": "BTC", "price": "97000.5", "time": "2026-03-27T08:00:00.250Z"}
-          {"underlying": "BTC", "expiry": "2026-03-27T08:00:00Z", "forward": "97400", "volatilities": ["0.71", ...],
+          {"underlying": "BTC", "expiry": "2026-03-27T08:00:00Z", "forward": "97400", "volatilities": ["0.71", \
+        ...],
            "time": 1774598400250}
-        with nine volatilities a year, at -3, -2, -1.2816, -0.6745, 0, 0.6745, 1.2816, 2 and 3 standard deviations. time is \
-        real time, ISO 8601 or a number since 1970. Each round the validator publishes the latest prices that are at most \
-        three seconds old, in the place of a replay's and of a test network's synthetic ones. A line that is \
-        malformed, unlisted, stale, early or wild is refused, named on standard error and counted. A price more than 20 % \
-        from the network's last one is wild until the feeder has stayed within 2 % of it for three seconds.
-        Ends with standard input: 0 if a line was accepted or there was none, else 1.
+        with nine annual implied volatilities, at -3, -2, -1.2816, -0.6745, 0, 0.6745, 1.2816, 2 and 3 standard \
+        deviations. time is wall-clock time, in ISO 8601 or as a Unix timestamp. Each round, the validator \
+        publishes the latest prices that are at most three seconds old; they override replayed and synthetic \
+        prices. Malformed, unlisted, stale, future-dated and outlier lines are rejected, counted and reported on \
+        standard error. A price more than 20 % from the network's last price is an outlier (reason "wild") until \
+        the feeder has stayed within 2 % of it for three seconds.
+        At the end of the input, exits with 0 if any line was accepted or the input was empty, and with 1 \
+        otherwise.
         """)
     @OptionGroup var socket: SocketOption
     @OptionGroup var timeout: TimeoutOption
-    @Flag(help: "Do not name refused lines on standard error.") var quiet = false
+    @Flag(help: "Do not report rejected lines on standard error.") var quiet = false
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
@@ -79,7 +82,7 @@ struct OracleCommand: AsyncParsableCommand {
 
     var text: String {
       let reasons = refused.sorted { $0.key < $1.key }.map { "\($0.value) \(printable($0.key))" }
-      return "\(accepted) accepted" + (reasons.isEmpty ? "" : ", refused: " + reasons.joined(separator: ", "))
+      return "\(accepted) accepted" + (reasons.isEmpty ? "" : ", rejected: " + reasons.joined(separator: ", "))
     }
   }
 }

@@ -56,19 +56,24 @@ struct ProposalForecast {
       var then = topology(of: staying.map { present[$0] }, without: leaver)
     else {
       return (
-        [], "No forecast of finality: this node knows no round trips between validators (yet). Ask a validator's node."
+        [], "No finality forecast: this node has no round-trip times between validators yet. Try a validator's node."
       )
     }
     let isDown = present.map { $0.text("health") == "disconnected" }
     var remarks = ["Finality is forecast from the round trips that the validators measure."]
-    if isDown.contains(true) { remarks.append("\(isDown.count { $0 }) of them are down, and stay so in it.") }
+    if isDown.contains(true) {
+      remarks.append("The forecast assumes that the \(isDown.count { $0 }) now down stay down.")
+    }
     if let joiner {
       then.add(joiner, at: latency ?? median)
       let taken = Forecast.milliseconds(latency ?? median)
       remarks.append(
         latency == nil
-          ? "Nobody has measured \(printable(joiner)): \(taken) ms one way were taken, the median; --latency says better."
-          : "\(printable(joiner)) was taken to be \(taken) ms away, one way.")
+          ? """
+          \(printable(joiner)) has not been measured, so the median of \(taken) ms one way is assumed; override \
+          it with --latency.
+          """
+          : "\(printable(joiner)) is assumed to be \(taken) ms away, one way.")
     }
     return (
       [

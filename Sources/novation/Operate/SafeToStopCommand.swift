@@ -6,15 +6,15 @@ import Node
 extension ValidatorCommand {
   struct SafeToStop: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "safe-to-stop", abstract: "Tell by the exit code whether this node can go down now.",
+      commandName: "safe-to-stop", abstract: "Check whether this node can be stopped without stalling the network.",
       discussion: """
-        Exits with 0 if the other validators keep the voting quorum and the signing threshold without this node, or if it is \
-        an observer. Exits with 1 and the reason otherwise, and with 3 if the node does not answer. The answer reserves \
-        nothing: operators must still take turns.
+        Exits with 0 if the node is an observer, or if the other validators keep the voting quorum and the \
+        signing threshold without it. Otherwise exits with 1 and the reason, or with 3 if the node does not \
+        respond. The check reserves nothing, so operators must still take turns.
         """)
     private static let pollInterval: Duration = .milliseconds(200)
 
-    @Option(help: "Keep asking until it is safe, for at most this long: such as 60 or 2m, from 1s to 5m.")
+    @Option(help: "Retry until it is safe, for at most this long: 1s to 5m, such as 60 or 2m.")
     var wait: Seconds?
     @OptionGroup var socket: SocketOption
     @OptionGroup var timeout: TimeoutOption
@@ -27,7 +27,7 @@ extension ValidatorCommand {
       guard verdict["safe"]?.bool == true else {
         throw CommandFailure(
           .failed, "not safe to stop: \(reason)",
-          hint: wait == nil ? "ask again with --wait 60" : "see `novation validator status`")
+          hint: wait == nil ? "retry with --wait 60" : "see `novation validator status`")
       }
       if !json.json { Terminal.output.line("safe to stop: \(reason)") }
     }

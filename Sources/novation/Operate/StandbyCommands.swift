@@ -8,16 +8,17 @@ import Primitives
 extension ValidatorCommand {
   struct Nominate: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Let somebody stand by to take the place of a validator that fails.",
+      abstract: "Nominate a standby validator to replace one that fails.",
       discussion: """
-        Signed with a validator's identity key; with a quorum of equal nominations it stands by. Its node runs as a validator
-        does, and says that it is ready with `novation validator rejoin`.
+        Sign with a validator's identity key. The candidate becomes a standby once a quorum has submitted \
+        identical nominations. Its node runs in the validator role and signals readiness with `novation validator \
+        rejoin`.
 
           novation validator nominate frankfurt3 PUBLICKEY 10.0.0.8:7001 --key identity.key
         """)
-    @Argument(help: "Its name, which nobody else has.") var name: String
-    @Argument(help: "Its identity key: 64 hexadecimal digits.") var publicKey: String
-    @Argument(help: "Where the others reach it: HOST:PORT.") var address: AddressArgument
+    @Argument(help: "Unique validator name.") var name: String
+    @Argument(help: "Public identity key (64 hexadecimal digits).") var publicKey: String
+    @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
     @OptionGroup var about: OperatorOptions
     @OptionGroup var signing: SigningOptions
 
@@ -26,15 +27,20 @@ extension ValidatorCommand {
         name: name, key: try PublicKey(argument: publicKey), host: address.value.host, port: address.value.port,
         data: about.data())
       try await signing.send { _ in [.standby(.nominate(new))] }
-      signing.next("It stands by when a quorum has nominated it with the same words; see `novation validator status`.")
+      signing.next(
+        """
+        The candidate becomes a standby once a quorum has submitted identical nominations; see `novation \
+        validator status`.
+        """)
     }
   }
 
   struct Dismiss: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Strike somebody off who stands by.",
-      discussion: "A quorum of validators has to; the first to nominate somebody may alone, until that is approved.")
-    @Argument(help: "Its identity key: 64 hexadecimal digits.") var publicKey: String
+      abstract: "Remove a standby validator.",
+      discussion:
+        "This needs a quorum of validators. Until a nomination is approved, its first nominator can remove it alone.")
+    @Argument(help: "Public identity key (64 hexadecimal digits).") var publicKey: String
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
@@ -45,16 +51,16 @@ extension ValidatorCommand {
 
   struct Rejoin: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Say that this node is ready to take a validator's place.",
+      abstract: "Signal that this standby node is ready to become a validator.",
       discussion: """
-        Signed with the node's own identity key. For whoever was nominated to stand by, and for a validator that was put on
-        standby or removed by a rule, after its rest.
+        Sign with the node's own identity key. Use this after being nominated, or after the cooldown that follows \
+        automatic demotion or removal.
         """)
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
       try await signing.send { _ in [.standby(.rejoin)] }
-      signing.next("It takes the next place that becomes free; see `novation validator status`.")
+      signing.next("The node will fill the next vacancy; see `novation validator status`.")
     }
   }
 }

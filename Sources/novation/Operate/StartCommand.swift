@@ -10,20 +10,20 @@ struct StartCommand: AsyncParsableCommand {
     discussion: "Stops on SIGTERM or SIGINT. Messages go to standard error.")
 
   @Option(help: "Configuration file.") var config: String
-  @Flag(help: "Check configuration, genesis, identity and ledger, print one line, and stop.") var check = false
+  @Flag(help: "Check the configuration, genesis, identity and ledger, print one line and exit.") var check = false
   @Flag(help: "With --check: print one JSON document.") var json = false
-  @Option(help: ArgumentHelp("Publish a synthetic market of this seed; test networks only.", visibility: .hidden))
+  @Option(help: ArgumentHelp("Publish a synthetic market from this seed; test networks only.", visibility: .hidden))
   var syntheticSeed: UInt64?
   @Option(
-    help: ArgumentHelp("Claim to run this version of the protocol; test networks only.", visibility: .hidden))
+    help: ArgumentHelp("Advertise this protocol version; test networks only.", visibility: .hidden))
   var claimedVersion: UInt32?
 
   @Option(
-    help: ArgumentHelp("Seconds by which the clock is to seem ahead; test networks only.", visibility: .hidden))
+    help: ArgumentHelp("Simulated clock offset in seconds; test networks only.", visibility: .hidden))
   var clockAhead: Int32 = 0
 
   func validate() throws {
-    if json, !check { throw ValidationError("--json belongs to --check; log.format says how the log is written.") }
+    if json, !check { throw ValidationError("--json needs --check; to change the log format, set log.format.") }
   }
 
   func run() async throws {

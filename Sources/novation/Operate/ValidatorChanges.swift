@@ -13,7 +13,7 @@ extension PublicKey {
   init(argument text: String) throws {
     guard let key = PublicKey(hex: text), Ed25519.agreementKey(of: key) != nil else {
       throw CommandFailure(
-        .failed, "\"\(printable(text))\" is no usable public key",
+        .failed, "\"\(printable(text))\" is not a valid public key",
         hint: "give the 64 hexadecimal digits that `novation init` or `novation key show` prints")
     }
     self = key
@@ -50,9 +50,9 @@ extension SigningOptions {
 /// What every proposal takes.
 struct ProposalOptions: ParsableArguments {
   @OptionGroup var signing: SigningOptions
-  @Flag(help: "Send nothing: print what the change would mean.") var dryRun = false
+  @Flag(help: "Show the effect of the change without submitting it.") var dryRun = false
   @Option(
-    help: "With --dry-run: how far a new validator is from the others, one way, such as 40ms. (default: the median)")
+    help: "With --dry-run: one-way latency from a new validator to the others, such as 40ms. (default: the median)")
   var latency: LatencyArgument?
 
   func validators() async throws -> JSONValue {
@@ -63,7 +63,7 @@ struct ProposalOptions: ParsableArguments {
   func key(of choice: String, in document: JSONValue) throws -> PublicKey {
     let found = try ValidatorView.selected(choice, of: document)["validators"]?.array?.first
     guard let key = found.flatMap({ PublicKey(hex: $0.text("publicKey")) }) else {
-      throw CommandFailure(.failed, "the node's answer names no key of \(printable(choice))")
+      throw CommandFailure(.failed, "the node's response has no public key for \(printable(choice))")
     }
     return key
   }
@@ -78,7 +78,10 @@ struct ProposalOptions: ParsableArguments {
     let number = present["changes"]?.array?.last?.text("id") ?? ""
     let count = document["validators"]?.array?.count ?? 0
     signing.next(
-      "Change \(number). It needs the approval of \(VoteRules(n: count).quorum) validators, yours counted: `novation validator approve \(number)`."
+      """
+      Change \(number) needs approval from \(VoteRules(n: count).quorum) validators, including you: `novation \
+      validator approve \(number)`.
+      """
     )
   }
 
@@ -88,7 +91,7 @@ struct ProposalOptions: ParsableArguments {
     while let refusal = try await signing.refusal(of: action), refusal.isAboutNode {
       guard Clock.monotonic < deadline else {
         throw CommandFailure(
-          .failed, "refused: \(refusal.message)", hint: "nothing was sent; --unseen proposes it all the same")
+          .failed, "refused: \(refusal.message)", hint: "nothing was sent; use --unseen to propose it anyway")
       }
       try await Task.sleep(for: .milliseconds(500))
     }
@@ -103,9 +106,9 @@ struct ProposalOptions: ParsableArguments {
     }
     Terminal.output.write(forecast.table.render(style: Terminal.output.style))
     let (needed, count) = (forecast.outlooks[0].rules.quorum, forecast.outlooks[0].rules.n)
-    Terminal.output.line("\(needed) of \(count) validators have to approve; nothing was sent.")
+    Terminal.output.line("\(needed) of \(count) validators must approve; nothing was sent.")
     Terminal.output.line(forecast.remark)
-    if let refusal { Terminal.output.line("As things stand it would be refused: \(refusal.message)") }
+    if let refusal { Terminal.output.line("The proposal would currently be refused: \(refusal.message)") }
   }
 }
 
@@ -118,14 +121,18 @@ extension SigningOptions {
 
 /// What an operator says of a validator.
 struct OperatorOptions: ParsableArguments {
-  @Option(name: .customLong("operator"), help: "Who runs it.") var operatorName: String?
-  @Option(help: "In whose network or data centre it runs.") var network: String?
-  @Option(help: "Where it runs.") var country: String?
-  @Option(help: "Version it runs.") var nodeVersion: String?
+  @Option(name: .customLong("operator"), help: "Name of the validator's operator.") var operatorName: String?
+  @Option(help: "Hosting network or data centre.") var network: String?
+  @Option(help: "Country where the validator runs.") var country: String?
+  @Option(help: "Software version that the validator runs.") var nodeVersion: String?
 
   func validate() throws {
     for text in [operatorName, network, country, nodeVersion] where (text?.utf8.count ?? 0) > OperatorData.bytesMax {
-      throw ValidationError("What is said of a validator has at most \(OperatorData.bytesMax) bytes each.")
+      throw ValidationError(
+        """
+        --operator, --network, --country and --node-version allow at most \(OperatorData.bytesMax) bytes each, \
+        but one has \(text?.utf8.count ?? 0).
+        """)
     }
   }
 
@@ -161,7 +168,7 @@ struct AddressArgument: ExpressibleByArgument {
 extension ValidatorCommand {
   struct Propose: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Propose a change of the set; signed with a validator's identity key.",
+      abstract: "Propose a validator set change, signed with a validator's identity key.",
       discussion: """
           novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
           novation validator propose remove frankfurt1 --key identity.key --dry-run
@@ -170,14 +177,17 @@ extension ValidatorCommand {
 
     struct Add: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        abstract: "A new validator.",
+        abstract: "Add a validator.",
         discussion:
-          "Start its node first, as a validator: it follows the chain until it is one, and has to take part in the key generation."
+          """
+          Start its node first, in the validator role. The node follows the chain until it joins, and must take \
+          part in key generation.
+          """
       )
-      @Argument(help: "Its name, which nobody else has.") var name: String
-      @Argument(help: "Its identity key: 64 hexadecimal digits.") var publicKey: String
-      @Argument(help: "Where the others reach it: HOST:PORT.") var address: AddressArgument
-      @Flag(help: "Propose it although its node is not connected with this one, or has not caught up.")
+      @Argument(help: "Unique validator name.") var name: String
+      @Argument(help: "Public identity key (64 hexadecimal digits).") var publicKey: String
+      @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
+      @Flag(help: "Propose it even if its node is not connected to this one or has not caught up.")
       var unseen = false
       @OptionGroup var about: OperatorOptions
       @OptionGroup var options: ProposalOptions
@@ -203,7 +213,7 @@ extension ValidatorCommand {
 
     struct ReplaceKey: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        commandName: "replace-key", abstract: "Another identity key for a validator.",
+        commandName: "replace-key", abstract: "Replace a validator's identity key.",
         discussion: "Its operator starts a node with the new key at the same address when the change takes effect.")
       @Argument(help: "Name, index or public key.") var validator: String
       @Argument(help: "The new identity key: 64 hexadecimal digits.") var publicKey: String
@@ -217,9 +227,9 @@ extension ValidatorCommand {
     }
 
     struct Address: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(abstract: "Another address of a validator.")
+      static let configuration = CommandConfiguration(abstract: "Change a validator's address.")
       @Argument(help: "Name, index or public key.") var validator: String
-      @Argument(help: "Where the others reach it: HOST:PORT.") var address: AddressArgument
+      @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
       @OptionGroup var options: ProposalOptions
 
       func run() async throws {
@@ -231,7 +241,7 @@ extension ValidatorCommand {
     }
 
     struct Data: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(abstract: "What the operator of a validator says of it.")
+      static let configuration = CommandConfiguration(abstract: "Change a validator's operator details.")
       @Argument(help: "Name, index or public key.") var validator: String
       @OptionGroup var about: OperatorOptions
       @OptionGroup var options: ProposalOptions
@@ -246,13 +256,15 @@ extension ValidatorCommand {
 
     struct Upgrade: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        abstract: "The next version of the protocol, from a block on.",
+        abstract: "Schedule a protocol upgrade at a block height.",
         discussion: """
-          Every node needs a program by then that runs it: `novation validator list` shows who has one. It has to be approved \
-          while at least half of the blocks until then are to come; what is approved later takes its place.
+          Every node must run a release that supports the new version by that height; `novation validator list` \
+          shows which do. The upgrade must be approved while at least half of the blocks from proposal to \
+          activation remain. An upgrade approved later replaces it.
           """)
-      @Argument(help: "The version after the present one.") var version: UInt32
-      @Option(name: .customLong("from"), help: "The first block that follows it.") var height: UInt64
+      @Argument(help: "The next protocol version.") var version: UInt32
+      @Option(name: .customLong("from"), help: "Activation height: the first block under the new version.") var height:
+        UInt64
       @OptionGroup var options: ProposalOptions
 
       func run() async throws {
@@ -287,12 +299,12 @@ extension ValidatorCommand {
 
   struct Approve: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Approve a proposed change.")
-    @Argument(help: "Number of the change.") var change: UInt64
+    @Argument(help: "Change number.") var change: UInt64
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
       try await signing.decide(.approveChange(change))
-      signing.next("`novation validator status` tells what it still waits for.")
+      signing.next("`novation validator status` shows what the change is waiting for.")
     }
   }
 
@@ -300,8 +312,11 @@ extension ValidatorCommand {
     static let configuration = CommandConfiguration(
       abstract: "Withdraw a change that this validator has proposed.",
       discussion:
-        "Until shares are being made for it, or an upgrade is in force; after that it is undone by another change.")
-    @Argument(help: "Number of the change.") var change: UInt64
+        """
+        A change can be withdrawn until key resharing starts for it, and an upgrade until it activates. After \
+        that, propose another change to undo it.
+        """)
+    @Argument(help: "Change number.") var change: UInt64
     @OptionGroup var signing: SigningOptions
 
     func run() async throws { try await signing.decide(.withdrawChange(change)) }
@@ -309,8 +324,8 @@ extension ValidatorCommand {
 
   struct Retire: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Propose that this validator leaves the set.",
-      discussion: "Its node goes on as an observer when the change takes effect.")
+      abstract: "Propose removing this validator from the set.",
+      discussion: "The node continues as an observer once the change takes effect.")
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
@@ -321,8 +336,8 @@ extension ValidatorCommand {
 
   struct RotateKey: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "rotate-key", abstract: "Propose another identity key for this validator.",
-      discussion: "Signed with the present key. The node with the new one has to run before the next epoch.")
+      commandName: "rotate-key", abstract: "Propose a new identity key for this validator.",
+      discussion: "Sign with the current key. A node with the new key must be running before the next epoch.")
     @Argument(help: "The new identity key: 64 hexadecimal digits.") var publicKey: String
     @OptionGroup var options: ProposalOptions
 

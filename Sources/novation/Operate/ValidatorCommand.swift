@@ -5,10 +5,11 @@ import Node
 
 struct ValidatorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "validator", abstract: "The validator set: who is in it, how each is doing, and how it changes.",
+    commandName: "validator", abstract: "Inspect and change the validator set.",
     discussion: """
-      A change is proposed by one validator and approved by a quorum of them, each with its identity key. At the next epoch \
-      shares of the group key are made for the new set; it decides from the epoch after, and the old one until then.
+      One validator proposes a change and a quorum approves it, each signing with its identity key. The group key \
+      is reshared to the new set in the next epoch, and the new set takes over in the epoch after that. See \
+      docs/validator-changes.md.
       """,
     subcommands: [
       List.self, Status.self, SafeToStop.self, Propose.self, Approve.self, Withdraw.self, Retire.self, RotateKey.self,
@@ -17,9 +18,12 @@ struct ValidatorCommand: AsyncParsableCommand {
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Names, states, addresses and keys.",
+      abstract: "List validators with their states, addresses and keys.",
       discussion:
-        "PROTOCOL is the newest version that each node says it runs; one that is too old stops in front of a decided upgrade."
+        """
+        PROTOCOL is the newest version that each node advertises. A node that is too old halts before a \
+        scheduled upgrade activates.
+        """
     )
     @OptionGroup var query: QueryOptions
     func run() async throws {
@@ -29,12 +33,13 @@ struct ValidatorCommand: AsyncParsableCommand {
 
   struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Quorums, the group key, the health of each validator as this node sees it, and open changes.",
+      abstract: "Show quorums, the group key, validator health as seen by this node, and pending changes.",
       discussion: """
-        Votes are those in the certificates of the latest blocks: only what came in time to be needed is in one, so that \
-        the slowest of a healthy set has few. A round trip is measured by the kernel on the session between the nodes.
+        VOTES counts votes in the certificates of recent blocks. A certificate contains only the votes that \
+        arrived first, so the slowest validator of a healthy set has few. ROUND TRIP is the kernel's measurement \
+        of the peer connection.
         """)
-    @Argument(help: "Name, index or public key; all if left out.") var validator: String?
+    @Argument(help: "Name, index or public key. (default: all)") var validator: String?
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(
@@ -52,7 +57,7 @@ enum ValidatorView {
     guard !found.isEmpty else {
       let names = all.map { $0.text("name") }.joined(separator: ", ")
       throw CommandFailure(
-        .failed, "there is no validator \"\(printable(choice))\"", hint: "they are \(printable(names))")
+        .failed, "unknown validator \"\(printable(choice))\"", hint: "choose one of \(printable(names))")
     }
     members["validators"] = .array(found)
     return .object(members)
@@ -117,8 +122,9 @@ enum ValidatorView {
     let standbys = document["standbys"]?.array ?? []
     guard !standbys.isEmpty else { return "" }
     var table = TextTable([
-      .init("STANDBY"), .init("STATE"), .init("NOMINATIONS", .right), .init("RESTS", .right), .init("REMOVED", .right),
-      .init("FAILED", .right), .init("ADDRESS"), .init("KEY"),
+      .init("STANDBY"), .init("STATE"), .init("NOMINATIONS", .right), .init("COOLDOWN", .right),
+      .init("REMOVALS", .right),
+      .init("FAILURES", .right), .init("ADDRESS"), .init("KEY"),
     ])
     for standby in standbys {
       let state = standby.text("state")
@@ -135,8 +141,8 @@ enum ValidatorView {
     let changes = document["changes"]?.array ?? []
     guard !changes.isEmpty else { return "" }
     var table = TextTable([
-      .init("CHANGE", .right), .init("STATE"), .init("APPROVALS", .right), .init("FAILED", .right), .init("WHAT"),
-      .init("WAITS FOR"),
+      .init("CHANGE", .right), .init("STATE"), .init("APPROVALS", .right), .init("FAILURES", .right), .init("SUMMARY"),
+      .init("WAITING FOR"),
     ])
     for change in changes {
       let count = change["approvals"]?.array?.count ?? 0
@@ -164,15 +170,15 @@ enum ValidatorView {
     facts.add("group key", keys["groupKey"]?.string)
     facts.add(
       "shares",
-      "\(keys.text("threshold")) of \(keys.text("holders")) sign, of epoch \(keys.text("epoch"))"
+      "\(keys.text("threshold")) of \(keys.text("holders")) must sign, from epoch \(keys.text("epoch"))"
         + next(keys))
-    facts.add("counted", "the latest \(document.text("window")) blocks")
+    facts.add("window", "the latest \(document.text("window")) blocks")
     return facts
   }
 
   private static func next(_ keys: JSONValue) -> String {
-    if keys["pending"]?.bool == true { return "; the next ones are ready" }
-    if let epoch = keys["generating"]?.integer { return "; those of epoch \(epoch) are being made" }
+    if keys["pending"]?.bool == true { return "; the next shares are ready" }
+    if let epoch = keys["generating"]?.integer { return "; generating shares for epoch \(epoch)" }
     let failures = keys["failuresInARow"]?.integer ?? 0
     return failures > 0 ? "; the last \(failures) resharings failed" : ""
   }
@@ -188,7 +194,7 @@ enum ValidatorView {
   private static func jail(_ validator: JSONValue) -> TextTable.Cell {
     guard validator["jailed"]?.bool == true else { return TextTable.Cell("") }
     let through = validator.text("jailedThrough")
-    return TextTable.Cell(through.isEmpty ? "for ever" : "through block \(through)", .red)
+    return TextTable.Cell(through.isEmpty ? "permanently" : "through block \(through)", .red)
   }
 
   private static func cell(_ document: JSONValue, _ key: String) -> TextTable.Cell {

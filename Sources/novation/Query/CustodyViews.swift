@@ -7,7 +7,8 @@ extension MarketView {
   static func withdrawals(_ withdrawals: [JSONValue], _ style: Style) -> String {
     guard !withdrawals.isEmpty else { return "no open withdrawals\n" }
     var table = TextTable([
-      .init("WITHDRAWAL", .right), .init("USD", .decimal), .init("TO"), .init("BY"), .init("FROM"), .init("UNTIL"),
+      .init("WITHDRAWAL", .right), .init("USD", .decimal), .init("DESTINATION"), .init("SOURCE"), .init("PAYABLE FROM"),
+      .init("UNTIL"),
       .init("ACCOUNT"),
     ])
     for entry in withdrawals {
@@ -31,7 +32,7 @@ extension MarketView {
 
   static func listingRules(_ document: JSONValue, _ style: Style) -> String {
     let rules = document["rules"]?.array ?? []
-    guard !rules.isEmpty else { return "no rules: instruments are listed by hand\n" }
+    guard !rules.isEmpty else { return "no listing rules: instruments are listed manually\n" }
     var table = TextTable([
       .init("UNDERLYING"), .init("DAYS", .right), .init("WEEKS", .right), .init("MONTHS", .right),
       .init("QUARTERS", .right), .init("HOUR", .right), .init("STRIKES", .right), .init("STEP PPM", .right),

@@ -6,18 +6,17 @@ import Primitives
 
 struct ExportCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "export", abstract: "CSV or JSON of trades, settlements, fees and account statements.",
+    commandName: "export", abstract: "Export trades, settlements, fees or account statements as CSV or JSON.",
     discussion: """
-      Rows come from a node's ledger in the order of the chain, from height --from to height --to, without gaps: a ledger that \
-      lacks a height is an error, not a hole. The last line on standard error names the height to go on from, so that \
-      `--from` of the next export continues where this one ended. One event of the chain has one sequence number, the same \
-      on every node.
+      Rows come from the node's ledger in chain order, from height --from to height --to. A missing height is an \
+      error, so an export never has gaps. The last line on standard error gives the --from value for the next \
+      export. Each event has the same sequence number on every node.
       """,
     subcommands: [Trades.self, Settlements.self, Fees.self, Statement.self])
 
   struct Trades: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Every trade once, with both sides; or those of one account.")
+      abstract: "Export trades, one row per trade with both sides.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
       let columns = [
@@ -46,7 +45,7 @@ struct ExportCommand: AsyncParsableCommand {
   }
 
   struct Settlements: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "What each position was paid at its expiry.")
+    static let configuration = CommandConfiguration(abstract: "Export the settlement of each position at expiry.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
       let columns = ["height", "time", "sequence", "instrument", "price", "account", "quantity", "amount"]
@@ -57,10 +56,13 @@ struct ExportCommand: AsyncParsableCommand {
   }
 
   struct Fees: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "The fee of each side of each trade.")
+    static let configuration = CommandConfiguration(abstract: "Export the fee for each side of each trade.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let columns = ["height", "time", "sequence", "trade", "instrument", "account", "role", "quantity", "fee"]
+      let columns = [
+        "height", "time", "sequence", "trade", "instrument", "account", "role",
+        "Key name or account ID (64 hexadecimal digits).", "fee",
+      ]
       try await options.run("fees", types: ["trade"], account: options.accountID, columns) { event in
         columns.map { event[$0] }
       }
@@ -69,10 +71,11 @@ struct ExportCommand: AsyncParsableCommand {
 
   struct Statement: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Everything that moved an account's money or positions.",
+      abstract: "Export every change to an account's cash and positions, including realised P&L.",
       discussion: """
-        amount is what the account received, with a minus what it paid, the fee beside it not included; balance is its cash after \
-        the row. A trade of futures has no amount: what they have gained is paid when they are closed, in a row of its own (gain).
+        The amount column is the cash received (negative if paid), excluding the fee; balance is the cash after \
+        the row. A futures trade has no amount: its P&L is realised when the position is closed, in a separate \
+        row of type gain.
         """)
     @OptionGroup var options: ExportOptions
 
@@ -90,7 +93,9 @@ struct ExportCommand: AsyncParsableCommand {
       let present = try await options.socket.api.read(
         RequestPath("accounts", account), timeout: options.timeout.timeout.duration)
       guard var balance = Self.money(present["balances"]?["USD"]), let height = present["height"]?.integer else {
-        throw CommandFailure(.failed, "the node's answer names no balance", hint: "is it of another version?")
+        throw CommandFailure(
+          .failed, "the node's response has no balance",
+          hint: "check that the node and this program are the same version")
       }
       var rows: [(event: JSONValue, balance: Amount)] = []
       let last = try await options.read(types: [], account: account, through: UInt64(clamping: height)) {
@@ -118,16 +123,20 @@ struct ExportCommand: AsyncParsableCommand {
 }
 
 struct ExportOptions: ParsableArguments {
-  @Option(help: "First height; the ledger's oldest if left out.") var from: UInt64?
-  @Option(help: "Last height; the newest stored one if left out.") var to: UInt64?
-  @Option(help: "Name of a key, or 64 hexadecimal digits.") var account: String?
+  @Option(help: "First height. (default: the oldest in the ledger)") var from: UInt64?
+  @Option(help: "Last height. (default: the newest stored)") var to: UInt64?
+  @Option(help: "Key name or account ID (64 hexadecimal digits).") var account: String?
   @OptionGroup var socket: SocketOption
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
-    if let from, from >= ordinalLimit { throw ValidationError("--from is no height.") }
-    if let from, let to, to < from { throw ValidationError("--to is below --from.") }
+    if let from, from >= ordinalLimit {
+      throw ValidationError("--from is \(from), but must be a height below \(ordinalLimit).")
+    }
+    if let from, let to, to < from {
+      throw ValidationError("--to is \(to), but must not be below --from, which is \(from).")
+    }
   }
 
   var accountID: String? {
@@ -158,11 +167,14 @@ struct ExportOptions: ParsableArguments {
         .with("account", account).with("types", types.isEmpty ? nil : types.joined(separator: ","))
       let page = try await socket.api.read(path, timeout: timeout.timeout.duration)
       guard let head = page["head"]?.integer, let last = page["to"]?.integer else {
-        throw CommandFailure(.failed, "the node's answer names no height", hint: "is it of another version?")
+        throw CommandFailure(
+          .failed, "the node's response has no height",
+          hint: "check that the node and this program are the same version")
       }
       if let from, from > UInt64(clamping: head) {
         throw CommandFailure(
-          .failed, "the ledger ends with height \(head)", hint: "there is nothing from \(from) on yet")
+          .failed, "the ledger ends at height \(head)",
+          hint: "height \(from) does not exist yet; lower --from or try again later")
       }
       for event in page["events"]?.array ?? [] { take(event) }
       // Nobody takes the rest.
@@ -207,7 +219,7 @@ final class ExportSheet {
   func end(through last: UInt64) {
     Terminal.output.write(
       heading + (isJSON ? "\n], \"through\": \(last), \"next\": \(last &+ 1)}\n" : ""))
-    Terminal.error.line("through height \(last); go on with --from \(last &+ 1)")
+    Terminal.error.line("exported through height \(last); continue with --from \(last &+ 1)")
   }
 }
 

@@ -5,8 +5,8 @@ import Node
 
 struct KeysQuery: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "keys", abstract: "The group key, and the successions by which it replaced earlier keys.",
-    discussion: "With --json it prints what `novation verify --successions` reads.")
+    commandName: "keys", abstract: "Show the group key and the history of its replacements.",
+    discussion: "The --json output is the input for `novation verify --successions`.")
 
   @OptionGroup var query: QueryOptions
 

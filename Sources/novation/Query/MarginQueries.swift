@@ -9,21 +9,21 @@ import Primitives
 extension QueryCommand {
   struct Margin: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Margin of an account, as it is or as it would be.",
+      abstract: "Show an account's portfolio margin, or run a what-if scenario.",
       discussion: """
-        The file of --what-if says in JSON what is supposed, every part optional: cash paid in, trades that happen now (at the \
-        mark where no price is given), orders that come to rest now, then a move of the market:
+        The --what-if file describes a scenario in JSON. Every part is optional, and they apply in this order: a \
+        cash deposit, immediate trades (at the mark price if none is given), new resting orders, and market moves:
           {"cash": "1000", "positions": [{"instrument": "BTC-27MAR26", "quantity": "-0.5", "price": "97000"}],
            "orders": [{"instrument": "BTC-27MAR26-100000-C", "side": "sell", "quantity": "1", "price": "2500"}],
            "moves": [{"underlying": "BTC", "spot": "-0.1", "volatility": "0.05", "days": "1"}]}
-        The node answers by the code that takes orders, on final state, and changes nothing.
+        The node evaluates it on final state with the same code that checks orders, and changes nothing.
         """)
-    @Argument(help: "Name of a key, or 64 hexadecimal digits.") var account: String
-    @Option(help: "File of what is supposed, or - for standard input.", completion: .file()) var whatIf: String?
+    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
+    @Option(help: "Scenario file, or - for standard input.", completion: .file()) var whatIf: String?
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
-      if query.proof { throw ValidationError("Margin is computed, not kept: it has no proof.") }
+      if query.proof { throw ValidationError("Margin is computed on request and has no proof: omit --proof.") }
     }
 
     func run() async throws {
@@ -51,17 +51,18 @@ extension QueryCommand {
 
   struct Greeks: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Delta, gamma, vega and theta of an instrument, or of an account's positions.",
+      abstract: "Show delta, gamma, vega and theta for an instrument or a portfolio.",
       discussion: """
-        By the arithmetic and the surface that margin uses. vega is per 1.00 of volatility and theta per year; \
-        vegaPerPoint (0.01) and thetaPerDay are given as well. An account's are sums over its positions.
+        Greeks use the same pricing model and volatility surface as margin. vega is per 1.00 of volatility and \
+        theta is per year; vegaPerPoint (0.01) and thetaPerDay are also given. An account's Greeks are summed \
+        over its positions.
         """)
-    @Argument(help: "An instrument such as BTC-27MAR26-100000-C, the name of a key, or an account of 64 digits.")
+    @Argument(help: "An instrument such as BTC-27MAR26-100000-C, a key name or an account ID.")
     var subject: String
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
-      if query.proof { throw ValidationError("Greeks are computed, not kept: they have no proof.") }
+      if query.proof { throw ValidationError("Greeks are computed on request and have no proof: omit --proof.") }
     }
 
     func run() async throws {
@@ -90,7 +91,7 @@ enum MarginReport {
     facts.add(
       "covered", TextTable.Cell(covered ? "yes" : "no: equity is below the initial margin", covered ? .green : .red))
     facts.add("fees", HumanText.decimal(answer.text("fees")))
-    var table = TextTable([.init(""), .init("NOW", .decimal), .init("SUPPOSED", .decimal)])
+    var table = TextTable([.init(""), .init("NOW", .decimal), .init("WHAT-IF", .decimal)])
     for name in ["equity", "initial", "maintenance", "excess"] {
       table.add([
         TextTable.Cell(name), TextTable.Cell(HumanText.decimal(answer["before"]?.text(name) ?? "")),

@@ -15,7 +15,7 @@ struct OptionChain {
     }
     guard let feed = oracle["underlyings"]?.array?.first(where: { $0.text("name") == underlying }) else {
       throw CommandFailure(
-        .failed, "there is no underlying \(printable(underlying))", hint: "see `novation query oracle`")
+        .failed, "unknown underlying \(printable(underlying))", hint: "see `novation query oracle`")
     }
     let byExpiry = Dictionary(grouping: options) { $0.text("expiry") }
     var expiries = byExpiry.keys.sorted()
@@ -119,8 +119,8 @@ struct OptionChain {
 
   private static func table(_ expiry: JSONValue, _ style: Style) -> String {
     var table = TextTable([
-      .init("CALL MARK", .decimal), .init("VOL %", .decimal), .init("DELTA", .decimal), .init("VEGA", .decimal),
-      .init("THETA", .decimal), .init("STRIKE", .right), .init("PUT MARK", .decimal), .init("VOL %", .decimal),
+      .init("CALL MARK", .decimal), .init("IV %", .decimal), .init("DELTA", .decimal), .init("VEGA", .decimal),
+      .init("THETA", .decimal), .init("STRIKE", .right), .init("PUT MARK", .decimal), .init("IV %", .decimal),
       .init("DELTA", .decimal), .init("VEGA", .decimal), .init("THETA", .decimal),
     ])
     let forward = Decimal.parse(expiry.text("forward"), scale: Decimal.moneyScale) ?? 0

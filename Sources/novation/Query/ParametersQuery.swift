@@ -5,7 +5,7 @@ import Node
 
 struct ParametersQuery: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "parameters", abstract: "Network parameters, with their values and ranges.",
+    commandName: "parameters", abstract: "List the network parameters with their values and ranges.",
     discussion: "A quorum of validators changes one with `novation validator propose parameter`.")
 
   @OptionGroup var query: QueryOptions
@@ -15,8 +15,11 @@ struct ParametersQuery: AsyncParsableCommand {
   private static func render(_ document: JSONValue, _ style: Style) -> String {
     let parameters = document["parameters"]?.array ?? []
     guard !parameters.isEmpty else {
-      return "no parameters: they begin with protocol version 2, and the network runs version "
-        + "\(printable(document.text("protocolVersion")))\n"
+      return """
+        no parameters: they require protocol version 2, and the network runs version \
+        \(printable(document.text("protocolVersion")))
+
+        """
     }
     var table = TextTable([.init("NAME"), .init("VALUE", .right), .init("RANGE"), .init("SINCE BLOCK", .right)])
     var legend = "\n"

@@ -7,24 +7,26 @@ import Primitives
 
 struct PriceCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "price", abstract: "Theoretical price and Greeks of an option.",
+    commandName: "price", abstract: "Calculate an option's theoretical price and Greeks.",
     discussion: """
-      Black's formula of 1976 for one contract, undiscounted. vega is per 1.00 of volatility, theta per year of 365 days;
-      vegaPerPoint (0.01) and thetaPerDay (the price one day later less the price now) are given as well.
+      Uses the undiscounted Black-76 model for one contract. vega is per 1.00 of volatility and theta is per \
+      365-day year; vegaPerPoint (0.01) and thetaPerDay (the price change over one day) are also given.
       """)
 
   enum Kind: String, ExpressibleByArgument, CaseIterable { case call, put }
 
   @Option(help: "call or put.") var kind: Kind
-  @Option(help: "Forward, USD.") var forward: MoneyArgument
-  @Option(help: "Strike, USD.") var strike: MoneyArgument
+  @Option(help: "Forward price in USD.") var forward: MoneyArgument
+  @Option(help: "Strike price in USD.") var strike: MoneyArgument
   @Option(help: "Days to expiry; may have decimals.") var days: NineDecimals
-  @Option(help: "Volatility a year as a fraction: 0.65 is 65 %; at most 20.") var volatility: NineDecimals
+  @Option(help: "Annual implied volatility as a fraction, at most 20: 0.65 is 65 %.") var volatility: NineDecimals
   @OptionGroup var json: JSONFlag
 
   /// A decimal of nine places that is not negative.
-  struct NineDecimals: ExpressibleByArgument {
+  struct NineDecimals: ExpressibleByArgument, CustomStringConvertible {
     var value: Int64
+
+    var description: String { HumanText.decimal(Decimal.format(value, scale: 9)) }
     init?(argument: String) {
       guard let value = Decimal.parse(argument, scale: 9), value >= 0 else { return nil }
       self.value = value
@@ -32,11 +34,11 @@ struct PriceCommand: ParsableCommand {
   }
 
   func validate() throws {
-    if forward.value <= 0 { throw ValidationError("--forward must be above zero.") }
-    if strike.value <= 0 { throw ValidationError("--strike must be above zero.") }
-    if days.value > 36_500 * 1_000_000_000 { throw ValidationError("--days must be at most 36500.") }
+    if forward.value <= 0 { throw ValidationError("--forward is \(forward), but must be above zero.") }
+    if strike.value <= 0 { throw ValidationError("--strike is \(strike), but must be above zero.") }
+    if days.value > 36_500 * 1_000_000_000 { throw ValidationError("--days is \(days), but must be at most 36500.") }
     if volatility.value > 20 * 1_000_000_000 {
-      throw ValidationError("--volatility must be at most 20, which is 2,000 %: 65 % is 0.65.")
+      throw ValidationError("--volatility is \(volatility), but must be at most 20 (2,000 %); write 65 % as 0.65.")
     }
   }
 

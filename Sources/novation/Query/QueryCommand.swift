@@ -6,7 +6,7 @@ import Primitives
 
 struct QueryCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "query", abstract: "State: accounts, books, blocks, certificates and more.",
+    commandName: "query", abstract: "Show accounts, P&L, portfolio margin, Greeks, blocks and other state.",
     subcommands: [
       Account.self, Position.self, Margin.self, Greeks.self, Order.self, Book.self, Instrument.self, Trade.self,
       Block.self, TransactionQuery.self,
@@ -16,8 +16,9 @@ struct QueryCommand: AsyncParsableCommand {
     ])
 
   struct Account: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Balances, positions, open orders and margin.")
-    @Argument(help: "Name of a key, or 64 hexadecimal digits.") var account: String
+    static let configuration = CommandConfiguration(
+      abstract: "Show an account's balances, positions, P&L, open orders and margin.")
+    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(try await query.account(account), AccountView.render)
@@ -25,9 +26,9 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Position: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Positions of an account.")
-    @Argument(help: "Name of a key, or 64 hexadecimal digits.") var account: String
-    @Argument(help: "Only this instrument.") var instrument: String?
+    static let configuration = CommandConfiguration(abstract: "Show an account's positions and unrealised P&L.")
+    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
+    @Argument(help: "Show only this instrument.") var instrument: String?
     @OptionGroup var query: QueryOptions
     func run() async throws {
       let document = try await query.account(account, instrument: instrument)
@@ -38,8 +39,8 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Order: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "An open order.")
-    @Argument(help: "The order's id.") var id: UInt64
+    static let configuration = CommandConfiguration(abstract: "Show an open order.")
+    @Argument(help: "Order ID.") var id: UInt64
     @OptionGroup var query: QueryOptions
     func run() async throws {
       let document = try await query.read(RequestPath("orders", String(id)))
@@ -48,20 +49,20 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Book: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Bids and asks of an instrument.")
+    static let configuration = CommandConfiguration(abstract: "Show an instrument's order book.")
     @OptionGroup var book: BookArguments
     @OptionGroup var query: QueryOptions
     func run() async throws { query.print(try await query.read(book.path), MarketView.book) }
   }
 
   struct Instrument: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "One instrument, or all.")
-    @Argument(help: "For instance BTC-27MAR26-100000-C; all if left out.") var instrument: String?
+    static let configuration = CommandConfiguration(abstract: "Show one instrument, or list all.")
+    @Argument(help: "Instrument, such as BTC-27MAR26-100000-C. (default: all)") var instrument: String?
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
-      if instrument == "" { throw ValidationError("The instrument's name is empty: leave it out for all.") }
-      if instrument == nil, query.proof { throw ValidationError("--proof is for one instrument: give its name.") }
+      if instrument == "" { throw ValidationError("The instrument name is empty: omit it to list all instruments.") }
+      if instrument == nil, query.proof { throw ValidationError("--proof covers one instrument: give its name.") }
     }
 
     func run() async throws {
@@ -76,8 +77,8 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Trade: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "The newest trades of an instrument.")
-    @Argument(help: "For instance BTC-27MAR26-100000-C.") var instrument: String
+    static let configuration = CommandConfiguration(abstract: "Show an instrument's latest trades.")
+    @Argument(help: "Instrument, such as BTC-27MAR26-100000-C.") var instrument: String
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(try await query.read(RequestPath("trades", instrument)), MarketView.trades)
@@ -85,7 +86,7 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Block: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "A block.")
+    static let configuration = CommandConfiguration(abstract: "Show a block.")
     @Argument(help: "Height, or latest.") var height = HeightArgument.latest
     @OptionGroup var query: QueryOptions
     func run() async throws {
@@ -95,8 +96,8 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct TransactionQuery: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "transaction", abstract: "The receipt of a transaction.")
-    @Argument(help: "Its hash, 64 hexadecimal digits.") var hash: String
+      commandName: "transaction", abstract: "Show a transaction's receipt.")
+    @Argument(help: "Transaction hash (64 hexadecimal digits).") var hash: String
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
@@ -112,9 +113,10 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct CertificateQuery: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "certificate", abstract: "What proves a height's state to anybody.")
+      commandName: "certificate", abstract: "Show the certificate that proves the state at a height.")
     @Argument(help: "Height, or latest.") var height = HeightArgument.latest
-    @Flag(help: "With the validators' own votes, which only the genesis is needed to check.") var votes = false
+    @Flag(help: "Include the validators' individual votes, which can be verified with the genesis alone.") var votes =
+      false
     @OptionGroup var query: QueryOptions
     func run() async throws {
       let path = RequestPath("certificates", height.text).with("votes", votes ? "true" : nil)
@@ -124,8 +126,8 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Validator: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "The validators: keys, votes, shares and latencies, or one of them.")
-    @Argument(help: "Name, index or public key; all if left out.") var validator: String?
+      abstract: "Show validators' keys, votes, key shares and latencies.")
+    @Argument(help: "Name, index or public key. (default: all)") var validator: String?
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(
@@ -135,7 +137,7 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Liquidations: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Accounts in liquidation, and the funds that stand behind the market.")
+      abstract: "Show accounts in liquidation and the default waterfall's funds.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(try await query.read(RequestPath("liquidations")), MarketView.liquidations)
@@ -144,13 +146,14 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Withdrawal: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "An open withdrawal, or all.",
-      discussion: "With --proof --json it is what whoever keeps the money checks before paying; see docs/spec/proofs.md.")
-    @Argument(help: "Its number; all if left out.") var number: UInt64?
+      abstract: "Show one open withdrawal, or list all.",
+      discussion:
+        "With --proof --json, prints the proof that a custodian verifies before paying; see docs/api-and-proofs.md.")
+    @Argument(help: "Withdrawal number. (default: all)") var number: UInt64?
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
-      if number == nil, query.proof { throw ValidationError("--proof is for one withdrawal: give its number.") }
+      if number == nil, query.proof { throw ValidationError("--proof covers one withdrawal: give its number.") }
     }
 
     func run() async throws {
@@ -165,13 +168,13 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct ListingRules: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "By which rules new expiries and strikes are listed.")
+      abstract: "Show the rules that list new expiries and strikes.")
     @OptionGroup var query: QueryOptions
     func run() async throws { query.print(try await query.read(RequestPath("listing-rules")), MarketView.listingRules) }
   }
 
   struct Oracle: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Index prices and volatility surfaces.")
+    static let configuration = CommandConfiguration(abstract: "Show index prices and implied volatility surfaces.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(try await query.read(RequestPath("oracle")), MarketView.oracle)
@@ -202,12 +205,12 @@ struct QueryOptions: ParsableArguments {
   @OptionGroup var socket: SocketOption
   @Option(
     help: """
-      linearizable sees everything that was final before; causal everything up to --at-least; local may be older; \
-      speculative shows what is executed and may still be undone.
+      linearizable includes everything final before the request; causal includes everything up to --at-least; \
+      local may be stale; speculative includes executed blocks that may still be rolled back.
       """)
   var consistency = Consistency.linearizable
-  @Option(help: "Refuse a state below this height.") var atLeast: UInt64?
-  @Flag(help: "With a proof of what is printed, where it has one; see `novation verify`.") var proof = false
+  @Option(help: "Require state at this height or later.") var atLeast: UInt64?
+  @Flag(help: "Include a proof where one is available; see `novation verify`.") var proof = false
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
 

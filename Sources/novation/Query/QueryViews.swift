@@ -45,14 +45,14 @@ enum AccountView {
         "fees",
         "tier \(fees.text("tier")): taker \(fees.text("takerPpm")), maker \(fees.text("makerPpm")) ppm of the index")
       // Nothing is counted where the market has no tiers.
-      if HumanText.decimal(fees.text("turnover")) != "0" { facts.add("turnover for it", money(fees, "turnover")) }
+      if HumanText.decimal(fees.text("turnover")) != "0" { facts.add("fee-tier turnover", money(fees, "turnover")) }
     }
     if let lease = account["lease"], lease != .null {
-      facts.add("lease", "\(lease.text("span")), until \(HumanText.time(lease.text("until")))")
+      facts.add("dead man's switch", "\(lease.text("span")), until \(HumanText.time(lease.text("until")))")
     }
     if let solvency = account["proof"]?["solvency"] {
-      facts.add("owed to all accounts", money(solvency, "owed"))
-      facts.add("held for them", money(solvency, "held"))
+      facts.add("total liabilities", money(solvency, "owed"))
+      facts.add("total assets", money(solvency, "held"))
     }
     var text = facts.render(style: style)
     if let list = account["positions"]?.array, !list.isEmpty { text += "\n" + positions(list, style) }
@@ -67,7 +67,7 @@ enum AccountView {
   /// What quotes have traded of each limit, and whether they are refused.
   static func protections(_ protections: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
-      .init("QUOTES IN"), .init("WINDOW"), .init("TRADED"), .init("NET DELTA"), .init("NET VEGA"), .init("FILLS"),
+      .init("MM PROTECTION"), .init("WINDOW"), .init("TRADED"), .init("NET DELTA"), .init("NET VEGA"), .init("FILLS"),
       .init("STATE"),
     ])
     for protection in protections {
@@ -77,17 +77,17 @@ enum AccountView {
         return TextTable.Cell(limit.isEmpty ? used : "\(used) of \(limit)")
       }
       let isFrozen = protection["isFrozen"]?.bool == true
-      let end = protection["frozenUntil"]?.string.map { "until \(HumanText.time($0))" } ?? "until set again"
+      let end = protection["frozenUntil"]?.string.map { "until \(HumanText.time($0))" } ?? "until reset"
       table.add([
         plain(protection, "underlying"), plain(protection, "window"), used("quantity"), used("delta"), used("vega"),
-        used("trades"), isFrozen ? TextTable.Cell("refused " + end, .red) : TextTable.Cell("taken", .green),
+        used("trades"), isFrozen ? TextTable.Cell("frozen " + end, .red) : TextTable.Cell("active", .green),
       ])
     }
     return table.render(style: style)
   }
 
   static func acceptances(_ acceptances: [JSONValue], _ style: Style) -> String {
-    var table = TextTable([.init("WAITS FOR"), .init("FROM"), .init("CASH", .decimal), .init("UNTIL")])
+    var table = TextTable([.init("EXPECTED TRANSFER"), .init("FROM"), .init("CASH", .decimal), .init("UNTIL")])
     for acceptance in acceptances {
       let positions = (acceptance["positions"]?.array ?? []).map { "\($0.text("quantity")) \($0.text("instrument"))" }
       table.add([
@@ -100,8 +100,8 @@ enum AccountView {
 
   static func delegations(_ delegations: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
-      .init("DELEGATED TO"), .init("MAY"), .init("UNTIL HEIGHT", .right), .init("TRADES"),
-      .init("ORDER UP TO", .decimal),
+      .init("DELEGATED TO"), .init("SCOPE"), .init("UNTIL HEIGHT", .right), .init("UNDERLYINGS"),
+      .init("MAX NOTIONAL", .decimal),
     ])
     for delegation in delegations {
       func list(_ name: String) -> String {
@@ -119,8 +119,8 @@ enum AccountView {
   static func positions(_ positions: [JSONValue], _ style: Style) -> String {
     guard !positions.isEmpty else { return "no positions\n" }
     var table = TextTable([
-      .init("POSITION"), .init("QUANTITY", .decimal), .init("AVERAGE", .decimal), .init("MARK", .decimal),
-      .init("GAIN", .decimal),
+      .init("POSITION"), .init("QUANTITY", .decimal), .init("AVERAGE PRICE", .decimal), .init("MARK", .decimal),
+      .init("UNREALISED P&L", .decimal),
     ])
     for position in positions {
       table.add([
@@ -145,7 +145,7 @@ enum AccountView {
   static func orders(_ orders: [JSONValue], _ style: Style) -> String {
     guard !orders.isEmpty else { return "no open orders\n" }
     // What few orders have.
-    let special = [("shown", "SHOWS"), ("volatility", "VOLATILITY")].filter { name, _ in
+    let special = [("shown", "DISPLAYED"), ("volatility", "VOLATILITY")].filter { name, _ in
       orders.contains { !$0.text(name).isEmpty }
     }
     var table = TextTable(
@@ -216,7 +216,7 @@ enum MarketView {
   static func instruments(_ instruments: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
       .init("INSTRUMENT"), .init("STATE"), .init("BID", .decimal), .init("ASK", .decimal), .init("LAST", .decimal),
-      .init("MARK", .decimal), .init("INDEX", .decimal), .init("SETTLED AT", .decimal), .init("VOLUME", .decimal),
+      .init("MARK", .decimal), .init("INDEX", .decimal), .init("SETTLEMENT PRICE", .decimal), .init("VOLUME", .decimal),
       .init("OPEN INTEREST", .decimal), .init("TICK", .decimal), .init("LOT", .decimal), .init("EXPIRY"),
     ])
     for instrument in instruments {
@@ -273,7 +273,7 @@ enum MarketView {
     facts.add("default fund", HumanText.decimal(funds.text("defaultFund")) + against("required"))
     facts.add("claims", HumanText.decimal(funds.text("claims")))
     let entries = document["liquidations"]?.array ?? []
-    guard !entries.isEmpty else { return facts.render(style: style) + "Nobody is in liquidation.\n" }
+    guard !entries.isEmpty else { return facts.render(style: style) + "No accounts are in liquidation.\n" }
     var table = TextTable([
       .init("ACCOUNT"), .init("STAGE"), .init("EQUITY", .decimal), .init("MAINTENANCE", .decimal),
       .init("REWARD", .decimal),
@@ -306,7 +306,7 @@ enum MarketView {
   private static func expiries(_ expiries: [JSONValue], _ style: Style) -> String {
     guard !expiries.isEmpty else { return "" }
     var table = TextTable([
-      .init("EXPIRY"), .init("FORWARD", .decimal), .init("MIDDLE VOLATILITY", .decimal), .init("CONFIDENCE", .decimal),
+      .init("EXPIRY"), .init("FORWARD", .decimal), .init("ATM VOLATILITY", .decimal), .init("CONFIDENCE", .decimal),
       .init("SURFACE"),
     ])
     for expiry in expiries {

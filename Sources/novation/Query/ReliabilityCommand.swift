@@ -6,21 +6,23 @@ import Primitives
 
 struct ReliabilityCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "reliability", abstract: "The part of all transactions that is final, and proven, within a time.",
+    commandName: "reliability", abstract: "Show the share of transactions that are final and proven within a deadline.",
     discussion: """
-      Of the last 8,192 transactions that the node accepted, its own price observations among them: the part that was \
-      final and executed, and the part whose height had a certificate, within each time. Who has not had the time yet is \
-      not counted. The bounds hold the true probability with 95 % confidence. Below stands what it would be with other \
-      validators down, by the paths between them, and on how many hosts and operators the network rests. `novation simulate \
-      --topology` forecasts the same of a network that is not built yet.
+      Covers the last 8,192 transactions that the node accepted, including its own price observations. For each \
+      deadline it shows the share that was final and executed, and the share whose block was certified, with 95 % \
+      confidence intervals. Transactions younger than a deadline are not counted for it. It also forecasts the \
+      effect of validator outages from measured latencies, and shows how many hosts and operators the network \
+      depends on. For a planned network, use `novation simulate --topology`.
       """)
-  @Option(help: "One more time, in milliseconds, 1 to 60000: the venue's own target.") var target: Int?
+  @Option(help: "An additional deadline in milliseconds, from 1 to 60000.") var target: Int?
   @OptionGroup var socket: SocketOption
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
-    if let target, !(1...60_000).contains(target) { throw ValidationError("--target must be from 1 to 60000.") }
+    if let target, !(1...60_000).contains(target) {
+      throw ValidationError("--target is \(target), but must be from 1 to 60000.")
+    }
   }
 
   func run() async throws {
@@ -34,8 +36,8 @@ struct ReliabilityCommand: AsyncParsableCommand {
 enum ReliabilityView {
   static func render(_ report: JSONValue, _ style: Style) -> String {
     var table = TextTable([
-      .init("WITHIN", .right), .init("SAMPLES", .right), .init("FINAL", .decimal), .init("FROM", .decimal),
-      .init("TO", .decimal), .init("PROVEN", .decimal), .init("FROM", .decimal), .init("TO", .decimal),
+      .init("WITHIN", .right), .init("SAMPLES", .right), .init("FINAL", .decimal), .init("LOW", .decimal),
+      .init("HIGH", .decimal), .init("PROVEN", .decimal), .init("LOW", .decimal), .init("HIGH", .decimal),
     ])
     for deadline in report["deadlines"]?.array ?? [] {
       table.add(
@@ -53,14 +55,14 @@ enum ReliabilityView {
     guard let first = scenarios.first else { return "" }
     let deadlines = (first["deadlines"]?.array ?? []).map { "\($0.text("milliseconds")) ms" }
     var table = TextTable(
-      [.init("WITH"), .init("DOWN"), .init("PATHS ms", .decimal)] + deadlines.map { .init($0, .decimal) })
+      [.init("SCENARIO"), .init("DOWN"), .init("LATENCY ms", .decimal)] + deadlines.map { .init($0, .decimal) })
     for scenario in scenarios {
       let down = (scenario["down"]?.array ?? []).compactMap(\.string)
       let name =
         switch scenario.text("scenario") {
-        case "now": "those up now"
-        case "oneDown": "one less"
-        default: "the worst \(down.count) down"
+        case "now": "current"
+        case "oneDown": "one more down"
+        default: "worst \(down.count) down"
         }
       let paths = scenario["pathsMilliseconds"]?.scalarText
       let shares = (scenario["deadlines"]?.array ?? []).map { percent($0.text("final")) }
@@ -76,20 +78,25 @@ enum ReliabilityView {
     if let window = report["window"] {
       facts.add(
         "window",
-        "\(window.text("samples")) transactions (\(window.text("clients")) of clients, \(window.text("own")) own) in "
-          + "\(window.text("seconds")) s, \(window.text("unfinished")) unfinished, \(window.text("refused")) refused")
+        """
+        \(window.text("samples")) transactions (\(window.text("clients")) from clients, \(window.text("own")) \
+        own) in \(window.text("seconds")) s, \(window.text("unfinished")) unfinished, \(window.text("refused")) \
+        rejected
+        """)
     }
     if let blocks = report["blocks"] {
       facts.add(
         "blocks",
-        "\(blocks.text("final")), one in \(blocks.text("meanIntervalMilliseconds")) ms, 99 % in "
-          + "\(blocks.text("p99IntervalMilliseconds")) ms; \(blocks.text("viewsSkipped")) of "
-          + "\(blocks.text("viewsEntered")) views skipped")
+        """
+        \(blocks.text("final")), mean interval \(blocks.text("meanIntervalMilliseconds")) ms, p99 \
+        \(blocks.text("p99IntervalMilliseconds")) ms; \(blocks.text("viewsSkipped")) of \
+        \(blocks.text("viewsEntered")) views skipped
+        """)
     }
     if let structure = report["structure"] {
       facts.add("validators", reached(structure))
-      facts.add("stop it", fewest(structure["toStop"]))
-      facts.add("break it", fewest(structure["toBreak"]))
+      facts.add("can halt it", fewest(structure["toStop"]))
+      facts.add("can fork it", fewest(structure["toBreak"]))
       for name in ["operators", "networks", "countries", "versions"] {
         facts.add(name, groups(structure[name]?.array ?? []))
       }
@@ -100,8 +107,10 @@ enum ReliabilityView {
   private static func reached(_ structure: JSONValue) -> TextTable.Cell {
     let spare = structure["spare"]?.integer ?? 0
     return TextTable.Cell(
-      "\(structure.text("reached")) of \(structure.text("validators")) reached, \(structure.text("quorum")) needed, "
-        + "\(structure.text("fastQuorum")) for the fast path, \(spare) to spare", spare > 0 ? nil : .yellow)
+      """
+      \(structure.text("reached")) of \(structure.text("validators")) reachable, \(structure.text("quorum")) \
+      needed, \(structure.text("fastQuorum")) for the fast path, \(spare) to spare
+      """, spare > 0 ? nil : .yellow)
   }
 
   private static func fewest(_ value: JSONValue?) -> String? {
@@ -120,7 +129,7 @@ enum ReliabilityView {
     guard groups.contains(where: { !$0.text("name").isEmpty }) else { return nil }
     return groups.map { group in
       let name = group.text("name")
-      return "\(name.isEmpty ? "not told" : name) \(group.text("validators"))"
+      return "\(name.isEmpty ? "unknown" : name) \(group.text("validators"))"
     }.joined(separator: ", ")
   }
 

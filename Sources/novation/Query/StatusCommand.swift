@@ -6,7 +6,7 @@ import Primitives
 
 struct StatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "status", abstract: "One screen: chain, height, role, peers, finality, warnings.")
+    commandName: "status", abstract: "Show a node's chain, height, role, peers, finality and warnings.")
   @OptionGroup var socket: SocketOption
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
@@ -42,7 +42,7 @@ enum StatusView {
     facts.add("ledger", ledger(status["ledger"]))
     facts.add("market time", market(status))
     facts.add("protocol", version(status))
-    facts.add("running", status["uptimeSeconds"]?.integer.map(uptime))
+    facts.add("uptime", status["uptimeSeconds"]?.integer.map(uptime))
     return warnings.joined() + (warnings.isEmpty ? "" : "\n") + facts.render(style: style)
   }
 
@@ -58,7 +58,7 @@ enum StatusView {
   private static func version(_ status: JSONValue) -> String? {
     guard let present = status["protocolVersion"]?.integer else { return nil }
     guard let next = status["upgrade"], next["version"] != nil else { return "version \(present)" }
-    return "version \(present), and \(next.text("version")) from block \(next.text("from")) on"
+    return "version \(present), upgrading to \(next.text("version")) at block \(next.text("from"))"
   }
 
   /// Nil for a node that needs no share.
@@ -77,15 +77,15 @@ enum StatusView {
     guard let standby, let state = standby["state"]?.string else { return nil }
     let isAutomatic = standby["rejoins"]?.bool == true
     switch state {
-    case "nominated": return "nominated, not by a quorum yet"
-    case "ready": return "ready to take the next place that becomes free"
+    case "nominated": return "nominated, awaiting a quorum"
+    case "ready": return "ready to fill the next vacancy"
     case "resting":
-      return "rests for \(standby.text("restEpochs")) more epochs, then says "
-        + (isAutomatic ? "by itself that it is ready" : "that it is ready by `novation validator rejoin`")
+      return "in cooldown for \(standby.text("restEpochs")) more epochs, then "
+        + (isAutomatic ? "signals readiness automatically" : "needs `novation validator rejoin`")
     default:
       return isAutomatic
-        ? "says by itself that it is ready, once an epoch"
-        : "not ready: say so by `novation validator rejoin`"
+        ? "signals readiness automatically, once per epoch"
+        : "not ready: run `novation validator rejoin`"
     }
   }
 
@@ -140,7 +140,8 @@ enum StatusView {
         .joined(separator: ", ")
     }
     facts.add("cleared", sum([("transactions", "transactions"), ("actions", "actions"), ("trades", "trades")]))
-    facts.add("holds", sum([("accounts", "accounts"), ("instruments", "instruments"), ("openOrders", "open orders")]))
+    facts.add(
+      "contains", sum([("accounts", "accounts"), ("instruments", "instruments"), ("openOrders", "open orders")]))
     facts.add("views", sum([("fastFinal", "fast"), ("slowFinal", "slow"), ("viewsSkipped", "skipped")]))
   }
 

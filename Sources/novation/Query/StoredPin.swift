@@ -46,7 +46,10 @@ struct StoredPin {
     try save()
     if !trust.hasCommittee {
       Terminal.error.line(
-        "\(path) pins no validators yet and cannot follow a succession: verify a recent proof with --successions")
+        """
+        \(path) has no pinned validators yet, so it cannot follow a group key replacement: verify a recent \
+        proof with --successions
+        """)
     }
     return report
   }

@@ -6,10 +6,10 @@ import Primitives
 
 struct TopCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "top", abstract: "A live screen: rates, finality, validators, prices. Ends with q.")
+    commandName: "top", abstract: "Monitor rates, finality, validators and prices live; press q to quit.")
   @OptionGroup var socket: SocketOption
-  @Option(help: "Pause between two looks, from 1s to 5m.") var interval = Seconds(value: 1)
-  @Flag(help: "Print one screen and stop; always so where the output is no terminal.") var once = false
+  @Option(help: "Refresh interval, from 1s to 5m.") var interval = Seconds(value: 1)
+  @Flag(help: "Print one screen and exit; implied when the output is not a terminal.") var once = false
   @OptionGroup var json: JSONFlag
 
   func run() async throws {

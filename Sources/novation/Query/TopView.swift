@@ -43,7 +43,7 @@ struct TopView {
     for warning in look.status["warnings"]?.array ?? [] {
       text += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
-    if let trouble { text += style(.red, "no answer:") + " " + printable(trouble) + "\n" }
+    if let trouble { text += style(.red, "no response:") + " " + printable(trouble) + "\n" }
     return text
   }
 
@@ -70,7 +70,7 @@ struct TopView {
   }
 
   private func rates(_ style: Style) -> String {
-    var table = TextTable([.init(""), .init("a second", .right), .init("in all", .right), .init("the last minute")])
+    var table = TextTable([.init(""), .init("per second", .right), .init("total", .right), .init("last minute")])
     for (name, _, path) in Self.counters {
       let rates = rates(path)
       table.add([
@@ -92,7 +92,7 @@ struct TopView {
     for validator in look.validators["validators"]?.array ?? [] {
       let index = validator["index"]?.integer
       let state: TextTable.Cell =
-        index == own ? "this node" : validator["connected"]?.bool == true ? .init("up", .green) : .init("away", .red)
+        index == own ? "this node" : validator["connected"]?.bool == true ? .init("up", .green) : .init("down", .red)
       table.add([
         .init(index.map(String.init) ?? ""), .init(validator.text("name")), state, .init(validator.text("address")),
       ])

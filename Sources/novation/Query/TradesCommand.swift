@@ -7,14 +7,14 @@ import Synchronization
 
 struct TradesCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "trades", abstract: "Trades of instruments, the last ones or as they become final.",
-    discussion: "With --watch and no instrument, all trades. A stream that breaks goes on where it was, without a gap.")
-  @Argument(help: "For instance BTC-27MAR26-100000-C; with --watch any number.") var instruments: [String] = []
+    commandName: "trades", abstract: "Show recent trades, or stream them as they become final.",
+    discussion: "With --watch and no instrument, streams all trades. An interrupted stream resumes without gaps.")
+  @Argument(help: "Instrument, such as BTC-27MAR26-100000-C; any number with --watch.") var instruments: [String] = []
   @OptionGroup var options: WatchOptions
 
   func validate() throws {
     if !options.watch, instruments.count != 1 {
-      throw ValidationError("Name one instrument, or add --watch for any number of them.")
+      throw ValidationError("Give one instrument, not \(instruments.count), or add --watch to follow any number.")
     }
   }
 
@@ -80,7 +80,7 @@ struct TradesCommand: AsyncParsableCommand {
     let error: JSONValue? = JSONText.parse(JSONValue.self, refusal.body)?["error"]
     return CommandFailure(
       .failed, "the node refused the stream: \(printable(error?.text("message") ?? "status \(refusal.status)"))",
-      hint: printable(error?.text("hint") ?? "check the instruments' names"))
+      hint: printable(error?.text("hint") ?? "check the instrument names"))
   }
 
   private func target(from height: String?) -> String {

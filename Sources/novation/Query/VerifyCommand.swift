@@ -6,43 +6,47 @@ import Primitives
 
 struct VerifyCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "verify", abstract: "Check a certificate, receipt or record proof offline.",
+    commandName: "verify", abstract: "Verify a certificate, receipt or state proof offline.",
     discussion: """
-      PROOF is what `novation query ... --proof --json` printed, or - for standard input. Every field is recomputed from \
-      bytes that the group of validators signed; those that cannot be are named; a document in which one differs is \
-      refused. With --genesis the validators' own votes are checked as well, where the document has them (`novation query \
-      certificate HEIGHT --votes --json`); then --group-key may be left out.
+      PROOF is the output of `novation query ... --proof --json`, or - for standard input. Each field is \
+      recomputed from bytes that the validators signed. Any mismatch fails the check, and fields that cannot be \
+      verified are listed. With --genesis, the validators' individual votes are also verified if the document has \
+      them (`novation query certificate HEIGHT --votes --json`); --group-key is then optional.
 
-      PROOF may also be a file of `novation export-state`: the root of its records is recomputed and held against the \
-      votes, by each of --genesis, --group-key and --config that is given.
+      PROOF may also be a file from `novation export-state`. Its state root is recomputed and checked against the \
+      votes, using each of --genesis, --group-key and --config that you give.
 
-      With --trust the chain id and the group key come from a file that this command keeps up to date. The first run creates \
-      it from --chain and --group-key. With --successions (`novation query keys --json`) the file follows a replacement of \
-      the group key that a quorum of its pinned validators signed, if the pin is at most a day old. Otherwise confirm the new \
-      key out of band and pass it as --group-key. A custodian always does that.
+      With --trust, the chain ID and group key come from a file that this command keeps up to date. The first run \
+      creates it from --chain and --group-key. With --successions (`novation query keys --json`), the file \
+      follows a group key replacement signed by a quorum of its pinned validators, provided that the pin is at \
+      most a day old. Otherwise, confirm the new key out of band and pass it as --group-key. Custodians should \
+      always confirm out of band.
       """)
 
-  @Argument(help: "File with the printed document, or -.") var proof: String
+  @Argument(help: "Proof file, or - for standard input.") var proof: String
   @Option(help: "Chain id that you trust. Required unless the --trust file exists.") var chain: String?
-  @Option(help: "Group key that you trust: the one that every certificate of the chain names.") var groupKey: String?
+  @Option(help: "Group public key that you trust.") var groupKey: String?
   @Option(name: [.customLong("genesis"), .customLong("validators")], help: "The network's genesis.json.")
   var genesis: String?
-  @Option(help: "For an exported state: configuration of a stopped node whose ledger you trust.") var config: String?
+  @Option(help: "For an exported state: configuration file of a stopped node whose ledger you trust.") var config:
+    String?
   @Option(help: ArgumentHelp("File that pins the chain, its group key and its validators.", valueName: "file"))
   var trust: String?
-  @Option(help: ArgumentHelp("What `novation query keys --json` printed. Needs --trust.", valueName: "file"))
+  @Option(help: ArgumentHelp("Output of `novation query keys --json`. Needs --trust.", valueName: "file"))
   var successions: String?
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
     guard chain != nil || trust != nil else { throw ValidationError("Missing expected argument '--chain <chain>'") }
-    guard chain.map({ Digest(hex: $0) != nil }) ?? true else { throw ValidationError("--chain is not 64 hex digits") }
+    guard chain.map({ Digest(hex: $0) != nil }) ?? true else {
+      throw ValidationError("--chain is \"\(chain ?? "")\", but must be 64 hexadecimal digits.")
+    }
     guard groupKey.map({ PublicKey(hex: $0) != nil }) ?? true else {
-      throw ValidationError("--group-key is not 64 hex digits")
+      throw ValidationError("--group-key must be 64 hexadecimal digits, as `novation status` prints it.")
     }
     guard successions == nil || trust != nil else { throw ValidationError("--successions needs --trust") }
     guard groupKey != nil || genesis != nil || config != nil || trust != nil else {
-      throw ValidationError("give --group-key, or --genesis to check by the validators' votes")
+      throw ValidationError("Give --group-key, or --genesis to verify the validators' votes.")
     }
   }
 
@@ -62,7 +66,8 @@ struct VerifyCommand: ParsableCommand {
     let (chain, groupKey) = (pin?.trust.chain ?? givenChain ?? .zero, pin?.trust.groupKey ?? givenKey)
     if StateFile.isOne(bytes) { return try verifyState(bytes, chain: chain, groupKey: groupKey) }
     guard groupKey != nil || genesis != nil else {
-      throw CommandFailure(.usage, "--config is for an exported state, and this is none: give --group-key or --genesis")
+      throw CommandFailure(
+        .usage, "--config applies only to an exported state, which \(proof) is not: give --group-key or --genesis")
     }
     let report = try explained {
       let verifier = try ProofVerifier(

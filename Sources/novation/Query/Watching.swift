@@ -6,10 +6,10 @@ import Primitives
 
 struct WatchOptions: ParsableArguments {
   @OptionGroup var socket: SocketOption
-  @Flag(help: "Show it again and again, in place on a terminal; ends with q.") var watch = false
-  @Option(help: "Pause between two looks, from 1s to 5m.") var interval = Seconds(value: 1)
-  @Option(help: "With --watch: looks before it ends; endless if left out.") var count: UInt64?
-  @Flag(help: "Print JSON: one document, with --watch one on each line.") var json = false
+  @Flag(help: "Keep refreshing; press q to quit.") var watch = false
+  @Option(help: "Refresh interval, from 1s to 5m.") var interval = Seconds(value: 1)
+  @Option(help: "With --watch: exit after this many updates. (default: no limit)") var count: UInt64?
+  @Flag(help: "Print JSON: one document, or one per line with --watch.") var json = false
 
   var isLive: Bool { watch && !json && Terminal.output.isInteractive }
 
@@ -39,7 +39,7 @@ struct WatchOptions: ParsableArguments {
         last = try await look()
         trouble = ""
       } catch let failure as CommandFailure {
-        trouble = style(.red, "no answer:") + " " + printable(failure.message) + "\n"
+        trouble = style(.red, "no response:") + " " + printable(failure.message) + "\n"
       }
     }
   }
@@ -60,12 +60,12 @@ struct WatchOptions: ParsableArguments {
 
 /// Which book, and how much of it.
 struct BookArguments: ParsableArguments {
-  @Argument(help: "For instance BTC-27MAR26-100000-C.") var instrument: String
-  @Option(help: "Prices a side, 1 to 1000.") var depth = 15
-  @Flag(help: "Every order by itself, the first in time first.") var orders = false
+  @Argument(help: "Instrument, such as BTC-27MAR26-100000-C.") var instrument: String
+  @Option(help: "Price levels per side, from 1 to 1000.") var depth = 15
+  @Flag(help: "List individual orders in time priority.") var orders = false
 
   func validate() throws {
-    if !(1...1000).contains(depth) { throw ValidationError("--depth must be from 1 to 1000.") }
+    if !(1...1000).contains(depth) { throw ValidationError("--depth is \(depth), but must be from 1 to 1000.") }
   }
 
   var path: RequestPath {
@@ -76,7 +76,7 @@ struct BookArguments: ParsableArguments {
 
 struct BookCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "book", abstract: "Bids and asks of an instrument, once or live.")
+    commandName: "book", abstract: "Show an instrument's order book, once or live.")
   @OptionGroup var book: BookArguments
   @OptionGroup var options: WatchOptions
 
@@ -91,13 +91,13 @@ struct BookCommand: AsyncParsableCommand {
 
 struct ChainCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "chain", abstract: "The option chain of an underlying: marks, volatilities, Greeks; once or live.",
+    commandName: "chain", abstract: "Show the option chain with marks, implied volatility and Greeks.",
     discussion: """
-      Volatility and Greeks are those that the mark implies by the arithmetic of the chain (`novation price`): per 1.0 \
-      contract, vega for one point of volatility, theta for one day.
+      Implied volatility (IV) and Greeks are derived from mark prices with the model of `novation price`. Greeks \
+      are per contract, with vega per volatility point and theta per day.
       """)
-  @Argument(help: "For instance BTC.") var underlying: String
-  @Option(help: "One expiry as instruments name it, for instance 27MAR26, or all. (default: the next one)")
+  @Argument(help: "Underlying, such as BTC.") var underlying: String
+  @Option(help: "An expiry such as 27MAR26, or all. (default: the nearest)")
   var expiry: String?
   @OptionGroup var options: WatchOptions
 

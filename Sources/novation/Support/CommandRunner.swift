@@ -1,4 +1,4 @@
-// Runs the command that the arguments name and turns every end into the exit codes of `docs/OPERATIONS.md`.
+// Runs the command that the arguments name and turns every end into the exit codes of `docs/api-and-proofs.md`.
 
 import ArgumentParser
 import Glibc
@@ -8,7 +8,7 @@ enum CommandRunner {
   static func run(_ root: any AsyncParsableCommand.Type) async {
     var code = await result(of: root)
     if code == 0, let reason = Terminal.outputFailure {
-      say("cannot write standard output: \(reason); what is there is not whole")
+      say("cannot write standard output: \(reason); the output is incomplete")
       code = CommandFailure.Code.failed.rawValue
     }
     if code != 0 { exit(code) }

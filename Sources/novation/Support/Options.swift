@@ -22,7 +22,7 @@ struct JSONFlag: ParsableArguments {
 }
 
 struct TimeoutOption: ParsableArguments {
-  @Option(help: "Longest wait, such as 30s or 2m, from 1s to 5m.") var timeout = Seconds(value: 30)
+  @Option(help: "Maximum time to wait, from 1s to 5m, such as 30s or 2m.") var timeout = Seconds(value: 30)
 }
 
 struct KeyOption: ParsableArguments {
@@ -40,7 +40,7 @@ struct KeyOption: ParsableArguments {
 
 struct PasswordOption: ParsableArguments {
   @Option(
-    help: "File or credential:NAME whose first line is the password; the terminal is asked otherwise.",
+    help: "File or credential:NAME whose first line is the password. (default: prompt on the terminal)",
     completion: .file())
   var passwordFile: String?
 
@@ -48,7 +48,7 @@ struct PasswordOption: ParsableArguments {
     get throws {
       guard let passwordFile else { return nil }
       guard let source = SecretSource(passwordFile) else {
-        throw ValidationError("--password-file: \"\(passwordFile)\" is no path or credential:NAME")
+        throw ValidationError("--password-file is \"\(passwordFile)\", but must be a path or credential:NAME.")
       }
       return source
     }
@@ -74,8 +74,10 @@ struct Seconds: ExpressibleByArgument, CustomStringConvertible {
 }
 
 /// USD with at most six decimals.
-struct MoneyArgument: ExpressibleByArgument {
+struct MoneyArgument: ExpressibleByArgument, CustomStringConvertible {
   var value: Int64
+
+  var description: String { HumanText.decimal(Decimal.format(value, scale: Decimal.moneyScale)) }
   init?(argument: String) {
     guard let value = Decimal.parse(argument, scale: Decimal.moneyScale) else { return nil }
     self.value = value
@@ -104,8 +106,10 @@ extension WordArgument {
 }
 
 /// Contracts with at most three decimals.
-struct QuantityArgument: ExpressibleByArgument {
+struct QuantityArgument: ExpressibleByArgument, CustomStringConvertible {
   var value: Int64
+
+  var description: String { HumanText.decimal(Decimal.format(value, scale: Decimal.quantityScale)) }
   init?(argument: String) {
     guard let value = Decimal.parse(argument, scale: Decimal.quantityScale) else { return nil }
     self.value = value

@@ -17,7 +17,7 @@ extension PasswordOption {
   func new() throws -> SecretBytes {
     guard let source = try source else { return try Password.promptNew() }
     guard let password = Password.typed(try Password.read(from: source)) else {
-      throw KeyError("\(try source.resolved()): the first line is empty", hint: "write the password there")
+      throw KeyError("\(try source.resolved()): the first line is empty", hint: "put the password on the first line")
     }
     return password
   }

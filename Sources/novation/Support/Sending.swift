@@ -11,11 +11,11 @@ struct SubmitOptions: ParsableArguments {
   @OptionGroup var socket: SocketOption
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
-  @Flag(help: "Return when the node has accepted it, before it is final.") var noWait = false
-  @Flag(help: "Wait for the certificate of its height too; the receipt then carries it.") var proven = false
+  @Flag(help: "Return once the node accepts the transaction, without waiting for finality.") var noWait = false
+  @Flag(help: "Also wait for the block's certificate, and include it in the receipt.") var proven = false
 
   func validate() throws {
-    if noWait && proven { throw ValidationError("--no-wait and --proven exclude each other.") }
+    if noWait && proven { throw ValidationError("--no-wait and --proven cannot be used together.") }
   }
 
   private var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
@@ -48,13 +48,13 @@ struct SubmitOptions: ParsableArguments {
 /// For which account a key signs.
 struct PrincipalOption: ParsableArguments {
   @Option(
-    help: "Account that has delegated to the key: a key's name or 64 hexadecimal digits; the key's own if left out.")
+    help: "Act for an account that has delegated to this key: a key name or 64 hexadecimal digits.")
   var onBehalfOf: String?
-  @Option(help: "Sub-account to act for, by its number; the main account if left out.") var subaccount: UInt8?
+  @Option(help: "Number of the sub-account to act for. (default: the main account)") var subaccount: UInt8?
 
   func validate() throws {
     if let subaccount, !(1...Limits.maxSubAccounts).contains(subaccount) {
-      throw ValidationError("--subaccount must be from 1 to \(Limits.maxSubAccounts).")
+      throw ValidationError("--subaccount is \(subaccount), but must be from 1 to \(Limits.maxSubAccounts).")
     }
   }
 

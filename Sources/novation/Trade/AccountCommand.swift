@@ -32,14 +32,14 @@ struct PositionArgument: ExpressibleByArgument {
 
 struct AccountCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "account", abstract: "Sub-accounts, margin modes, and positions that may come in.",
+    commandName: "account", abstract: "Manage sub-accounts, margin modes and incoming position transfers.",
     subcommands: [Sub.self, Mode.self, Accept.self])
 
   struct Sub: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "sub", abstract: "Sub-accounts: further accounts of your key, each with its own margin.",
+      commandName: "sub", abstract: "Manage sub-accounts, each margined separately under your key.",
       discussion: """
-        Write alice/1 wherever an account is asked for, and trade for it with --subaccount 1:
+        Write alice/1 wherever a command takes an account, and trade for it with --subaccount 1:
 
           novation account sub open 1 --key alice
           novation transfer --to alice/1 --amount 5000 --key alice
@@ -50,12 +50,12 @@ struct AccountCommand: AsyncParsableCommand {
 
   struct Open: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Open a sub-account.")
-    @Argument(help: "Its number, from 1 to 32.") var number: UInt8
+    @Argument(help: "Sub-account number, from 1 to 32.") var number: UInt8
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
       guard (1...Limits.maxSubAccounts).contains(number) else {
-        throw ValidationError("The number must be from 1 to \(Limits.maxSubAccounts).")
+        throw ValidationError("The sub-account number is \(number), but must be from 1 to \(Limits.maxSubAccounts).")
       }
     }
 
@@ -63,12 +63,15 @@ struct AccountCommand: AsyncParsableCommand {
   }
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "The sub-accounts of an account, with their money.")
-    @Argument(help: "Name of a key, or 64 hexadecimal digits.") var account: String
+    static let configuration = CommandConfiguration(
+      abstract: "List an account's sub-accounts with their equity and excess margin.")
+    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
-      if query.proof { throw ValidationError("Ask for the proof of one: `novation query account alice/1 --proof`.") }
+      if query.proof {
+        throw ValidationError("--proof covers one account at a time: use `novation query account alice/1 --proof`.")
+      }
     }
 
     func run() async throws {
@@ -87,7 +90,7 @@ struct AccountCommand: AsyncParsableCommand {
       ) { style in
         guard !found.isEmpty else { return "no sub-accounts\n" }
         var table = TextTable([
-          .init("NUMBER", .right), .init("ACCOUNT"), .init("EQUITY", .decimal), .init("EXCESS", .decimal),
+          .init("NUMBER", .right), .init("ACCOUNT"), .init("EQUITY", .decimal), .init("EXCESS MARGIN", .decimal),
         ])
         for entry in found {
           table.add([
@@ -102,8 +105,8 @@ struct AccountCommand: AsyncParsableCommand {
 
   struct Identifier: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "id", abstract: "The identifier of an account, such as alice/1, as a custodian needs it.")
-    @Argument(help: "Name of a key or 64 hexadecimal digits, with /1 for its first sub-account.") var account: String
+      commandName: "id", abstract: "Print the ID of an account, such as alice/1, for use by a custodian.")
+    @Argument(help: "Key name or account ID; append /1 for its first sub-account.") var account: String
     @OptionGroup var socket: SocketOption
     @OptionGroup var json: JSONFlag
 
@@ -115,15 +118,16 @@ struct AccountCommand: AsyncParsableCommand {
 
   struct Mode: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Choose how an account without positions and orders is margined.",
+      abstract: "Choose portfolio margin or full collateral for an account with no positions or orders.",
       discussion: """
-        standard looks at scenarios, lends on what the account holds, and may liquidate it. fullyCollateralised keeps cash \
-        for the most that can be lost at settlement: nothing is called or liquidated, and what has no limit is refused.
+        standard is scenario-based portfolio margin: positions offset each other, and the account can be \
+        liquidated. fullyCollateralised reserves cash for the maximum loss at settlement: there are no margin \
+        calls or liquidations, and positions with unlimited loss are rejected.
 
           novation account mode fullyCollateralised --subaccount 1 --key alice
         """)
     enum Choice: String, ExpressibleByArgument, CaseIterable { case standard, fullyCollateralised }
-    @Argument(help: "standard or fullyCollateralised.") var mode: Choice
+    @Argument(help: "standard (portfolio margin) or fullyCollateralised.") var mode: Choice
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
@@ -133,23 +137,24 @@ struct AccountCommand: AsyncParsableCommand {
 
   struct Accept: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Let positions of another owner's account come in, once.",
+      abstract: "Authorise one position transfer from another owner's account.",
       discussion: """
-        They come at their marks when the other side sends exactly this transfer with `novation transfer`, and only if \
-        your margin covers them then. Without --position it takes back what was accepted from that account.
+        The positions move at their mark prices when the sender submits exactly this transfer with `novation \
+        transfer`, provided that your margin covers them. Without --position, this cancels the authorisation for \
+        that sender.
 
           novation account accept --from alice --position BTC-27MAR26-100000-C:-0.5 --amount 200 --key bob
         """)
-    @Option(help: "Who gives: name of a key, alice/1, or 64 hexadecimal digits.") var from: String
-    @Option(help: "What comes: INSTRUMENT:CONTRACTS, with a minus for a short position; may be repeated.")
+    @Option(help: "Sender: a key name, a sub-account such as alice/1, or an account ID.") var from: String
+    @Option(help: "Position to receive, as INSTRUMENT:CONTRACTS, negative for a short; repeatable.")
     var position: [PositionArgument] = []
-    @Option(help: "USD that come along; with a minus those that you pay: --amount=-200") var amount: MoneyArgument?
-    @Option(help: "How long it counts, such as 60s or 2h, at most 24h.") var within: String = "10m"
+    @Option(help: "USD received with the positions; negative if you pay: --amount=-200") var amount: MoneyArgument?
+    @Option(help: "How long the authorisation is valid, such as 60s or 2h, at most 24h.") var within: String = "10m"
     @OptionGroup var signing: SigningOptions
 
     private func span() throws -> Timestamp {
       guard let span = TimeSpan.parse(within), span > 0, span <= Limits.maxAcceptanceTime else {
-        throw ValidationError("--within must be a span such as 60s, at most 24h.")
+        throw ValidationError("--within is \"\(within)\", but must be a positive duration of at most 24h, such as 60s.")
       }
       return span
     }

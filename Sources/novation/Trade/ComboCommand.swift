@@ -7,25 +7,31 @@ import Primitives
 
 struct ComboCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "combo", abstract: "Trade several instruments at once, all of them or none.",
+    commandName: "combo", abstract: "Trade spreads and other multi-leg strategies atomically.",
     discussion:
-      "A combo has a name such as BTC-COMBO-7, which stands where an instrument is asked for: in orders, books"
-      + " and cancels. Its price may be negative: --price=-12.5",
+      """
+      A combo is a spread, straddle, butterfly or other strategy with its own order book. Use its name, such as \
+      BTC-COMBO-7, in place of an instrument in orders, books and cancellations. Its price may be negative: \
+      --price=-12.5
+      """,
     subcommands: [Create.self, OrderCommand.Place.self, OrderCommand.Cancel.self, List.self])
 
   struct Create: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Make the book of a combo.",
-      discussion: "For instance: --leg BTC-27MAR26-100000-C:1 --leg BTC-27MAR26-110000-C:-1. Two to eight legs of one"
-        + " underlying, ratios up to 10, one of them 1. The first leg by contract is bought: where you sell it, all"
-        + " signs are turned round. The answer says so, with the combo's name and legs.")
-    @Option(help: "An instrument and its ratio, negative if the buyer sells it: NAME:RATIO. Repeat it for each leg.")
+      abstract: "Create the order book for a spread or other combo.",
+      discussion: """
+        For example, a call spread: --leg BTC-27MAR26-100000-C:1 --leg BTC-27MAR26-110000-C:-1. A combo has 2 to \
+        8 legs on one underlying, with ratios of at most 10, one of which must be 1. Legs are sorted by contract \
+        and the first is always bought; if you sell it, all signs are reversed. The receipt shows the combo's \
+        name and legs, and notes any reversal.
+        """)
+    @Option(help: "A leg as NAME:RATIO, with a negative ratio if the combo's buyer sells it; repeatable.")
     var leg: [String]
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
       if !(2...Limits.maxComboLegs).contains(leg.count) {
-        throw ValidationError("Give 2 to \(Limits.maxComboLegs) --leg.")
+        throw ValidationError("A combo needs 2 to \(Limits.maxComboLegs) --leg options, not \(leg.count).")
       }
       for text in leg { _ = try Self.split(text) }
     }
@@ -43,7 +49,7 @@ struct ComboCommand: AsyncParsableCommand {
       let terms = try await signing.terms()
       let typed = try parts.map { ComboLeg(instrument: try terms.instrument($0.name), ratio: $0.ratio) }
       let legs = ComboLeg.sorted(typed)
-      if let fault = ComboLeg.fault(in: legs) { throw CommandFailure(.failed, "this is no combo: \(fault)") }
+      if let fault = ComboLeg.fault(in: legs) { throw CommandFailure(.failed, "invalid combo: \(fault)") }
       var facts: [String: JSONValue] = [
         "legs": .array(
           legs.map {
@@ -54,14 +60,14 @@ struct ComboCommand: AsyncParsableCommand {
           })
       ]
       if !legs.allSatisfy(typed.contains) {
-        facts["note"] = "the legs were turned round: buying the combo sells what you typed"
+        facts["note"] = "the legs were reversed: buying the combo sells the strategy you entered"
       }
       try await signing.send(adding: { [facts] _ in facts }) { _ in [.createCombo(legs)] }
     }
   }
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "All combos with their legs and best prices.")
+    static let configuration = CommandConfiguration(abstract: "List all combos with their legs and best prices.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(try await query.read(RequestPath("combos")), MarketView.combos)

@@ -16,27 +16,32 @@ enum ScopeArgument: String, ExpressibleByArgument, CaseIterable {
 extension KeyCommand {
   struct Delegate: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Let another key sign for your account, within limits and up to a height.",
+      abstract: "Authorise another key to sign for your account, with limits and an expiry.",
       discussion: """
-        Delegating to the same key again replaces its terms. Whoever holds the key uses it with \
-        --on-behalf-of YOUR_ACCOUNT. It can lose what it may trade: limit it, and keep withdrawal to yourself.
+        Delegating to the same key again replaces its terms. The holder uses the key with --on-behalf-of \
+        YOUR_ACCOUNT. A key that can trade can also lose money, so set limits and avoid granting the withdraw \
+        scope.
 
-          novation key delegate bot --scope trade --underlying BTC --order-notional 50000 --blocks 100000 --key alice
+          novation key delegate bot --scope trade --underlying BTC --order-notional 50000 --blocks 100000 --key \
+        alice
         """)
-    @Argument(help: "Name of a key, or a public key of 64 hexadecimal digits.") var delegate: String
-    @Option(parsing: .upToNextOption, help: "What it may do: cancel, trade, transfer, withdraw.")
+    @Argument(help: "Key name or public key (64 hexadecimal digits).") var delegate: String
+    @Option(parsing: .upToNextOption, help: "Permissions: cancel, trade, transfer, withdraw.")
     var scope: [ScopeArgument] = [.trade]
-    @Option(parsing: .upToNextOption, help: "What it may trade; everything if left out.") var underlying: [String] = []
-    @Option(help: "Most that one order may be worth at the index, USD.") var orderNotional: MoneyArgument?
-    @Option(help: "How many blocks from now on it counts.") var blocks: UInt64?
-    @Option(help: "The last block in which it counts.") var untilHeight: UInt64?
+    @Option(parsing: .upToNextOption, help: "Underlyings that the key may trade. (default: all)") var underlying:
+      [String] = []
+    @Option(help: "Maximum notional of one order at the index price, in USD.") var orderNotional: MoneyArgument?
+    @Option(help: "Number of blocks from now for which the delegation is valid.") var blocks: UInt64?
+    @Option(help: "Last block height at which the delegation is valid.") var untilHeight: UInt64?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if (blocks == nil) == (untilHeight == nil) { throw ValidationError("Give --blocks or --until-height.") }
-      if let blocks, blocks == 0 { throw ValidationError("--blocks must be above zero.") }
+      if (blocks == nil) == (untilHeight == nil) {
+        throw ValidationError("Give exactly one of --blocks and --until-height.")
+      }
+      if let blocks, blocks == 0 { throw ValidationError("--blocks is 0, but must be above zero.") }
       if let orderNotional, orderNotional.value <= 0 {
-        throw ValidationError("--order-notional must be above zero; leave it out for no limit.")
+        throw ValidationError("--order-notional is \(orderNotional), but must be above zero; omit it for no limit.")
       }
     }
 
@@ -64,11 +69,14 @@ extension KeyCommand {
 
   struct Revoke: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Take the right to sign for your account back from a key.",
+      abstract: "Revoke a delegated key.",
       discussion:
-        "It counts before any order or payment that the key sends in the same block. Its open orders stay: cancel them as well."
+        """
+        The revocation takes effect before any order or payment that the key sends in the same block. The key's \
+        open orders remain; cancel them separately.
+        """
     )
-    @Argument(help: "Name of a key, or a public key of 64 hexadecimal digits.") var delegate: String
+    @Argument(help: "Key name or public key (64 hexadecimal digits).") var delegate: String
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {

@@ -8,14 +8,14 @@ import Sodium
 
 struct KeyCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "key", abstract: "Keys: an encrypted keystore, and who may sign for an account.",
+    commandName: "key", abstract: "Manage the encrypted keystore and delegated trading keys.",
     subcommands: [
       New.self, List.self, Show.self, Import.self, Export.self, Delegate.self, Revoke.self,
     ])
 
   struct StoreOptions: ParsableArguments {
     @Option(
-      help: "Directory of the key files. (default: your own, and for reading that of NOVATION_SOCKET's devnet)",
+      help: "Keystore directory. (default: your own; keys of the devnet at NOVATION_SOCKET are also found)",
       completion: .directory)
     var keystore: String?
     @OptionGroup var json: JSONFlag
@@ -58,13 +58,15 @@ struct KeyCommand: AsyncParsableCommand {
   }
 
   static func check(name: String) throws {
-    if !KeyFile.isName(name) { throw ValidationError("\"\(name)\": use 1 to 64 letters, digits, '.', '-', '_'.") }
+    if !KeyFile.isName(name) {
+      throw ValidationError("Invalid key name \"\(name)\": use 1 to 64 letters, digits, '.', '-' or '_'.")
+    }
   }
 
   struct New: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Make a key.")
-    @Argument(help: "Its name.") var name: String
-    @Flag(help: "Do not encrypt it: for test networks only.") var unencrypted = false
+    static let configuration = CommandConfiguration(abstract: "Generate a key.")
+    @Argument(help: "Key name.") var name: String
+    @Flag(help: "Store the key unencrypted; for test networks only.") var unencrypted = false
     @OptionGroup var password: PasswordOption
     @OptionGroup var options: StoreOptions
 
@@ -72,14 +74,14 @@ struct KeyCommand: AsyncParsableCommand {
     func run() throws {
       guard !FileAccess.exists(options.store.path(of: name)) else {
         throw CommandFailure(
-          .failed, "key \"\(name)\" exists already in \(options.store.directory)", hint: "choose another name")
+          .failed, "key \"\(name)\" already exists in \(options.store.directory)", hint: "choose another name")
       }
       try options.add(.generate(), name: name, unencrypted: unencrypted, password: password)
     }
   }
 
   struct List: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List the keys that commands find by their names.")
+    static let configuration = CommandConfiguration(abstract: "List the keys that commands can use by name.")
     @OptionGroup var options: StoreOptions
 
     func run() throws {
@@ -113,7 +115,7 @@ struct KeyCommand: AsyncParsableCommand {
   }
 
   struct Show: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show a key's public part; it is not opened.")
+    static let configuration = CommandConfiguration(abstract: "Show a key's public details without decrypting it.")
     @Argument(help: "Name or key file.", completion: .file()) var key: String
     @OptionGroup var options: StoreOptions
 
@@ -126,14 +128,17 @@ struct KeyCommand: AsyncParsableCommand {
 
   struct Import: ParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Take a key into the keystore.",
+      abstract: "Import a key into the keystore.",
       discussion:
-        "The file is a key file, or holds a seed of 64 hexadecimal digits. The password is asked twice: of the file, then for the keystore."
+        """
+        The input is a key file or a seed of 64 hexadecimal digits. For an encrypted key file, the command asks \
+        for its password first, then for the new password in the keystore.
+        """
     )
-    @Argument(help: "Its name in the keystore.") var name: String
+    @Argument(help: "Name for the key in the keystore.") var name: String
     @Argument(help: "File, or - for standard input.", completion: .file()) var file: String
-    @Flag(help: "Do not encrypt it: for test networks only.") var unencrypted = false
-    @Option(help: "Password file of the file that is imported, if it is encrypted.", completion: .file())
+    @Flag(help: "Store the key unencrypted; for test networks only.") var unencrypted = false
+    @Option(help: "File containing the password of the imported key, if it is encrypted.", completion: .file())
     var fromPasswordFile: String?
     @OptionGroup var password: PasswordOption
     @OptionGroup var options: StoreOptions
@@ -163,11 +168,11 @@ struct KeyCommand: AsyncParsableCommand {
   struct Export: ParsableCommand {
     static let configuration = CommandConfiguration(
       abstract: "Print a key file, for a backup or another machine.",
-      discussion: "As it is in the keystore, so under its password; --unencrypted opens it first.")
-    @Argument(help: "Its name.") var name: String
-    @Flag(help: "Print the secret in the clear.") var unencrypted = false
+      discussion: "The key stays encrypted with its password unless you pass --unencrypted.")
+    @Argument(help: "Key name.") var name: String
+    @Flag(help: "Print the secret key unencrypted.") var unencrypted = false
     @OptionGroup var password: PasswordOption
-    @Option(help: "Directory of the key files.", completion: .directory) var keystore = Keystore.standard.directory
+    @Option(help: "Keystore directory.", completion: .directory) var keystore = Keystore.standard.directory
 
     func run() throws {
       try KeyCommand.check(name: name)

@@ -7,26 +7,26 @@ import Primitives
 
 struct TransferCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "transfer", abstract: "Move cash or positions to another account of the clearing house.",
+    commandName: "transfer", abstract: "Transfer cash or positions to another account.",
     discussion: """
-      Positions go at their marks, all of them or none; both accounts must be covered afterwards. Another owner must \
-      have accepted exactly this transfer (novation account accept).
+      Positions move atomically at their mark prices, and both accounts must meet their margin afterwards. \
+      Another owner must first authorise exactly this transfer with `novation account accept`.
 
         novation transfer --to alice/1 --amount 5000 --key alice
         novation transfer --to alice/1 --position BTC-27MAR26-100000-C:-0.5 --position BTC-27MAR26:0.5 --key alice
       """)
-  @Option(help: "Name of a key, alice/1 for a sub-account, or an account of 64 hexadecimal digits.") var to: String
-  @Option(help: "USD, at most 6 decimals; with positions also negative, if the receiver pays: --amount=-200")
+  @Option(help: "Recipient: a key name, a sub-account such as alice/1, or an account ID.") var to: String
+  @Option(help: "USD, at most 6 decimals. With positions, negative if the recipient pays: --amount=-200")
   var amount: MoneyArgument?
-  @Option(help: "INSTRUMENT:CONTRACTS, with a minus for a short position; may be repeated.")
+  @Option(help: "Position as INSTRUMENT:CONTRACTS, negative for a short; repeatable.")
   var position: [PositionArgument] = []
-  @Option(help: "Your own number for the command; repeating it does nothing twice.") var clientId: UInt64?
+  @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
   @OptionGroup var signing: SigningOptions
 
   func validate() throws {
     if position.isEmpty {
       guard let amount else { throw ValidationError("Give --amount or --position.") }
-      if amount.value <= 0 { throw ValidationError("--amount must be above zero.") }
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
     }
   }
 
@@ -42,10 +42,11 @@ struct TransferCommand: AsyncParsableCommand {
 
 struct WithdrawCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "withdraw", abstract: "Have cash paid out, or take that back.",
+    commandName: "withdraw", abstract: "Request or cancel a cash withdrawal.",
     discussion: """
-      The amount leaves the account at once. When it is authorised, `novation query withdrawal NUMBER --proof --json` prints \
-      what whoever keeps the money needs to pay it; large amounts wait before that. What is not paid comes back.
+      The amount is debited immediately. Once the withdrawal is authorised, `novation query withdrawal NUMBER \
+      --proof --json` prints the proof that the custodian needs to pay it. Large withdrawals are authorised after \
+      a delay. An unpaid withdrawal is refunded.
 
         novation withdraw --amount 500 --destination "DE02 1203 0000 0000 2020 51" --key alice
         novation withdraw cancel 7 --key alice
@@ -53,17 +54,18 @@ struct WithdrawCommand: AsyncParsableCommand {
     subcommands: [Request.self, Cancel.self], defaultSubcommand: Request.self)
 
   struct Request: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Have cash paid out; what `novation withdraw` does.")
+    static let configuration = CommandConfiguration(abstract: "Request a withdrawal.")
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-    @Option(help: "Where to pay, as the source understands it; at most 128 bytes.") var destination: String
-    @Option(help: "Who pays, of the sources that the genesis names. (default: the first)") var source: String?
-    @Option(help: "Your own number for the command; repeating it does nothing twice.") var clientId: UInt64?
+    @Option(help: "Payout address in the funding source's format, at most 128 bytes.") var destination: String
+    @Option(help: "Funding source that pays, as named in the genesis. (default: the first)") var source: String?
+    @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if amount.value <= 0 { throw ValidationError("--amount must be above zero.") }
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
       guard (1...Limits.maxDestination).contains(destination.utf8.count) else {
-        throw ValidationError("--destination must have 1 to \(Limits.maxDestination) bytes.")
+        throw ValidationError(
+          "--destination has \(destination.utf8.count) bytes, but must have 1 to \(Limits.maxDestination).")
       }
     }
 
@@ -75,8 +77,8 @@ struct WithdrawCommand: AsyncParsableCommand {
   }
 
   struct Cancel: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Take back a withdrawal that is not authorised yet.")
-    @Argument(help: "Its number.") var number: UInt64
+    static let configuration = CommandConfiguration(abstract: "Cancel a withdrawal that is not yet authorised.")
+    @Argument(help: "Withdrawal number.") var number: UInt64
     @OptionGroup var signing: SigningOptions
 
     func run() async throws { try await signing.send { _ in [.cancelWithdrawal(number: number)] } }
@@ -85,10 +87,11 @@ struct WithdrawCommand: AsyncParsableCommand {
 
 struct AttestCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "attest", abstract: "Say what happened to money elsewhere, as a validator or the custodian.",
+    commandName: "attest", abstract: "Attest an external deposit or payout, as a validator or the custodian.",
     discussion: """
-      Where the genesis names sources of money, a deposit is executed when a quorum of the validators has said the same of its \
-      number, and a withdrawal is closed likewise. Elsewhere, as on a devnet, it is for the custodian to say.
+      If the genesis names funding sources, a deposit is credited once a quorum of validators has attested the \
+      same details for its number, and a withdrawal is closed in the same way. Otherwise, as on a devnet, the \
+      custodian attests alone.
 
         novation attest deposit --source bank --number 17 --account alice --amount 500 --key identity.key
         novation attest payment 7 --key identity.key
@@ -99,16 +102,18 @@ struct AttestCommand: AsyncParsableCommand {
 
   struct DepositWord: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "deposit", abstract: "Money came in; or nothing did, with --amount 0.")
-    @Option(help: "Where, of the sources that the genesis names. (default: the first)") var source: String?
-    @Option(help: "The source's number of the deposit: from 1 on, and each counts once.") var number: UInt64
-    @Option(help: "For whom: name of a key, alice/1 for a sub-account, or 64 hexadecimal digits.") var account: String
+      commandName: "deposit", abstract: "Attest an external deposit; --amount 0 attests that none arrived.")
+    @Option(help: "Funding source, as named in the genesis. (default: the first)") var source: String?
+    @Option(help: "The source's deposit number, starting at 1; each is credited once.") var number: UInt64
+    @Option(help: "Account to credit: a key name, a sub-account such as alice/1, or an account ID.") var account: String
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if amount.value < 0 { throw ValidationError("--amount must not be below zero.") }
-      guard (1..<ordinalLimit).contains(number) else { throw ValidationError("--number counts from 1.") }
+      if amount.value < 0 { throw ValidationError("--amount is \(amount), but must not be negative.") }
+      guard (1..<ordinalLimit).contains(number) else {
+        throw ValidationError("--number is \(number), but must be from 1 to \(ordinalLimit - 1).")
+      }
     }
 
     func run() async throws {
@@ -121,9 +126,9 @@ struct AttestCommand: AsyncParsableCommand {
 
   struct Payment: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "A withdrawal was paid; or was not, and cannot be any more, with --refused.")
-    @Argument(help: "Its number.") var number: UInt64
-    @Flag(help: "It was not paid, and the time in which it could be is over.") var refused = false
+      abstract: "Attest that a withdrawal was paid or, with --refused, that it was not.")
+    @Argument(help: "Withdrawal number.") var number: UInt64
+    @Flag(help: "Attest that the withdrawal was not paid and its payout window has closed.") var refused = false
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {

@@ -7,7 +7,7 @@ import Primitives
 
 struct OrderCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "order", abstract: "Place, cancel, amend and list orders.",
+    commandName: "order", abstract: "Place, cancel, amend and list orders: limit, market, stop, iceberg.",
     subcommands: [Place.self, Cancel.self, Amend.self, List.self])
 
   enum SideArgument: String, WordArgument { case buy, sell }
@@ -16,57 +16,62 @@ struct OrderCommand: AsyncParsableCommand {
 
   struct Place: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Place an order, now or when a price is reached.",
+      abstract: "Place a limit, market, stop, take-profit or iceberg order.",
       discussion:
-        "Prices are USD per contract, quantities contracts, both decimal: --quantity 0.5 --price 1250.25. With"
-        + " --stop or --take-profit alone the order waits for the price, as a trigger; with both, one cancels the other."
+        """
+        Prices are in USD per contract and quantities in contracts: --quantity 0.5 --price 1250.25. With --stop \
+        or --take-profit, the order is held until the trigger price is reached; with both, the first to trigger \
+        cancels the other.
+        """
     )
 
     @Option(help: "buy or sell.") var side: SideArgument
-    @Option(help: "For instance BTC-27MAR26-100000-C or BTC-27MAR26.") var instrument: String
+    @Option(help: "Instrument, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instrument: String
     @Option(help: "Contracts, at most 3 decimals.") var quantity: QuantityArgument
-    @Option(help: "USD for one contract; of a combo it may be negative, written --price=-5.") var price: MoneyArgument?
-    @Option(help: "Of an option, in the place of a price that then follows it: a year, 0.65 is 65 %.")
+    @Option(help: "Limit price in USD per contract; a combo's may be negative: --price=-5") var price: MoneyArgument?
+    @Option(
+      help: "Price an option in annual implied volatility instead of USD: 0.65 is 65 %. The price is pegged to it.")
     var volatility: VolatilityArgument?
     @Option(help: "gtc, ioc, fok, auctionOnly, or gtt with --good-till.") var timeInForce = TimeInForceArgument.gtc
-    @Option(help: "When a gtt order ends: ISO 8601, or a span from now such as 15m.") var goodTill: String?
-    @Option(help: "The last block in which the order may trade, in the place of --time-in-force.")
+    @Option(help: "Expiry of a gtt order: an ISO 8601 time, or a duration from now such as 15m.") var goodTill: String?
+    @Option(help: "Last block height at which the order may trade; replaces --time-in-force.")
     var untilHeight: UInt64?
-    @Flag(help: "Rest in the book or be refused; never take.") var postOnly = false
-    @Flag(help: "The same, but where it would take it gets the best price at which it does not.")
+    @Flag(help: "Reject the order if it would take liquidity.") var postOnly = false
+    @Flag(help: "Like --post-only, but reprice a crossing order to the best price that does not cross.")
     var postOnlySlide = false
-    @Flag(help: "Only make the position smaller.") var reduceOnly = false
-    @Option(help: "When it meets an order of your own: cancelMaker, cancelTaker, cancelBoth or decrement.")
+    @Flag(help: "Only reduce the position.") var reduceOnly = false
+    @Option(help: "Self-trade prevention: cancelMaker, cancelTaker, cancelBoth or decrement.")
     var selfTrade = SelfTradeArgument.cancelMaker
-    @Option(help: "Your own number for the order; a second order with it is refused.") var clientId: UInt64?
-    @Option(help: "Your own number for orders that belong together, to cancel them by.") var label: UInt32?
+    @Option(help: "Client order ID; a second order with the same ID is rejected.") var clientId: UInt64?
+    @Option(help: "Number that groups orders, so that they can be cancelled together.") var label: UInt32?
     @OptionGroup(title: "Market orders") var market: MarketOptions
-    @OptionGroup(title: "Triggers and icebergs") var triggers: TriggerOptions
+    @OptionGroup(title: "Stop, take-profit and iceberg orders") var triggers: TriggerOptions
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
       if (timeInForce == .gtt) != (goodTill != nil) {
-        throw ValidationError("--good-till belongs to --time-in-force gtt, and the other way round.")
+        throw ValidationError("--good-till and --time-in-force gtt must be used together.")
       }
       if untilHeight != nil, timeInForce != .gtc {
-        throw ValidationError("--until-height is a time in force by itself: leave out --time-in-force.")
+        throw ValidationError("--until-height sets the time in force: omit --time-in-force \(timeInForce.rawValue).")
       }
-      if label == 0 { throw ValidationError("--label must be above zero.") }
-      if quantity.value <= 0 { throw ValidationError("--quantity must be above zero.") }
+      if label == 0 { throw ValidationError("--label is 0, but must be above zero.") }
+      if quantity.value <= 0 { throw ValidationError("--quantity is \(quantity), but must be above zero.") }
       if [price != nil, volatility != nil, market.market].count(where: { $0 }) != 1 {
-        throw ValidationError("Give one of --price, --volatility and --market.")
+        throw ValidationError("Give exactly one of --price, --volatility and --market.")
       }
       if market.market, force != .gtc || postOnly || postOnlySlide || triggers.isWaiting && !triggers.oto {
-        throw ValidationError("--market trades at once: leave out what makes an order rest or wait.")
+        throw ValidationError("--market trades immediately: omit the time in force, post-only and trigger options.")
       }
       if volatility != nil, triggers.isWaiting {
-        throw ValidationError("--volatility is for an order without triggers.")
+        throw ValidationError("--volatility cannot be used with --stop or --take-profit.")
       }
       if postOnly || postOnlySlide, timeInForce == .ioc || timeInForce == .fok {
-        throw ValidationError("--post-only is for an order that rests; \(timeInForce.rawValue) never does.")
+        throw ValidationError(
+          "--post-only needs an order that can rest in the book, which \(timeInForce.rawValue) cannot.")
       }
       if let price, price.value < 0, !instrument.contains("-COMBO-") {
-        throw ValidationError("--price must not be negative, but for a combo.")
+        throw ValidationError("--price is \(price), but only a combo's price may be negative.")
       }
       _ = try end()
     }
@@ -78,7 +83,7 @@ struct OrderCommand: AsyncParsableCommand {
       guard let goodTill else { return 0 }
       if let time = ISO8601.parse(goodTill) { return time }
       if let span = TimeSpan.parse(goodTill) { return Clock.wall.saturatingAdding(span) }
-      throw ValidationError("--good-till: \"\(goodTill)\" is neither ISO 8601 nor a span such as 15m.")
+      throw ValidationError("--good-till is \"\(goodTill)\", but must be an ISO 8601 time or a duration such as 15m.")
     }
 
     func run() async throws {
@@ -88,7 +93,7 @@ struct OrderCommand: AsyncParsableCommand {
       try await signing.send { terms in
         let instrument = try terms.instrument(instrument)
         guard volatility == nil || instrument.kind?.isOption == true else {
-          throw CommandFailure(.failed, "\(self.instrument) is no option", hint: "give --price, not --volatility")
+          throw CommandFailure(.failed, "\(self.instrument) is not an option", hint: "give --price, not --volatility")
         }
         let order = PlaceOrder(
           instrument: instrument, side: side, quantity: quantity.value, price: price,
@@ -102,7 +107,7 @@ struct OrderCommand: AsyncParsableCommand {
   }
 
   struct Cancel: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Cancel one order or many.")
+    static let configuration = CommandConfiguration(abstract: "Cancel one order or mass-cancel many.")
     @OptionGroup var selection: CancelSelection
     @OptionGroup var signing: SigningOptions
     func run() async throws { try await selection.send(signing) }
@@ -111,17 +116,20 @@ struct OrderCommand: AsyncParsableCommand {
   struct Amend: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       abstract: "Change an order's price, its remaining quantity, or both.",
-      discussion: "A smaller quantity at the same price keeps its place in the queue.")
-    @Argument(help: "The order's id.") var id: UInt64?
-    @Option(help: "The order by your own number instead.") var clientId: UInt64?
-    @Option(help: "Contracts that shall remain open; as many as do if left out.") var quantity: QuantityArgument?
-    @Option(help: "USD for one contract, of a combo also --price=-5; as it is if left out.") var price: MoneyArgument?
+      discussion: "Reducing the quantity at the same price keeps the order's queue priority.")
+    @Argument(help: "Order ID.") var id: UInt64?
+    @Option(help: "Select the order by its client order ID instead.") var clientId: UInt64?
+    @Option(help: "New remaining quantity in contracts. (default: unchanged)") var quantity: QuantityArgument?
+    @Option(help: "New price in USD per contract; a combo's may be negative: --price=-5 (default: unchanged)")
+    var price: MoneyArgument?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if (id == nil) == (clientId == nil) { throw ValidationError("Give the order's id or --client-id.") }
+      if (id == nil) == (clientId == nil) { throw ValidationError("Give either an order ID or --client-id.") }
       if quantity == nil, price == nil { throw ValidationError("Give --quantity, --price or both.") }
-      if let quantity, quantity.value <= 0 { throw ValidationError("--quantity must be above zero.") }
+      if let quantity, quantity.value <= 0 {
+        throw ValidationError("--quantity is \(quantity), but must be above zero.")
+      }
     }
 
     func run() async throws {
@@ -139,21 +147,22 @@ struct OrderCommand: AsyncParsableCommand {
         id.map { String($0) } == $0.text("id") || clientId != nil && clientId.map { String($0) } == $0.text("clientId")
       }
       guard let price = order.flatMap({ Decimal.parse($0.text("price"), scale: Decimal.moneyScale) }) else {
-        throw CommandFailure(.failed, "the account has no such open order", hint: "see `novation order list`")
+        throw CommandFailure(
+          .failed, "the account has no open order with ID \(id ?? clientId ?? 0)", hint: "see `novation order list`")
       }
       return price
     }
   }
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List the open orders of an account, and its triggers.")
-    @Argument(help: "Name of a key, or 64 hexadecimal digits.") var account: String?
-    @Option(help: "The account of this key instead; it is not opened.", completion: .file()) var key: String?
-    @Option(help: "Of this instrument only.") var instrument: String?
+    static let configuration = CommandConfiguration(abstract: "List an account's open orders and triggers.")
+    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String?
+    @Option(help: "Use this key's account instead; no password is needed.", completion: .file()) var key: String?
+    @Option(help: "Show only this instrument.") var instrument: String?
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
-      if (account == nil) == (key == nil) { throw ValidationError("Give an account or --key.") }
+      if (account == nil) == (key == nil) { throw ValidationError("Give either an account or --key.") }
     }
 
     func run() async throws {
@@ -171,16 +180,16 @@ struct OrderCommand: AsyncParsableCommand {
 
 /// Which orders a cancellation means.
 struct CancelSelection: ParsableArguments {
-  @Argument(help: "The order's id.") var id: UInt64?
-  @Option(help: "The order with your own number.") var clientId: UInt64?
-  @Option(help: "All with this label.") var label: UInt32?
-  @Option(help: "All in this instrument.") var instrument: String?
-  @Option(help: "All in instruments on this underlying, such as BTC.") var underlying: String?
-  @Option(help: "All of one expiry, named by its future, such as BTC-27MAR26.") var expiry: String?
-  @Option(help: "All on one side: buy or sell.") var side: OrderCommand.SideArgument?
-  @Flag(help: "All that a quote placed.") var quotes = false
-  @Flag(help: "All triggers that have not fired.") var triggers = false
-  @Flag(help: "All of the account.") var all = false
+  @Argument(help: "Order ID.") var id: UInt64?
+  @Option(help: "Cancel the order with this client order ID.") var clientId: UInt64?
+  @Option(help: "Cancel all orders with this label.") var label: UInt32?
+  @Option(help: "Cancel all orders in this instrument.") var instrument: String?
+  @Option(help: "Cancel all orders on this underlying, such as BTC.") var underlying: String?
+  @Option(help: "Cancel all orders of one expiry, named by its future, such as BTC-27MAR26.") var expiry: String?
+  @Option(help: "Cancel all orders on one side: buy or sell.") var side: OrderCommand.SideArgument?
+  @Flag(help: "Cancel all quotes.") var quotes = false
+  @Flag(help: "Cancel all stop and take-profit orders that have not triggered.") var triggers = false
+  @Flag(help: "Cancel all of the account's orders.") var all = false
 
   func validate() throws {
     let given = [
@@ -189,10 +198,12 @@ struct CancelSelection: ParsableArguments {
     ].count { $0 }
     if given != 1 {
       throw ValidationError(
-        "Give one of: an order id, --client-id, --label, --instrument, --underlying, --expiry, --side, --quotes, --triggers,"
-          + " --all.")
+        """
+        Give exactly one of: an order ID, --client-id, --label, --instrument, --underlying, --expiry, --side, \
+        --quotes, --triggers, --all.
+        """)
     }
-    if label == 0 { throw ValidationError("--label must be above zero.") }
+    if label == 0 { throw ValidationError("--label is 0, but must be above zero.") }
   }
 
   func send(_ signing: SigningOptions) async throws {

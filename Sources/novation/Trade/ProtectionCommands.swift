@@ -6,21 +6,25 @@ import Node
 
 struct LiquidationCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "liquidation", abstract: "Take over positions in liquidation.",
-    discussion: "See who is in liquidation, and for which reward, with: novation query liquidations",
+    commandName: "liquidation", abstract: "Bid in liquidation auctions or act as a backstop.",
+    discussion: "`novation query liquidations` lists the accounts in liquidation and the current rewards.",
     subcommands: [Bid.self, Backstop.self])
 
   struct Bid: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Take a share of an account's positions at their marks, for the reward of now.",
-      discussion: "At most as much is taken as cures the account. Your margin has to carry it.")
-    @Option(help: "Whose positions: name of a key, or 64 hexadecimal digits.") var account: String
-    @Option(help: "Of every position, in per cent.") var percent = 100
-    @Option(help: "USD; the bid is refused if the reward for your share is smaller.") var leastReward: MoneyArgument?
+      abstract: "Take over a share of an account's positions at mark prices, for the current reward.",
+      discussion: """
+        The bid fills only as far as needed to restore the account's margin. Your own margin must cover the \
+        positions.
+        """)
+    @Option(help: "Account in liquidation: a key name or account ID.") var account: String
+    @Option(help: "Percentage of each position to take over.") var percent = 100
+    @Option(help: "Reject the bid if the reward for your share is below this amount in USD.") var leastReward:
+      MoneyArgument?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if !(1...100).contains(percent) { throw ValidationError("--percent must be from 1 to 100.") }
+      if !(1...100).contains(percent) { throw ValidationError("--percent is \(percent), but must be from 1 to 100.") }
     }
 
     func run() async throws {
@@ -34,13 +38,13 @@ struct LiquidationCommand: AsyncParsableCommand {
   struct Backstop: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       abstract: "Offer to take over positions that the auction does not sell.",
-      discussion: "You get them at their marks with the highest reward, in proportion with other offers.")
-    @Option(help: "USD of maintenance margin you take at most from one account in one turn; 0 ends the offer.")
+      discussion: "Backstop providers receive the positions pro rata at mark prices, with the maximum reward.")
+    @Option(help: "Maximum maintenance margin, in USD, to take from one account in one round; 0 cancels the offer.")
     var limit: MoneyArgument
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if limit.value < 0 { throw ValidationError("--limit must not be negative.") }
+      if limit.value < 0 { throw ValidationError("--limit is \(limit), but must not be negative.") }
     }
 
     func run() async throws {
@@ -51,19 +55,21 @@ struct LiquidationCommand: AsyncParsableCommand {
 
 struct FundCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "fund", abstract: "Take part in the mutual default fund.",
+    commandName: "fund", abstract: "Contribute to or withdraw from the mutual default fund.",
     subcommands: [Contribute.self, Withdraw.self])
 
   struct Contribute: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       abstract: "Pay into the default fund.",
-      discussion: "The share pays for defaults after the house's capital and the insurance fund; members may be"
-        + " assessed once more for the same amount in a default.")
+      discussion: """
+        Contributions cover default losses after the house capital and the insurance fund. In a default, members \
+        may be assessed once more for the same amount.
+        """)
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if amount.value <= 0 { throw ValidationError("--amount must be above zero.") }
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
     }
 
     func run() async throws { try await signing.send { _ in [.fund(amount: amount.value)] } }
@@ -71,12 +77,12 @@ struct FundCommand: AsyncParsableCommand {
 
   struct Withdraw: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Take a share out, after its notice and while no loss under way may reach it.")
+      abstract: "Withdraw a contribution after its notice period, unless a pending loss could reach it.")
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if amount.value <= 0 { throw ValidationError("--amount must be above zero.") }
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
     }
 
     func run() async throws { try await signing.send { _ in [.fund(amount: 0 - amount.value)] } }

@@ -10,23 +10,28 @@ import Wire
 
 struct RFQCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "rfq", abstract: "Request for quotes: trade at prices that makers gave to one taker alone.",
-    discussion: "A maker signs a firm quote for a taker and sends it by whatever way both use. Nobody else sees it, and"
-      + " nobody can take it back. The taker uses the quotes of several makers in one trade: all of them or none.",
+    commandName: "rfq", abstract: "Request for quote (RFQ): trade blocks on private firm quotes.",
+    discussion: """
+      A maker signs a firm quote for one taker and sends it over any channel. The quote is private and cannot be \
+      revoked. The taker can execute quotes from several makers in one atomic trade.
+      """,
     subcommands: [Quote.self, Show.self, Take.self])
 
   struct Quote: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       abstract: "Sign a firm quote and print it.",
-      discussion: "One instrument: --leg BTC-27MAR26-100000-C. Several: two to eight --leg NAME:RATIO, as for a combo."
-        + " The document goes to the taker; the node is only asked for the network's terms.")
-    @Option(help: "For whom: name of a key, or an account of 64 hexadecimal digits.") var taker: String
+      discussion: """
+        For one instrument, give --leg BTC-27MAR26-100000-C. For a spread, give 2 to 8 --leg NAME:RATIO options, \
+        as for a combo. Send the output to the taker; the command only reads the network's parameters from the \
+        node.
+        """)
+    @Option(help: "Taker: a key name or account ID.") var taker: String
     @Option(help: "An instrument, or NAME:RATIO for each of several legs.") var leg: [String]
-    @Option(help: "What you do: buy or sell.") var side: OrderCommand.SideArgument
-    @Option(help: "Contracts at most.") var quantity: QuantityArgument
-    @Option(help: "USD for one contract, net over all legs; a negative one is written --price=-5.")
+    @Option(help: "Your side: buy or sell.") var side: OrderCommand.SideArgument
+    @Option(help: "Maximum quantity in contracts.") var quantity: QuantityArgument
+    @Option(help: "Net price of all legs in USD per contract; write a negative price as --price=-5.")
     var price: MoneyArgument
-    @Option(help: "How long it binds you, at most 3m.") var valid = "30s"
+    @Option(help: "How long the quote is firm, at most 3m.") var valid = "30s"
     @OptionGroup var key: KeyOption
     @OptionGroup var principal: PrincipalOption
     @OptionGroup var socket: SocketOption
@@ -34,11 +39,11 @@ struct RFQCommand: AsyncParsableCommand {
 
     func validate() throws {
       guard let span = TimeSpan.parse(valid), (Duration64.second...Limits.nonceLifetime).contains(span) else {
-        throw ValidationError("--valid: expected a span from 1s to 3m.")
+        throw ValidationError("--valid is \"\(valid)\", but must be a duration from 1s to 3m.")
       }
-      if quantity.value <= 0 { throw ValidationError("--quantity must be above zero.") }
+      if quantity.value <= 0 { throw ValidationError("--quantity is \(quantity), but must be above zero.") }
       if !(1...Limits.maxComboLegs).contains(leg.count) {
-        throw ValidationError("Give 1 to \(Limits.maxComboLegs) --leg.")
+        throw ValidationError("A quote needs 1 to \(Limits.maxComboLegs) --leg options, not \(leg.count).")
       }
       for text in leg where leg.count > 1 { _ = try ComboCommand.Create.split(text) }
     }
@@ -68,8 +73,8 @@ struct RFQCommand: AsyncParsableCommand {
   }
 
   struct Show: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Check firm quotes and show them, the best one first.")
-    @Argument(help: "Documents of firm quotes; - for standard input.", completion: .file()) var file: [String]
+    static let configuration = CommandConfiguration(abstract: "Verify firm quotes and list them, best price first.")
+    @Argument(help: "Firm quote files, or - for standard input.", completion: .file()) var file: [String]
     @OptionGroup var socket: SocketOption
     @OptionGroup var timeout: TimeoutOption
     @OptionGroup var json: JSONFlag
@@ -79,7 +84,7 @@ struct RFQCommand: AsyncParsableCommand {
       let documents = try RFQCommand.read(file, terms).map { FirmQuoteDocument($0, underlyings: terms.underlyings) }
       if json.json { return Terminal.output.line(JSONText.render(["quotes": documents])) }
       var table = TextTable([
-        .init("MAKER"), .init("DOES"), .init("QUANTITY", .decimal), .init("PRICE", .decimal), .init("LEGS"),
+        .init("MAKER"), .init("SIDE"), .init("QUANTITY", .decimal), .init("PRICE", .decimal), .init("LEGS"),
         .init("EXPIRES"),
       ])
       for quote in documents {
@@ -96,10 +101,10 @@ struct RFQCommand: AsyncParsableCommand {
 
   struct Take: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Trade on firm quotes: on all that are needed, or not at all.",
+      abstract: "Execute firm quotes in one atomic trade.",
       discussion: "The best prices are used first, until the quantity is reached.")
-    @Argument(help: "Documents of firm quotes; - for standard input.", completion: .file()) var file: [String]
-    @Option(help: "Contracts; all that is quoted if left out.") var quantity: QuantityArgument?
+    @Argument(help: "Firm quote files, or - for standard input.", completion: .file()) var file: [String]
+    @Option(help: "Quantity in contracts. (default: the total quoted)") var quantity: QuantityArgument?
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
@@ -113,7 +118,12 @@ struct RFQCommand: AsyncParsableCommand {
           missing -= lots
         }
         guard missing == 0 else {
-          throw CommandFailure(.failed, "the quotes are for less than that", hint: "novation rfq show FILE...")
+          throw CommandFailure(
+            .failed,
+            """
+            --quantity exceeds the total quoted by \
+            \(HumanText.decimal(Decimal.format(missing, scale: Decimal.quantityScale))) contracts
+            """, hint: "lower it or add quotes; `novation rfq show FILE...` lists their sizes")
         }
         return [.negotiate(uses)]
       }
@@ -123,7 +133,7 @@ struct RFQCommand: AsyncParsableCommand {
   /// Best for the taker first; all for the same legs and side.
   fileprivate static func read(_ files: [String], _ terms: NetworkTerms) throws -> [FirmQuote] {
     guard files.count <= Limits.maxFirmQuotes else {
-      throw CommandFailure(.failed, "at most \(Limits.maxFirmQuotes) quotes make one trade")
+      throw CommandFailure(.failed, "a trade can use at most \(Limits.maxFirmQuotes) quotes, not \(files.count)")
     }
     let quotes = try files.map { file in
       let name = file == "-" ? "standard input" : file
@@ -134,7 +144,8 @@ struct RFQCommand: AsyncParsableCommand {
       return try FirmQuoteDocument.quote(in: TextEncoding.utf8(bytes), from: name, terms: terms)
     }
     guard let first = quotes.first, quotes.allSatisfy({ $0.legs == first.legs && $0.side == first.side }) else {
-      throw CommandFailure(.failed, "the quotes are not for the same legs and side")
+      throw CommandFailure(
+        .failed, "the quotes must all have the same legs and side; compare them with `novation rfq show`")
     }
     return quotes.sorted { first.side == .sell ? $0.price < $1.price : $0.price > $1.price }
   }

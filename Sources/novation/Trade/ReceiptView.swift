@@ -12,7 +12,7 @@ enum ReceiptView {
     if let reason = receipt["error"]?["message"]?.string { facts.add("reason", printable(reason)) }
     facts.add("transaction", receipt["transaction"]?.string)
     if let height = receipt["height"]?.integer {
-      facts.add("height", "\(height), place \(receipt["index"]?.integer ?? 0)")
+      facts.add("height", "\(height), index \(receipt["index"]?.integer ?? 0)")
     }
     facts.add("state root", receipt["stateRoot"]?.string)
     if let proof = receipt["proof"], proof != .null {
@@ -31,7 +31,7 @@ enum ReceiptView {
   /// What of a best-effort transaction was not done. Orders say so themselves.
   private static func refused(_ receipt: JSONValue, _ style: Style) -> String {
     guard let actions = receipt["refused"]?.array, !actions.isEmpty else { return "" }
-    var table = TextTable([.init("NOT DONE"), .init("REASON")])
+    var table = TextTable([.init("REJECTED"), .init("REASON")])
     for action in actions {
       table.add([
         TextTable.Cell("action \(action["action"]?.integer ?? 0)"),
@@ -56,7 +56,7 @@ enum ReceiptView {
     ]
     var fields = ["id", "instrument", "filled", "remaining", "state"]
     if orders.contains(where: { !$0.text("price").isEmpty }) {
-      columns.append(.init("RESTS AT", .decimal))
+      columns.append(.init("RESTING PRICE", .decimal))
       fields.append("price")
     }
     if orders.contains(where: { !$0.text("error").isEmpty }) {
@@ -101,7 +101,7 @@ extension ReceiptView {
     guard let first = orders.first, orders.allSatisfy(isRefused),
       let code = RejectionCode.allCases.first(where: { $0.name == first.text("error") })
     else { return nil }
-    return CommandFailure(.failed, "order in \(printable(first.text("instrument"))) refused: \(code.message)")
+    return CommandFailure(.failed, "order in \(printable(first.text("instrument"))) rejected: \(code.message)")
   }
 
   /// An immediate order that found nobody to trade with was taken, and has ended as it should.

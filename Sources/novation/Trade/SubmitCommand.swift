@@ -12,10 +12,12 @@ struct SubmitCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "submit", abstract: "Submit a transaction from a file.",
     discussion: """
-      The file holds the canonical bytes of a signed transaction (raw or hexadecimal), or, with --key, actions to sign:
-        {"mode": "allOrNothing", "actions": [{"type": "place", "instrument": "BTC-27MAR26-100000-C", "side": "buy",
+      The file contains either a signed transaction in its canonical encoding (raw or hexadecimal) or, with \
+      --key, JSON actions to sign:
+        {"mode": "allOrNothing", "actions": [{"type": "place", "instrument": "BTC-27MAR26-100000-C", "side": \
+      "buy",
          "quantity": "0.5", "price": "1250.25", "postOnly": true}, {"type": "cancel", "order": "17"}]}
-      A type is \(ActionDocument.types).
+      An action's type is \(ActionDocument.types).
       """)
 
   @Argument(help: "File, or - for standard input.", completion: .file()) var file: String
@@ -44,7 +46,9 @@ struct SubmitCommand: AsyncParsableCommand {
   private static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0d).contains(byte) }
 
   private func signAndSubmit(_ bytes: [UInt8], _ name: String) async throws {
-    guard let key else { throw CommandFailure(.usage, "\(name) holds JSON actions, which need --key to sign them") }
+    guard let key else {
+      throw CommandFailure(.usage, "\(name) contains unsigned JSON actions: give --key to sign them")
+    }
     guard let document = JSONText.parse(JSONValue.self, bytes) else {
       throw CommandFailure(.failed, "\(name) is not valid JSON")
     }
@@ -73,7 +77,7 @@ struct SubmitCommand: AsyncParsableCommand {
     do {
       _ = try WireReader.decode(Transaction.self, from: bytes)
     } catch {
-      throw CommandFailure(.failed, "\(name) holds no signed transaction: \(error)")
+      throw CommandFailure(.failed, "\(name) is not a signed transaction: \(error)")
     }
     return SignedTransaction(bytes: bytes)
   }

@@ -8,33 +8,33 @@ import Primitives
 struct TriggerOptions: ParsableArguments {
   enum SourceArgument: String, ExpressibleByArgument, CaseIterable { case mark, index }
 
-  @Option(help: "Place the order when the price has gone this far against a position that it closes: USD.")
+  @Option(help: "Stop price in USD: place the order when the price moves this far against the position it closes.")
   var stop: MoneyArgument?
-  @Option(help: "Place the order when the price has gone this far in favour of such a position: USD.")
+  @Option(help: "Take-profit price in USD: place the order when the price moves this far in the position's favour.")
   var takeProfit: MoneyArgument?
-  @Option(help: "The price that --stop and --take-profit watch: mark of the instrument, or index of the underlying.")
+  @Option(help: "Reference price for --stop and --take-profit: the instrument's mark or the underlying's index.")
   var trigger = SourceArgument.mark
   @Flag(
     help:
-      "Place the order now, with --stop or --take-profit for the same contracts: what one trades the other does not.")
+      "One-cancels-other: place the order now, with a --stop or --take-profit that shares its quantity.")
   var oco = false
-  @Flag(help: "Place the order now; --stop and --take-profit close what it has filled, and only that.")
+  @Flag(help: "One-triggers-other (bracket): place the order now; --stop and --take-profit close what it fills.")
   var oto = false
   @Option(
-    help: "With --oco and --oto: USD for one contract of the orders that --stop and --take-profit place, which are ioc."
+    help: "With --oco or --oto: limit price, in USD per contract, of the triggered ioc orders."
   )
   var triggerPrice: MoneyArgument?
-  @Option(help: "Show only this many contracts of the order at a time.") var iceberg: QuantityArgument?
+  @Option(help: "Iceberg order: display only this many contracts at a time.") var iceberg: QuantityArgument?
 
   var isWaiting: Bool { stop != nil || takeProfit != nil }
 
   func validate() throws {
     let triggers = [stop, takeProfit].compactMap { $0 }.count
-    if oco, oto { throw ValidationError("Give --oco or --oto.") }
-    if oco, triggers != 1 { throw ValidationError("--oco needs --stop or --take-profit, and not both.") }
+    if oco, oto { throw ValidationError("--oco and --oto cannot be used together.") }
+    if oco, triggers != 1 { throw ValidationError("--oco needs exactly one of --stop and --take-profit.") }
     if oto, triggers == 0 { throw ValidationError("--oto needs --stop or --take-profit.") }
     if (oco || oto) != (triggerPrice != nil) {
-      throw ValidationError("--trigger-price belongs to --oco and --oto, and they to it.")
+      throw ValidationError("--trigger-price is required with --oco or --oto, and is not allowed without them.")
     }
   }
 
