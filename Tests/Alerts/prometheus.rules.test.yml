@@ -15,8 +15,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: novation, instance: a }
             exp_annotations:
-              summary: "a does not answer"
-              description: "The network goes on while a quorum is up; a second loss in four stops it."
+              summary: "a is not responding"
+              description: "The network runs while a quorum is up. With four validators, a second failure stalls it."
 
   - name: the chain stalls after five minutes
     interval: 1m
@@ -29,8 +29,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: novation, instance: a }
             exp_annotations:
-              summary: "a saw no block become final for two minutes"
-              description: "No quorum is in reach from there. Look at its peers in `novation status`."
+              summary: "a has seen no block finalised for two minutes"
+              description: "The node cannot reach a quorum. Check its peers with `novation status`."
 
   - name: an observer follows the chain and finalizes nothing itself
     interval: 1m
@@ -76,7 +76,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "a lacks 1 of its peers"
+              summary: "a is disconnected from 1 of its peers"
       - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
 
   - name: four validators, two down
@@ -94,7 +94,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: novation, instance: a }
             exp_annotations:
-              summary: "a has 1 peers: fewer than a quorum needs"
+              summary: "a has 1 peers, too few for a quorum"
 
   - name: one validator
     interval: 1m
@@ -120,7 +120,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: novation, instance: a }
             exp_annotations:
-              summary: "a has 1 peers: fewer than a quorum needs"
+              summary: "a has 1 peers, too few for a quorum"
 
   - name: six validators, two down
     interval: 1m
@@ -169,7 +169,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: novation, instance: a }
             exp_annotations:
-              summary: "a has 3 peers: fewer than a quorum needs"
+              summary: "a has 3 peers, too few for a quorum"
 
   - name: an observer follows one validator of four
     interval: 1m
@@ -198,7 +198,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
-              summary: "p99 of finality at a is 4 s"
+              summary: "p99 finality latency at a is 4 s"
 
   - name: a node catches up on old blocks
     interval: 1m
@@ -222,7 +222,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "A fifth of the views are skipped: a leader is down or slow"
+              summary: "More than 20 % of views are skipped: a leader is down or slow"
 
   - name: votes are withheld briefly, then for long
     interval: 1m
@@ -236,7 +236,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "a does not vote since its journal was lost"
+              summary: "a is not voting because its journal was lost"
 
   - name: a share is repaired, then stays missing
     interval: 1m
@@ -265,7 +265,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: novation, instance: a }
             exp_annotations:
-              summary: "a knows of no spare holder of a share of the group key"
+              summary: "a sees no spare holder of a group key share"
               description: "One more lost disk can lose the key. See the SHARE column of `novation validator status`."
 
   - name: a node catches up briefly, then for long
@@ -294,7 +294,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: novation, instance: a }
             exp_annotations:
-              summary: "The newest certificate at a is 120 s old: proofs and withdrawals wait"
+              summary: "The newest certificate at a is 120 s old: proofs and withdrawals are delayed"
 
   - name: a node that catches up has no certificate yet
     interval: 1m
@@ -315,7 +315,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "a is too old for an upgrade that is decided, and will stop in front of it"
+              summary: "a is too old for a scheduled upgrade and will halt before it activates"
 
   - name: a peer breaks a rule once
     interval: 1m
@@ -328,7 +328,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "a saw a peer break a rule; its log names the validator"
+              summary: "a detected a protocol violation by a peer; its log names the validator"
       - { eval_time: 20m, alertname: NovationPeerBreaksRules, exp_alerts: [] }
 
   - name: a lane forks
@@ -342,7 +342,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "A validator signed two batches of one number; a holds the proof"
+              summary: "A validator signed two batches with the same sequence number; a holds the proof"
 
   - name: a ledger grows
     interval: 1m
@@ -412,8 +412,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "a drops log lines"
-              description: "Whatever reads its standard error has stalled or gone, or the log's disk is full."
+              summary: "a is dropping log lines"
+              description: "The reader of its standard error has stalled or exited, or the log's disk is full."
       - { eval_time: 20m, alertname: NovationLogLinesDropped, exp_alerts: [] }
 
   - name: the disk slows down after fifteen minutes
@@ -451,7 +451,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, underlying: BTC }
             exp_annotations:
-              summary: "The index of BTC is 120 s old: its books halt"
+              summary: "The index price of BTC is 120 s old: trading is suspended"
 
   - name: a member withdraws from the default fund
     interval: 1m
@@ -476,7 +476,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "A default went beyond its margin and the insurance fund"
+              summary: "A default loss exceeded the account's margin and the insurance fund"
 
   - name: gains are cut
     interval: 1m
@@ -489,4 +489,4 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
-              summary: "A default went beyond its margin and the insurance fund"
+              summary: "A default loss exceeded the account's margin and the insurance fund"
