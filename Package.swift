@@ -124,7 +124,8 @@ let tested: [Target] = [
 ]
 
 let mutants: Target = .testTarget(
-  name: "MutantTests", dependencies: ["Primitives", "Reference", "Simulator"], swiftSettings: strict)
+  name: "MutantTests", dependencies: ["Clearing", "Ledger", "Primitives", "Reference", "Simulator", "Wire"],
+  swiftSettings: strict)
 
 let fuzzer: Target = .executableTarget(
   name: "Fuzz", dependencies: fuzzingTexts ? ["FuzzTargets", "TextFuzzTargets"] : ["FuzzTargets"], path: "Tests/Fuzz",

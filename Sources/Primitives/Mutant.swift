@@ -24,6 +24,8 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case marginUnchecked, marginCallTooEarly, settlementUnrounded, medianTooHigh, lastComeFirstServed
   case withdrawalNotSetAside
   case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount
+  case bandNarrowerThanTick, auctionOrdersUncounted, auctionPricedOnceMore, firmQuoteReserveUnchecked
+  case decrementIgnoresShare
   // Protocol versions.
   case prematureActionAccepted, headerVersionUnchecked
   // Liveness and block time.

@@ -59,6 +59,8 @@ enum Arena: Sendable {
   case lostShares
   case liveness(LivenessScenario)
   case market
+  /// A fixed script for the engine alone; the seed is not used.
+  case scripted(ClearingScenario)
 
   var unhelped: Arena {
     switch self {
@@ -67,7 +69,7 @@ enum Arena: Sendable {
     case .upgrade: .upgrade(.none)
     case .liveness: self
     case .stateSync: .stateSync(.none)
-    case .resharing, .rekey, .lostShares, .market: self
+    case .resharing, .rekey, .lostShares, .market, .scripted: self
     }
   }
 
@@ -90,6 +92,7 @@ enum Arena: Sendable {
     case .rekey: return violation(.rekey(seed: seed, duration: Duration64.minute), .none)
     case .lostShares: return violation(.lostShares(seed: seed), .none)
     case .liveness(let scenario): return scenario.run(seed: seed).violations.first?.description
+    case .scripted(let scenario): return scenario.violation()
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
@@ -104,6 +107,11 @@ extension Mutant {
       .marginCallTooEarly, .settlementUnrounded, .medianTooHigh, .lastComeFirstServed, .withdrawalNotSetAside,
       .settlementMeanIgnored, .auctionHeldForFree, .outflowCountedPerAccount:
       .market
+    case .bandNarrowerThanTick: .scripted(.narrowBand)
+    case .auctionOrdersUncounted: .scripted(.largeAuction)
+    case .auctionPricedOnceMore: .scripted(.repricedAuction)
+    case .firmQuoteReserveUnchecked: .scripted(.firmQuoteOnDegradedSurface)
+    case .decrementIgnoresShare: .scripted(.proRataSelfTrade)
     case .voteUnverified, .certificateUnverified, .headerUnverified, .executedRootUnchecked, .timestampUnchecked:
       .network(.adversary(.fieldMutator))
     case .viewsBetweenUnchecked: .network(.adversary(.rewindingLeader))

@@ -62,7 +62,7 @@ extension ClearingHouse {
       guard let record = tables.auctions[id], record.until <= totals.timestamp,
         let number = live.instrumentNumbers[id], isFresh(id)
       else { continue }
-      guard work > 0 else { return }
+      guard work > 0 || Mutant.has(.auctionOrdersUncounted) else { return }
       work -= 1 + live.instruments[Int(number)].bids.orders + live.instruments[Int(number)].asks.orders
       endAuction(number)
       beginCooldown(id, after: record.reason)
@@ -99,7 +99,7 @@ extension ClearingHouse {
   /// Trades at the auction's price. Where orders fell out on the way the rest may still cross: then there is another
   /// price for them.
   private mutating func uncross(_ number: Int32) {
-    for _ in 0..<Limits.maxAuctionPasses {
+    for _ in 0..<Limits.maxAuctionPasses + (Mutant.has(.auctionPricedOnceMore) ? 1 : 0) {
       dropUnable(number)
       let instrument = live.instruments[Int(number)]
       let tick = tables.instruments.read(slot: instrument.slot) { max(1, $0.tick) }

@@ -29,7 +29,8 @@ extension ClearingHouse {
       // Vega is for a hundredth.
       let width = Int128(live.instruments[Int(number)].vega * Limits.pricePerLot) * Int128(ofVolatility) / 10_000
       let tick = tables.instruments.read(slot: live.instruments[Int(number)].slot) { $0.tick }
-      return (mark, max(tick, Int64(clamping: min(width, Int128(Limits.maxPrice)))))
+      let least: Price = Mutant.has(.bandNarrowerThanTick) ? 0 : tick
+      return (mark, max(least, Int64(clamping: min(width, Int128(Limits.maxPrice)))))
     }
     // No limit; the mark of a combo can be farther from its price than the highest price.
     guard ofMark > 0 || ofIndex > 0 else { return (mark, .max / 2) }

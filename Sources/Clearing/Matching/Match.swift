@@ -131,7 +131,8 @@ extension ClearingHouse {
   /// One maker order: fills as much as goes, or cancels it if it may not trade any more.
   mutating func meet(_ taker: inout Taker, _ maker: BookOrder, _ record: OrderRecord) {
     if isSameOwner(maker.account, taker.account) {
-      return preventSelfTrade(&taker, maker.id, record, most: genesis.trading.hasShares ? maker.shown : .max)
+      let isProRata: Bool = genesis.trading.hasShares && !Mutant.has(.decrementIgnoresShare)
+      return preventSelfTrade(&taker, maker.id, record, most: isProRata ? maker.shown : .max)
     }
     let most = min(taker.remaining, maker.shown)
     let lots = tradable(maker, record, taker.instrument, lots: most, price: record.price)

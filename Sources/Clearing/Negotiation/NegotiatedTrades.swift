@@ -47,7 +47,7 @@ extension ClearingHouse {
   /// Y4.
   private mutating func hasReserve(_ party: Int32, _ package: Package) -> Bool {
     guard let leg = package.legs.first(where: { live.instruments[Int($0.number)].isDegraded }) else { return true }
-    return hasReserve(requirement(party), Int(leg.number), party)
+    return hasReserve(requirement(party), Int(leg.number), party) || Mutant.has(.firmQuoteReserveUnchecked)
   }
 
   /// R1: what is traded must be open, on prices that are fresh.

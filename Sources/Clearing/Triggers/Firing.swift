@@ -75,14 +75,13 @@ extension ClearingHouse {
   /// It may have gone, or its instrument be closed, by what fired before it.
   private mutating func fire(_ id: OrderID, _ price: Price) {
     guard let record = tables.triggers[OrderKey(id)], canFire(record), let account = accountNumber(record.account),
-      let number = live.instrumentNumbers[record.order.instrument],
-      let lot = tables.instruments[record.order.instrument]?.lot
+      let number = live.instrumentNumbers[record.order.instrument]
     else { return }
     removeTrigger(id, record)
     emit(.triggerFired(id, account: record.account, instrument: record.order.instrument, price: price))
     dropLinked(record)
     do throws(Rejection) {
-      try placeFired(id, record, account, number, lot: lot)
+      try placeFired(id, record, account, number)
     } catch {
       emit(.triggerRejected(id, account: record.account, instrument: record.order.instrument, error.code))
       releaseClientID(of: id, record)
@@ -97,14 +96,15 @@ extension ClearingHouse {
 
   /// T5: judged as any order. A reduce-only one is made as small as what is left to reduce (INV-10).
   private mutating func placeFired(
-    _ id: OrderID, _ record: TriggerRecord, _ account: Int32, _ number: Int32, lot: Quantity
+    _ id: OrderID, _ record: TriggerRecord, _ account: Int32, _ number: Int32
   ) throws(Rejection) {
     var order = record.order
     if order.reduceOnly {
       order.quantity = min(order.quantity, closable(order.side, account, number))
       guard order.quantity > 0 else { throw Rejection(.notReducing) }
     }
-    order.quantity -= order.quantity % max(1, lot)
+    // No rounding is needed: triggers, positions and resting orders are all in whole lots.
+    invariant(order.quantity.isMultiple(of: lot(number)), "a fired order is not in whole lots")
     if order.display >= order.quantity { order.display = 0 }
     guard order.timeInForce != .fok || mayTakeBack(account) else { throw Rejection(.limitReached) }
     let point = order.timeInForce == .fok ? savepoint() : nil
