@@ -30,7 +30,7 @@ extension Checker {
     if let block = certificate.block {
       if !fact.notarized.contains(block) { fact.notarized.append(block) }
       if certificate.kind != .notarization {
-        if let other = fact.final, other != block { simulation.violate("one final block a view", who) }
+        if let other = fact.final, other != block { simulation.violate("one final block per view", who) }
         fact.final = block
         if certificate.kind != .state { fact.isFinalByItself = true }
       }
@@ -89,10 +89,11 @@ extension Checker {
     guard let committee = committees[epoch], evidence.verify(committee: committee, scheme: scheme),
       let culprit = identity(of: evidence.culprit, in: epoch).map({ simulation.hosts[simulation.hostsOf[Int($0)][0]] })
     else {
-      return simulation.violate("evidence is true", "node \(host.number), view \(evidence.view)")
+      return simulation.violate("evidence is valid", "node \(host.number), view \(evidence.view)")
     }
     if culprit.isHonest, evidence.view > culprit.forgotten {
-      simulation.violate("no evidence against the honest", "validator \(evidence.culprit) in view \(evidence.view)")
+      simulation.violate(
+        "no evidence against honest validators", "validator \(evidence.culprit) in view \(evidence.view)")
     }
   }
 
@@ -121,10 +122,10 @@ extension Checker {
       if first.block == nil { nullify += 1 }
     }
     if vote.block == nil, nullify < sizes.f + sizes.p + 1 {
-      simulation.violate("C9: f+p+1 before a fallback to nullify", who)
+      simulation.violate("CONS-9: f+p+1 before a fallback to nullify", who)
     }
     if vote.block != nil, voters < committee.keys.count - sizes.f {
-      simulation.violate("C9: n-f before a fallback to the block", who)
+      simulation.violate("CONS-9: n-f before a fallback to the block", who)
     }
   }
 }

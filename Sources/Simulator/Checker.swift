@@ -125,7 +125,7 @@ struct Checker {
   mutating func learns(_ committee: Committee, from host: SimulatedHost, _ simulation: Simulation) {
     if let known = committees[committee.epoch] {
       if known.keys != committee.keys {
-        simulation.violate("one committee a number", "node \(host.number), committee \(committee.epoch)")
+        simulation.violate("one committee per epoch", "node \(host.number), committee \(committee.epoch)")
       }
       return
     }
@@ -207,19 +207,21 @@ struct Checker {
     var who: String { "validator \(host.identity) in view \(vote.view)" }
     switch vote.kind {
     case .first:
-      if let first = known.first, first.block != vote.block { simulation.violate("C10: one first vote a view", who) }
+      if let first = known.first, first.block != vote.block {
+        simulation.violate("CONS-10: one first vote per view", who)
+      }
       known.first = vote
     case .fallback:
       checkThreshold(of: vote, who, simulation)
-      if known.first == nil { simulation.violate("C9: fallback only after the first vote", who) }
-      if known.first?.block == vote.block { simulation.violate("C9: a fallback differs from the first vote", who) }
+      if known.first == nil { simulation.violate("CONS-9: fallback only after the first vote", who) }
+      if known.first?.block == vote.block { simulation.violate("CONS-9: a fallback differs from the first vote", who) }
       if let finalize = known.finalize, !known.holds(vote) {
-        simulation.violate("C10: no fallback after Finalize", "\(who) of \(finalize.stateRoot)")
+        simulation.violate("CONS-10: no fallback after Finalize", "\(who) of \(finalize.stateRoot)")
       }
       if !known.holds(vote) { known.fallbacks.append(vote) }
     case .finalize:
       if known.first?.block != vote.block || !known.fallbacks.isEmpty {
-        simulation.violate("C5: Finalize only after a first notarize and nothing else", who)
+        simulation.violate("CONS-5: Finalize only after a first notarize and nothing else", who)
       }
       if let other = known.finalize, other.stateRoot != vote.stateRoot {
         simulation.violate("one root in Finalize", who)
@@ -263,7 +265,7 @@ struct Checker {
     let hash = proposal.header.hash(chain: chain)
     let slot = Slot(voter: host.identity, epoch: proposal.header.epoch, number: view)
     if let known = proposals[slot], known != hash {
-      simulation.violate("C2: one proposal a view", "leader \(host.identity) in view \(view)")
+      simulation.violate("CONS-2: one proposal per view", "leader \(host.identity) in view \(view)")
     }
     proposals[slot] = hash
   }
@@ -307,16 +309,16 @@ struct Checker {
     let parent = entry(at: height - 1)
     if block.header.parentHash != parent?.hash ?? chain { simulation.violate("ancestry", who) }
     if let parent, block.header.timestamp <= parent.timestamp || block.header.view <= parent.view {
-      simulation.violate("C14: time and views grow along the chain", who)
+      simulation.violate("CONS-14: time and views grow along the chain", who)
     }
     let stated = block.header.executedHeight
     if let executed = entry(at: stated), executed.root != block.header.executedRoot {
-      simulation.violate("C15: headers state true roots", "\(who): \(block.header.executedRoot) at \(stated)")
+      simulation.violate("CONS-15: headers state true roots", "\(who): \(block.header.executedRoot) at \(stated)")
     }
     let outcomes = block.executed.result.outcomes
     for outcome in outcomes where outcome.status == .executed {
       if !executed.insert(outcome.hash).inserted { simulation.violate("D8: executed at most once", who) }
-      if unrefused[outcome.hash] == 0 { simulation.violate("what is refused is not executed", who) }
+      if unrefused[outcome.hash] == 0 { simulation.violate("rejected transactions are not executed", who) }
     }
     finals.append(
       FinalEntry(
@@ -324,7 +326,7 @@ struct Checker {
         timestamp: block.header.timestamp,
         transactions: outcomes.map(\.hash), statuses: outcomes.map(\.status)))
     if let parent, block.header.epoch < parent.epoch || block.header.epoch > parent.epoch + 1 {
-      simulation.violate("E1: committees order one after the other", who)
+      simulation.violate("RECONF-1: committees order blocks in sequence", who)
     }
     checkFacts(of: block.header.epoch, after: parent?.view ?? 0, upTo: block.header.view, who, simulation)
     if let root = proven[height], root != block.executed.stateRoot {
@@ -353,7 +355,7 @@ struct Checker {
 
   /// That a quorum of distinct keys has signed the certificate's statement.
   func fault(in certificate: Certificate) -> String? {
-    guard let committee = committees[certificate.epoch] else { return "a committee that nobody is" }
+    guard let committee = committees[certificate.epoch] else { return "an unknown committee" }
     let sizes = Sizes(n: committee.keys.count)
     let needed = certificate.kind == .fastFinal ? sizes.fastQuorum : sizes.quorum
     var last = -1
@@ -375,7 +377,7 @@ struct Checker {
         said = (entry.kind, entry.stateRoot)
       }
       guard scheme.verify(entry.signature, statement, by: committee.keys[Int(entry.voter)]) else {
-        return "a signature"
+        return "an invalid signature"
       }
     }
     return certificate.entries.count >= needed ? nil : "\(certificate.entries.count) voters of \(needed)"
@@ -395,7 +397,7 @@ struct Checker {
 
   mutating func sees(proof certificate: Certificate, of height: Height, _ who: Witness, _ simulation: Simulation) {
     if let root = proven[height] {
-      if root != certificate.stateRoot { simulation.violate("one certified root a height", who) }
+      if root != certificate.stateRoot { simulation.violate("one certified root per height", who) }
       return
     }
     if let fault = fault(in: certificate) { simulation.violate("certificates are valid", "\(who): \(fault)") }
@@ -413,7 +415,7 @@ struct Checker {
   mutating func sees(refused transaction: Digest, by host: SimulatedHost, _ simulation: Simulation) {
     unrefused[transaction, default: 0] -= 1
     if unrefused[transaction] == 0, executed.contains(transaction) {
-      simulation.violate("what is refused is not executed", "node \(host.number), afterwards")
+      simulation.violate("rejected transactions are not executed", "node \(host.number), afterwards")
     }
   }
 
@@ -429,7 +431,7 @@ struct Checker {
     if receipt.stateRoot != entry.root || entry.transactions[Int(receipt.index)] != submission.hash
       || entry.statuses[Int(receipt.index)] != receipt.outcome.status
     {
-      simulation.violate("receipts say what the chain says", who)
+      simulation.violate("receipts match the chain", who)
     }
     let place = Place(height: receipt.height, index: receipt.index)
     if receipt.outcome.status == .executed, place <= submission.after {

@@ -146,7 +146,7 @@ extension Simulation {
         violate("INV-\(first.invariant)", "node \(host.number): \(first.detail) (and \(broken.count - 1) more)")
       }
       if let fault = oracle?.difference(from: &clearing, at: replica.finalHeight) {
-        violate("the model's tables", "node \(host.number) at height \(replica.finalHeight): \(fault)")
+        violate("state matches the reference model", "node \(host.number) at height \(replica.finalHeight): \(fault)")
       }
     }
   }

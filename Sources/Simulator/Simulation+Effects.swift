@@ -79,7 +79,7 @@ extension Simulation {
     do throws(StoreError) {
       host.shelf.add(try Checkpoint(of: host.store, manifest: manifest, into: archive) {}, in: archive)
     } catch {
-      violate("a ledger has the state that its newest block says", "node \(host.number): \(error)")
+      violate("a ledger's state matches its latest block", "node \(host.number): \(error)")
     }
   }
 
@@ -122,7 +122,7 @@ extension Simulation {
     case .commit(let commit):
       host.commit = commit
       if host.isHonest { checker.requireFetchable(commit, of: host, self) }
-      if host.isHonest, let fault = oracle?.judge(commit) { violate("the model's clearing", fault) }
+      if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
       let latency = options.disk.commitMin + diskRandom.exponential(options.disk.commitMean)
       schedule(.committed, for: host, after: latency)
       rollout?.interrupt(commit, at: host, self)
@@ -155,7 +155,7 @@ extension Simulation {
     case .report: if host.isHonest { noteFault(effect, at: host) }
     case .halt(let reason):
       if rollout?.upgradeAfterHalt(host, self) == true { return }
-      if host.isHonest { violate("an honest node goes on", "node \(host.number) stopped: \(reason)") }
+      if host.isHonest { violate("honest nodes do not halt", "node \(host.number) stopped: \(reason)") }
     }
   }
 
@@ -165,7 +165,7 @@ extension Simulation {
       let other = hostsOf[Int(peer)].first, hosts[other].isHonest,
       reason.hasPrefix("badSignature") || reason.hasPrefix("badRelay")
     {
-      violate("nobody honest is taken for a forger", "node \(host.number) of node \(other): \(reason)")
+      violate("honest nodes are not accused of forgery", "node \(host.number) of node \(other): \(reason)")
     }
     if case .report(_, let reason) = effect, reason.hasSuffix("equivocation") { note(.equivocationReported) }
     if case .report(_, let reason) = effect, reason.hasSuffix("fork") { note(.forkedLane) }
@@ -173,7 +173,7 @@ extension Simulation {
     if case .report(let peer, let reason) = effect, reason.hasPrefix("offered") || reason.hasPrefix("sent a chunk") {
       note(.stateLieReported)
       if machines(numbered: Int(peer), at: host).allSatisfy({ hosts[$0].isHonest }) {
-        violate("nobody honest is taken for a forger", "node \(host.number) of peer \(peer): \(reason)")
+        violate("honest nodes are not accused of forgery", "node \(host.number) of peer \(peer): \(reason)")
       }
     }
     if case .report(_, "conflictingFinality") = effect {

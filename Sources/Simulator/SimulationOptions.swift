@@ -168,16 +168,18 @@ extension SimulationOptions: CustomStringConvertible {
         + "commit \(milliseconds(disk.commitMin)) and \(milliseconds(disk.commitMean)); "
         + "check of a transaction \(milliseconds(checkTime))",
       "clock skew \(milliseconds(clock.skew)), drift \(clock.drift) ppm",
-      "load \(load.rate) milli-transactions a second, burst x\(load.burst), reads \(load.reads) milli a second, "
-        + "traders \(load.traders) with up to \(load.funds / 1_000_000) USD, "
-        + "market clock x\(load.clockRate), prices every \(milliseconds(load.oracleEvery))",
+      """
+      load \(load.rate) milli-transactions per second, burst x\(load.burst), \(load.reads) milli-reads per \
+      second, traders \(load.traders) with up to \(load.funds / 1_000_000) USD, market clock \
+      x\(load.clockRate), prices every \(milliseconds(load.oracleEvery))
+      """,
       "journal rewritten above \(journalBytesMax) bytes",
       epochBlocks == 0 ? "no group key" : "epochs of \(epochBlocks) blocks",
       joiners == 0
-        ? "the validators stay"
+        ? "fixed validator set"
         : "\(joiners) more machines, operators \(operatorsPropose ? "propose" : "only nominate") "
           + "every \(changeEvery / Duration64.millisecond) ms",
-      "clearing judged by the model: \(hasOracle ? "yes" : "no")",
+      "clearing checked against the model: \(hasOracle ? "yes" : "no")",
       "faults every \(faultEvery / Duration64.millisecond) ms: \(faults.map(\.rawValue).joined(separator: ", "))",
       "adversaries: \(adversaries.map { "\($0.validator) \($0.kind.rawValue)" }.joined(separator: ", "))",
     ]

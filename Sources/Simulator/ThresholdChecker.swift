@@ -67,12 +67,12 @@ struct ThresholdChecker {
     let who = "validator \(validator) in view \(view)"
     guard let own = plans[block]?.entries.first(where: { $0.participant == Participant(validator) + 1 }) else {
       // A late share may be of a block that agreement has let go of; a vote's never is.
-      if plans[block] != nil { simulation.violate("T3: a share only for a plan that names the signer", who) }
+      if plans[block] != nil { simulation.violate("TSS-3: a share only for a plan that names the signer", who) }
       return
     }
     let use = Use(block: block, root: root, share: share)
     if let earlier = uses[own.commitment], earlier != use {
-      simulation.violate("T3: no nonce makes two shares", who)
+      simulation.violate("TSS-3: no nonce makes two shares", who)
     }
     uses[own.commitment] = use
     sharesSeen += 1
@@ -87,10 +87,10 @@ struct ThresholdChecker {
   ) {
     guard let key else { return simulation.violate("a certificate has a group key", who) }
     certified.insert(certificate.height)
-    if !certificate.verify(chain: chain, groupKey: key) { simulation.violate("T1: certificates verify", who) }
+    if !certificate.verify(chain: chain, groupKey: key) { simulation.violate("TSS-1: certificates verify", who) }
     guard let executed else { return }
     if executed.hash != certificate.headerHash || executed.root != certificate.stateRoot {
-      simulation.violate("T1: certificates are of the state", "\(who) at height \(certificate.height)")
+      simulation.violate("TSS-1: certificates match the state", "\(who) at height \(certificate.height)")
     }
   }
 

@@ -88,7 +88,7 @@ final class Environment: @unchecked Sendable {
         guard code == MDB_NOTFOUND else { throw Self.failure("open table \(name) of", path, code) }
         throw StoreError(
           .otherFormat, "\(path) has no table \(name).",
-          advice: "Start the node with this version once; it adds what is new.")
+          advice: "Start the node once with this version to add it.")
       }
       found.append(table)
     }
@@ -145,7 +145,7 @@ final class Environment: @unchecked Sendable {
       defer { mdb_txn_abort(begun) }
       if try PageCheck.check(file, transaction: mdb_txn_id(begun), isWhole: isWhole) { return }
     }
-    throw StoreError(.damaged, "The meta pages of \(path) do not fit together.", advice: Self.restoreAdvice)
+    throw StoreError(.damaged, "The meta pages of \(path) are inconsistent.", advice: Self.restoreAdvice)
   }
 
   /// Must come before blocks or events are removed: LMDB frees as many pages as the first one says. Costs a read of each
@@ -218,7 +218,7 @@ final class Environment: @unchecked Sendable {
     defer { pthread_rwlock_unlock(lock) }
     guard isOpen else { throw closed }
     guard !hasFailed.load(ordering: .sequentiallyConsistent) else {
-      throw StoreError(.closed, "\(path) takes no more commits since one failed.", advice: "Start the node again.")
+      throw StoreError(.closed, "\(path) accepts no more commits because one failed.", advice: "Start the node again.")
     }
     var begun: OpaquePointer?
     let code = mdb_txn_begin(handle, nil, 0, &begun)

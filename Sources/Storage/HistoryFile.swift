@@ -110,7 +110,7 @@ public enum HistoryFile {
       progress(offset)
     }
     file.dropFromCache()
-    guard digest.finish() == part.digest else { throw damage(path, "is not what was written") }
+    guard digest.finish() == part.digest else { throw damage(path, "does not match its checksum") }
   }
 
   /// Gives the blocks of a verified file in commits that follow each other.
@@ -165,5 +165,5 @@ public enum HistoryFile {
     StoreError(.damaged, "\(path) \(what).", advice: advice)
   }
 
-  private static let advice = "Take a copy of it from elsewhere, or an older or newer full backup."
+  private static let advice = "Restore that file from another copy, or use a different full backup."
 }

@@ -174,7 +174,7 @@ enum JournalFormat {
     of bytes: [UInt8], owner: Digest, path: String, after known: JournalContents? = nil
   ) throws(StoreError) -> JournalContents {
     guard bytes.count >= sector + chunk, (bytes.count - sector) % chunk == 0 else {
-      return .damaged("the file has \(bytes.count) bytes, which is no length that the node ever gave it")
+      return .damaged("the file has an invalid length of \(bytes.count) bytes")
     }
     guard bytes[sector - 1] == endMark, intact(bytes, at: 0, identity: .zero) else {
       return .damaged("the header does not match its checksum")

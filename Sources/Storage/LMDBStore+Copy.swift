@@ -28,7 +28,7 @@ extension LMDBStore {
     try PosixFile.makeDirectory(directory)
     let target = directory + "/" + fileName
     guard !PosixFile.exists(target) else {
-      throw StoreError(.invalidCommit, "There is a ledger at \(target) already.", advice: "Choose another directory.")
+      throw StoreError(.invalidCommit, "A ledger already exists at \(target).", advice: "Choose another directory.")
     }
     return target
   }

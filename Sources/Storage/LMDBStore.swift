@@ -45,7 +45,7 @@ public final class LMDBStore: LedgerStore {
         advice: "Check the directory, or create a node with `novation init`.")
     }
     if exists, opening == .new {
-      throw StoreError(.invalidCommit, "There is a ledger at \(path) already.", advice: "Choose another directory.")
+      throw StoreError(.invalidCommit, "A ledger already exists at \(path).", advice: "Choose another directory.")
     }
     try PosixFile.makeDirectory(directory)
     lock = try Self.lock(directory)
@@ -84,7 +84,7 @@ public final class LMDBStore: LedgerStore {
     }
     environment = try Environment(reading: path, tableNames: Schema.allCases.map(\.name), isAtRest: access.isAtRest)
     guard try environment.read(isClaimed(in:)) else {
-      throw StoreError(.missing, "The ledger at \(path) has only been begun.", advice: "Try again in a moment.")
+      throw StoreError(.missing, "The ledger at \(path) is still being created.", advice: "Try again in a moment.")
     }
   }
 

@@ -41,7 +41,11 @@ struct PageCheck {
     // Pages that a transaction took from the file's end and gave back are not written: it may end before its last page.
     guard meta.lastPage < size / pageSize + unwrittenMax else {
       throw StoreError(
-        .damaged, "\(file.path) is cut short: it has \(size) bytes, and pages to \(meta.lastPage) of \(pageSize) each.",
+        .damaged,
+        """
+        \(file.path) is truncated: it has \(size) bytes, but refers to page \(meta.lastPage) at \(pageSize) \
+        bytes per page.
+        """,
         advice: Environment.restoreAdvice)
     }
     var check = PageCheck(
@@ -51,7 +55,7 @@ struct PageCheck {
     var tables: [(tree: Tree, kind: Kind)] = []
     try check.walk(meta.main, .tables) { (leaf, node) throws(StoreError) in
       guard node.flags == Node.isTree, node.length == Tree.length else {
-        throw damage(file, page: leaf.number, "lists something else than tables")
+        throw damage(file, page: leaf.number, "lists something other than tables")
       }
       let name = String(decoding: leaf.bytes[node.key], as: UTF8.self)
       if missing.remove(name) == nil { unknown = leaf }
@@ -157,7 +161,7 @@ struct PageCheck {
     let page = try take(number)
     let isLeaf = level == 1
     guard try page.flags & Page.kinds == (isLeaf ? Page.isLeaf : Page.isBranch) else {
-      throw damage(page, isLeaf ? "is no leaf" : "is no branch")
+      throw damage(page, isLeaf ? "is not a leaf" : "is not a branch")
     }
     let nodes = try self.nodes(of: page, isLeaf: isLeaf)
     // LMDB asserts that a branch has two ways, except in the free list (ITS#8336).
@@ -171,7 +175,7 @@ struct PageCheck {
     if let from, let first = keys.first, first < from { throw damage(page, "has a key of another page") }
     if let to, let last = keys.last, !(last < to) { throw damage(page, "has a key of another page") }
     guard kind != .free || keys.dropFirst(isLeaf ? 0 : 1).allSatisfy({ $0.bytes.count == 8 }) else {
-      throw damage(page, "has a key that is no transaction")
+      throw damage(page, "has a key that is not a transaction ID")
     }
     for (index, node) in nodes.enumerated() {
       if isLeaf {

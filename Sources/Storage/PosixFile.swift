@@ -152,7 +152,7 @@ final class PosixFile: Sendable {
       switch code {
       case EACCES, EPERM: "Check the owner and mode of it and of the directories above it, or run this as their owner."
       case EROFS: "Mount that file system read-write, or choose another path."
-      case ENOTDIR, EISDIR, ELOOP, ESPIPE: "Correct the path, or move away what is in its place."
+      case ENOTDIR, EISDIR, ELOOP, ESPIPE: "Correct the path, or move the file that is in the way."
       default: "Check the disk and the system log."
       }
     return StoreError(.inputOutput, "Cannot \(verb) \(path): \(reason).", advice: advice)

@@ -25,7 +25,9 @@ extension MutantTests {
       SimulationOptions.succession(seed: $0, validators: 4, duration: Duration64.minute)
     }
     let found = runs.first { options in
-      violations(options, with: .resealedTransactionRefused).contains { $0.contains("what is refused is not executed") }
+      violations(options, with: .resealedTransactionRefused).contains {
+        $0.contains("rejected transactions are not executed")
+      }
     }
     let options = try #require(found)
     #expect(violations(options, with: nil) == [])

@@ -224,11 +224,11 @@ extension NetworkTests {
       let kept = try Data(contentsOf: URL(fileURLWithPath: lost))
       try overwrite(lost, at: UInt64(kept.count / 2), [0, 1, 2, 3, 4, 5])
       let refused = devnet.run(["restore", "--config", config, "--from", newest])
-      #expect(refused.code == 1 && refused.error.contains("is not what was written"), refused.summary)
+      #expect(refused.code == 1 && refused.error.contains("does not match its checksum"), refused.summary)
       #expect(FileManager.default.fileExists(atPath: journal), "nothing was touched")
       // A backup does not build on it either.
       let anew = backup("--keep", "3")
-      #expect(anew.code == 0 && anew.json["isFull"].flag && anew.json["reason"].text.contains("written"), anew.summary)
+      #expect(anew.code == 0 && anew.json["isFull"].flag && anew.json["reason"].text.contains("checksum"), anew.summary)
       try kept.write(to: URL(fileURLWithPath: lost))
 
       let restored = devnet.run(["restore", "--config", config, "--from", newest, "--json"])

@@ -102,13 +102,14 @@ extension NetworkTests {
       let taken = devnet.api(0).get("/v1/validators").json["validators"][1]["publicKey"].text
       let free = devnet.account("alice")
       for (words, reason) in [
-        (["propose", "remove", "node3"], "needs four validators"),
+        (["propose", "remove", "node3"], "needs at least four validators"),
         (["propose", "remove", "nobody"], "unknown validator \"nobody\""),
         (["propose", "add", "node1", free, "127.0.0.1:9"], "has this key, name or address"),
         (["propose", "add", "new", taken, "127.0.0.1:9"], "has this key, name or address"),
         (["propose", "replace-key", "node2", taken], "has this key, name or address"),
         (["propose", "add", "new", free, "127.0.0.1:9"], "node of new is not connected with this one"),
-        (["approve", "77"], "no such open change"), (["withdraw", "77"], "no such open change"),
+        (["approve", "77"], "no such pending validator change"),
+        (["withdraw", "77"], "no such pending validator change"),
       ] {
         let result = devnet.run(
           ["validator"] + words + ["--key", node + "/identity.key", "--socket", devnet.socket(0), "--timeout", "1s"])

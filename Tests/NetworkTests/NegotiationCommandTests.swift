@@ -89,7 +89,7 @@ extension NetworkTests {
       try refused({ $0.replacingOccurrences(of: "\"sell\"", with: "\"buy\"") }, "says something else")
       try refused({ _ in "{}" }, "no firm quote")
       try refused({ $0.replacingOccurrences(of: "\"bytes\" : \"", with: "\"bytes\" : \"00") }, "no firm quote")
-      #expect(take([good], by: "bob").error.contains("may not"), "a quote is for its taker")
+      #expect(take([good], by: "bob").error.contains("not authorised"), "a quote is for its taker")
       #expect(take([good], ["--quantity", "0.2"]).error.contains("exceeds the total quoted by"))
       #expect(devnet.ask(["rfq", "take", "/no/such", "--key", devnet.keyPath("alice")]).code == 1)
       #expect(take([good]).code == 0)

@@ -38,10 +38,18 @@ public struct TradingRules: Hashable, Sendable {
 
   /// What is wrong with them, as a sentence; nil if nothing is.
   func fault() -> String? {
-    if !widths.allSatisfy({ (0...10_000_000).contains($0) }) { return "a price band is out of range" }
-    if !spans.allSatisfy({ (0...Limits.maxAuction).contains($0) }) { return "an auction is longer than an hour" }
-    if !(0...1_000_000).contains(firstShare) { return "the share of the first order is out of range" }
-    if !(0...Limits.maxOrderQuantity).contains(leastAllocation) { return "the least allocation is out of range" }
+    if !widths.allSatisfy({ (0...10_000_000).contains($0) }) {
+      return "trading: a price band must be 0 to 10000000 ppm"
+    }
+    if !spans.allSatisfy({ (0...Limits.maxAuction).contains($0) }) {
+      return "trading: an auction must last 0 to 1 hour"
+    }
+    if !(0...1_000_000).contains(firstShare) {
+      return "trading: the first order's share must be 0 to 1000000 ppm, not \(firstShare)"
+    }
+    if !(0...Limits.maxOrderQuantity).contains(leastAllocation) {
+      return "trading: the minimum allocation must be 0 to \(Limits.maxOrderQuantity) lots, not \(leastAllocation)"
+    }
     return nil
   }
 }

@@ -29,21 +29,21 @@ extension ComboLeg {
   /// C1: what is wrong with the legs of a combo, as a sentence; nil if nothing is.
   public static func fault(in legs: [ComboLeg]) -> String? {
     guard (2...Limits.maxComboLegs).contains(legs.count), let first = legs.first else {
-      return "A combo has 2 to \(Limits.maxComboLegs) legs."
+      return "A combo needs 2 to \(Limits.maxComboLegs) legs, not \(legs.count)."
     }
     if !zip(legs, legs.dropFirst()).allSatisfy({ $0.instrument < $1.instrument }) {
-      return "Each instrument stands once, in the order of their contracts."
+      return "Each instrument must appear once, sorted by contract."
     }
-    if legs.contains(where: { $0.instrument.isCombo }) { return "A combo is no leg of another one." }
+    if legs.contains(where: { $0.instrument.isCombo }) { return "A combo cannot be a leg of another combo." }
     if legs.contains(where: { $0.instrument.underlying != first.instrument.underlying }) {
-      return "All legs have the same underlying."
+      return "All legs must have the same underlying."
     }
     if legs.contains(where: { $0.ratio == 0 || $0.ratio.magnitude > UInt64(Limits.maxComboRatio) }) {
-      return "Ratios are from 1 to \(Limits.maxComboRatio), or likewise below zero."
+      return "Ratios must be from 1 to \(Limits.maxComboRatio), positive or negative."
     }
-    if !legs.contains(where: { $0.ratio.magnitude == 1 }) { return "One leg has the ratio 1 or -1." }
+    if !legs.contains(where: { $0.ratio.magnitude == 1 }) { return "One leg must have the ratio 1 or -1." }
     if first.ratio < 0 {
-      return "The first leg by contract is bought: turn all signs round, and sell the combo instead."
+      return "The first leg by contract must be bought: reverse all signs and sell the combo instead."
     }
     return nil
   }

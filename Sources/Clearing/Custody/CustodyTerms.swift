@@ -32,7 +32,7 @@ public struct CustodyTerms: Hashable, Sendable {
   /// What is wrong with them, as a sentence; nil if nothing is.
   func fault() -> String? {
     if !(1...Self.maxSources).contains(sources.count) {
-      return "there must be 1 to \(Self.maxSources) sources of money"
+      return "there must be 1 to \(Self.maxSources) funding sources, not \(sources.count)"
     }
     for (place, name) in sources.enumerated() {
       if !Self.isName(name) {
@@ -41,10 +41,10 @@ public struct CustodyTerms: Hashable, Sendable {
       if sources[..<place].contains(name) { return "source \(name) appears twice" }
     }
     if ![least, accountDaily, networkDaily, largeFrom].allSatisfy({ (0...Limits.maxTransfer).contains($0) }) {
-      return "a limit of withdrawals is out of range"
+      return "withdrawal limits must be 0 to \(Limits.maxTransfer / 1_000_000) USD"
     }
     if !(0...Self.maxSpan).contains(delay) || !(Duration64.minute...Self.maxSpan).contains(lifetime) {
-      return "withdrawals wait at most 90 days, and may be paid for a minute to 90 days"
+      return "the withdrawal delay must be 0 to 90 days, and the payout window 1 minute to 90 days"
     }
     return nil
   }

@@ -70,21 +70,28 @@ public struct FeeSchedule: Hashable, Sendable, WireCodable {
   /// What is wrong with it, as a sentence; nil if nothing is.
   func fault() -> String? {
     guard (0...10_000).contains(taker), (0...taker).contains(maker), (0...1_000_000).contains(premiumCap) else {
-      return "a fee is out of range"
+      return """
+        fees must satisfy 0 <= maker <= taker <= 10000 ppm and a premium cap of 0 to 1000000 ppm; found maker \
+        \(maker), taker \(taker), cap \(premiumCap)
+        """
     }
-    guard (1...Self.maxDays).contains(days) else { return "turnover counts for 1 to \(Self.maxDays) days" }
-    guard tiers.count <= Self.maxTiers else { return "there are more than \(Self.maxTiers) fee tiers" }
+    guard (1...Self.maxDays).contains(days) else {
+      return "the turnover window must be 1 to \(Self.maxDays) days, not \(days)"
+    }
+    guard tiers.count <= Self.maxTiers else {
+      return "there must be at most \(Self.maxTiers) fee tiers, not \(tiers.count)"
+    }
     var (turnover, rates) = (Amount(0), FeeRates(taker: taker, maker: maker))
     for (place, tier) in tiers.enumerated() {
       guard tier.turnover > turnover, (0...rates.taker).contains(tier.rates.taker),
         (-10_000...rates.maker).contains(tier.rates.maker)
       else {
-        return "fee tier \(place + 1) does not need more turnover, or costs more, than the one before"
+        return "fee tier \(place + 1) must require more turnover than the previous tier and must not charge more"
       }
       (turnover, rates) = (tier.turnover, tier.rates)
     }
     // INV-18: whoever they trade with, the house does not pay for it.
-    return rates.maker >= -rates.taker ? nil : "the highest rebate is above the lowest fee of a taker"
+    return rates.maker >= -rates.taker ? nil : "the highest maker rebate must not exceed the lowest taker fee"
   }
 
   public func encode(to writer: inout WireWriter) {

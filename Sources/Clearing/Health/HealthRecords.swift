@@ -157,7 +157,7 @@ public enum StandbyStep: Hashable, Sendable, WireCodable {
     case 0: self = .nominate(try Validator(from: &reader))
     case 1: self = .dismiss(try reader.readBytes32())
     case 2: self = .rejoin
-    default: throw reader.invalid("step of a standby")
+    default: throw reader.invalid("standby action")
     }
   }
 }

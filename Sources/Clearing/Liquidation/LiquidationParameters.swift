@@ -79,7 +79,7 @@ public struct LiquidationParameters: Hashable, Sendable {
       ?? first(shares, outside: 0...1_000_000, "0 to 1000000 ppm")
       ?? first(turns, outside: 1...10_000, "1 to 10000")
       ?? first(times, outside: 0...365 * Duration64.day, "0 to 365 days")
-      ?? first(amounts, outside: 0...Limits.maxDeposits / 4, "0 to a quarter of all deposits that there may be")
+      ?? first(amounts, outside: 0...Limits.maxDeposits / 4, "0 to \(Limits.maxDeposits / 4_000_000) USD")
   }
 }
 

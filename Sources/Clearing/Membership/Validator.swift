@@ -155,7 +155,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case 4: self = .data(try reader.readBytes32(), try OperatorData(from: &reader))
     case 5: self = .upgrade(try Upgrade(from: &reader))
     case 6: self = .parameter(try ParameterValue(from: &reader))
-    default: throw reader.invalid("change of a validator")
+    default: throw reader.invalid("validator change")
     }
   }
 }

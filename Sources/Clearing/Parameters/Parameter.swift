@@ -33,11 +33,11 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
         initial: 600, since: 2)
     case .auctionCooldownFactor:
       Terms(
-        summary: "Time after a volatility auction in which no other begins, in auction lengths.", range: 1...1_000,
+        summary: "Cooldown after a volatility auction, in auction lengths.", range: 1...1_000,
         initial: 9, since: 2)
     case .instantOutflowPercent:
       Terms(
-        summary: "What all owners together may withdraw without delay, in percent of custody.largeFrom.",
+        summary: "Network-wide amount that can be withdrawn without delay, in percent of custody.largeFrom.",
         range: 0...1_000_000, initial: 100, since: 2)
     }
   }

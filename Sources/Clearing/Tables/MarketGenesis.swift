@@ -187,17 +187,25 @@ extension MarketGenesis: WireCodable {
     // Until the year 2110, so that times and their differences stay far from the limits of Int64.
     let latest: Timestamp = 4_400_000_000 * Duration64.second
     if network.isEmpty { return "the network has no name" }
-    if !(0...latest).contains(time) || !(0...latest).contains(clockStart) { return "a start time is out of range" }
-    if !(1...100_000).contains(clockRate) { return "the clock rate must be 1 to 100000" }
-    if network != "test", clockRate != 1 || clockStart != time {
-      return "only a network named \"test\" may have a market clock of its own"
+    if !(0...latest).contains(time) || !(0...latest).contains(clockStart) {
+      return "the genesis time and the clock start must be between 1970 and 2109"
     }
-    if !(1...Limits.maxUnderlyings).contains(underlyings.count) { return "there must be 1 to 16 underlyings" }
+    if !(1...100_000).contains(clockRate) { return "the clock rate must be 1 to 100000, not \(clockRate)" }
+    if network != "test", clockRate != 1 || clockStart != time {
+      return "only a network of type \"test\" may have a custom market clock"
+    }
+    if !(1...Limits.maxUnderlyings).contains(underlyings.count) {
+      return "there must be 1 to 16 underlyings, not \(underlyings.count)"
+    }
     for (index, terms) in underlyings.enumerated() {
-      if !InstrumentName.isSymbol(terms.symbol) { return "underlying \"\(terms.symbol)\" is not a symbol" }
+      if !InstrumentName.isSymbol(terms.symbol) {
+        return "underlying \"\(terms.symbol)\" is not a valid symbol, such as BTC"
+      }
       if underlyings[..<index].contains(terms) { return "underlying \(terms.symbol) appears twice" }
     }
-    if !(1...Limits.maxValidators).contains(validators.count) { return "there must be 1 to 128 validators" }
+    if !(1...Limits.maxValidators).contains(validators.count) {
+      return "there must be 1 to 128 validators, not \(validators.count)"
+    }
     for (index, key) in validators.enumerated() where validators[..<index].contains(key) {
       return "validator \(key) appears twice"
     }
@@ -206,25 +214,40 @@ extension MarketGenesis: WireCodable {
   }
 
   private func faultInListings() -> String? {
-    if listings.count > Limits.maxInstruments { return "too many instruments" }
+    if listings.count > Limits.maxInstruments {
+      return "there must be at most \(Limits.maxInstruments) instruments, not \(listings.count)"
+    }
     var seen: Set<InstrumentID> = []
     for listing in listings {
-      guard Int(listing.instrument.underlying) < underlyings.count else { return "a listing has no underlying" }
+      guard Int(listing.instrument.underlying) < underlyings.count else {
+        return "a listing refers to an unknown underlying"
+      }
       let name = InstrumentName.format(listing.instrument, underlyings: underlyings)
-      if !listing.isAcceptable || listing.instrument.expiry <= clockStart { return "instrument \(name) has bad terms" }
+      if !listing.isAcceptable || listing.instrument.expiry <= clockStart {
+        return "instrument \(name) has an invalid tick, lot or strike, or expires before the market clock starts"
+      }
       if !seen.insert(listing.instrument).inserted { return "instrument \(name) is listed twice" }
     }
     return nil
   }
 
   private func faultInMoney() -> String? {
-    if accounts.count > Limits.maxAccounts { return "too many accounts" }
+    if accounts.count > Limits.maxAccounts {
+      return "there must be at most \(Limits.maxAccounts) accounts, not \(accounts.count)"
+    }
     var sum = liquidation.insurance + liquidation.houseCapital
     for funded in accounts {
-      guard !SystemAccount.isReserved(funded.account) else { return "an account is reserved" }
+      guard !SystemAccount.isReserved(funded.account) else {
+        return "account \(funded.account) is reserved for the system"
+      }
       guard (0...Limits.maxTransfer).contains(funded.amount), let next = sum.adding(funded.amount),
         next <= Limits.maxDeposits
-      else { return "the funds of account \(funded.account) are out of range" }
+      else {
+        return """
+          the balance of account \(funded.account) is negative or takes the total above \
+          \(Limits.maxDeposits / 1_000_000) USD
+          """
+      }
       sum = next
     }
     return nil

@@ -35,14 +35,14 @@ extension PlaceOrder: WireCodable {
     guard flags < 32 else { throw reader.invalid("order flags") }
     postOnly = flags & 1 != 0
     slides = flags & 8 != 0
-    guard postOnly || !slides else { throw reader.invalid("slide of an order that takes") }
+    guard postOnly || !slides else { throw reader.invalid("slide flag without post-only") }
     reduceOnly = flags & 2 != 0
     selfTrade = try SelfTradePrevention(from: &reader)
     clientID = try reader.readBool() ? reader.read() : nil
     label = flags & 16 != 0 ? try reader.read() : 0
-    guard label != 0 || flags & 16 == 0 else { throw reader.invalid("label of nothing") }
+    guard label != 0 || flags & 16 == 0 else { throw reader.invalid("zero label") }
     display = flags & 4 != 0 ? try reader.read() : 0
-    guard display != 0 || flags & 4 == 0 else { throw reader.invalid("display of nothing") }
+    guard display != 0 || flags & 4 == 0 else { throw reader.invalid("zero display quantity") }
   }
 }
 
@@ -89,7 +89,7 @@ extension CancelSelector: WireCodable {
     case 7: self = .quotes
     case 8:
       self = .label(try reader.read())
-      guard self != .label(0) else { throw reader.invalid("label of nothing") }
+      guard self != .label(0) else { throw reader.invalid("zero label") }
     case 30: self = .triggers
     default: throw reader.invalid("cancel selector")
     }
@@ -308,7 +308,7 @@ extension Action: WireCodable {
     case .withdrawFromSource:
       let (amount, destination) = (try reader.read(Amount.self), try reader.readBytes(limit: Limits.maxDestination))
       let source: SourceID = try reader.read()
-      guard source != 0 else { throw reader.invalid("a source that is left out") }
+      guard source != 0 else { throw reader.invalid("explicit default source") }
       self = .withdraw(amount: amount, destination: destination, source: source)
     case .cancelWithdrawal: self = .cancelWithdrawal(number: try reader.read())
     case .attest: self = .attest(try Attestation(from: &reader))

@@ -38,7 +38,7 @@ extension Overlay {
     guard let place = place(link), neighbours[place].isActive else { return }
     neighbours[place].heardAt = now
     guard neighbours[place].announcements.take(1, at: now) else {
-      return offend(link, 1, "announces too much", at: now, into: &effects)
+      return offend(link, 1, "sends too many announcements", at: now, into: &effects)
     }
     if height > certified { effects.append(.check(height, from: link)) }
   }

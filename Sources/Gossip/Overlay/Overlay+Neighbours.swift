@@ -35,7 +35,7 @@ extension Overlay {
     // Whoever was numbered anew before this node has asked already, and does not ask again.
     if !isDialled, accepted.remove(key) != nil { neighbours[neighbours.count - 1].isActive = true }
     guard !offences.isBanned(.init(key, address), at: now) else {
-      return hangUp(link, "misbehaved lately", at: now, into: &effects)
+      return hangUp(link, "is temporarily banned", at: now, into: &effects)
     }
     if isDialled {
       let isAlone = !neighbours.contains(where: \.isActive)
@@ -57,7 +57,7 @@ extension Overlay {
     guard let place = place(link) else { return }
     neighbours[place].heardAt = now
     guard neighbours[place].questions.take(1, at: now) else {
-      return offend(link, 20, "asks too much", at: now, into: &effects)
+      return offend(link, 20, "sends too many requests", at: now, into: &effects)
     }
     let neighbour = neighbours[place]
     let scope = neighbour.address.scope
@@ -76,7 +76,7 @@ extension Overlay {
     case .refused(let contacts):
       learn(contacts, from: scope)
       book.postpone(neighbour.key, by: AddressBook.refusedPause, at: now)
-      hangUp(link, "has no place", at: now, into: &effects)
+      hangUp(link, "has no free slot", at: now, into: &effects)
     case .shuffle(let contacts):
       guard neighbour.isActive else { return }
       let sample = book.sample(for: neighbour.key, scope, random: &random)
@@ -137,7 +137,7 @@ extension Overlay {
     for neighbour in neighbours {
       // Whoever follows a validator need not know of neighbours.
       if !neighbour.isActive, neighbour.isRefused || !isValidator, now - neighbour.since >= Self.patience {
-        hangUp(neighbour.link, "was no neighbour in time", at: now, into: &effects)
+        hangUp(neighbour.link, "did not become a neighbour in time", at: now, into: &effects)
       } else if !isValidator, now - neighbour.heardAt >= Self.silence {
         hangUp(neighbour.link, "is silent", at: now, into: &effects)
       }
@@ -185,7 +185,7 @@ extension Overlay {
     guard isStarving || tree.source != .neighbour(link), nextContact(at: now) != nil else { return }
     for place in neighbours.indices { neighbours[place].firsts /= 2 }
     book.postpone(key, by: Self.replacePause, at: now)
-    hangUp(link, "gives its place to another", at: now, into: &effects)
+    hangUp(link, "is replaced by another peer", at: now, into: &effects)
   }
 
   private mutating func shuffleIfDue(at now: Instant, into effects: inout [Effect]) {

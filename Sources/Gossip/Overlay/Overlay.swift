@@ -167,7 +167,7 @@ public struct Overlay: Sendable {
     case .message(let link, let message): receive(message, from: link, at: now, into: &effects)
     case .announced(let height, let link): announced(height, from: link, at: now, into: &effects)
     case .certified(let height, let link): spread(height, from: link, at: now, into: &effects)
-    case .forged(let link): offend(link, Offences.limit, "sent what is not proven", at: now, into: &effects)
+    case .forged(let link): offend(link, Offences.limit, "sent an invalid proof", at: now, into: &effects)
     case .unproven(let link):
       offend(link, Offences.limit / 2, "sends blocks without proof", at: now, into: &effects)
       if tree.source == .neighbour(link) { leaveSource(into: &effects) }

@@ -15,12 +15,12 @@ extension Forecast {
       <p>\(topology.validators.map { "\(Self.escaped($0.name)) in \(Self.escaped($0.region))" }.joined(separator: ", "))</p>
       <h2>Time from submission to finality</h2>
       \(drawing)
-      <p class="note">The part of orders that were final within a time. The strong line is everybody up; each thin line is
-      one validator down.</p>
+      <p class="note">Share of orders final within a given time. The thick line has all validators up; each thin line
+      has one validator down.</p>
       \(tables.map(Self.html).joined(separator: "\n"))
-      <p class="note">Seed \(seed), \(topology.rate) transactions a second, durable writes of at least \
-      \(Self.milliseconds(topology.sync)) ms. The replicas are those that nodes run; time, network and disks are simulated.
-      A processor's time is not.</p>
+      <p class="note">Seed \(seed), \(topology.rate) transactions per second, durable writes of at least \
+      \(Self.milliseconds(topology.sync)) ms. The replicas are production code; time, network and disks are simulated.
+      CPU time is not modelled.</p>
       </body></html>
 
       """

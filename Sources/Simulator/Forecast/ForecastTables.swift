@@ -14,7 +14,7 @@ extension Forecast {
 
   private var finality: Table {
     table(
-      "Finality in ms: of all orders, on the fast path (two message delays) and on the slow one (three)",
+      "Finality in ms: overall, on the fast path (two message delays) and on the slow path (three)",
       ["p50", "p99", "fast p50", "fast p99", "slow p50", "slow p99", "fast share"]
     ) { scenario in
       let paths = [scenario.report.latencies, scenario.report.fastLatencies, scenario.report.slowLatencies]

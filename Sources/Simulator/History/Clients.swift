@@ -135,6 +135,6 @@ extension Simulation {
 
   func judgeHistory() {
     if let fault = report.history.nonlinearizable() { violate("histories are linearizable", fault) }
-    if let fault = report.history.brokenPromise { violate("reads keep their promises", fault) }
+    if let fault = report.history.brokenPromise { violate("reads meet their consistency level", fault) }
   }
 }

@@ -72,7 +72,7 @@ final class StateSyncHosting {
     let who: Witness = Witness(node: host.number, height: checkpoint.height)
     guard let known = simulation.checker.entry(at: checkpoint.height), known.root == checkpoint.manifest.root,
       known.hash == checkpoint.proposal.header.hash(chain: simulation.chain), let archive = host.fetched.open()?.archive
-    else { return simulation.violate("S1: an adopted state is a state of the chain", who) }
+    else { return simulation.violate("CKPT-1: an adopted state is a state of the chain", who) }
     simulation.note(.stateAdopted)
     if known.epoch > host.epoch { simulation.note(.stateOfLaterCommitteeAdopted) }
     if simulation.versionChecker.rules(of: known.epoch) != host.rules { simulation.note(.stateOfLaterVersionAdopted) }
@@ -87,7 +87,7 @@ final class StateSyncHosting {
       }
       host.store = store
     } catch {
-      simulation.violate("S5: a fetched state makes a ledger", "\(who): \(error)")
+      simulation.violate("CKPT-5: a fetched state makes a ledger", "\(who): \(error)")
     }
   }
 

@@ -35,10 +35,13 @@ public struct KeyScheduleSettings: Hashable, Sendable, WireCodable {
     guard isOn else { return nil }
     let all = [windows.keys, windows.dealing, windows.complaints, windows.life]
     guard all.allSatisfy({ (2...10_000).contains($0) }) else {
-      return "the windows of key generation must be 2 to 10000 blocks each"
+      return "each key generation window must be 2 to 10000 blocks, not \(all)"
     }
     guard epochBlocks <= 10_000_000, epochBlocks >= 2 * all.reduce(0, +) else {
-      return "an epoch must have at least twice the blocks of all windows of key generation, and at most 10000000"
+      return """
+        an epoch must have \(2 * all.reduce(0, +)) (twice the key generation windows) to 10000000 blocks, not \
+        \(epochBlocks)
+        """
     }
     return nil
   }
