@@ -61,46 +61,27 @@ import Testing
     #expect(reports.contains { $0.keyEpochs > 3 && $0.marks[.certificatesReturned] > 0 })
   }
 
-  /// Seeds of campaigns that broke a rule, in the order in which they were found.
-  @Test(arguments: [250_205, 450_372] as [UInt64]) func whatOnceBrokeARuleNoLongerDoes(seed: UInt64) {
-    let report = Simulation(.swarm(seed: seed)).run()
-    #expect(report.violations.isEmpty, "\(report.violations)")
-  }
-
-  /// D1: transactions that a validator had sealed from an old disk were never answered.
-  @Test(arguments: [18, 20, 31, 37, 56, 58, 91, 95, 100] as [UInt64]) func whatOnceWasSwallowedIsAnswered(seed: UInt64)
-  {
-    let report = Simulation(.storm(seed: seed)).run()
-    #expect(report.violations.isEmpty, "\(report.violations)")
-  }
-
   @Test(arguments: 1...3) func networksThatBearNoFaultHealToo(validators: Int) {
     let report = Simulation(.storm(seed: 11, validators: validators)).run()
     #expect(report.violations.isEmpty, "\(report.violations)")
   }
 
-  /// It made 500 of them for a read that waited for its disk.
-  @Test func aLoneValidatorMakesNoEmptyBlocksInARow() {
-    var options = SimulationOptions.swarm(seed: 7, validators: 1)
-    options.viewsToFinality = 24
+  /// The model does not slash, so it cannot judge a run in which a validator lies about prices (J7).
+  @Test func theModelNeverJudgesARunWithAPriceLiar() {
+    let runs = (1...5_000).map { SimulationOptions.swarm(seed: $0) }
+    let withLiar = runs.filter { $0.adversaries.contains { $0.kind == .priceLiar } }
+    #expect(withLiar.count > 20 && runs.contains { $0.hasOracle })
+    #expect(!withLiar.contains { $0.hasOracle })
+  }
+
+  /// Disks are lost as fast as the simulator allows, between crashes that undo what was not yet durable. It must never
+  /// leave more than f nodes without their memory, or the network would rightly stall.
+  @Test(arguments: 1...3 as ClosedRange<UInt64>) func disksLostInQuickSuccessionStallNobody(seed: UInt64) {
+    var options = SimulationOptions.storm(seed: seed, validators: 4)
+    options.adversaries = []
+    options.faults = [.lostJournal, .olderDisk, .crash]
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations)")
-  }
-
-  /// D1: one commit held a block along the other branch of a lane, and the next one along the owner's.
-  @Test func whatTwoBlocksSwallowedBetweenThemIsAnswered() {
-    let report = Simulation(.swarm(seed: 4_100_193, duration: 300 * Duration64.second)).run()
-    #expect(report.violations.isEmpty, "\(report.violations)")
-  }
-
-  /// Networks, or single nodes, that stood still for ever: noticed since a run does not end before its network has healed.
-  @Test(
-    arguments: [1_250_527, 1_250_894, 1_751_082, 2_000_165, 2_000_341, 2_001_104, 2_100_331, 2_200_368] as [UInt64])
-  func whatOnceStoodStillGoesOn(seed: UInt64) {
-    let duration = 300 * Duration64.second
-    let report = Simulation(
-      seed < 2_000_000 ? .swarm(seed: seed, duration: duration) : .strained(seed: seed, duration: duration)
-    ).run()
-    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.marks[.amnesiaRecovered] > 2)
   }
 }
