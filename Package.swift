@@ -11,7 +11,7 @@ let fuzzing = Context.environment["NOVATION_FUZZ"] != nil
 let fuzzingTexts = Context.environment["NOVATION_FUZZ"] == "texts"
 let sanitized = ["-sanitize=address", "-sanitize-coverage=edge,trace-cmp,inline-8bit-counters,pc-table"]
 
-/// `NOVATION_CORES=1` leaves out what does input and output, and with it every package that has to be fetched: sanitizers
+/// `NOVATION_CORES=1` leaves out what does input and output, and with it the server packages: sanitizers
 /// and most fuzzing need only the cores.
 let coresOnly = (fuzzing && !fuzzingTexts) || Context.environment["NOVATION_CORES"] != nil || mutated
 
@@ -76,7 +76,7 @@ let cores: [Target] = [
     [
       "Clearing", "Consensus", "Curve", "Gossip", "Ledger", "Primitives", "Reference", "Replica", "Sodium", "Storage",
       "Threshold", "Wire",
-    ], settings: oneWorld),
+    ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
 ]
 
 let tested: [Target] = [
@@ -206,6 +206,7 @@ let fetched: [Package.Dependency] = [
 
 let package = Package(
   name: "novation",
-  dependencies: coresOnly ? [] : fetched,
+  dependencies: [.package(url: "https://github.com/apple/swift-collections", from: "1.6.0")]
+    + (coresOnly ? [] : fetched),
   targets: cores + (mutated ? [mutants] : tested) + (coresOnly ? [] : shell) + (fuzzing ? [fuzzer] : [])
 )

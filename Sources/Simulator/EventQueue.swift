@@ -1,5 +1,6 @@
 // What is going to happen, by virtual time: a heap of small keys over a pool of events.
 
+import HeapModule
 import Primitives
 import Replica
 
@@ -67,7 +68,7 @@ enum Happening {
 }
 
 struct EventQueue {
-  private struct Key {
+  private struct Key: Comparable {
     var at: Instant
     var order: UInt64
     var slot: Int
@@ -76,13 +77,13 @@ struct EventQueue {
     static func < (a: Key, b: Key) -> Bool { a.at < b.at || (a.at == b.at && a.order < b.order) }
   }
 
-  private var heap: [Key] = []
+  private var heap: Heap<Key> = []
   private var pool: [QueuedEvent] = []
   private var free: [Int] = []
   private var order: UInt64 = 0
 
   var count: Int { heap.count }
-  var nextAt: Instant? { heap.first?.at }
+  var nextAt: Instant? { heap.min?.at }
 
   mutating func push(_ event: QueuedEvent, at instant: Instant) {
     order &+= 1
@@ -94,48 +95,14 @@ struct EventQueue {
       slot = pool.count
       pool.append(event)
     }
-    rise(Key(at: instant, order: order, slot: slot))
+    heap.insert(Key(at: instant, order: order, slot: slot))
   }
 
   mutating func pop() -> (at: Instant, event: QueuedEvent)? {
-    guard let first = heap.first, let last = heap.popLast() else { return nil }
-    if !heap.isEmpty { sink(last) }
+    guard let first = heap.popMin() else { return nil }
     var event = QueuedEvent(kind: .world)
     swap(&event, &pool[first.slot])
     free.append(first.slot)
     return (first.at, event)
-  }
-
-  /// Four children a node: half the levels of a binary heap, and siblings in one or two cache lines.
-  private mutating func rise(_ key: Key) {
-    heap.append(key)
-    heap.withUnsafeMutableBufferPointer { heap in
-      var child = heap.count - 1
-      while child > 0 {
-        let parent = (child - 1) >> 2
-        guard key < heap[parent] else { break }
-        heap[child] = heap[parent]
-        child = parent
-      }
-      heap[child] = key
-    }
-  }
-
-  private mutating func sink(_ key: Key) {
-    heap.withUnsafeMutableBufferPointer { heap in
-      var parent = 0
-      while true {
-        let first = parent << 2 + 1
-        guard first < heap.count else { break }
-        var least = first
-        for child in (first + 1)..<max(first + 1, min(first + 4, heap.count)) where heap[child] < heap[least] {
-          least = child
-        }
-        guard heap[least] < key else { break }
-        heap[parent] = heap[least]
-        parent = least
-      }
-      heap[parent] = key
-    }
   }
 }
