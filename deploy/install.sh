@@ -16,8 +16,10 @@ for unit in systemd/*.service systemd/*.timer; do put 0644 "$unit" "/usr/lib/sys
 put 0644 systemd/novation.sysusers /usr/lib/sysusers.d/novation.conf
 put 0644 systemd/novation.tmpfiles /usr/lib/tmpfiles.d/novation.conf
 for sample in deploy/examples/* deploy/monitoring/*; do put 0644 "$sample" "/usr/share/doc/novation/${sample##*/}"; done
-put 0644 README.md /usr/share/doc/novation/README.md
-for page in OPERATIONS.md FILES.md; do put 0644 "docs/$page" "/usr/share/doc/novation/$page"; done
+# The manual keeps the repository's layout, so that its relative links work.
+for page in README.md SECURITY.md docs/*.{md,svg,yaml} docs/spec/*.md docs/examples/*.py; do
+  put 0644 "$page" "/usr/share/doc/novation/$page"
+done
 
 # The program describes itself.
 pages=$(mktemp -d)
@@ -35,4 +37,4 @@ completion fish /usr/share/fish/vendor_completions.d/novation.fish
 [ -z "$destination" ] || exit 0
 
 sh deploy/debian/postinst configure
-say "installed. Next: novation init --service, see docs/OPERATIONS.md"
+say "installed. Next: novation init --service, see /usr/share/doc/novation/docs/running-a-node.md"

@@ -52,17 +52,12 @@ import Testing
 
   @Test func everyFileOfDeployIsExplained() throws {
     let readme = try text("deploy/README.md")
-    for name in try FileManager.default.contentsOfDirectory(atPath: PackageRoot.path("deploy"))
-    where name != "README.md" { #expect(readme.contains("`\(name)`"), "\(name)") }
-    // As a link names a heading.
-    let headings = try text("docs/OPERATIONS.md").split(separator: "\n").filter { $0.hasPrefix("#") }
-    let sections = Set(
-      headings.map { heading in
-        heading.drop { "# ".contains($0) }.lowercased().filter { $0.isLetter || " -".contains($0) }
-          .replacingOccurrences(of: " ", with: "-")
-      })
-    let links = readme.matches(of: /OPERATIONS.md#([a-z-]+)/).map { String($0.1) }
-    #expect(links.count > 8 && sections.isSuperset(of: links), "\(Set(links).subtracting(sections))")
+    let paths: [String] = try FileManager.default.subpathsOfDirectory(atPath: PackageRoot.path("deploy"))
+    #expect(paths.contains("examples/genesis.json"))
+    for path in paths where path != "README.md" && !path.contains("__pycache__") {
+      let name: Substring = try #require(path.split(separator: "/").last)
+      #expect(readme.contains("`\(name)`") || readme.contains("`\(name)/`"), "deploy/README.md lacks \(path)")
+    }
   }
 
   private func text(_ path: String) throws -> String {

@@ -1,4 +1,4 @@
-// The sections of docs/OPERATIONS.md for a night on which something is wrong: the commands exactly as they stand there. What
+// The sections of the manual for a night on which something is wrong: the commands exactly as they stand there. What
 // is wrong the test brings about before them.
 
 import Foundation
@@ -8,7 +8,8 @@ import Testing
 extension NetworkTests {
   @Suite(.serialized) struct RunbookTests {
     @Test func aStandbyTakesThePlaceOfTheDeadAndARogueIsBarred() throws {
-      let book = try Runbook("## A validator that misbehaves or fails", blocks: 6, ports: ["7476"])
+      let book = try Runbook(
+        "## Handle a failed or faulty validator", in: "docs/validator-changes.md", blocks: 6, ports: ["7476"])
       defer { book.tearDown() }
       _ = try book.run(0)
       #expect(try book.run(1).output.contains(" 50000.000000 "), book.logs())
@@ -38,7 +39,7 @@ extension NetworkTests {
     }
 
     @Test func aNodeThatIsIllIsMended() throws {
-      let book = try Runbook("## A node that is ill", blocks: 5)
+      let book = try Runbook("## Repair a node", in: "docs/recovery.md", blocks: 5)
       defer { book.tearDown() }
       _ = try book.run(0)
 
@@ -92,7 +93,7 @@ extension NetworkTests {
     private static let canMount = Program.runTool(["unshare", "-m", "mount", "-t", "tmpfs", "none", "/mnt"]).code == 0
 
     @Test(.enabled(if: canMount, "this account cannot mount a small disk")) func aNodeWaitsForRoom() throws {
-      let book = try Runbook("## A full disk", blocks: 2)
+      let book = try Runbook("## Full disk", in: "docs/recovery.md", blocks: 2)
       let ledger = book.directory + "/node3/ledger"
       defer {
         for pid in book.processes() { kill(pid, SIGKILL) }

@@ -1,4 +1,4 @@
-// Share repair and `safe-to-stop` on real processes, by the commands of docs/OPERATIONS.md.
+// Share repair and `safe-to-stop` on real processes, by the commands of docs/recovery.md.
 
 import Foundation
 import Glibc
@@ -21,7 +21,7 @@ extension NetworkTests {
     }
 
     @Test func `SHARE-1 and SHARE-7 two of four are restored onto empty disks and the key lives`() throws {
-      let book = try Runbook("## Reboot or restore a validator", blocks: 3)
+      let book = try Runbook("## Restart or restore a validator", in: "docs/recovery.md", blocks: 3)
       defer { book.tearDown() }
       _ = try book.run(0)
       let before = book.api("node0").status
@@ -47,7 +47,7 @@ extension NetworkTests {
 
     /// With node 0 down, node 3 has only two helpers.
     @Test func `SHARE-6 a damaged share is reported until it is repaired`() throws {
-      let book = try Runbook("## Reboot or restore a validator", blocks: 3)
+      let book = try Runbook("## Restart or restore a validator", in: "docs/recovery.md", blocks: 3)
       defer { book.tearDown() }
       _ = try book.run(0)
       #expect(certifies(["node3"], book) && book.stop("node0") && book.stop("node3"))

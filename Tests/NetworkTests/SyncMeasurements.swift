@@ -2,7 +2,7 @@
 //
 //   NOVATION_MEASURE=1 NOVATION_ACCOUNTS=1700000 deploy/dev/test.sh --no-parallel --filter SyncMeasurements
 //
-// 1,700,000 accounts are a gigabyte of records. Five nodes hold that at the same time; see docs/TESTING.md for their memory.
+// 1,700,000 accounts are a gigabyte of records. Five nodes hold that at the same time; see docs/benchmarks.md for their memory.
 
 import Foundation
 import Glibc

@@ -1,4 +1,4 @@
-// Another version of the protocol on a running network: the commands of "Upgrade" in docs/OPERATIONS.md, exactly as they
+// Another version of the protocol on a running network: the commands of docs/upgrades.md, exactly as they
 // stand there.
 
 import Foundation
@@ -53,7 +53,7 @@ extension NetworkTests {
         Program.run(["devnet", "down", "--dir", directory], home: folder.directory)
         folder.remove()
       }
-      let blocks = Package.commands(in: "docs/OPERATIONS.md", section: "## Upgrade")
+      let blocks = Package.commands(in: "docs/upgrades.md", section: "## Upgrade the protocol")
       try #require(blocks.count == 6, "the page has other commands than this test looks at")
       var from = 0
       for (place, block) in blocks.enumerated() {

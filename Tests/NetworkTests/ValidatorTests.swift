@@ -1,4 +1,4 @@
-// The validators of a running network change: the commands of docs/OPERATIONS.md, exactly as they stand there.
+// The validators of a running network change: the commands of docs/validator-changes.md, exactly as they stand there.
 
 import Foundation
 import Glibc
@@ -45,7 +45,7 @@ extension NetworkTests {
 
     @Test func operatorsChangeTheValidatorsByTheBook() throws {
       defer { tearDown() }
-      let blocks = Package.commands(in: "docs/OPERATIONS.md", section: "## Change the validators")
+      let blocks = Package.commands(in: "docs/validator-changes.md", section: "## Replace a validator")
       try #require(blocks.count == 8, "the page has other commands than this test looks at")
       var groupKey = ""
       for (place, block) in blocks.enumerated() {

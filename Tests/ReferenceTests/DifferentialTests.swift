@@ -1,4 +1,4 @@
-// The engine against the model on random commands (see docs/TESTING.md).
+// The engine against the model on random commands (see docs/spec/testing.md).
 
 import Clearing
 import Primitives

@@ -1,4 +1,4 @@
-// A crowd in a market that loses 30 % while volatility doubles (see docs/TESTING.md).
+// A crowd in a market that loses 30 % while volatility doubles (see docs/spec/testing.md).
 
 import Clearing
 import Ledger

@@ -1,4 +1,4 @@
-"""The faults of a soak: which validator gets which, and the runbooks of docs/OPERATIONS.md that bring it back."""
+"""The faults of a soak: which validator gets which, and the runbooks of docs/recovery.md that bring it back."""
 
 import enum
 import random

@@ -1,6 +1,6 @@
 """Runs four validators with retention under load, with one fault after another, and judges the run.
 
-deploy/dev/soak.sh builds the executable and calls this; docs/TESTING.md lists what it checks.
+deploy/dev/soak.sh builds the executable and calls this; docs/spec/testing.md lists what it checks.
 """
 
 import argparse

@@ -79,13 +79,13 @@ boot() {
 # In the machine whose init is $leader.
 inside() { nsenter --target "$leader" --all -- /usr/bin/env -i -C /root PATH=/usr/sbin:/usr/bin HOME=/root "$@"; }
 
-# What docs/OPERATIONS.md marks with this name, as it stands there; NAME=VALUE arguments are what its reader knows.
+# What the manual marks with this name, as it stands there; NAME=VALUE arguments are what its reader knows.
 runbook() {
   local name=$1 script
   shift
   script=$(awk -v mark="<!-- runbook: $name -->" \
-    '$0 == mark { found = 1; next } /^```/ && found { found++; next } found == 3 { exit } found == 2' docs/OPERATIONS.md)
-  [ -n "$script" ] || refuse "docs/OPERATIONS.md has no runbook \"$name\""
+    '$0 == mark { found = 1; next } /^```/ && found { found++; next } found == 3 { exit } found == 2' docs/*.md docs/spec/*.md)
+  [ -n "$script" ] || refuse "the manual has no runbook \"$name\""
   printf 'sudo() { "$@"; }\n%s\n' "$script" | inside env "$@" bash -euo pipefail 2>&1
 }
 

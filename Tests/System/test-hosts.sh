@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Plays four operators who set a network up by docs/OPERATIONS.md: four containers with a real systemd each, joined by a
+# Plays four operators who set a network up by docs/running-a-node.md: four containers with a real systemd each, joined by a
 # bridge, with nothing but the package and the page's runbooks. Then one host loses its power and comes back. Exit code 77
 # means skipped, as with test-systemd.sh.
 source "$(dirname "${BASH_SOURCE[0]}")/../../deploy/dev/common.sh"

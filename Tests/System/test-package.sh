@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the Debian package from .build/novation and checks it without installing it: the licence notices, and lintian.
+# Builds the Debian package from .build/novation and checks it without installing it: the licence notices, the manual, and lintian.
 # Exit code 77 means skipped. With an argument it checks that package file instead.
 source "$(dirname "${BASH_SOURCE[0]}")/../../deploy/dev/common.sh"
 
@@ -39,7 +39,19 @@ done
 if grep -q '^swift-nio-ssl' "$notices"; then refuse "THIRD-PARTY-NOTICES lists swift-nio-ssl, which is not linked"; fi
 if grep -qF "$PWD/" "$notices"; then refuse "THIRD-PARTY-NOTICES contains a path of the build machine"; fi
 
+for page in README.md docs/quick-start.md docs/spec/clearing.md docs/openapi.yaml docs/examples/verify.py; do
+  cmp -s "$page" "$documents/$page" || refuse "the package lacks $page"
+done
+while read -r page; do
+  while read -r target; do
+    [ -e "${page%/*}/$target" ] || refuse "${page#"$documents/"} links to $target, which is not in the package"
+  done < <(grep -oP '\]\(\K[^):#]+(?=[)#])' "$page")
+done < <(find "$documents" -name '*.md')
+while read -r page; do
+  [ -e "$scratch/root$page" ] || refuse "a unit names $page as its documentation, which is not in the package"
+done < <(grep -ohP 'file://\K\S+' "$scratch"/root/usr/lib/systemd/system/*)
+
 say "running lintian"
 lintian --allow-root --display-info --pedantic --fail-on error,warning,info,pedantic "$package" ||
   refuse "lintian objects: fix the package, or justify an override in deploy/debian/lintian-overrides"
-say "the package has its notices and is lintian clean"
+say "the package has its notices and its manual, and is lintian clean"

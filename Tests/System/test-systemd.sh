@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Plays the operator on a real systemd: boots a minimal Debian in a container without a network, installs the package in it
-# and does what docs/OPERATIONS.md says, as written there, with four nodes; then kills, hangs, upgrades under load, backs
+# and does what the manual says, as written there, with four nodes; then kills, hangs, upgrades under load, backs
 # up, restores, reloads during a state sync, removes and purges. Needs root, debootstrap and systemd-nspawn; a machine that
 # cannot boot a container gets exit code 77, which means skipped. `make test-systemd` builds the package first.
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Four validators with retention under load, with a fault every minute (docs/TESTING.md). `--help` lists the options.
+# Four validators with retention under load, with a fault every minute (docs/spec/testing.md). `--help` lists the options.
 #
 # Without --executable it builds this checkout. Paths are relative to the repository.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"

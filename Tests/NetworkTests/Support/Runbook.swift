@@ -1,4 +1,4 @@
-// A section of docs/OPERATIONS.md as its reader follows it: its blocks of commands, exactly as they stand there, on real
+// A section of the manual as its reader follows it: its blocks of commands, exactly as they stand there, on real
 // processes in a directory of their own.
 
 import Foundation
@@ -13,10 +13,10 @@ struct Runbook {
   /// On ports that nobody else on this machine has.
   private let ports: [String: Int]
 
-  init(_ heading: String, blocks count: Int, ports: [String] = []) throws {
+  init(_ heading: String, in page: String, blocks count: Int, ports: [String] = []) throws {
     folder = try #require(TemporaryFolder())
     directory = folder.path("d")
-    blocks = Package.commands(in: "docs/OPERATIONS.md", section: heading)
+    blocks = Package.commands(in: page, section: heading)
     self.ports = Dictionary(uniqueKeysWithValues: ports.map { ($0, Socket.freePort()) })
     try #require(blocks.count == count, "\(heading) has other commands than this test looks at")
   }
