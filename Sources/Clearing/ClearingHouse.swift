@@ -2,7 +2,7 @@
 //
 // It holds replicated state in `tables` and everything else derived from them in `live`. It sees no clock, no key and
 // no signature: time and the verdict on signatures come with the block. No transaction and no price makes it trap: what
-// does not fit is refused, see `Limits`.
+// does not fit is refused, see `Limits`. State with a shorter life is in `block` and `transaction`.
 
 public import Ledger
 public import Primitives
@@ -16,56 +16,33 @@ public struct ClearingHouse: Sendable {
   public internal(set) var rules = ProtocolRules(version: 1)
   /// VER-8: where the genesis differs from the parameters' initial values.
   let initialParameters: [ParameterValue]
+  /// V8: whoever owns the engine knows whether new shares can be made.
+  public var canChangeValidators = true
 
   /// Never read. An existential makes the compiler handle the whole struct by address; without one it copies all 4,700
   /// bytes for most calls of a function that only reads: most of the sixth of an order's time that went into copying.
   /// It still copies it where an argument of such a call reads or changes the house: take the argument into a constant first.
   private let byAddress: any Sendable = 0
+
+  // State that outlasts a block: a cache of the tables, which `rebuildIndices` restores from them.
   var live: LiveState
   var totals = TotalsRecord()
-  /// Work of the open block that was taken back, by owner.
-  var takenBack: [Int32: Int] = [:]
-  /// Delegations before the open block, of accounts that changed them in it (R3).
-  var earlierDelegations: [AccountID: [Delegation]] = [:]
-  /// Of the open block.
-  var events: [Event] = []
-  var outcome = TransactionOutcome(hash: .zero, input: 0)
+  /// The present committee.
+  var committee = Members()
+  var quorum: Int { committee.quorum }
+  var seats = Seats()
+  /// H1: the open block says what it shows of the validators.
+  var isWatched = false
+
+  var block: BlockContext = BlockContext()
+  var transaction: TransactionContext = TransactionContext()
+
+  // Buffers for the order that is being matched. Each is cleared before it is filled.
   /// Resting orders of its own account that the newest order cancelled, for the receipt; at most
   /// `Limits.maxFillsPerOrder`.
   var prevented: [OrderOutcome] = []
   /// C5: of orders of a combo's legs, what they give the newest order at most; where one stands twice, the last counts.
   var comboLimits: [OrderLimit] = []
-  var commands = BlockCommands()
-  var touchedFeeds: [FeedKey] = []
-  /// What the insurance fund paid to bidders in this block.
-  var drawn: Amount = 0
-  /// L13: no share may leave the default fund in this block.
-  var isFundHeld = false
-  /// Bids on auctions that it still takes, and how many each owner has made.
-  var bids = 0
-  var bidders: [Int32: Int] = [:]
-  /// Positions that may still change hands in it by bids and the backstop.
-  var moves = 0
-  /// Quotes that the open transaction may still send.
-  var quotesLeft = 0
-  /// Firm quotes that may stand in its next actions; below zero those of the present one are too many.
-  var firmQuotesLeft = 0
-  /// Holdings and triggers that its cancels may still look at.
-  var looksLeft = 0
-  /// Height of the block before.
-  var parent: Height = 0
-  /// Sequence of the first event after those of time and liquidation, which come before all commands of a block.
-  var firstOfCommands: UInt64 = 0
-  /// The present committee.
-  var committee = Members()
-  var quorum: Int { committee.quorum }
-  /// Of the open transaction (J2).
-  var openVerdict: EvidenceVerdict?
-  var seats = Seats()
-  /// V8: whoever owns the engine knows whether new shares can be made.
-  public var canChangeValidators = true
-  /// H1: the open block says what it shows of the validators.
-  var isWatched = false
 
   /// The state at genesis. Then call `sealGenesis`.
   ///
@@ -113,6 +90,7 @@ public struct ClearingHouse: Sendable {
 
   /// Takes the newest applied block back and reports the changes that undo it.
   public mutating func rollbackBlock(into changes: inout [RecordChange]) {
+    invariant(!block.isOpen, "a block rolled back while another is open")
     let first = changes.count
     tables.rollbackBlock(into: &changes)
     var balances = SumTree()
@@ -123,12 +101,13 @@ public struct ClearingHouse: Sendable {
 
   /// The oldest applied block is final: what it would take to roll it back is forgotten.
   public mutating func releaseBlock() {
+    invariant(!block.isOpen, "a block released while another is open")
     tables.releaseBlock()
   }
 
   mutating func emit(_ kind: EventKind) {
     invariant(rules.includes(kind.tag.since), "event emitted before its protocol version")
-    events.append(Event(sequence: totals.nextEvent, kind: kind))
+    block.events.append(Event(sequence: totals.nextEvent, kind: kind))
     totals.nextEvent &+= 1
   }
 
@@ -147,7 +126,7 @@ public struct ClearingHouse: Sendable {
     credit(number(of: .insurance), genesis.liquidation.insurance)
     credit(number(of: .houseCapital), genesis.liquidation.houseCapital)
     for listing in genesis.listings { try? list(listing) }
-    events.removeAll()
+    block.events.removeAll()
     totals.nextEvent = 1
     totals.timestamp = genesis.time
   }

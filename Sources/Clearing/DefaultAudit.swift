@@ -42,7 +42,7 @@ extension ClearingHouse {
   func shrinkingMoves(_ events: [Event]) -> [UInt64: [AccountID: Int]] {
     var moves: [UInt64: [AccountID: Int]] = [:]
     var (debtor, isTorn): (AccountID?, Bool) = (nil, false)
-    for event in events where event.sequence < firstOfCommands {
+    for event in events where event.sequence < block.firstOfCommands {
       switch event.kind {
       case .liquidation(let decision): (debtor, isTorn) = (decision.account, decision.stage == .tearUp)
       case .trade(let trade) where trade.taker == debtor: moves[event.sequence] = [trade.taker: 11]
@@ -73,7 +73,7 @@ extension ClearingHouse {
         closed.append(
           TornPosition(key: PositionKey(from, id), price: price, side: -lots.signum(), event: event.sequence))
       } else {
-        let isLater = event.sequence >= firstOfCommands
+        let isLater = event.sequence >= block.firstOfCommands
         for move in Self.moves(event) { traded[move.key, default: 0] += isLater ? move.lots : 0 }
       }
     }

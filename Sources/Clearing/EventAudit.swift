@@ -78,7 +78,7 @@ extension ClearingHouse {
 
   /// INV-11: whom the house acted on was short of margin, on a fresh index, in the state that the event names.
   private func fault(_ decision: LiquidationEvent) -> String? {
-    if decision.height != parent { return "a liquidation on the state of height \(decision.height)" }
+    if decision.height != block.parent { return "a liquidation on the state of height \(decision.height)" }
     if isCured(Requirement(equity: decision.equity, initial: 0, maintenance: decision.maintenance)) {
       return "\(decision.account) was liquidated with enough equity"
     }

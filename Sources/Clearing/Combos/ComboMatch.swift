@@ -291,7 +291,7 @@ extension ClearingHouse {
     taker.fills += trades.count
     guard reporting else { return }
     let order = taker.id
-    outcome.fills.append(
+    transaction.outcome.fills.append(
       contentsOf: trades.lazy.map {
         FillOutcome(
           order: order, trade: $0.trade, instrument: $0.instrument, side: $0.takerSide, price: $0.price,

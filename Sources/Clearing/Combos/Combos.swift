@@ -44,7 +44,7 @@ extension ClearingHouse {
     let slot = tables.instruments.put(InstrumentRecord(tick: tick, lot: lot), for: id)
     indexCombo(id, record, slot: slot)
     live.note(.listed(id))
-    outcome.combos.append(id)
+    transaction.outcome.combos.append(id)
     emit(.comboCreated(id, legs))
   }
 

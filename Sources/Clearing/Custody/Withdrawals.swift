@@ -116,7 +116,7 @@ extension ClearingHouse {
     tables.withdrawals.put(record, for: WithdrawalKey(number))
     if from > totals.timestamp { live.withdrawals.insert(number, at: from) }
     move(amount, from: account, to: Mutant.has(.withdrawalNotSetAside) ? SystemAccount.fees : .withdrawals)
-    outcome.withdrawals.append(number)
+    transaction.outcome.withdrawals.append(number)
     emit(.withdrawalRequested(number: number, account: id, amount: amount))
   }
 

@@ -43,14 +43,14 @@ extension ClearingHouse {
 
   /// R3: what counted at the beginning of the block.
   private mutating func noteDelegations(of id: AccountID) {
-    if earlierDelegations[id] == nil { earlierDelegations[id] = delegations(of: id) }
+    if block.earlierDelegations[id] == nil { block.earlierDelegations[id] = delegations(of: id) }
   }
 
   /// R2: whether the signer may bind the maker to all of the quote. A key that is revoked in the block still has: else a maker
   /// could take a quote back in front of the taker.
   func permit(_ quote: FirmQuote) throws(Rejection) {
     guard ownerID(of: quote.maker) != AccountID(quote.signer) else { return }
-    let all = earlierDelegations[quote.maker] ?? delegations(of: quote.maker)
+    let all = block.earlierDelegations[quote.maker] ?? delegations(of: quote.maker)
     guard let terms = all.first(where: { $0.key == quote.signer && $0.until >= totals.height }) else {
       throw Rejection(.notAuthorized)
     }

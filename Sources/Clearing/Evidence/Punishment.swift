@@ -14,9 +14,9 @@ import Ledger
 public import Primitives
 
 extension ClearingHouse {
-  /// J1, J2, J4. `openVerdict` is what the host found about the proof.
+  /// J1, J2, J4. `transaction.verdict` is what the host found about the proof.
   mutating func reportEvidence(_ report: EvidenceReport) throws(Rejection) {
-    guard report.kind.isReported, let verdict = openVerdict, report.keys.contains(verdict.offender),
+    guard report.kind.isReported, let verdict = transaction.verdict, report.keys.contains(verdict.offender),
       committeeKeys(report.committee) == report.keys, verdict.versions.contains(version(ofCommittee: report.committee))
     else { throw Rejection(.badEvidence) }
     guard isAccountable(report.committee) else { throw Rejection(.lateEvidence) }

@@ -35,8 +35,7 @@ extension ClearingHouse {
     else { throw Rejection(.notInLiquidation) }
     guard bid.share > 0, bid.share <= 1_000_000 else { throw Rejection(.badQuantity) }
     let owner = owner(account)
-    guard bidders[owner, default: 0] < Limits.maxBidsOfOwner else { throw Rejection(.limitReached) }
-    bidders[owner, default: 0] += 1
+    guard block.countBidAttempt(by: owner) else { throw Rejection(.limitReached) }
     guard isCertain(debtor), isFresh(account) else { throw Rejection(.stalePrice) }
     let state = requirement(debtor)
     guard !isCured(state) else { throw Rejection(.notInLiquidation) }
@@ -44,8 +43,8 @@ extension ClearingHouse {
     guard whole >= bid.leastReward else { throw Rejection(.badPrice) }
     let share = min(bid.share, curingShare(state, reward: whole))
     try checkBidder(account, state, share)
-    guard bids > 0, moves > 0, mayTakeBack(account) else { throw Rejection(.limitReached) }
-    bids -= 1
+    guard block.hasBidsLeft, block.hasMovesLeft, mayTakeBack(account) else { throw Rejection(.limitReached) }
+    block.spendBid()
     let point = savepoint()
     do throws(Rejection) {
       guard moveShare(share, from: debtor, to: account, roundedUp: true) else { throw Rejection(.tooLarge) }
@@ -77,7 +76,7 @@ extension ClearingHouse {
     _ share: Int64, from debtor: Int32, to taker: Int32, roundedUp: Bool
   ) -> Bool {
     let positions = closableNow(debtor)
-    moves -= positions.count
+    block.spendMoves(positions.count)
     for number in positions {
       let held = heldLots(debtor, number)
       let part = Int128(held.magnitude) * Int128(share)
@@ -94,13 +93,13 @@ extension ClearingHouse {
   /// L6: what the insurance fund still pays for positions in this block.
   private var drawable: Amount {
     let limit = Int128(max(0, cash(.insurance))) * Int128(genesis.liquidation.drawShare) / Self.million
-    return Int64(clamping: max(0, limit - Int128(drawn)))
+    return Int64(clamping: max(0, limit - Int128(block.drawn)))
   }
 
   /// The account itself pays, or the insurance fund within its limit for one block.
   private mutating func pay(_ amount: Amount, to taker: Int32, from debtor: Int32?) {
     let paid = debtor == nil ? min(amount, drawable) : amount
-    if debtor == nil { drawn &+= paid }
+    if debtor == nil { block.drawn &+= paid }
     moveInLiquidation(paid, from: debtor ?? number(of: .insurance), to: taker)
   }
 
@@ -198,7 +197,7 @@ extension ClearingHouse {
     var left = wanted
     let least = leastShare(debtor)
     for pass in BackstopPass.allCases {
-      for place in providers.indices where moves > 0 && left > 0 {
+      for place in providers.indices where block.hasMovesLeft && left > 0 {
         let now = requirement(debtor)
         guard now.maintenance > 0, !isCured(now) else { return }
         let capacity = Int128(providers[place].capacity)

@@ -131,9 +131,9 @@ extension ClearingHouse {
     var taker = Taker(
       order, id: totals.nextOrder, account: account, instrument: slice.instrument, priority: totals.nextOrder)
     totals.nextOrder &+= 1
-    let first = outcome.fills.count
+    let first = transaction.outcome.fills.count
     match(&taker)
-    let premium = outcome.fills[first...].reduce(Int128(0)) {
+    let premium = transaction.outcome.fills[first...].reduce(Int128(0)) {
       $0 + Int128($1.price / Limits.pricePerLot) * Int128($1.quantity)
     }
     chargeFee(account, slice.instrument, lots: order.quantity - taker.remaining, premium: premium)

@@ -10,7 +10,6 @@ extension ClearingHouse {
   /// L13: at the prices of the block, before anybody takes a share out in it. What accounts in liquidation lack to their initial
   /// margins is what they leave unpaid in their worst scenarios; the house's capital and the insurance fund pay first.
   mutating func judgeFund(_ transactions: [TransactionInput]) {
-    isFundHeld = false
     guard tables.liquidations.count > 0, transactions.contains(where: { $0.transaction?.leavesFund ?? false }) else {
       return
     }
@@ -20,7 +19,7 @@ extension ClearingHouse {
     var debtors: [Int32] = []
     tables.liquidations.forEach { key, _, _ in if let number = accountNumber(key.id) { debtors.append(number) } }
     for debtor in debtors where left >= 0 { left += Int128(min(0, requirement(debtor).excess)) }
-    isFundHeld = left < 0
+    block.isFundHeld = left < 0
   }
 }
 

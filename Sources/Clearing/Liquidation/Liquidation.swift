@@ -49,22 +49,18 @@ extension ClearingHouse {
 
   /// One turn for each account in liquidation whose prices are fresh, those that waited longest first.
   mutating func liquidate() {
-    drawn = 0
-    (bids, moves) = (Limits.maxBids, Limits.maxLiquidationMoves)
-    bidders.removeAll(keepingCapacity: true)
     guard genesis.liquidation.isOn else { return }
     payClaims()
     guard tables.liquidations.count > 0 else { return }
-    outcome = TransactionOutcome(hash: .zero, input: 0)
+    openTransaction()
     let now = round(at: totals.timestamp)
     var work = LiquidationWork()
-    for account in due(now) where work.turns > 0 && outcome.fills.count < Limits.maxLiquidationFills {
+    for account in due(now) where work.turns > 0 && transaction.outcome.fills.count < Limits.maxLiquidationFills {
       turn(account, now, &work)
     }
-    live.forgetUndo()
-    outcome = TransactionOutcome(hash: .zero, input: 0)
+    closeTransaction()
     // What the backstop could not carry is not held against its commands.
-    takenBack.removeAll(keepingCapacity: true)
+    block.forgiveRollbacks()
   }
 
   private func due(_ now: Round) -> [Int32] {
@@ -235,6 +231,6 @@ extension ClearingHouse {
     let reward = tables.liquidations[AccountKey(live.accounts[Int(account)].id)].map { self.reward($0, state) } ?? 0
     return LiquidationEvent(
       account: live.accounts[Int(account)].id, stage: stage, equity: state.equity, maintenance: state.maintenance,
-      reward: reward, height: parent, prices: prices)
+      reward: reward, height: block.parent, prices: prices)
   }
 }

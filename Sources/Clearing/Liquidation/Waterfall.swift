@@ -127,7 +127,7 @@ extension ClearingHouse {
     guard let share = tables.fundShares[key], amount >= -Limits.maxTransfer, share.amount >= -amount,
       hasRoom(account)
     else { throw Rejection(.badAmount) }
-    guard totals.timestamp - share.since >= genesis.liquidation.fundNotice, !isFundHeld else {
+    guard totals.timestamp - share.since >= genesis.liquidation.fundNotice, !block.isFundHeld else {
       throw Rejection(.fundLocked)
     }
     move(-amount, from: SystemAccount.defaultFund, to: account)

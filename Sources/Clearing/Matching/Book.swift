@@ -23,13 +23,20 @@ struct OrderLimit: Sendable {
 
 /// The orders at one price, ascending by priority from `start` on.
 struct BookLevel: Sendable {
-  var price: Price
-  var total: Quantity = 0
+  let price: Price
+  fileprivate(set) var total: Quantity = 0
   /// Without what icebergs hide.
-  var shown: Quantity = 0
+  fileprivate(set) var shown: Quantity = 0
   /// Orders before this place are gone; they are dropped from the array now and then.
-  var start = 0
-  var orders: [BookOrder] = []
+  private(set) var start = 0
+  fileprivate(set) var orders: [BookOrder]
+
+  /// `buffer` must be empty; only its capacity is used.
+  fileprivate init(price: Price, buffer: [BookOrder]) {
+    invariant(buffer.isEmpty, "a new price level starts with orders")
+    self.price = price
+    orders = buffer
+  }
 
   var isEmpty: Bool { start == orders.count }
   var count: Int { orders.count - start }
@@ -48,7 +55,7 @@ struct BookLevel: Sendable {
     return first
   }
 
-  mutating func insert(_ order: BookOrder) {
+  fileprivate mutating func insert(_ order: BookOrder) {
     total &+= order.remaining
     shown &+= order.shown
     let place = place(of: order.priority)
@@ -62,7 +69,7 @@ struct BookLevel: Sendable {
     }
   }
 
-  mutating func remove(priority: UInt64) -> BookOrder? {
+  fileprivate mutating func remove(priority: UInt64) -> BookOrder? {
     let place = place(of: priority)
     guard place < orders.count, orders[place].priority == priority else { return nil }
     let order = orders[place]
@@ -79,7 +86,7 @@ struct BookLevel: Sendable {
 
 extension BookLevel {
   /// Takes an order out and leaves its place, without lots, until `closeGaps`.
-  mutating func leaveGap(priority: UInt64) {
+  fileprivate mutating func leaveGap(priority: UInt64) {
     let place = place(of: priority)
     guard place < orders.count, orders[place].priority == priority else { return }
     total &-= orders[place].remaining
@@ -87,7 +94,7 @@ extension BookLevel {
     orders[place].remaining = 0
   }
 
-  mutating func closeGaps() {
+  fileprivate mutating func closeGaps() {
     orders.removeFirst(start)
     start = 0
     orders.removeAll { $0.remaining == 0 }
@@ -97,8 +104,8 @@ extension BookLevel {
 /// One side: levels from worst to best, so that the best is the last.
 struct BookSide: Sendable {
   let side: Side
-  var levels: [BookLevel] = []
-  var orders = 0
+  private(set) var levels: [BookLevel] = []
+  private(set) var orders = 0
   private var hasGaps = false
   /// Memory of levels that are gone, for new ones: prices come and go all the time.
   private var spare: [[BookOrder]] = []
@@ -156,7 +163,7 @@ struct BookSide: Sendable {
     orders += 1
     let place = place(of: price)
     if place == levels.count || levels[place].price != price {
-      levels.insert(BookLevel(price: price, orders: spare.popLast() ?? []), at: place)
+      levels.insert(BookLevel(price: price, buffer: spare.popLast() ?? []), at: place)
     }
     levels[place].insert(order)
     return levels[place].shown
@@ -168,6 +175,7 @@ struct BookSide: Sendable {
     orders -= 1
     if levels[place].isEmpty {
       var level = levels.remove(at: place)
+      invariant(level.total == 0 && level.shown == 0, "an empty price level still has lots")
       if spare.count < 16 {
         level.orders.removeAll(keepingCapacity: true)
         spare.append(level.orders)

@@ -192,7 +192,7 @@ extension ClearingHouse {
       takerOrder: taker.id, maker: maker.account, makerOrder: maker.id, isAuction: false)
     let trade = novate(deal)
     emit(.trade(trade))
-    outcome.fills.append(
+    transaction.outcome.fills.append(
       FillOutcome(
         order: taker.id, trade: trade.trade, instrument: record.instrument, side: taker.side, price: record.price,
         quantity: lots, fee: trade.takerFee, makerOrder: maker.id, maker: record.account))

@@ -82,14 +82,14 @@ extension ClearingHouse {
     let state: OrderOutcomeState = isFilled ? .filled : taker.rests ? .open : .cancelled
     let filled = order.quantity - taker.remaining - taker.decremented
     let reason = taker.refusal ?? (filled == 0 ? .cannotFill : nil)
-    outcome.orders.append(
+    transaction.outcome.orders.append(
       OrderOutcome(
         action: place, id: taker.id, clientID: order.clientID, instrument: order.instrument,
         price: taker.rests ? taker.price : nil, filled: filled, remaining: taker.remaining, state: state,
         error: state == .cancelled ? reason : nil))
     for var other in prevented {
       other.action = place
-      outcome.orders.append(other)
+      transaction.outcome.orders.append(other)
     }
   }
 
@@ -262,7 +262,7 @@ extension ClearingHouse {
     _ id: OrderID, _ record: OrderRecord, _ iceberg: IcebergRecord?, with order: PlaceOrder, at place: UInt16,
     numbers: OrderPlace
   ) throws(Rejection) {
-    let (events, next) = (self.events.count, totals.nextEvent)
+    let (events, next) = (block.events.count, totals.nextEvent)
     let level = unindexOrder(id, record, at: numbers)
     if iceberg != nil { tables.icebergs.remove(OrderKey(id)) }
     emit(.book(BookEvent(id, record, shown: 0, level: level)))
@@ -276,7 +276,7 @@ extension ClearingHouse {
     } catch {
       if let iceberg { tables.icebergs.put(iceberg, for: OrderKey(id)) }
       indexOrder(id, record, at: numbers)
-      self.events.removeLast(self.events.count - events)
+      block.events.removeLast(block.events.count - events)
       totals.nextEvent = next
       // Found covered perhaps without the old order.
       live.accounts[Int(numbers.account)].coveredEpoch = 0
@@ -330,8 +330,7 @@ extension ClearingHouse {
   mutating func cancel(_ selector: CancelSelector, at place: UInt16, account: Int32) throws(Rejection) {
     var ids: [OrderID] = []
     let looks = looks(selector, account)
-    guard looks == 0 || looksLeft > 0 else { throw Rejection(.limitReached) }
-    looksLeft -= looks
+    guard transaction.spendLooks(looks) else { throw Rejection(.limitReached) }
     switch selector {
     case .order(let id): return cancel(try find(.order(id), account), at: place)
     case .client(let id): return cancel(try find(.client(id), account), at: place)
@@ -448,7 +447,7 @@ extension ClearingHouse {
   private mutating func report(
     _ record: OrderRecord, _ id: OrderID, remaining: Quantity, _ state: OrderOutcomeState, at place: UInt16
   ) {
-    outcome.orders.append(
+    transaction.outcome.orders.append(
       OrderOutcome(
         action: place, id: id, clientID: record.clientID, instrument: record.instrument,
         price: state == .open ? record.price : nil, filled: record.quantity - record.remaining, remaining: remaining,

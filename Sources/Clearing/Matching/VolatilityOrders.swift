@@ -141,6 +141,7 @@ extension ClearingHouse {
   /// X3: after completed rounds, in the order of the orders' numbers.
   mutating func followVolatilities() {
     guard tables.volatilities.count > 0 else { return }
+    openTransaction()
     let owners = tables.volatilities.sortedKeys().compactMap { accountNumber($0.id) }
     var open: [(owner: Int32, entry: VolatilityRecord.Entry)] = []
     for owner in owners { open += openEntries(owner).map { (owner, $0) } }
@@ -151,8 +152,7 @@ extension ClearingHouse {
       entries[owner, default: []].append(entry)
     }
     for owner in owners { store(entries[owner, default: []], of: owner) }
-    live.forgetUndo()
-    outcome = TransactionOutcome(hash: .zero, input: 0)
+    closeTransaction()
   }
 
   /// Moves an order to the price of now. It never takes by that: it stays a tick behind what it would meet. The price that

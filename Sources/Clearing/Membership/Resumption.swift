@@ -26,10 +26,10 @@ extension ClearingHouse {
       CommitteeRecord(since: height, keys: validators.map(\.key)), for: CommitteeKey(committee.number))
     let nextEvent = totals.nextEvent
     openMemberAccounts()
-    events.removeAll()
+    block.events.removeAll()
     totals.nextEvent = nextEvent
     totals.height = height
-    parent = height
+    block.parent = height
     seal(into: &changes)
     releaseBlock()
     rebuildIndices()

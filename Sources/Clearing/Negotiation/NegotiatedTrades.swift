@@ -17,7 +17,7 @@ extension ClearingHouse {
     guard let first = uses.first?.quote,
       uses.allSatisfy({ $0.quote.legs == first.legs && $0.quote.side == first.side })
     else { throw Rejection(.badTerms) }
-    guard firmQuotesLeft >= 0 else { throw Rejection(.limitReached) }
+    guard !transaction.hasTooManyFirmQuotes else { throw Rejection(.limitReached) }
     guard mayTakeBack(account) else { throw Rejection(.limitReached) }
     let package = try package(first.legs)
     let point = savepoint()
@@ -130,7 +130,7 @@ extension ClearingHouse {
 
   private mutating func report(_ event: NegotiatedTradeEvent) {
     for trade in event.trades {
-      outcome.fills.append(
+      transaction.outcome.fills.append(
         FillOutcome(
           order: 0, trade: trade.trade, instrument: trade.instrument, side: trade.takerSide, price: trade.price,
           quantity: trade.quantity, fee: trade.takerFee, makerOrder: 0, maker: trade.maker))

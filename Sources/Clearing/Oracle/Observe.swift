@@ -47,16 +47,16 @@ extension ClearingHouse {
     let key = ObservationKey(feed, validator)
     if let last = tables.observations[key], last.round >= record.round { return false }
     tables.observations.put(record, for: key)
-    if !touchedFeeds.contains(feed) { touchedFeeds.append(feed) }
+    if !block.touchedFeeds.contains(feed) { block.touchedFeeds.append(feed) }
     return true
   }
 
   /// Rule 17: a round of a feed is complete when Q validators have spoken of it or of a later one. Its price is the median
   /// of all observations that are at most two rounds older.
   mutating func completeRounds() {
-    touchedFeeds.sort { ($0.underlying, $0.expiry) < ($1.underlying, $1.expiry) }
-    for feed in touchedFeeds { complete(feed) }
-    touchedFeeds.removeAll(keepingCapacity: true)
+    block.touchedFeeds.sort { ($0.underlying, $0.expiry) < ($1.underlying, $1.expiry) }
+    for feed in block.touchedFeeds { complete(feed) }
+    block.touchedFeeds.removeAll(keepingCapacity: true)
   }
 
   private mutating func complete(_ feed: FeedKey) {

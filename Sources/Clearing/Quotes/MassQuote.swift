@@ -7,8 +7,7 @@ extension ClearingHouse {
   /// Q1: each side becomes what the quote says, by itself: refused sides are named in the receipt and leave no quote. An
   /// unchanged or smaller quote at its price keeps its place in the queue. A quote never takes.
   mutating func quote(_ quotes: [Quote], at place: UInt16, account: Int32) throws(Rejection) {
-    guard quotes.count <= Limits.maxQuotes, quotes.count <= quotesLeft else { throw Rejection(.limitReached) }
-    quotesLeft -= quotes.count
+    guard transaction.spendQuotes(quotes.count) else { throw Rejection(.limitReached) }
     for quote in quotes {
       setQuote(quote.instrument, .buy, quote.bidPrice, quote.bidQuantity, at: place, account: account)
       setQuote(quote.instrument, .sell, quote.askPrice, quote.askQuantity, at: place, account: account)
@@ -35,7 +34,7 @@ extension ClearingHouse {
       try checkFrozen(id.underlying, account)
       try self.place(order, at: place, account: account)
     } catch {
-      outcome.orders.append(
+      transaction.outcome.orders.append(
         OrderOutcome(
           action: place, id: 0, clientID: nil, instrument: id, filled: 0, remaining: quantity, state: .rejected,
           error: error.code))
@@ -49,7 +48,7 @@ extension ClearingHouse {
   }
 
   private mutating func reportQuote(_ id: OrderID, _ record: OrderRecord, remaining: Quantity, at place: UInt16) {
-    outcome.orders.append(
+    transaction.outcome.orders.append(
       OrderOutcome(
         action: place, id: id, clientID: nil, instrument: record.instrument, price: record.price,
         filled: record.quantity - record.remaining, remaining: remaining, state: .open, error: nil))

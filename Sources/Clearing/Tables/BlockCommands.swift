@@ -35,7 +35,7 @@ extension ClearingHouse {
 
   mutating func useNonce(_ transaction: Transaction, hash: Digest, account: Int32) {
     let client = transaction.clientID.map { CommandRecord.ClientTransaction(clientID: $0, transaction: hash) }
-    commands.used.append(BlockCommands.Used(account: account, nonce: transaction.nonce, client: client))
+    block.commands.used.append(BlockCommands.Used(account: account, nonce: transaction.nonce, client: client))
     live.nonces.insert(AccountNumberAndClient(account: account, client: transaction.nonce))
     guard let client else { return }
     live.transactions[AccountNumberAndClient(account: account, client: client.clientID)] = hash
@@ -50,7 +50,7 @@ extension ClearingHouse {
     let key = AccountNumberAndClient(account: maker, client: number | Self.ofQuote)
     guard live.nonces.insert(key).inserted else { throw Rejection(.nonceUsed) }
     live.note(.nonce(key))
-    commands.used.append(BlockCommands.Used(account: maker, nonce: key.client, client: nil))
+    block.commands.used.append(BlockCommands.Used(account: maker, nonce: key.client, client: nil))
   }
 
   private static let ofQuote: UInt64 = 1 << 63
@@ -60,18 +60,18 @@ extension ClearingHouse {
     live.clients[key] = order
     live.note(.client(key))
     let entry = CommandRecord.ClientOrder(clientID: client, order: order)
-    commands.orders.append(BlockCommands.Order(account: account, entry: entry))
+    block.commands.orders.append(BlockCommands.Order(account: account, entry: entry))
   }
 
   /// Writes the block's commands, one record for each account.
   mutating func storeCommands() {
     var all: [(account: Int32, used: UsedCommands)] = []
-    for entry in commands.used {
+    for entry in block.commands.used {
       let place = commandPlace(of: entry.account, in: &all)
       all[place].used.nonces.append(entry.nonce)
       if let client = entry.client { all[place].used.transactions.append(client) }
     }
-    for entry in commands.orders {
+    for entry in block.commands.orders {
       let place = commandPlace(of: entry.account, in: &all)
       all[place].used.orders.append(entry.entry)
     }
@@ -80,8 +80,8 @@ extension ClearingHouse {
       let key = CommandKey(height: totals.height, account: live.accounts[Int(account)].id)
       live.commandQueue.append(tables.commands.put(CommandRecord(time: totals.timestamp, used), for: key))
     }
-    commands.used.removeAll(keepingCapacity: true)
-    commands.orders.removeAll(keepingCapacity: true)
+    block.commands.used.removeAll(keepingCapacity: true)
+    block.commands.orders.removeAll(keepingCapacity: true)
   }
 
   private mutating func commandPlace(

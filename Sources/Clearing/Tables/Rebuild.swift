@@ -8,6 +8,7 @@ extension ClearingHouse {
 
   /// `marks`: of another engine, which are taken where the prices are the same.
   mutating func rebuildIndices(marks: LiveState?) {
+    invariant(!block.isOpen, "indices rebuilt inside a block")
     let trades = keptTrades()
     let epoch = live.epoch
     live = LiveState(underlyings: genesis.underlyings.count)
@@ -15,8 +16,6 @@ extension ClearingHouse {
     live.reserve(instruments: tables.instruments.count, holdings: tables.positions.count)
     totals = tables.totals[SingletonKey()] ?? TotalsRecord()
     rules = ProtocolRules(version: tables.versions[SingletonKey()]?.version ?? 1)
-    commands = BlockCommands()
-    touchedFeeds.removeAll()
     rebuildMembers()
     seats = Seats()
     noteSeats()

@@ -9,17 +9,14 @@ extension ClearingHouse {
   /// Order (rule 8): what time alone brings about (ends of orders, expiries, auctions), and liquidation on the prices of the
   /// block before; class 0 (prices, money, cancels); completed rounds with their marks, settlements and margin calls;
   /// class 1 (post-only); triggers; class 2 (the rest).
-  public mutating func apply(_ block: BlockInput, into result: inout BlockResult) {
+  public mutating func apply(_ input: BlockInput, into result: inout BlockResult) {
     result.removeAll()
-    events.removeAll(keepingCapacity: true)
-    parent = totals.height
-    takenBack.removeAll(keepingCapacity: true)
-    earlierDelegations.removeAll()
-    totals.height = block.height
-    totals.timestamp = min(max(totals.timestamp, block.timestamp), Self.latestTime)
-    watch(block.conduct)
+    block.open(parent: totals.height)
+    totals.height = input.height
+    totals.timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
+    watch(input.conduct)
     let (isActivation, orderedBy) = (stepVersion(), committee.number)
-    stepMembership(block.membership)
+    stepMembership(input.membership)
     migrate(isActivation: isActivation, orderedBy: orderedBy)
     stepParameters()
     noteSeats()
@@ -33,26 +30,38 @@ extension ClearingHouse {
     retireCombos()
     endAuctions()
     liquidate()
-    firstOfCommands = totals.nextEvent
-    let classes = block.transactions.map { $0.transaction?.orderClass ?? .cancels }
+    block.firstOfCommands = totals.nextEvent
+    let classes = input.transactions.map { $0.transaction?.orderClass ?? .cancels }
     for orderClass in OrderClass.allCases {
       for place in classes.indices where classes[place] == orderClass {
-        execute(block.transactions[place], place: place)
-        result.outcomes.append(outcome)
+        execute(input.transactions[place], place: place)
+        result.outcomes.append(transaction.outcome)
       }
       if orderClass == .cancels {
         endOfPrices()
-        judgeFund(block.transactions)
+        judgeFund(input.transactions)
       }
       if orderClass == .postOnly { fireTriggers() }
     }
     sweepCombos()
     enforceJail()
-    endHealthEpoch(block.conduct)
+    endHealthEpoch(input.conduct)
     storeCommands()
-    live.forgetUndo()
+    invariant(!transaction.isOpen && !live.hasSavepoint, "a transaction is still open at the end of the block")
     seal(into: &result.changes)
-    swap(&events, &result.events)
+    block.close(movingEventsTo: &result.events)
+  }
+
+  /// The defaults open an internal transaction, for work that the engine starts itself.
+  mutating func openTransaction(hash: Digest = .zero, input: UInt32 = 0) {
+    invariant(block.isOpen, "a transaction outside a block")
+    transaction.open(hash: hash, input: input)
+  }
+
+  /// Ends the transaction, and with it all of its savepoints.
+  mutating func closeTransaction() {
+    live.forgetUndo()
+    transaction.close()
   }
 
   private mutating func endOfPrices() {
@@ -71,22 +80,19 @@ extension ClearingHouse {
   }
 
   private mutating func execute(_ input: TransactionInput, place: Int) {
-    outcome = TransactionOutcome(hash: input.hash, input: UInt32(truncatingIfNeeded: place))
+    openTransaction(hash: input.hash, input: UInt32(truncatingIfNeeded: place))
     totals.transactions &+= 1
     do throws(Rejection) {
       let (transaction, account) = try admit(input)
       useNonce(transaction, hash: input.hash, account: numbering(transaction, account: account))
       renewLease(account)
-      quotesLeft = Limits.maxQuotes
-      looksLeft = Limits.maxLooks
-      firmQuotesLeft = Limits.maxFirmQuotes
-      openVerdict = transaction.actions.count == 1 ? input.evidence : nil
+      self.transaction.verdict = transaction.actions.count == 1 ? input.evidence : nil
       run(transaction, account: account)
     } catch {
-      outcome.status = .rejected
-      outcome.rejection = error.code
+      self.transaction.outcome.status = .rejected
+      self.transaction.outcome.rejection = error.code
     }
-    live.forgetUndo()
+    closeTransaction()
   }
 
   /// Cheap checks first. Nothing has changed when this throws.
@@ -109,7 +115,7 @@ extension ClearingHouse {
     if let client = transaction.clientID,
       let first = live.transactions[AccountNumberAndClient(account: numbering, client: client)]
     {
-      outcome.duplicateOf = first
+      self.transaction.outcome.duplicateOf = first
       throw Rejection(.duplicateClientId)
     }
     let observes = transaction.actions[0].isObservation
@@ -124,7 +130,7 @@ extension ClearingHouse {
       return refuseAll(transaction.actions, because: .limitReached, at: 0, account: account)
     }
     let point = transaction.mode == .allOrNothing ? savepoint() : nil
-    outcome.orders.reserveCapacity(transaction.actions.count)
+    self.transaction.outcome.orders.reserveCapacity(transaction.actions.count)
     let isDelegated = ownerID(of: transaction.account) != AccountID(transaction.signer)
     // By place: an action is large, and is not copied so.
     for place in transaction.actions.indices {
@@ -132,7 +138,9 @@ extension ClearingHouse {
       totals.actions &+= 1
       let amend = transaction.actions[place].amendment
       // R2: also those of refused actions, for of the transaction's first ones alone the signatures are verified.
-      if amend == nil, case .negotiate(let uses) = transaction.actions[place] { firmQuotesLeft -= uses.count }
+      if amend == nil, case .negotiate(let uses) = transaction.actions[place] {
+        self.transaction.countFirmQuotes(uses.count)
+      }
       do throws(Rejection) {
         if isDelegated {
           // Asked for each action: what an earlier one took away is gone.
@@ -157,17 +165,17 @@ extension ClearingHouse {
         return
       }
     }
-    if outcome.errors.count == transaction.actions.count {
-      outcome.status = .rejected
-      outcome.rejection = outcome.errors.first?.code
+    if self.transaction.outcome.errors.count == transaction.actions.count {
+      self.transaction.outcome.status = .rejected
+      self.transaction.outcome.rejection = self.transaction.outcome.errors.first?.code
     }
   }
 
   private mutating func refuse(_ action: Action, at place: UInt16, _ code: RejectionCode, account: Int32) {
-    outcome.errors.append(ActionError(action: place, code: code))
+    transaction.outcome.errors.append(ActionError(action: place, code: code))
     guard let order = action.singleOrder else { return }
     let first = order.clientID.flatMap { live.clients[AccountNumberAndClient(account: account, client: $0)] } ?? 0
-    outcome.orders.append(
+    transaction.outcome.orders.append(
       OrderOutcome(
         action: place, id: code == .duplicateClientId ? first : 0, clientID: order.clientID,
         instrument: order.instrument, filled: 0,
@@ -181,8 +189,8 @@ extension ClearingHouse {
       refuse(
         action, at: UInt16(truncatingIfNeeded: place), place == culprit ? code : .allOrNothing, account: account)
     }
-    outcome.status = .rejected
-    outcome.rejection = code
+    transaction.outcome.status = .rejected
+    transaction.outcome.rejection = code
   }
 
   private mutating func run(

@@ -11,10 +11,9 @@ extension ClearingHouse {
   /// Those that their prices have reached, in the order of their numbers, as many as a block may fire; others wait.
   mutating func fireTriggers() {
     guard tables.triggers.count > 0 else { return }
-    outcome = TransactionOutcome(hash: .zero, input: 0)
+    openTransaction()
     for due in shared(dueTriggers()) { fire(due.id, due.price) }
-    live.forgetUndo()
-    outcome = TransactionOutcome(hash: .zero, input: 0)
+    closeTransaction()
   }
 
   private struct Due {

@@ -196,7 +196,7 @@ extension ClearingHouse {
   }
 
   mutating func report(_ record: TriggerRecord, _ id: OrderID, _ state: OrderOutcomeState, at place: UInt16) {
-    outcome.orders.append(
+    transaction.outcome.orders.append(
       OrderOutcome(
         action: place, id: id, clientID: record.order.clientID, instrument: record.order.instrument, filled: 0,
         remaining: record.order.quantity, state: state, error: nil))

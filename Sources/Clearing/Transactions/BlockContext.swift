@@ -1,0 +1,91 @@
+// State that lasts for one block. None of it is stored, and no block depends on what an earlier one left here.
+
+import Primitives
+
+struct BlockContext: Sendable {
+  private(set) var isOpen: Bool = false
+  /// The height of the previous block. The audits read it after the block has closed.
+  var parent: Height = 0
+  /// The sequence number of the first event that follows time-driven work and liquidation. The audits read this too.
+  var firstOfCommands: UInt64 = 0
+  var events: [Event] = []
+  /// Nonces and client ids that the block has used and not yet stored.
+  var commands: BlockCommands = BlockCommands()
+  /// Feeds with observations whose rounds have not yet been examined.
+  var touchedFeeds: [FeedKey] = []
+  /// Delegations as of the start of the block, for accounts that have changed them since.
+  var earlierDelegations: [AccountID: [Delegation]] = [:]
+  /// What the insurance fund has paid to bidders and backstop providers. A savepoint restores it.
+  var drawn: Amount = 0
+  /// Whether withdrawals from the default fund are suspended.
+  var isFundHeld: Bool = false
+
+  // Budgets. A savepoint does not restore them, because the work was done.
+  private var rolledBackWork: [Int32: Int] = [:]
+  private var bidAttempts: [Int32: Int] = [:]
+  private var bidsLeft: Int = 0
+  private var movesLeft: Int = 0
+
+  /// Resets every field. Buffers keep their capacity.
+  mutating func open(parent: Height) {
+    invariant(!isOpen, "a block is already open")
+    isOpen = true
+    self.parent = parent
+    firstOfCommands = 0
+    events.removeAll(keepingCapacity: true)
+    // `commands` and `touchedFeeds` were drained by the previous block; `close` checks that.
+    earlierDelegations.removeAll()
+    drawn = 0
+    isFundHeld = false
+    rolledBackWork.removeAll(keepingCapacity: true)
+    bidAttempts.removeAll(keepingCapacity: true)
+    bidsLeft = Limits.maxBids
+    movesLeft = Limits.maxLiquidationMoves
+  }
+
+  /// Exchanges the block's events for an empty buffer, which the next block reuses.
+  mutating func close(movingEventsTo buffer: inout [Event]) {
+    invariant(isOpen, "no block is open")
+    invariant(commands.used.isEmpty && commands.orders.isEmpty, "used nonces or client ids were not stored")
+    invariant(touchedFeeds.isEmpty, "observations arrived after the rounds were completed")
+    isOpen = false
+    swap(&events, &buffer)
+  }
+
+  // MARK: Rolled-back work
+
+  func mayRollBack(owner: Int32) -> Bool { rolledBackWork[owner, default: 0] < Limits.maxTakenBack }
+
+  mutating func chargeRollback(_ work: Int, to owner: Int32) {
+    invariant(isOpen && work >= 0, "rolled-back work is negative or outside a block")
+    rolledBackWork[owner, default: 0] += work
+  }
+
+  mutating func forgiveRollbacks() { rolledBackWork.removeAll(keepingCapacity: true) }
+
+  // MARK: Liquidation
+
+  /// Counts a bid against its owner, whether or not it goes on to succeed. Returns false if the owner is at its limit.
+  mutating func countBidAttempt(by owner: Int32) -> Bool {
+    invariant(isOpen, "a bid outside a block")
+    guard bidAttempts[owner, default: 0] < Limits.maxBidsOfOwner else { return false }
+    bidAttempts[owner, default: 0] += 1
+    return true
+  }
+
+  var hasBidsLeft: Bool { bidsLeft > 0 }
+
+  mutating func spendBid() {
+    invariant(isOpen && bidsLeft > 0, "the block's budget of bids is overdrawn")
+    bidsLeft -= 1
+  }
+
+  /// Whether bids and the backstop may move more positions.
+  var hasMovesLeft: Bool { movesLeft > 0 }
+
+  /// The last takeover of a block may exceed the budget, but none starts without one.
+  mutating func spendMoves(_ count: Int) {
+    invariant(isOpen && movesLeft > 0, "positions moved after the block's budget ran out")
+    movesLeft -= count
+  }
+}
