@@ -145,11 +145,7 @@ extension NetworkTests {
       let future = try devnet.future()
       let height = devnet.place("buy", future.name, "0.01", at: future.low).json["height"].integer
       // A start reads the latest blocks.
-      #expect(
-        Moment.wait(60) {
-          _ = devnet.place("buy", future.name, "0.001", at: future.low, by: "maker1")
-          return devnet.api(3).status["storedHeight"].integer > height + 30
-        })
+      try devnet.grow(beyond: height + 30, on: 3)
       let path = "/v1/blocks/\(height)"
       let hash = devnet.api(3).get(path).json["hash"].text
       #expect(devnet.signal(SIGTERM, 3))
@@ -183,17 +179,16 @@ extension NetworkTests {
       let future = try devnet.future()
       let folder = devnet.home(3) + "/copies"
       /// Blocks that are a hundred below the newest certificate go into the history.
-      func trade(_ count: Int) {
+      func trade(_ count: Int) throws {
+        #expect(devnet.place("buy", future.name, "0.001", at: future.low, by: "maker1").code == 0)
         let height = devnet.api(3).status["storedHeight"].integer
-        #expect(
-          Moment.wait(120) {
-            _ = devnet.place("buy", future.name, "0.001", at: future.low, by: "maker1")
-            return devnet.api(3).status["storedHeight"].integer > height + count
-          })
+        try devnet.grow(beyond: height + count, on: 3)
       }
+      var lastBackup: Double = 0
       func backup(_ options: String...) -> (code: Int32, json: JSON, summary: Comment) {
         // They are named after the second.
-        usleep(1_100_000)
+        usleep(UInt32(max(0, lastBackup + 1.1 - Moment.now) * 1e6))
+        defer { lastBackup = Moment.now }
         let made = devnet.run(["backup", "--config", config, "--into", folder, "--json"] + options)
         return (made.code, made.json, made.summary)
       }
@@ -201,11 +196,11 @@ extension NetworkTests {
         ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).filter { $0.hasPrefix("novation-") }
           .sorted()
       }
-      trade(120)
+      try trade(120)
       let first = backup()
       #expect(first.code == 0 && first.json["isFull"].flag, first.summary)
       #expect(first.json["backup"]["history"].list.count == 1, first.summary)
-      trade(30)
+      try trade(30)
       let second = backup()
       #expect(second.code == 0 && !second.json["isFull"].flag, second.summary)
       let history = second.json["backup"]["history"].list
@@ -213,7 +208,7 @@ extension NetworkTests {
       #expect(history[1]["firstHeight"].integer == history[0]["lastHeight"].integer + 1)
 
       // The oldest goes, and what the newer ones need of it stays.
-      trade(10)
+      try trade(10)
       let third = backup("--keep", "2")
       #expect(third.code == 0 && third.json["removed"].list.count == 1, third.summary)
       #expect(names(folder).count == 2 && names(folder + "/history").count == 3)
@@ -251,11 +246,8 @@ extension NetworkTests {
     @Test func oldBlocksAreForgottenOnRequest() throws {
       defer { devnet.tearDown() }
       let future = try devnet.future()
-      #expect(
-        Moment.wait(120) {
-          _ = devnet.place("buy", future.name, "0.001", at: future.low, by: "maker1")
-          return devnet.api(3).status["storedHeight"].integer > 250
-        })
+      #expect(devnet.place("buy", future.name, "0.001", at: future.low, by: "maker1").code == 0)
+      try devnet.grow(beyond: 250, on: 3)
       let prune = ["prune", "--config", config, "--keep-blocks", "100", "--json"]
       let running = devnet.run(prune)
       #expect(running.code == 1, running.summary)
@@ -288,12 +280,7 @@ extension NetworkTests {
       let began = devnet.place("buy", future.name, "0.01", at: future.low)
       #expect(began.code == 0, began.summary)
       let height = began.json["height"].integer
-      // Empty blocks are rare on a quiet network: every order makes some.
-      #expect(
-        Moment.wait(120) {
-          _ = devnet.place("buy", future.name, "0.001", at: future.low, by: "maker1")
-          return devnet.api(3).status["storedHeight"].integer > height + 130
-        })
+      try devnet.grow(beyond: height + 130, on: 3)
       let snapshot = devnet.home(3) + "/../snapshot"
       let made = devnet.run(["snapshot", "--config", config, "--to", snapshot, "--json"])
       #expect(made.code == 0 && made.json["certifiedHeight"].integer > height + 100, made.summary)

@@ -147,7 +147,7 @@ extension NetworkTests {
       // Paths are measured once a second, and told to the others a second later.
       var predicted: [JSON] = []
       #expect(
-        Moment.wait(10) {
+        Moment.wait(30) {
           predicted = devnet.api(0).get("/v1/reliability").json["predicted"].list
           return predicted.count == 3 && predicted[2]["pathsMilliseconds"] != .null
         })
@@ -452,7 +452,7 @@ extension NetworkTests {
       let result = devnet.place("buy", future.name, "0.01", at: future.low, by: "maker1", ["--no-wait"])
       #expect(result.code == 0 && result.json["status"].text == "accepted", result.summary)
       let hash = result.json["transaction"].text
-      #expect(Moment.wait(10) { devnet.api(1).get("/v1/transactions/\(hash)").json["status"].text == "final" })
+      #expect(Moment.wait(30) { devnet.api(1).get("/v1/transactions/\(hash)").json["status"].text == "final" })
     }
 
     // MARK: Consistency
@@ -468,7 +468,7 @@ extension NetworkTests {
         if consistency == "causal" { #expect(result.json["height"].integer >= height + 2, result.summary) }
       }
       // What will not come in time is refused, and what may be undone is not proven.
-      let never = devnet.api(0).get("/v1/instruments?consistency=causal&atLeast=4000000000")
+      let never = devnet.api(0).get("/v1/instruments?consistency=causal&atLeast=4000000000&timeout=1")
       #expect(never.status == 503, "\(never.status)")
       let proof = devnet.api(0).get("/v1/accounts/\(devnet.account("alice"))?consistency=speculative&proof=true")
       #expect(proof.status == 400, "\(proof.status)")
@@ -498,7 +498,7 @@ extension NetworkTests {
         let good = verify(document)
         #expect(good.code == 0, "\(name): \(good.summary)")
         for field in fields {
-          guard case .object(var members) = document else { continue }
+          var members: [String: JSON] = document.members
           members[field] = Self.changed(document[field])
           let bad = verify(.object(members))
           #expect(bad.code == 1 && bad.errorLines.count == 1, "\(name).\(field) was changed: \(bad.summary)")
@@ -549,7 +549,7 @@ extension NetworkTests {
         let arguments = ["verify", "-", "--chain", devnet.chain, "--group-key", devnet.groupKey, "--json"]
         let verified = devnet.run(arguments, input: printed.output)
         #expect(verified.code == 0 && verified.json["kind"].text == kind, "\(question): \(verified.summary)")
-        guard case .object(var members) = printed.json else { continue }
+        var members: [String: JSON] = printed.json.members
         members[field] = Self.changed(printed.json[field])
         let bad = devnet.run(arguments, input: JSON.object(members).rendered)
         #expect(bad.code == 1 && bad.errorLines.count == 1, "\(question), \(field) was changed: \(bad.summary)")

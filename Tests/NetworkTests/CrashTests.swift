@@ -43,12 +43,12 @@ extension NetworkTests {
         devnet.place(side, future.name, "0.01", at: String(future.mark), by: key)
       }
       let load = load([("maker1", 0), ("maker2", 1), ("bob", 2)])
-      #expect(Moment.wait(20) { load.count >= 20 }, devnet.logs())
+      #expect(Moment.wait(30) { load.count >= 20 }, devnet.logs())
       let before = devnet.api(0).height
       #expect(devnet.signal(SIGKILL, 3))
       let killed = Moment.now
       let atKill = load.count
-      #expect(Moment.wait(20) { load.count >= atKill + 30 && Moment.now > killed + 3 }, devnet.logs())
+      #expect(Moment.wait(30) { load.count >= atKill + 30 && Moment.now > killed + 3 }, devnet.logs())
       #expect(devnet.api(0).longestGap(from: before) <= 2, "the others go on within 2 s")
 
       let back = devnet.restart(3)
@@ -72,7 +72,7 @@ extension NetworkTests {
     @Test func allKilledUnderLoadLoseNothing() throws {
       defer { devnet.tearDown() }
       let load = load([("maker1", 0), ("maker2", 1), ("bob", 2), ("alice", 3)])
-      #expect(Moment.wait(20) { load.count >= 40 }, devnet.logs())
+      #expect(Moment.wait(30) { load.count >= 40 }, devnet.logs())
       #expect(devnet.signal(SIGKILL, 0, 1, 2, 3))
       let (acknowledged, _) = load.stop()
       // All at once: one alone has nobody to catch up with.
@@ -88,7 +88,7 @@ extension NetworkTests {
     @Test func withoutAQuorumNothingIsAcknowledged() throws {
       defer { devnet.tearDown() }
       let load = load([("maker1", 0), ("maker2", 1)])
-      #expect(Moment.wait(20) { load.count >= 10 }, devnet.logs())
+      #expect(Moment.wait(30) { load.count >= 10 }, devnet.logs())
       #expect(devnet.signal(SIGKILL, 2, 3))
       // What was under way may still have become final with the votes of the dead.
       sleep(1)
@@ -100,7 +100,7 @@ extension NetworkTests {
       let unwatched = devnet.place("buy", future.name, "0.01", at: future.low, ["--no-wait"])
       #expect(unwatched.code == 1 && unwatched.json["error"]["code"].text == "noQuorum", unwatched.summary)
 
-      let read = devnet.api(0).get("/v1/accounts/\(devnet.account("alice"))")
+      let read = devnet.api(0).get("/v1/accounts/\(devnet.account("alice"))?timeout=1")
       #expect(read.status == 503 && read.isError && read.code == "noQuorum", read.summary)
       let local = devnet.api(0).get("/v1/accounts/\(devnet.account("alice"))?consistency=local")
       #expect(local.status == 200, local.summary)
@@ -128,7 +128,7 @@ extension NetworkTests {
         let back = devnet.restart(node)
         #expect(back.code == 0, back.summary)
       }
-      #expect(Moment.wait(20) { load.count >= count + 10 }, devnet.logs())
+      #expect(Moment.wait(30) { load.count >= count + 10 }, devnet.logs())
       let (acknowledged, _) = load.stop()
       expectAll(acknowledged, on: 2)
       #expect(devnet.advances([0, 1, 2, 3]) && devnet.agrees(), devnet.logs())
@@ -186,11 +186,11 @@ extension NetworkTests {
       let running = Thread.detached { [devnet] in
         devnet.run(["start", "--config", home + "/novation.toml"], seconds: 30)
       }
-      #expect(Moment.wait(15) { devnet.api(0).get("/readyz", seconds: 1).status == 200 }, devnet.logs())
+      #expect(Moment.wait(30) { devnet.api(0).get("/readyz", seconds: 1).status == 200 }, devnet.logs())
       let stream = try #require(Socket(unix: devnet.socket(0)))
       stream.send("GET /v1/stream HTTP/1.1\r\nHost: x\r\n\r\n")
       #expect(stream.receive(seconds: 5) { $0.count > 0 }.bytes.count > 0)
-      let foreground = Self.process(of: home)
+      let foreground = Nodes.processes(below: home + "/").first
       #expect(foreground != nil)
       if let foreground { kill(foreground, SIGTERM) }
       let result = running()
@@ -200,15 +200,6 @@ extension NetworkTests {
       let down = devnet.run(["devnet", "down", "--dir", devnet.directory])
       #expect(down.code == 0, down.summary)
       #expect((0..<4).allSatisfy { !devnet.isAlive($0) })
-    }
-
-    /// The process that was started with the configuration of a home.
-    private static func process(of home: String) -> pid_t? {
-      let names = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
-      return names.compactMap { pid_t($0) }.first { pid in
-        let line = FileManager.default.contents(atPath: "/proc/\(pid)/cmdline") ?? Data()
-        return Devnet.isAlive(pid) && String(decoding: line, as: UTF8.self).contains("start\0--config\0\(home)/")
-      }
     }
   }
 }

@@ -214,7 +214,7 @@ extension NetworkTests {
       for (api, request) in [(node.socket, write), (node.socket, read), (node.listener, read)] {
         var waiting: [Socket] = []
         // Until they hold every slot.
-        let isFull: Bool = Moment.wait(4) {
+        let isFull: Bool = Moment.wait(4, every: 0.02) {
           if let socket = try? node.open(api, ""), socket.send(request) { waiting.append(socket) }
           return api.get("/healthz").status == 429
         }
@@ -244,7 +244,7 @@ extension NetworkTests {
       let devnet: Devnet = devnet
       let (results, result) = AsyncStream.makeStream(of: Program.Result.self)
       Thread.detachNewThread { result.yield(devnet.ask(arguments, node: LimitedNode.index)) }
-      #expect(Moment.wait(10) { node.socket.get("/metrics").body.contains("\nnovation_streams 1\n") })
+      #expect(Moment.wait(30) { node.socket.get("/metrics").body.contains("\nnovation_streams 1\n") })
       #expect(devnet.signal(SIGTERM, LimitedNode.index))
       let height: Int = try trade()
       #expect(devnet.restart(LimitedNode.index).code == 0, devnet.logs())

@@ -245,7 +245,7 @@ extension NetworkTests {
       #expect(devnet.signal(SIGKILL, 0))
       let back = devnet.restart(0)
       #expect(back.code == 0, back.summary)
-      #expect(Moment.wait(15) { devnet.api(0).status["peers"].integer == 3 }, devnet.logs())
+      #expect(Moment.wait(30) { devnet.api(0).status["peers"].integer == 3 }, devnet.logs())
       withExtendedLifetime(held) {}
       expectUnharmed()
     }

@@ -72,12 +72,12 @@ extension NetworkTests {
       #expect(before != nil)
       links.isolate(3)
       usleep(50_000)
-      #expect(Moment.wait(15) { clients.write(0, at: 0, by: 8) }, devnet.logs())
+      #expect(Moment.wait(30) { clients.write(0, at: 0, by: 8) }, devnet.logs())
       #expect(clients.read(.linearizable, 0, at: 3, by: 8) == nil)
       #expect(clients.read(.local, 0, at: 3, by: 8) == before)
       links.heal()
       #expect(
-        Moment.wait(15) { clients.read(.linearizable, 0, at: 3, by: 8).map { $0 != before } ?? false }, devnet.logs())
+        Moment.wait(30) { clients.read(.linearizable, 0, at: 3, by: 8).map { $0 != before } ?? false }, devnet.logs())
     }
   }
 }

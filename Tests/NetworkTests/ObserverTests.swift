@@ -25,8 +25,8 @@ extension NetworkTests {
     }
 
     /// A snapshot from the stream of an observer, and differences on top of it, make the book that a read shows.
-    private func expectBook(_ instrument: String) {
-      guard let socket = Socket(unix: devnet.socket(4)) else { return }
+    private func expectBook(_ instrument: String) throws {
+      let socket: Socket = try #require(Socket(unix: devnet.socket(4)))
       socket.send("GET /v1/stream?topics=books,orders,blocks&instruments=\(instrument) HTTP/1.1\r\nHost: node\r\n\r\n")
       usleep(300_000)
       let low = (try? devnet.future().low) ?? ""
@@ -78,7 +78,7 @@ extension NetworkTests {
       #expect(own["index"] == .null && own["peers"].integer == 4 && !own["syncing"].flag)
 
       // The second one was told to follow the first, and leaves the validators alone.
-      #expect(Moment.wait(15) { devnet.api(5).get("/metrics").body.contains("novation_follows_observer 1") })
+      #expect(Moment.wait(30) { devnet.api(5).get("/metrics").body.contains("novation_follows_observer 1") })
 
       // A client of an observer trades, reads its own write there, and so does everybody else.
       let future = try devnet.future()
@@ -90,7 +90,7 @@ extension NetworkTests {
         #expect(read.json["consistency"].text == "linearizable")
       }
       // What an observer proves, anybody verifies.
-      #expect(Moment.wait(10) { devnet.api(4).get("/v1/certificates/latest").status == 200 })
+      #expect(Moment.wait(30) { devnet.api(4).get("/v1/certificates/latest").status == 200 })
       let proven = devnet.ask(["query", "account", devnet.account("alice"), "--proof"], node: 5)
       #expect(proven.code == 0, proven.summary)
       devnet.folder.write("proof.json", proven.output)
@@ -119,7 +119,7 @@ extension NetworkTests {
         #expect(rest == Array(streams[0][(place + 1)...]), "after \(id)")
       }
       // A book that follows the differences is the book.
-      expectBook(future.name)
+      try expectBook(future.name)
       #expect(devnet.api(4).get("/v1/stream?from=999999999").status == 503)
       #expect(devnet.api(4).get("/v1/stream?from=x").status == 400)
 
@@ -141,14 +141,14 @@ extension NetworkTests {
         let socket = try #require(Socket(unix: devnet.socket(5)))
         socket.send("GET \(whole) HTTP/1.1\r\nHost: node\r\n\r\n")
       }
-      #expect(Moment.wait(10) { devnet.api(5).get("/metrics").body.contains("novation_streams 0\n") })
+      #expect(Moment.wait(30) { devnet.api(5).get("/metrics").body.contains("novation_streams 0\n") })
 
       // Whoever feeds an observer may die; without a quorum it says so, and answers what it has to those who accept it.
       #expect(devnet.signal(SIGKILL, 0))
       #expect(devnet.advances([1, 2, 3, 4, 5], by: 3, seconds: 30), devnet.logs())
       #expect(devnet.signal(SIGKILL, 1))
       sleep(1)
-      let read = devnet.api(4).get("/v1/accounts/\(devnet.account("alice"))")
+      let read = devnet.api(4).get("/v1/accounts/\(devnet.account("alice"))?timeout=1")
       #expect(read.status == 503 && read.code == "noQuorum", read.summary)
       let local = devnet.api(4).get("/v1/accounts/\(devnet.account("alice"))?consistency=local")
       #expect(local.status == 200, local.summary)
@@ -191,14 +191,14 @@ extension NetworkTests {
         process.waitUntilExit()
       }
       let fresh = API(socket: home + "/novation.sock")
-      #expect(Moment.wait(20) { fresh.get("/readyz").status == 200 }, devnet.logs())
+      #expect(Moment.wait(30) { fresh.get("/readyz").status == 200 }, devnet.logs())
       let goal = devnet.api(0).height + 3
-      #expect(Moment.wait(20) { fresh.height >= goal })
+      #expect(Moment.wait(30) { fresh.height >= goal })
       let height = fresh.status["storedHeight"].integer
       let root = fresh.get("/v1/blocks/\(height)").json["stateRoot"].text
       #expect(root == devnet.api(1).get("/v1/blocks/\(height)").json["stateRoot"].text && root.count == 64)
       #expect(fresh.status["peers"].integer == 1, "it knows of one validator")
-      #expect(Moment.wait(5) { devnet.api(2).status["observers"].integer == 3 })
+      #expect(Moment.wait(30) { devnet.api(2).status["observers"].integer == 3 })
     }
   }
 }

@@ -283,7 +283,7 @@ extension NetworkTests {
       let good = try #require(FileManager.default.contents(atPath: home + "/genesis.json"))
       let document = try #require(JSON.parse(String(decoding: good, as: UTF8.self)))
       func refusal(_ key: String, _ value: JSON, _ words: String..., location: SourceLocation = #_sourceLocation) {
-        guard case .object(var members) = document else { return }
+        var members: [String: JSON] = document.members
         members[key] = value
         folder.write("n/bad.json", JSON.object(members).rendered)
         let result = run("genesis", "check", home + "/bad.json")

@@ -4,7 +4,7 @@
 import Testing
 
 extension NetworkTests {
-  @Suite(.serialized, .enabled(if: OperatorHome.isAvailable)) struct PathTests {
+  @Suite(.serialized, .enabled(if: OperatorHome.isAvailable, "needs root")) struct PathTests {
     private let home: OperatorHome
 
     init() throws { home = try OperatorHome() }
@@ -110,9 +110,11 @@ extension NetworkTests {
     @Test func whatCannotWorkIsRefusedByTheCheckInTheWordsOfStart() {
       defer { home.remove() }
       for (change, words) in Self.refused { expectRefusal(after: change, saying: words) }
-      if OperatorHome.canMount {
-        expectRefusal(after: "read_only $HOME", saying: ["@ is on a read-only file system"], ownMounts: true)
-      }
+    }
+
+    @Test(.enabled(if: OperatorHome.canMount, "this account cannot mount")) func aReadOnlyHomeIsRefused() {
+      defer { home.remove() }
+      expectRefusal(after: "read_only $HOME", saying: ["@ is on a read-only file system"], ownMounts: true)
     }
 
     @Test func aPipeIsReadIfItHasAWriterAndRefusedOtherwise() {

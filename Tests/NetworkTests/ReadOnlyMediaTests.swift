@@ -3,7 +3,8 @@
 import Testing
 
 extension NetworkTests {
-  @Suite(.serialized, .enabled(if: OperatorHome.isAvailable)) struct ReadOnlyMediaTests {
+  @Suite(.serialized, .enabled(if: OperatorHome.canMount, "needs root and mount namespaces")) struct ReadOnlyMediaTests
+  {
     private let home: OperatorHome
 
     init() throws { home = try OperatorHome() }
@@ -11,7 +12,7 @@ extension NetworkTests {
     /// Ways to protect the directory `$media`, and whether each needs a mount.
     private static let protections: [(command: String, ownMounts: Bool)] = [
       ("true", false), ("chown -R 0 $media; chmod -R a=rX $media", false), ("read_only $media", true),
-    ].filter { !$0.1 || OperatorHome.canMount }
+    ]
 
     @Test func aBackupIsRestoredWithoutAWriteToIt() {
       defer { home.remove() }

@@ -45,7 +45,9 @@ extension NetworkTests {
       for node in [0, 1] { try FileManager.default.removeItem(atPath: devnet.home(node) + "/shares") }
       let up: Program.Result = devnet.run(["devnet", "up", "--dir", devnet.directory, "--detach", "--json"])
       try #require(up.code == 0, up.summary)
-      let load: Load = Load(devnet, clients: [("maker1", 2), ("bob", 3)], instrument: future.name, price: future.low)
+      let load: Load = Load(
+        devnet, clients: [("maker1", 2), ("bob", 3)], instrument: future.name, price: future.low,
+        pause: Volume.isFull ? 0 : 0.3)
       defer { _ = load.stop() }
       try #require(
         Moment.wait(240) {

@@ -34,15 +34,9 @@ extension NetworkTests {
 
     /// Whatever runs with a configuration below the directory.
     private func tearDown() {
-      func running() -> [pid_t] {
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
-        return names.compactMap { pid_t($0) }.filter { pid in
-          let line = FileManager.default.contents(atPath: "/proc/\(pid)/cmdline") ?? Data()
-          return Devnet.isAlive(pid) && String(decoding: line, as: UTF8.self).contains("--config\0\(directory)/")
-        }
-      }
+      func running() -> [pid_t] { Nodes.processes(below: directory + "/") }
       for pid in running() { kill(pid, SIGKILL) }
-      _ = Moment.wait(5) { running().isEmpty }
+      _ = Moment.wait(30) { running().isEmpty }
       folder.remove()
     }
 
@@ -82,7 +76,7 @@ extension NetworkTests {
           try #require(resting.code == 0, resting.summary)
           former.order = resting.json["orders"][0]["id"].text
           let height = resting.json["height"].integer
-          #expect(Moment.wait(15) { api("node0").status["storedHeight"].integer > height + 2 })
+          #expect(Moment.wait(30) { api("node0").status["storedHeight"].integer > height + 2 })
           former.status = api("node0").status
           former.accounts = try accounts(on: "node0")
         case 3:
@@ -110,7 +104,7 @@ extension NetworkTests {
       ])
       #expect(cancelled.code == 0, cancelled.summary)
       let goal = api("next3").height + 3
-      #expect(Moment.wait(20) { names.allSatisfy { api($0).height >= goal } }, logs())
+      #expect(Moment.wait(30) { names.allSatisfy { api($0).height >= goal } }, logs())
       let height = names.map { api($0).status["storedHeight"].integer }.min() ?? 0
       #expect(Set(names.map { api($0).get("/v1/blocks/\(height)").json["stateRoot"].text }).count == 1)
       // A second time it is refused: this node may have voted.
@@ -122,9 +116,8 @@ extension NetworkTests {
     /// No trace is left of what the node has said on this chain, so it must not take itself for new.
     private func loseTheDisk(of name: String) throws {
       let home = "\(directory)/\(name)"
-      let pattern = "-f -- \"--config $D/\(name)/\""
-      let stopped = try run("pkill -TERM \(pattern); while pgrep \(pattern); do sleep 0.1; done")
-      #expect(stopped.code == 0, stopped.summary)
+      for pid in Nodes.processes(below: home + "/") { kill(pid, SIGTERM) }
+      #expect(Moment.wait(30) { Nodes.processes(below: home + "/").isEmpty }, logs())
       try FileManager.default.removeItem(atPath: home + "/ledger")
       let restore = ["restore", "--config", "\(home)/novation.toml", "--state", "\(directory)/state", "--json"]
       let restored = novation(restore)

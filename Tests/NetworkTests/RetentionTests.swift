@@ -28,7 +28,7 @@ extension NetworkTests {
     }
 
     @Test func aSmallMapIsHonouredAndWarnedOf() throws {
-      #expect(Moment.wait(20) { devnet.api(2).status["ledger"]["growthBytesPerDay"].integer > 0 })
+      #expect(Moment.wait(30) { devnet.api(2).status["ledger"]["growthBytesPerDay"].integer > 0 })
       #expect(devnet.api(2).status["ledger"]["limitedBy"].text == "disk")
       #expect(devnet.signal(SIGTERM, 2))
       try setMapSize("48MiB", of: 2)
@@ -51,17 +51,13 @@ extension NetworkTests {
     }
 
     @Test func retentionByAgeStopsTheGrowth() throws {
-      let load: Load = Load(
-        devnet, clients: [("alice", 0), ("bob", 0)], instrument: try devnet.future().name,
-        price: try devnet.future().low)
-      #expect(Moment.wait(90) { devnet.api(3).status["storedHeight"].integer > 150 }, devnet.logs())
-      _ = load.stop()
+      try devnet.grow(beyond: 150, on: 3)
       #expect(devnet.signal(SIGTERM, 3))
       try devnet.configure(3, "history = \"full\"", "history = \"pruned\"\nkeep_age = \"1s\"")
       let trial: Program.Result = devnet.run(["prune", "--config", configuration(3), "--dry-run", "--json"])
       #expect(trial.json["forgotten"].integer > 0 && trial.json["kept"].integer >= 100, trial.summary)
       try #require(devnet.restart(3).code == 0, devnet.logs())
-      #expect(Moment.wait(20) { devnet.api(3).get("/v1/blocks/30").status == 404 }, devnet.logs())
+      #expect(Moment.wait(30) { devnet.api(3).get("/v1/blocks/30").status == 404 }, devnet.logs())
       #expect(devnet.api(0).get("/v1/blocks/30").status == 200)
       #expect(devnet.run(["status", "--socket", devnet.socket(3)]).output.contains("not growing"))
       #expect(try gauge("novation_ledger_days_left", of: 3) == .infinity)

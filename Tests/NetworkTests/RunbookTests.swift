@@ -33,9 +33,9 @@ extension NetworkTests {
       #expect(accused.status == 200, accused.summary)
       let barred = try book.run(5).output
       #expect(barred.contains(" 37500.000000  permanently ") && barred.contains("remove node4"), "\(barred)")
-      #expect(Moment.wait(20) { book.api("node4").status["role"].text == "observer" }, book.logs())
+      #expect(Moment.wait(30) { book.api("node4").status["role"].text == "observer" }, book.logs())
       let goal = api.height + 5
-      #expect(Moment.wait(20) { ["node0", "spare", "node3"].allSatisfy { book.api($0).height >= goal } }, book.logs())
+      #expect(Moment.wait(30) { ["node0", "spare", "node3"].allSatisfy { book.api($0).height >= goal } }, book.logs())
     }
 
     @Test func aNodeThatIsIllIsMended() throws {
@@ -60,22 +60,22 @@ extension NetworkTests {
       let late = try book.shell(#"novation devnet restart --dir "$D" --node 3 --clock-ahead=-5"#)
       #expect(late.code == 0, late.summary)
       #expect(
-        Moment.wait(20) {
+        Moment.wait(30) {
           book.api("node3").status["warnings"].list.contains { $0.text.contains("votes wait for it") }
         },
         book.logs())
       #expect(try book.run(3).output.contains(/clock is [45]\.\d+ s behind the network's/))
 
       try startCopy(of: "node3", in: book)
-      #expect(Moment.wait(20) { book.processes("copy").isEmpty }, "the second one stops")
+      #expect(Moment.wait(30) { book.processes("copy").isEmpty }, "the second one stops")
       let moved = try book.run(4)
       #expect(moved.output.contains("another process with this validator's identity key"), moved.summary)
       #expect(moved.output.contains("role         validator 3"), moved.summary)
       // Three of four need its vote.
-      #expect(Moment.wait(20) { book.api("copy").status["warnings"].list.isEmpty }, book.logs())
+      #expect(Moment.wait(30) { book.api("copy").status["warnings"].list.isEmpty }, book.logs())
       #expect(book.stop("node0"))
       let goal = book.api("copy").height + 3
-      #expect(Moment.wait(20) { ["node1", "node2", "copy"].allSatisfy { book.api($0).height >= goal } }, book.logs())
+      #expect(Moment.wait(30) { ["node1", "node2", "copy"].allSatisfy { book.api($0).height >= goal } }, book.logs())
     }
 
     /// A home as it was restored from the image of a machine, at another port.
@@ -97,7 +97,7 @@ extension NetworkTests {
       let ledger = book.directory + "/node3/ledger"
       defer {
         for pid in book.processes() { kill(pid, SIGKILL) }
-        _ = Moment.wait(5) { book.processes().isEmpty }
+        _ = Moment.wait(30) { book.processes().isEmpty }
         Program.runTool(["umount", ledger])
         book.tearDown()
       }
@@ -117,7 +117,7 @@ extension NetworkTests {
       let status = try book.run(1).output
       #expect(status.contains("No space left on device") && status.contains("100%"), "\(status)")
       let goal = book.api("node0").height + 3
-      #expect(Moment.wait(20) { book.api("node3").height >= goal }, book.logs())
+      #expect(Moment.wait(30) { book.api("node3").height >= goal }, book.logs())
     }
   }
 }

@@ -106,7 +106,7 @@ extension NetworkTests {
 
     @Test func theListenerServesReadsAlone() throws {
       defer { devnet.tearDown() }
-      let port = try #require(Port.free())
+      let port = Socket.freePort()
       #expect(devnet.signal(SIGTERM, 0))
       try devnet.configure(0, "\nlisten = \"\"", "\nlisten = \"127.0.0.1:\(port)\"")
       #expect(devnet.restart(0).code == 0, devnet.logs())
@@ -141,8 +141,8 @@ extension NetworkTests {
       try devnet.configure(3, "history = \"full\"", "history = \"pruned\"")
       try devnet.configure(3, "keep_blocks = 1000000", "keep_blocks = 100")
       #expect(devnet.restart(3).code == 0, devnet.logs())
-      #expect(Moment.wait(60) { devnet.api(3).status["storedHeight"].integer > 110 }, devnet.logs())
-      #expect(devnet.api(3).get("/v1/blocks/3").status == 404)
+      try devnet.grow(beyond: 110, on: 3)
+      #expect(Moment.wait(30) { devnet.api(3).get("/v1/blocks/3").status == 404 }, devnet.logs())
       #expect(devnet.api(3).get("/v1/blocks/100").status == 200)
       #expect(devnet.api(0).get("/v1/blocks/3").status == 200)
       #expect(devnet.restart(3).code == 0 && devnet.advances([3]) && devnet.agrees(), devnet.logs())
@@ -158,14 +158,14 @@ extension NetworkTests {
       try devnet.configure(1, "level = \"info\"", "level = \"debug\"")
       try devnet.configure(1, "streams = 256", "streams = 5")
       kill(pid, SIGHUP)
-      #expect(Moment.wait(5) { devnet.log(1).contains("needs a restart=limits.streams") }, devnet.logs())
+      #expect(Moment.wait(30) { devnet.log(1).contains("needs a restart=limits.streams") }, devnet.logs())
       // A peer that comes back is told at the level debug.
       #expect(devnet.signal(SIGTERM, 0))
       #expect(devnet.restart(0).code == 0)
-      #expect(Moment.wait(5) { devnet.log(1).contains(" debug ") }, devnet.logs())
+      #expect(Moment.wait(30) { devnet.log(1).contains(" debug ") }, devnet.logs())
       try devnet.configure(1, "level = \"debug\"", "level = \"loud\"")
       kill(pid, SIGHUP)
-      #expect(Moment.wait(5) { devnet.log(1).contains("the configuration is left as it is") }, devnet.logs())
+      #expect(Moment.wait(30) { devnet.log(1).contains("the configuration is left as it is") }, devnet.logs())
       #expect(devnet.isAlive(1) && devnet.advances([1]), devnet.logs())
     }
 
@@ -220,7 +220,7 @@ extension NetworkTests {
       try node.run()
       var isAnswering = false
       var messages: [String] = []
-      let became = Moment.wait(15) {
+      let became = Moment.wait(30, every: 0.02) {
         guard let message = manager.receive() else { return false }
         messages.append(message)
         guard message.contains("READY=1") else { return false }
@@ -231,14 +231,14 @@ extension NetworkTests {
       #expect(messages[0].contains("EXTEND_TIMEOUT_USEC="), "\(messages)")
       var fed = 0
       #expect(
-        Moment.wait(5) {
+        Moment.wait(30, every: 0.02) {
           guard let message = manager.receive() else { return false }
           if message.hasPrefix("WATCHDOG=1\nSTATUS=height ") { fed += 1 }
           return fed >= 5
         })
       node.terminate()
       var isStopping = false
-      _ = Moment.wait(10) {
+      _ = Moment.wait(30, every: 0.02) {
         if manager.receive()?.contains("STOPPING=1") == true { isStopping = true }
         return isStopping
       }
@@ -328,23 +328,5 @@ final class NotifySocket {
     var bytes = [UInt8](repeating: 0, count: 4096)
     let count = recv(descriptor, &bytes, bytes.count, 0)
     return count > 0 ? String(decoding: bytes[..<count], as: UTF8.self) : nil
-  }
-}
-
-/// A TCP port of the loopback interface that is free now.
-enum Port {
-  static func free() -> UInt16? {
-    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    defer { close(descriptor) }
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    let isBound = withUnsafeMutablePointer(to: &address) { pointer in
-      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        bind(descriptor, $0, length) == 0 && getsockname(descriptor, $0, &length) == 0
-      }
-    }
-    return isBound ? UInt16(bigEndian: address.sin_port) : nil
   }
 }

@@ -28,7 +28,7 @@ extension NetworkTests {
       _ = try book.run(1)
       _ = try book.run(2)
       for home in ["node1", "node2"] {
-        #expect(Moment.wait(5) { book.log(home).contains("have repaired this validator's share") }, book.logs())
+        #expect(Moment.wait(30) { book.log(home).contains("have repaired this validator's share") }, book.logs())
         #expect(book.api(home).status["shares"]["own"].text == "held" && book.api(home).get("/readyz").status == 200)
       }
       #expect(try doctor("node1", book)["share"] == "fine")
@@ -67,8 +67,8 @@ extension NetworkTests {
       #expect(table.contains(/node3 .* no\n/) && table.contains(/node0 .* unknown\n/), "\(table)")
 
       #expect(try book.shell(#"novation devnet restart --dir "$D" --node 0"#).code == 0, book.logs())
-      #expect(Moment.wait(20) { book.api("node0").get("/readyz").status == 200 }, book.logs())
-      #expect(Moment.wait(5) { node.get("/readyz").status == 200 }, book.logs())
+      #expect(Moment.wait(30) { book.api("node0").get("/readyz").status == 200 }, book.logs())
+      #expect(Moment.wait(30) { node.get("/readyz").status == 200 }, book.logs())
       #expect(try safeToStop("node1", book, "--wait 30").code == 0, book.logs())
     }
   }

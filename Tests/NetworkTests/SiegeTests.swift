@@ -64,7 +64,7 @@ extension NetworkTests {
       #expect(devnet.advances([0, 1, 2, 3], seconds: 30), devnet.logs())
       #expect(Moment.wait(30) { siege.made > 1_000 }, "this was no flood: \(siege.made)")
       siege.stop()
-      #expect(Moment.wait(15) { devnet.api(2).status["peers"].integer == 3 }, devnet.logs())
+      #expect(Moment.wait(30) { devnet.api(2).status["peers"].integer == 3 }, devnet.logs())
     }
 
     /// Half-open connections and slow ones lose their places after five seconds, whatever they have sent by then.

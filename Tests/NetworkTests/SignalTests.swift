@@ -48,7 +48,7 @@ extension NetworkTests {
 
       let node: ForegroundNode = try startObserver()
       var writer: Int32 = -1
-      let isReading: Bool = Moment.wait(20) {
+      let isReading: Bool = Moment.wait(30) {
         writer = open(pipe, O_WRONLY | O_NONBLOCK | O_CLOEXEC)
         return writer >= 0
       }
@@ -72,6 +72,7 @@ extension NetworkTests {
       try devnet.configure(0, "keep_blocks = 1000000", "keep_blocks = 100")
       try devnet.configure(0, "heartbeat = \"1s\"", "heartbeat = \"100ms\"")
       #expect(devnet.restart(0).code == 0, devnet.logs())
+      try devnet.grow(beyond: 110, on: 0)
       try #require(Moment.wait(120) { devnet.api(0).get("/v1/blocks/3").status == 404 && devnet.api(0).height > 100 })
       try expectReloadsAreSurvived()
       try expectAStopCancelsTheRestart()
@@ -84,7 +85,7 @@ extension NetworkTests {
       kill(validator, SIGSTOP)
       defer { kill(validator, SIGCONT) }
       let node: ForegroundNode = try startObserver()
-      try #require(Moment.wait(20) { observerAnswers }, node.summary)
+      try #require(Moment.wait(30) { observerAnswers }, node.summary)
       prepare()
       return node
     }
@@ -109,7 +110,7 @@ extension NetworkTests {
         )
       }
       defer { withExtendedLifetime(client) {} }
-      try #require(Moment.wait(60) { Socket(unix: devnet.socket(1)) == nil }, node.summary)
+      try #require(Moment.wait(60, every: 0.02) { Socket(unix: devnet.socket(1)) == nil }, node.summary)
       node.send(SIGTERM)
       // On a slow machine the signal may reach the new program instead, which it ends outright.
       let code: Int32? = node.waitForExit()

@@ -32,7 +32,8 @@ extension NetworkTests {
         #expect(devnet.restart(node).code == 0)
       }
       // Not one of them has what the others stopped at.
-      #expect(devnet.advances([0, 1, 2], by: 200, seconds: 120), devnet.logs())
+      let goal: Int = devnet.api(0).height + 200
+      for node in 0..<3 { try devnet.grow(beyond: goal, on: node) }
 
       let joined = devnet.restart(4)
       #expect(joined.code == 0, joined.summary)

@@ -9,7 +9,8 @@ import Glibc
 import Testing
 
 extension NetworkTests {
-  @Suite(.serialized, .enabled(if: getenv("NOVATION_MEASURE") != nil)) struct SyncMeasurements {
+  @Suite(.serialized, .enabled(if: getenv("NOVATION_MEASURE") != nil, "set NOVATION_MEASURE to measure"))
+  struct SyncMeasurements {
     private static let interruptions = 10
     private let devnet: Devnet
 

@@ -50,7 +50,7 @@ extension NetworkTests {
         }
         if epochs.count == 4, killed, !devnet.isAlive(3) { #expect(devnet.restart(3).code == 0) }
         checked += 1
-        _ = devnet.advances([0, 1], by: 8, seconds: 20)
+        _ = devnet.advances([0, 1], by: Volume.isFull ? 8 : 32, seconds: 60)
       }
       #expect(epochs.count >= 5 && killed, "epochs \(epochs.sorted()) in \(checked) rounds")
       #expect(devnet.groupKey == key)
@@ -73,7 +73,7 @@ extension NetworkTests {
       #expect(devnet.groupKey == key)
       let height = devnet.api(0).height
       #expect(
-        Moment.wait(20) { devnet.api(0).status["certifiedHeight"].integer > height + 3 },
+        Moment.wait(30) { devnet.api(0).status["certifiedHeight"].integer > height + 3 },
         "certified \(devnet.api(0).status["certifiedHeight"].integer), was \(height)")
       #expect(FileManager.default.contents(atPath: devnet.home(0) + "/shares") != nil)
     }

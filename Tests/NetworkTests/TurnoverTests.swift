@@ -9,8 +9,8 @@ extension NetworkTests {
     private let devnet: Devnet
     private let new = [4, 5, 6]
 
-    /// Under load two cores make 30 blocks a second: the new ones have three seconds to get their shares.
-    init() throws { devnet = try Devnet(["--epoch-blocks", "200"] + Devnet.brisk) }
+    /// The new validators have about three seconds to get their shares: the full load makes 30 blocks a second, the paced one 14.
+    init() throws { devnet = try Devnet(["--epoch-blocks", Volume.isFull ? "200" : "100"] + Devnet.brisk) }
 
     private func home(_ node: Int) -> String { "\(devnet.directory)/node\(node)" }
     private func api(_ node: Int) -> API { API(socket: home(node) + "/novation.sock") }
@@ -54,24 +54,27 @@ extension NetworkTests {
       #expect(Moment.wait(30) { devnet.groupKey.count == 64 }, devnet.logs())
       let groupKey = devnet.groupKey
       let added = try new.map { ($0, try start($0)) }
-      let load = Load(devnet, clients: [("maker1", 0), ("bob", 0)], instrument: future.name, price: future.low)
+      let load = Load(
+        devnet, clients: [("maker1", 0), ("bob", 0)], instrument: future.name, price: future.low,
+        pause: Volume.isFull ? 0 : 0.4)
       let (began, first) = (Moment.now, devnet.api(0).height)
 
       for (node, made) in added {
         try operate(0, ["propose", "add", "node\(node)", made.key, "127.0.0.1:\(made.port)"])
       }
       for voter in [1, 2] { for change in 1...3 { try operate(voter, ["approve", "\(change)"]) } }
-      #expect(Moment.wait(60) { devnet.api(0).status["validators"].integer == 7 }, devnet.logs())
-      #expect(Moment.wait(20) { new.allSatisfy { api($0).status["role"].text == "validator" } }, devnet.logs())
+      #expect(Moment.wait(120) { devnet.api(0).status["validators"].integer == 7 }, devnet.logs())
+      #expect(Moment.wait(30) { new.allSatisfy { api($0).status["role"].text == "validator" } }, devnet.logs())
       let grown = Moment.now
 
       for node in 1...3 { try operate(0, ["propose", "remove", "node\(node)"]) }
       for voter in new + [1] { for change in 4...6 { try operate(voter, ["approve", "\(change)"]) } }
-      #expect(Moment.wait(60) { devnet.api(0).status["validators"].integer == 4 }, devnet.logs())
+      #expect(Moment.wait(120) { devnet.api(0).status["validators"].integer == 4 }, devnet.logs())
       let shrunk = Moment.now
       let goal = devnet.api(0).height + 20
-      #expect(Moment.wait(20) { ([0] + new).allSatisfy { api($0).height >= goal } }, devnet.logs())
+      #expect(Moment.wait(30) { ([0] + new).allSatisfy { api($0).height >= goal } }, devnet.logs())
 
+      #expect(Moment.wait(60) { load.count > 50 }, devnet.logs())
       let (acknowledged, refusals) = load.stop()
       #expect(acknowledged.count > 50 && refusals.isEmpty, "\(refusals.prefix(5))")
       for node in [0, 5] { #expect(api(node).lost(of: acknowledged).isEmpty) }

@@ -30,11 +30,7 @@ extension NetworkTests {
     }
 
     private func stopCopy() {
-      let names = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
-      for pid in names.compactMap({ pid_t($0) }) {
-        let line = FileManager.default.contents(atPath: "/proc/\(pid)/cmdline") ?? Data()
-        if String(decoding: line, as: UTF8.self).contains("--config\0\(copy)/") { kill(pid, SIGTERM) }
-      }
+      for pid in Nodes.processes(below: copy + "/") { kill(pid, SIGTERM) }
     }
 
     private func expectNoDoubleVote() {
@@ -75,18 +71,18 @@ extension NetworkTests {
       defer { stopCopy() }
       let api = API(socket: copy + "/" + (devnet.socket(3) as NSString).lastPathComponent)
       let goal = devnet.api(0).height + 3
-      #expect(Moment.wait(10) { api.height >= goal }, devnet.logs())
+      #expect(Moment.wait(30) { api.height >= goal }, devnet.logs())
 
       // Now the original is the second one.
       let back = Program.run(
         ["start", "--config", devnet.home(3) + "/novation.toml", "--synthetic-seed", "1"],
         home: devnet.folder.directory, seconds: 30)
       #expect(back.code == 1 && back.error.contains("another process with this validator's identity key"), back.summary)
-      #expect(Moment.wait(20) { votes(api) }, devnet.logs())
+      #expect(Moment.wait(30) { votes(api) }, devnet.logs())
       #expect(devnet.signal(SIGKILL, 0))
       let next = devnet.api(1).height + 3
       #expect(
-        Moment.wait(15) { api.height >= next && devnet.api(1).height >= next && devnet.api(2).height >= next },
+        Moment.wait(30) { api.height >= next && devnet.api(1).height >= next && devnet.api(2).height >= next },
         devnet.logs())
       expectNoDoubleVote()
       stopCopy()
@@ -107,14 +103,14 @@ extension NetworkTests {
       defer { stopCopy() }
       let api = API(socket: copy + "/" + (devnet.socket(3) as NSString).lastPathComponent)
       let goal = devnet.api(0).height + 3
-      #expect(Moment.wait(20) { api.height >= goal }, devnet.logs())
+      #expect(Moment.wait(30) { api.height >= goal }, devnet.logs())
       kill(pid, SIGCONT)
-      #expect(Moment.wait(15) { !Devnet.isAlive(pid) }, devnet.logs())
+      #expect(Moment.wait(30) { !Devnet.isAlive(pid) }, devnet.logs())
       #expect(devnet.log(3).contains("another process with this validator's identity key"), devnet.logs())
-      #expect(Moment.wait(20) { votes(api) }, devnet.logs())
+      #expect(Moment.wait(30) { votes(api) }, devnet.logs())
       #expect(devnet.signal(SIGKILL, 0))
       let next = devnet.api(1).height + 3
-      #expect(Moment.wait(15) { api.height >= next && devnet.api(1).height >= next }, devnet.logs())
+      #expect(Moment.wait(30) { api.height >= next && devnet.api(1).height >= next }, devnet.logs())
       stopCopy()
       #expect(copied().code == 0)
     }

@@ -25,7 +25,7 @@ extension NetworkTests {
     }
 
     private func warns(_ node: Int, _ text: String) -> Bool {
-      Moment.wait(10) { api(node).status["warnings"].list.contains { $0.text.contains(text) } }
+      Moment.wait(30) { api(node).status["warnings"].list.contains { $0.text.contains(text) } }
     }
 
     private func logs() -> Comment {
@@ -38,7 +38,7 @@ extension NetworkTests {
       let number = try #require(
         pid_t(String(decoding: pid, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)))
       kill(number, SIGTERM)
-      #expect(Moment.wait(10) { !Devnet.isAlive(number) })
+      #expect(Moment.wait(30) { !Devnet.isAlive(number) })
       let arguments = ["--config", "\(directory)/node3/novation.toml"]
       let old = Program.run(["start", "--check", "--claimed-version", "1"] + arguments, home: folder.directory)
       #expect(
@@ -61,7 +61,7 @@ extension NetworkTests {
         try #require(result.code == 0, "\(block)\n\(result.summary)\n\(logs())")
         switch place {
         case 1:
-          let isKnown = Moment.wait(10) {
+          let isKnown = Moment.wait(30) {
             api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [2, 2, 2, 1]
           }
           #expect(isKnown, result.summary)
@@ -77,6 +77,7 @@ extension NetworkTests {
           let metrics = try [0, 3].map { try Exposition(api($0).get("/metrics").body).value("novation_outdated") }
           #expect(metrics == [0, 1])
           try expectCheckToTell(from)
+          #expect(try BlockProducer(directory: directory).reaches(from - 10), logs())
         case 3:
           let check = Program.run(
             ["start", "--check", "--claimed-version", "1", "--config", "\(directory)/node3/novation.toml"],
@@ -86,7 +87,7 @@ extension NetworkTests {
           #expect(api(0).status["protocolVersion"].integer == 2 && api(0).height >= from)
           #expect(api(0).status["upgrade"] == .null)
         case 5:
-          let isSet = Moment.wait(10) {
+          let isSet = Moment.wait(30) {
             api(3).get("/v1/parameters").json["parameters"].list.contains {
               $0["name"].text == "epochSeconds" && $0["value"].integer == 60
             }
@@ -97,7 +98,7 @@ extension NetworkTests {
       }
       let height = (0..<4).map { api($0).height }.max() ?? 0
       var stored = 0
-      let goOn = Moment.wait(20) {
+      let goOn = Moment.wait(30) {
         stored = (0..<4).map { api($0).status["storedHeight"].integer }.min() ?? 0
         return stored > height
       }

@@ -38,8 +38,8 @@ extension NetworkTests {
     }
 
     private func tearDown() {
-      Program.runTool(["pkill", "-9", "-f", directory + "/"], seconds: 10)
-      _ = Moment.wait(5) { Program.runTool(["pgrep", "-f", directory + "/"], seconds: 10).code != 0 }
+      for pid in Nodes.processes(below: directory + "/") { kill(pid, SIGKILL) }
+      _ = Moment.wait(30) { Nodes.processes(below: directory + "/").isEmpty }
       folder.remove()
     }
 
@@ -59,17 +59,17 @@ extension NetworkTests {
           #expect(result.output.contains("nothing was sent") && result.output.contains("Change 1."), result.summary)
           #expect(result.output.contains("add node4") && result.output.contains("block "), result.summary)
         case 3:
-          #expect(Moment.wait(20) { api("node4").status["index"].integer == 4 }, logs())
+          #expect(Moment.wait(30) { api("node4").status["index"].integer == 4 }, logs())
           #expect(api("node0").status["validators"].integer == 5)
           // A quorum of five without one of the first four: the new one votes.
           let goal = api("node0").height + 5
-          #expect(Moment.wait(20) { api("node4").height >= goal }, logs())
+          #expect(Moment.wait(30) { api("node4").height >= goal }, logs())
         case 4:
-          #expect(Moment.wait(20) { api("node3").status["role"].text == "observer" }, logs())
+          #expect(Moment.wait(30) { api("node3").status["role"].text == "observer" }, logs())
           #expect(api("node0").status["validators"].integer == 4)
         case 5:
-          #expect(Moment.wait(20) { api("next").status["role"].text == "validator" }, logs())
-          #expect(Moment.wait(20) { api("node2").status["role"].text == "observer" }, logs())
+          #expect(Moment.wait(30) { api("next").status["role"].text == "validator" }, logs())
+          #expect(Moment.wait(30) { api("node2").status["role"].text == "observer" }, logs())
         case 7:
           #expect(api("node0").get("/v1/validators").json["changes"].list.isEmpty)
         default: break
@@ -84,7 +84,7 @@ extension NetworkTests {
       let roots = present.map { api($0).get("/v1/blocks/\(height)").json["stateRoot"].text }
       #expect(Set(roots).count == 1 && roots[0].count == 64, logs())
       // Every one of the four is needed to lose another: the network goes on without one.
-      Program.runTool(["pkill", "-9", "-f", "\(directory)/node1/"], seconds: 10)
+      for pid in Nodes.processes(below: directory + "/node1/") { kill(pid, SIGKILL) }
       let goal = api("node0").height + 5
       #expect(Moment.wait(30) { ["node0", "node4", "next"].allSatisfy { api($0).height >= goal } }, logs())
     }

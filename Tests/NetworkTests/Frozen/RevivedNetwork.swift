@@ -21,18 +21,13 @@ final class RevivedNetwork {
   init(_ frozen: FrozenNetwork) throws {
     self.frozen = frozen
     clockAhead = frozen.recorded["ended"].integer + Self.later - Int(Date().timeIntervalSince1970)
-    for node in frozen.nodes { ports[node] = freePort() }
+    for node in frozen.nodes { ports[node] = Socket.freePort() }
     let peers: [String] = frozen.nodes.filter { $0.hasPrefix("node") }.map { node in
       "\"\(frozen.recorded["nodes"][node]["key"].text)@\(address(of: node))\""
     }
     for node in frozen.nodes {
       try frozen.configure(node, ["listen": "\"\(address(of: node))\"", "peers": "[\(peers.joined(separator: ", "))]"])
     }
-  }
-
-  private func freePort() -> Int {
-    let port: Int = Socket.freePort()
-    return ports.values.contains(port) ? freePort() : port
   }
 
   func address(of node: String) -> String { "127.0.0.1:\(ports[node] ?? 0)" }
@@ -58,7 +53,7 @@ final class RevivedNetwork {
 
   func stop() {
     for process in processes.values where process.isRunning { kill(process.processIdentifier, SIGKILL) }
-    _ = Moment.wait(10) { !processes.values.contains(where: \.isRunning) }
+    _ = Moment.wait(30) { !processes.values.contains(where: \.isRunning) }
     processes = [:]
   }
 
@@ -66,7 +61,7 @@ final class RevivedNetwork {
   func startFresh(_ node: String, identity: (key: String, password: String)) throws {
     try FileManager.default.createDirectory(atPath: frozen.path(node), withIntermediateDirectories: false)
     try FileManager.default.copyItem(atPath: frozen.configuration(of: "node0"), toPath: frozen.configuration(of: node))
-    ports[node] = freePort()
+    ports[node] = Socket.freePort()
     try frozen.configure(
       node,
       [

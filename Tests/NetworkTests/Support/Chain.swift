@@ -6,7 +6,7 @@ extension API {
   /// Those acknowledged transactions that are not final here, at the height that was acknowledged.
   func lost(of acknowledged: [Load.Acknowledgement]) -> [Load.Acknowledgement] {
     let highest = acknowledged.map(\.height).max() ?? 0
-    _ = Moment.wait(10) { status["storedHeight"].integer >= highest }
+    _ = Moment.wait(30) { status["storedHeight"].integer >= highest }
     return acknowledged.filter { one in
       let receipt = get("/v1/transactions/\(one.transaction)").json
       return receipt["status"].text != "final" || receipt["height"].integer != one.height

@@ -71,7 +71,7 @@ final class Devnet: Sendable {
   /// The BTC future that expires last, once it has a mark, with a price for orders that rest far below the market.
   func future() throws -> (name: String, mark: Int, low: String) {
     var found: (name: String, mark: Int)?
-    _ = Moment.wait(10) {
+    _ = Moment.wait(30) {
       let all = api(0).get("/v1/instruments?consistency=local").json["instruments"].list
       let futures = all.filter { $0["kind"].text == "future" && $0["underlying"].text == "BTC" }
       guard let last = futures.max(by: { $0["expiry"].text < $1["expiry"].text }) else { return false }
@@ -99,9 +99,10 @@ final class Devnet: Sendable {
   func isAlive(_ node: Int) -> Bool { pid(node).map(Self.isAlive) ?? false }
 
   /// Sends a signal to the process that serves a node and waits for its end.
-  @discardableResult func signal(_ signal: Int32, _ nodes: Int..., seconds: Double = 10) -> Bool {
+  @discardableResult func signal(_ signal: Int32, _ nodes: Int..., seconds: Double = 30) -> Bool {
     let pids = nodes.compactMap { pid($0) }
     for pid in pids { kill(pid, signal) }
+    defer { for node in nodes { Ports.reserve(forNodeAt: home(node)) } }
     return pids.count == nodes.count && Moment.wait(seconds) { !pids.contains(where: Self.isAlive) }
   }
 
@@ -124,7 +125,7 @@ final class Devnet: Sendable {
   // MARK: State
 
   /// Whether all these nodes reach a height above the highest that one of them has now.
-  func advances(_ nodes: [Int], by blocks: Int = 3, seconds: Double = 15) -> Bool {
+  func advances(_ nodes: [Int], by blocks: Int = 3, seconds: Double = 30) -> Bool {
     let goal = (nodes.map { api($0).height }.max() ?? 0) + blocks
     return Moment.wait(seconds) { nodes.allSatisfy { api($0).height >= goal } }
   }
@@ -153,7 +154,7 @@ final class Devnet: Sendable {
   /// Stops what runs in the directory, whatever state it is in, and removes it.
   func tearDown() {
     run(["devnet", "down", "--dir", directory], seconds: 20)
-    for node in 0..<4 {
+    for node in 0..<max(4, nodeCount) {
       let data = FileManager.default.contents(atPath: "\(directory)/node\(node)/pid") ?? Data()
       let text = String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
       guard let pid = pid_t(text), let line = FileManager.default.contents(atPath: "/proc/\(pid)/cmdline"),
@@ -182,6 +183,7 @@ extension Trait where Self == DevnetTrait {
   static var devnet: DevnetTrait { DevnetTrait() }
 }
 
-/// All suites that start processes: one after the other, since they share two cores.
+/// All suites that start processes. They block their threads, so a process runs one at a time; several processes may run
+/// different suites at once.
 @Suite(.serialized, .enabled(if: Program.exists, "no executable: run `make build` or set NOVATION_EXECUTABLE"))
 struct NetworkTests {}

@@ -12,18 +12,25 @@ struct Exposition {
   struct Fault: Error, CustomStringConvertible { var description: String }
 
   private(set) var families: [String: Family] = [:]
+  // Stored, because a literal is compiled anew each time it is evaluated.
+  private let helpPattern: Regex<(Substring, Substring, Substring)> = /# HELP ([a-zA-Z_:][a-zA-Z0-9_:]*) (.+)/
+  private let typePattern: Regex<(Substring, Substring, Substring)> = /# TYPE (\S+) (counter|gauge|histogram)/
+  private let samplePattern: Regex<(Substring, Substring, Substring?, Substring)> =
+    /([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{(.*)\})? (\S+)/
+  private let labelPattern: Regex<(Substring, Substring, Substring)> =
+    /([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"(?:,|$)/
 
   init(_ text: String) throws {
     guard text.hasSuffix("\n") else { throw Fault(description: "the last line does not end") }
     var current = ""
     for line in text.split(separator: "\n", omittingEmptySubsequences: false).dropLast() {
-      if let match = line.wholeMatch(of: /# HELP ([a-zA-Z_:][a-zA-Z0-9_:]*) (.+)/) {
+      if let match = line.wholeMatch(of: helpPattern) {
         current = String(match.1)
         guard families[current] == nil else { throw Fault(description: "\(current) appears twice") }
         families[current] = Family(help: String(match.2))
-      } else if let match = line.wholeMatch(of: /# TYPE (\S+) (counter|gauge|histogram)/), match.1 == current {
+      } else if let match = line.wholeMatch(of: typePattern), match.1 == current {
         families[current]?.kind = String(match.2)
-      } else if let match = line.wholeMatch(of: /([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{(.*)\})? (\S+)/),
+      } else if let match = line.wholeMatch(of: samplePattern),
         let value = Double(match.3)
       {
         try add(String(match.1), labels: String(match.2 ?? ""), value, to: current)
@@ -39,7 +46,7 @@ struct Exposition {
       throw Fault(description: "\(name) stands under \(family)")
     }
     var labels: [String: String] = [:]
-    for match in text.matches(of: /([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"(?:,|$)/) {
+    for match in text.matches(of: labelPattern) {
       labels[String(match.1)] = String(match.2)
     }
     let known = families[family]?.samples.contains { $0.name == name && $0.labels == labels } ?? false

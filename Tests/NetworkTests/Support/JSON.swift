@@ -33,6 +33,7 @@ enum JSON: Sendable, Equatable {
   subscript(_ index: Int) -> JSON { list.indices.contains(index) ? list[index] : .null }
 
   var list: [JSON] { if case .array(let values) = self { values } else { [] } }
+  var members: [String: JSON] { if case .object(let members) = self { members } else { [:] } }
   var keys: Set<String> { if case .object(let members) = self { Set(members.keys) } else { [] } }
   var text: String { if case .string(let text) = self { text } else { "" } }
   var integer: Int { if case .number(let number) = self { Int(exactly: number) ?? -1 } else { -1 } }

@@ -134,7 +134,7 @@ final class Links: @unchecked Sendable {
         end(connection)
       }
       connections.removeAll { $0.isOver || conditions[$0.low][$0.high].breaks }
-      usleep(1_000)
+      usleep(3_000)
     }
     for connection in connections { end(connection) }
     for listener in listeners.joined() where listener >= 0 { close(listener) }

@@ -17,8 +17,9 @@ final class Load: @unchecked Sendable {
   private var refusals: [String] = []
   private let finished = DispatchGroup()
 
-  /// One client for each pair of key and node; orders rest far below the market and never trade.
-  init(_ devnet: Devnet, clients: [(key: String, node: Int)], instrument: String, price: String) {
+  /// One client for each pair of key and node; orders rest far below the market and never trade. Each client waits `pause`
+  /// seconds between its orders.
+  init(_ devnet: Devnet, clients: [(key: String, node: Int)], instrument: String, price: String, pause: Double = 0) {
     for (number, client) in clients.enumerated() {
       finished.enter()
       Thread.detachNewThread { [self] in
@@ -31,7 +32,7 @@ final class Load: @unchecked Sendable {
               "--client-id", String(next), "--key", devnet.keyPath(client.key), "--timeout", "10s",
             ], node: client.node)
           record(result)
-          if result.code == 3 { usleep(50_000) }
+          usleep(UInt32(max(pause, result.code == 3 ? 0.05 : 0) * 1e6))
         }
         finished.leave()
       }

@@ -3,7 +3,10 @@
 struct OpenAPI {
   let document: JSON
 
-  init() throws { document = try PlainYAML.parse(Package.text("docs/openapi.yaml")) }
+  private static let parsed: Result<JSON, any Error> = Result { try PlainYAML.parse(Package.text("docs/openapi.yaml")) }
+  private let patterns: PatternCache = PatternCache()
+
+  init() throws { document = try Self.parsed.get() }
 
   /// What is wrong with an answer to `method` on `path` (a template such as /v1/blocks/{height}); empty if nothing is.
   func problems(_ method: String, _ path: String, _ answer: Answer) -> [String] {
@@ -44,7 +47,7 @@ struct OpenAPI {
     case .array(let values):
       return values.enumerated().flatMap { problems($1, schema["items"], "\(place)[\($0)]") }
     case .string(let text):
-      guard case .string(let pattern) = schema["pattern"], let regex = try? Regex(pattern) else { return [] }
+      guard case .string(let pattern) = schema["pattern"], let regex = patterns[pattern] else { return [] }
       return text.contains(regex) ? [] : ["\(place): \"\(text.prefix(100))\" does not match \(pattern)"]
     default: return []
     }
@@ -81,5 +84,15 @@ struct OpenAPI {
     case .array(let values): values.flatMap(references)
     default: []
     }
+  }
+}
+
+/// Compiling a pattern costs far more than matching it.
+private final class PatternCache {
+  private var compiled: [String: Regex<AnyRegexOutput>] = [:]
+
+  subscript(pattern: String) -> Regex<AnyRegexOutput>? {
+    if compiled[pattern] == nil { compiled[pattern] = try? Regex(pattern) }
+    return compiled[pattern]
   }
 }

@@ -32,7 +32,8 @@ struct OperatorHome {
       $user /proc/self/fd/9 start "$@" 2>"$log" &
       node=$!
       for _ in $(seq 400); do
-        if novation status --socket "${socket:-$HOME/novation.sock}" >/dev/null 2>&1; then return; fi
+        api=${socket:-$HOME/novation.sock}
+        if [ -S "$api" ] && novation status --socket "$api" >/dev/null 2>&1; then return; fi
         kill -0 $node 2>/dev/null || break
         sleep 0.05
       done

@@ -9,6 +9,9 @@ struct PlainYAML {
 
   private var lines: [(number: Int, indent: Int, text: Substring)] = []
   private var position = 0
+  // Stored, because a literal is compiled anew each time it is evaluated.
+  private let quotedMember: Regex<(Substring, Substring, Substring?)> = /"([^"]*)":(?: (.*))?/
+  private let plainMember: Regex<(Substring, Substring, Substring?)> = /([^\s"\[\]{}:][^\s:]*):(?: (.*))?/
 
   static func parse(_ text: String) throws(Fault) -> JSON {
     var reader = PlainYAML()
@@ -36,7 +39,7 @@ struct PlainYAML {
     var values: [JSON] = []
     while position < lines.count, lines[position].indent == indent, lines[position].text.hasPrefix("- ") {
       let content = lines[position].text.dropFirst(2)
-      if Self.split(content) != nil {
+      if split(content) != nil {
         // The dash is indentation of the mapping that begins behind it.
         lines[position].indent += 2
         lines[position].text = content
@@ -52,7 +55,7 @@ struct PlainYAML {
   private mutating func mapping(_ indent: Int) throws(Fault) -> JSON {
     var members: [String: JSON] = [:]
     while position < lines.count, lines[position].indent == indent {
-      guard let (key, value) = Self.split(lines[position].text) else { throw fault("expected `key: value`") }
+      guard let (key, value) = split(lines[position].text) else { throw fault("expected `key: value`") }
       guard members[key] == nil else { throw fault("\(key) stands here twice") }
       if value.isEmpty {
         position += 1
@@ -67,9 +70,9 @@ struct PlainYAML {
   }
 
   /// Key and value of a line; nil if it is no member of a mapping.
-  private static func split(_ text: Substring) -> (key: String, value: Substring)? {
-    if let match = text.wholeMatch(of: /"([^"]*)":(?: (.*))?/) { return (String(match.1), match.2 ?? "") }
-    if let match = text.wholeMatch(of: /([^\s"\[\]{}:][^\s:]*):(?: (.*))?/) { return (String(match.1), match.2 ?? "") }
+  private func split(_ text: Substring) -> (key: String, value: Substring)? {
+    if let match = text.wholeMatch(of: quotedMember) { return (String(match.1), match.2 ?? "") }
+    if let match = text.wholeMatch(of: plainMember) { return (String(match.1), match.2 ?? "") }
     return nil
   }
 

@@ -81,7 +81,8 @@ enum Program {
   }
 
   private static func wait(for pid: pid_t, seconds: Double) -> Int32 {
-    let deadline = Moment.now + seconds
+    let began: Double = Moment.now
+    let deadline = began + seconds
     var status: Int32 = 0
     while waitpid(pid, &status, WNOHANG) == 0 {
       if Moment.now > deadline {
@@ -89,7 +90,7 @@ enum Program {
         waitpid(pid, &status, 0)
         return 124
       }
-      usleep(2_000)
+      usleep(UInt32(min(0.1, max(0.003, (Moment.now - began) / 16)) * 1e6))
     }
     return status & 0x7f == 0 ? status >> 8 & 0xff : 128 + status & 0x7f
   }
@@ -103,15 +104,22 @@ enum Moment {
     return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
   }
 
-  /// Asks again and again until `condition` holds; false if it does not in time.
-  static func wait(_ seconds: Double, until condition: () -> Bool) -> Bool {
-    let deadline = now + seconds
+  /// Polls until `condition` holds; false if it does not in time. Without an `interval`, the pauses grow from 20 ms to 400 ms,
+  /// so that a long wait takes little processor time from other suites.
+  static func wait(_ seconds: Double, every interval: Double? = nil, until condition: () -> Bool) -> Bool {
+    let began: Double = now
     while !condition() {
-      if now > deadline { return false }
-      usleep(20_000)
+      let waited: Double = now - began
+      if waited > seconds { return false }
+      usleep(UInt32((interval ?? min(0.4, max(0.02, waited / 5))) * 1e6))
     }
     return true
   }
+}
+
+enum Volume {
+  /// With `NOVATION_TEST_FULL` set, the same scenarios run with more load and more samples.
+  static let isFull: Bool = getenv("NOVATION_TEST_FULL") != nil
 }
 
 /// The package on disk, found from where this file was compiled.
@@ -145,8 +153,10 @@ struct TemporaryFolder: Sendable {
   }
 
   func path(_ name: String) -> String { directory + "/" + name }
-  func read(_ name: String) -> String {
-    FileManager.default.contents(atPath: path(name)).map { String(decoding: $0, as: UTF8.self) } ?? ""
+  func read(_ name: String) -> String { Self.contents(of: path(name)) }
+  /// Empty if the file cannot be read.
+  static func contents(of path: String) -> String {
+    FileManager.default.contents(atPath: path).map { String(decoding: $0, as: UTF8.self) } ?? ""
   }
   func write(_ name: String, _ text: String) { write(name, Array(text.utf8)) }
   func write(_ name: String, _ bytes: [UInt8]) {

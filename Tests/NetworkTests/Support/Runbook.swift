@@ -51,23 +51,18 @@ struct Runbook {
   }
 
   /// Processes whose configuration is below the directory, or in one of its homes.
-  func processes(_ home: String = "") -> [pid_t] {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
-    return names.compactMap { pid_t($0) }.filter { pid in
-      let line = FileManager.default.contents(atPath: "/proc/\(pid)/cmdline") ?? Data()
-      return Devnet.isAlive(pid) && String(decoding: line, as: UTF8.self).contains("--config\0\(directory)/\(home)")
-    }
-  }
+  func processes(_ home: String = "") -> [pid_t] { Nodes.processes(below: "\(directory)/\(home)") }
 
   /// Ends a node as a service manager does.
   func stop(_ home: String) -> Bool {
     for pid in processes(home) { kill(pid, SIGTERM) }
-    return Moment.wait(15) { processes(home).isEmpty }
+    defer { Ports.reserve(forNodeAt: "\(directory)/\(home)") }
+    return Moment.wait(30) { processes(home).isEmpty }
   }
 
   func tearDown() {
     for pid in processes() { kill(pid, SIGKILL) }
-    _ = Moment.wait(5) { processes().isEmpty }
+    _ = Moment.wait(30) { processes().isEmpty }
     folder.remove()
   }
 }

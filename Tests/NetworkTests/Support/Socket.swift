@@ -40,22 +40,8 @@ final class Socket {
 
   deinit { if descriptor >= 0 { close(descriptor) } }
 
-  /// A loopback port that nobody listens on at this moment.
-  static func freePort() -> Int {
-    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    defer { close(descriptor) }
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    var size = socklen_t(MemoryLayout<sockaddr_in>.size)
-    withUnsafeMutablePointer(to: &address) { pointer in
-      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        _ = bind(descriptor, $0, size)
-        _ = getsockname(descriptor, $0, &size)
-      }
-    }
-    return Int(UInt16(bigEndian: address.sin_port))
-  }
+  /// A loopback port that is reserved for this test process.
+  static func freePort() -> Int { Int(Ports.reserve()) }
 
   /// False if the other side has gone, has answered already, or takes nothing more for five seconds.
   @discardableResult func send(_ bytes: [UInt8], stopsAtAnswer: Bool = true) -> Bool {

@@ -1,0 +1,54 @@
+// Grows a chain quickly, for tests that need a certain height.
+
+import Clearing
+import Foundation
+import Glibc
+import Primitives
+import Sodium
+import Testing
+import Wire
+
+/// Sends one small transfer after another from maker1 to maker2. It signs them itself, because starting the executable for
+/// each would cost more than the block does.
+struct BlockProducer {
+  private let api: API
+  private let chain: Digest
+  private let payer: SigningKey
+  private let payee: AccountID
+
+  /// `directory` is that of a devnet whose node 0 runs.
+  init(directory: String) throws {
+    api = API(socket: directory + "/node0/novation.sock")
+    chain = try #require(Digest(hex: api.status["chainId"].text))
+    payer = try SigningKey.read(directory + "/keys/maker1.key")
+    payee = AccountID(try SigningKey.read(directory + "/keys/maker2.key").publicKey)
+  }
+
+  /// Whether a transfer became final at `height` or above within two minutes.
+  func reaches(_ height: Int) -> Bool {
+    Moment.wait(120, every: 0.001) {
+      let answer: Answer = api.post("/v1/transactions", type: "application/octet-stream", transfer())
+      if answer.status != 200 { usleep(50_000) }
+      return answer.json["height"].integer >= height
+    }
+  }
+
+  private func transfer() -> [UInt8] {
+    let now: Timestamp = Timestamp(Date().timeIntervalSince1970 * 1e9)
+    var transaction: Transaction = Transaction(
+      chain: chain, signer: payer.publicKey, nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
+      expiry: now + 60 * Duration64.second, actions: [.transfer(to: payee, amount: 1)])
+    transaction.signature = payer.sign(transaction.signingBytes)
+    return transaction.wireBytes
+  }
+}
+
+extension Devnet {
+  /// Makes blocks until `node` has stored one above `height`.
+  func grow(beyond height: Int, on node: Int, location: SourceLocation = #_sourceLocation) throws {
+    let isStored: Bool =
+      try BlockProducer(directory: directory).reaches(height + 1)
+      && Moment.wait(60) { api(node).status["storedHeight"].integer > height }
+    try #require(isStored, logs(), sourceLocation: location)
+  }
+}
