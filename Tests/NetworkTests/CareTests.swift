@@ -13,7 +13,7 @@ extension NetworkTests {
     private let journal: String
 
     init() throws {
-      devnet = try Devnet(Devnet.brisk)
+      devnet = try Devnet(Devnet.lively)
       config = devnet.home(3) + "/novation.toml"
       database = devnet.home(3) + "/ledger/state/ledger.mdb"
       journal = devnet.home(3) + "/ledger/journal"

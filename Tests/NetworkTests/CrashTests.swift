@@ -120,7 +120,9 @@ extension NetworkTests {
       #expect(market.code == 1 && market.error.contains("no order was sent"), market.summary)
       #expect(devnet.ask(["query", "account", "alice", "--consistency", "local"], node: 1).code == 0)
       let status = devnet.ask(["status"], node: 0)
-      #expect(!status.json["warnings"].list.isEmpty, "status warns of the missing quorum")
+      #expect(
+        status.json["warnings"].list.contains { !$0.text.contains(" left until ") },
+        "status warns of the missing quorum")
 
       #expect(load.count == count, "acknowledged without a quorum")
       #expect([devnet.api(0).height, devnet.api(1).height] == heights)

@@ -180,9 +180,7 @@ extension NetworkTests {
       let check = devnet.run(["start", "--config", home + "/novation.toml", "--check"])
       #expect(check.code == 0 && check.output.contains("observer"), check.summary)
 
-      let process = Process()
-      process.executableURL = URL(fileURLWithPath: try #require(Program.path))
-      process.arguments = ["start", "--config", home + "/novation.toml"]
+      let process: Process = try Program.process(["start", "--config", home + "/novation.toml"])
       process.standardError = FileHandle.nullDevice
       process.standardOutput = FileHandle.nullDevice
       try process.run()

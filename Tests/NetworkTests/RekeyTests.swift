@@ -1,6 +1,7 @@
 // REKEY-1 to REKEY-3 on real processes: two of four share files are lost, and a light client follows the new key.
 
 import Foundation
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -47,7 +48,7 @@ extension NetworkTests {
       try #require(up.code == 0, up.summary)
       let load: Load = Load(
         devnet, clients: [("maker1", 2), ("bob", 3)], instrument: future.name, price: future.low,
-        pause: Volume.isFull ? 0 : 0.3)
+        pause: TestVolume.choose(quick: 0.3, full: 0))
       defer { _ = load.stop() }
       try #require(
         Moment.wait(240) {

@@ -55,7 +55,7 @@ extension NetworkTests {
       let mended = try book.run(1)
       #expect(mended.output.contains(/ledger +bad/) && mended.output.contains("put aside"), mended.summary)
       _ = try book.run(2)
-      #expect(book.api("node3").status["warnings"].list.isEmpty, book.logs())
+      #expect(book.api("node3").warnings.isEmpty, book.logs())
 
       let late = try book.shell(#"novation devnet restart --dir "$D" --node 3 --clock-ahead=-5"#)
       #expect(late.code == 0, late.summary)
@@ -72,7 +72,7 @@ extension NetworkTests {
       #expect(moved.output.contains("another process with this validator's identity key"), moved.summary)
       #expect(moved.output.contains("role         validator 3"), moved.summary)
       // Three of four need its vote.
-      #expect(Moment.wait(30) { book.api("copy").status["warnings"].list.isEmpty }, book.logs())
+      #expect(Moment.wait(30) { book.api("copy").warnings.isEmpty }, book.logs())
       #expect(book.stop("node0"))
       let goal = book.api("copy").height + 3
       #expect(Moment.wait(30) { ["node1", "node2", "copy"].allSatisfy { book.api($0).height >= goal } }, book.logs())

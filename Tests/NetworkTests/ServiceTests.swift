@@ -102,7 +102,7 @@ extension NetworkTests {
   /// One node of a network, stopped and started again in other circumstances.
   @Suite(.serialized) struct ServiceTests {
     private let devnet: Devnet
-    init() throws { devnet = try Devnet(Devnet.brisk) }
+    init() throws { devnet = try Devnet(Devnet.lively) }
 
     @Test func theListenerServesReadsAlone() throws {
       defer { devnet.tearDown() }
@@ -185,7 +185,7 @@ extension NetworkTests {
         let words = (geteuid() == 0 ? asNobody : [program]) + arguments
         process.executableURL = URL(fileURLWithPath: words[0])
         process.arguments = Array(words.dropFirst())
-        process.environment = ["HOME": folder.directory, "PATH": "/usr/bin:/bin"]
+        process.environment = ["HOME": folder.directory, "PATH": "/usr/bin:/bin", "NOVATION_ASSERTIONS": "1"]
         // Foundation waits for what the child inherited, too: this ends only if the nodes hold nothing of it.
         folder.write("output", "")
         process.standardOutput = FileHandle(forWritingAtPath: folder.path("output"))
@@ -206,16 +206,15 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       #expect(devnet.signal(SIGTERM, 2))
       let manager = try #require(NotifySocket(path: devnet.folder.path("notify")))
-      let node = Process()
-      node.executableURL = URL(fileURLWithPath: try #require(Program.path))
-      node.arguments = ["start", "--config", devnet.home(2) + "/novation.toml", "--synthetic-seed", "1"]
       devnet.folder.write("journal", "")
       var journal = stat()
       try #require(stat(devnet.folder.path("journal"), &journal) == 0)
-      node.environment = [
-        "NOTIFY_SOCKET": devnet.folder.path("notify"), "WATCHDOG_USEC": "600000",
-        "JOURNAL_STREAM": "\(journal.st_dev):\(journal.st_ino)",
-      ]
+      let node: Process = try Program.process(
+        ["start", "--config", devnet.home(2) + "/novation.toml", "--synthetic-seed", "1"],
+        environment: [
+          "NOTIFY_SOCKET=\(devnet.folder.path("notify"))", "WATCHDOG_USEC=600000",
+          "JOURNAL_STREAM=\(journal.st_dev):\(journal.st_ino)",
+        ])
       node.standardError = FileHandle(forWritingAtPath: devnet.folder.path("journal"))
       try node.run()
       var isAnswering = false

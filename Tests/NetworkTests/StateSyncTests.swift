@@ -8,7 +8,7 @@ extension NetworkTests {
   @Suite(.serialized) struct StateSyncTests {
     private let devnet: Devnet
 
-    init() throws { devnet = try Devnet(["--observers", "1"] + Devnet.brisk, nodes: 5) }
+    init() throws { devnet = try Devnet(["--observers", "1"] + Devnet.lively, nodes: 5) }
 
     /// Whether a node is in sync and got there by a state.
     private func beginsWithAState(_ node: Int) -> Bool {

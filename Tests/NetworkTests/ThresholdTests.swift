@@ -2,6 +2,7 @@
 // program that shares nothing with this one.
 
 import Foundation
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -44,13 +45,22 @@ extension NetworkTests {
           let result = verify(document.output, devnet, key)
           #expect(result.code == 0 && result.output.hasPrefix("proven:"), "\(document.summary) \(result.summary)")
         }
+        let wasAlive: Bool = devnet.isAlive(3)
         if epochs.count == 2, !killed {
           killed = true
           #expect(devnet.signal(SIGKILL, 3))
         }
         if epochs.count == 4, killed, !devnet.isAlive(3) { #expect(devnet.restart(3).code == 0) }
         checked += 1
-        _ = devnet.advances([0, 1], by: Volume.isFull ? 8 : 32, seconds: 60)
+        // The quick run samples each epoch once, and again right after the kill and the restart.
+        if TestVolume.isFull || devnet.isAlive(3) != wasAlive {
+          _ = devnet.advances([0, 1], by: 8)
+        } else if epochs.count < 5 {
+          let hasNewEpoch: Bool = Moment.wait(120) {
+            [0, 1].allSatisfy { !epochs.contains(devnet.api($0).status["epoch"].integer) }
+          }
+          try #require(hasNewEpoch, devnet.logs())
+        }
       }
       #expect(epochs.count >= 5 && killed, "epochs \(epochs.sorted()) in \(checked) rounds")
       #expect(devnet.groupKey == key)

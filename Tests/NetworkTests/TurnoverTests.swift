@@ -2,6 +2,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -10,7 +11,7 @@ extension NetworkTests {
     private let new = [4, 5, 6]
 
     /// The new validators have about three seconds to get their shares: the full load makes 30 blocks a second, the paced one 14.
-    init() throws { devnet = try Devnet(["--epoch-blocks", Volume.isFull ? "200" : "100"] + Devnet.brisk) }
+    init() throws { devnet = try Devnet(["--epoch-blocks", TestVolume.choose(quick: "100", full: "200")]) }
 
     private func home(_ node: Int) -> String { "\(devnet.directory)/node\(node)" }
     private func api(_ node: Int) -> API { API(socket: home(node) + "/novation.sock") }
@@ -56,7 +57,7 @@ extension NetworkTests {
       let added = try new.map { ($0, try start($0)) }
       let load = Load(
         devnet, clients: [("maker1", 0), ("bob", 0)], instrument: future.name, price: future.low,
-        pause: Volume.isFull ? 0 : 0.4)
+        pause: TestVolume.choose(quick: 0.4, full: 0))
       let (began, first) = (Moment.now, devnet.api(0).height)
 
       for (node, made) in added {

@@ -9,7 +9,7 @@ extension NetworkTests {
     private let devnet: Devnet
     private var copy: String { devnet.folder.path("copy") }
 
-    init() throws { devnet = try Devnet(Devnet.brisk) }
+    init() throws { devnet = try Devnet(Devnet.lively) }
 
     /// The home of node 3 as it is now, in another place and at another port.
     private func copyHome() throws {
@@ -39,7 +39,7 @@ extension NetworkTests {
 
     /// A copy's journal is an old one: it votes only above what it may have voted, and three of four need its vote.
     private func votes(_ copy: API) -> Bool {
-      copy.status["index"].integer == 3 && copy.status["warnings"].list.isEmpty
+      copy.status["index"].integer == 3 && copy.warnings.isEmpty
     }
 
     @Test func aCopyDoesNotGetThePlaceOfTheOriginal() throws {

@@ -3,13 +3,14 @@
 
 import Foundation
 import FuzzTargets
+import TestSupport
 import Testing
 import TextFuzzTargets
 
 @Suite struct TextFuzzTests {
   @Test(arguments: FuzzTarget.readers.map(\.name)) func seedsAndTheirMutationsDoNotTrap(name: String) throws {
     let target = try #require(FuzzTarget.readers.first { $0.name == name })
-    target.replay(rounds: 400, mutation: FuzzTarget.mutatedText)
+    target.replay(rounds: TestVolume.choose(quick: 150, full: 400), mutation: FuzzTarget.mutatedText)
   }
 
   /// In a process of its own, which ends the node.

@@ -41,9 +41,9 @@ final class RevivedNetwork {
     for node in nodes {
       let log: String = frozen.path(node + "/log")
       try #require(FileManager.default.createFile(atPath: log, contents: nil))
-      let process: Process = Process()
-      process.executableURL = URL(fileURLWithPath: try #require(Program.path))
-      process.arguments = ["start", "--config", frozen.configuration(of: node), "--clock-ahead=\(clockAhead)"]
+      let process: Process = try Program.process([
+        "start", "--config", frozen.configuration(of: node), "--clock-ahead=\(clockAhead)",
+      ])
       process.standardError = FileHandle(forWritingAtPath: log)
       try process.run()
       processes[node] = process

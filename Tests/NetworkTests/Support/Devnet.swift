@@ -10,6 +10,8 @@ final class Devnet: Sendable {
 
   /// Options for a test that waits for many blocks: an idle network otherwise makes one a second.
   static let brisk = ["--heartbeat", "125ms"]
+  /// Options for a test that often waits for a few blocks, at half the processor time of `brisk`.
+  static let lively: [String] = ["--heartbeat", "250ms"]
 
   let folder: TemporaryFolder
   /// What `devnet up --json` printed.
@@ -22,7 +24,7 @@ final class Devnet: Sendable {
 
   /// Starts a network; fails the test if it does not start.
   init(_ options: [String] = [], nodes: Int = 4, seconds: Double = 60) throws {
-    folder = try #require(TemporaryFolder(), "no folder in /tmp")
+    folder = try #require(TemporaryFolder(), "no temporary folder")
     let result = Program.run(
       ["devnet", "up", "--dir", folder.path("d"), "--detach", "--json"] + options, home: folder.directory,
       seconds: seconds)

@@ -2,6 +2,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 enum Program {
@@ -13,6 +14,17 @@ enum Program {
   }()
 
   static var exists: Bool { path != nil }
+
+  /// In the environment of every process that a test starts, so that nodes check their invariants.
+  static let assertions: String = "NOVATION_ASSERTIONS=1"
+
+  /// A process that runs the executable with assertions on; not started yet.
+  static func process(_ arguments: [String], environment: [String] = []) throws -> Process {
+    let process: Process = Process()
+    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
+    process.arguments = ["-i", assertions] + environment + [try #require(path)] + arguments
+    return process
+  }
 
   struct Result: Sendable {
     var code: Int32
@@ -56,7 +68,7 @@ enum Program {
     posix_spawn_file_actions_addopen(&actions, 1, files.out, O_WRONLY | O_CREAT, 0o600)
     posix_spawn_file_actions_addopen(&actions, 2, files.error, O_WRONLY | O_CREAT, 0o600)
     var pid = pid_t()
-    guard spawn(&pid, path, [path] + arguments, environment, &actions) == 0 else {
+    guard spawn(&pid, path, [path] + arguments, environment + [assertions], &actions) == 0 else {
       return Result(code: 127, output: "", error: "cannot start \(path)")
     }
     let code = wait(for: pid, seconds: seconds)
@@ -117,11 +129,6 @@ enum Moment {
   }
 }
 
-enum Volume {
-  /// With `NOVATION_TEST_FULL` set, the same scenarios run with more load and more samples.
-  static let isFull: Bool = getenv("NOVATION_TEST_FULL") != nil
-}
-
 /// The package on disk, found from where this file was compiled.
 enum Package {
   /// Tests/NetworkTests/Support/Program.swift, four levels up.
@@ -144,10 +151,21 @@ enum Package {
 
 /// A folder with a short path, since the path of a Unix socket has at most 107 bytes.
 struct TemporaryFolder: Sendable {
+  /// Memory, if it has room and allows executables: flushing to a disk is a fifth of a node's work, and makes suites wait for
+  /// each other. `NOVATION_TEST_FULL` keeps the files on a real disk.
+  private static let parent: String = {
+    var memory: statvfs = statvfs()
+    let noExecution: UInt = 8  // ST_NOEXEC
+    let isUsable: Bool =
+      access("/dev/shm", W_OK) == 0 && statvfs("/dev/shm", &memory) == 0 && memory.f_flag & noExecution == 0
+      && memory.f_bavail * memory.f_frsize >= 4 << 30
+    return isUsable && !TestVolume.isFull ? "/dev/shm" : "/tmp"
+  }()
+
   let directory: String
 
   init?() {
-    var template = Array("/tmp/nvt-XXXXXX".utf8CString)
+    var template = Array("\(Self.parent)/nvt-XXXXXX".utf8CString)
     guard mkdtemp(&template) != nil else { return nil }
     directory = template.withUnsafeBufferPointer { $0.baseAddress.map { String(cString: $0) } ?? "" }
   }

@@ -152,4 +152,6 @@ struct API: Sendable {
 
   var status: JSON { self.get("/v1/status", seconds: 5).json }
   var height: Int { status["height"].integer }
+  /// The node's warnings, except the forecast of a full disk, which depends on this machine's free space.
+  var warnings: [String] { status["warnings"].list.map(\.text).filter { !$0.contains(" left until ") } }
 }

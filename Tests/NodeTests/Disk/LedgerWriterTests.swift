@@ -12,6 +12,9 @@ import Testing
   private let directory: String = NSTemporaryDirectory() + "novation-writer-" + UUID().uuidString
   private var height: Height = 0
 
+  /// The contents of blocks, which compression does not shrink.
+  private static let noise: [UInt8] = (0..<2_000).flatMap { Blake2b.hash(domain: "test", Array("\($0)".utf8)).bytes }
+
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
   private func open(limit: Int = 1 << 30) throws -> LMDBStore {
@@ -26,7 +29,7 @@ import Testing
   ) throws {
     for _ in 0..<commits {
       let blocks: [StoredBlock] = (height..<height + 5).map { height in
-        let bytes: [UInt8] = (0..<(transactions + Int(height % 7)) * 10).flatMap { hash("\(height) \($0)").bytes }
+        let bytes: [UInt8] = Array(Self.noise.prefix((transactions + Int(height % 7)) * 320))
         return StoredBlock(
           height: height, hash: hash("\(height)"), timestamp: Timestamp(height) * Duration64.second / 10,
           stateRoot: .zero, proposal: [1], batches: [bytes], certificates: [2],

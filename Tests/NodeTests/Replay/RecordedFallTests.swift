@@ -1,15 +1,19 @@
-// A thousand accounts in the recorded market, which falls by 13 % (BTC) and 22 % (ETH) in six days: every invariant holds, and every
+// A crowd of accounts in the recorded market, which falls by 13 % (BTC) and 22 % (ETH) in six days: every invariant holds, and every
 // unit is somebody's (see docs/spec/testing.md).
 
 import Clearing
 import Node
 import Primitives
 import Reference
+import TestSupport
 import Testing
 
-@Suite(.enabled(if: SharedData.optionChains != nil)) struct RecordedFallTests {
+@Suite(.enabled(if: SharedData.optionChains != nil, "no recorded option chains: set NOVATION_SHARED"))
+struct RecordedFallTests {
   /// Market seconds in a block of one second: half an hour.
   private static let rate: Int64 = 1_800
+
+  private static let accounts: Int = TestVolume.choose(quick: 400, full: 1_000)
 
   private static func micro(_ value: Double) -> Int64 { Int64((value * 1e6).rounded()) }
 
@@ -17,7 +21,8 @@ import Testing
     let recording = try OptionChainReader.read([try #require(SharedData.optionChains)])
     let first = try #require(recording.snapshots.first).time / Duration64.second * Duration64.second
     let last = try #require(recording.snapshots.last).time
-    var market = CrowdedMarket(seed: 1, accounts: 1_000, symbols: recording.symbols, start: first, rate: Self.rate)
+    var market = CrowdedMarket(
+      seed: 1, accounts: Self.accounts, symbols: recording.symbols, start: first, rate: Self.rate)
     let timeline = PriceTimeline(
       recording, clock: MarketClock(genesis: 0, start: first, rate: Self.rate), earliest: 1)
     var instruments = try ReplayInstruments(recording, terms: recording.symbols.map { UnderlyingTerms(symbol: $0) })
@@ -45,7 +50,7 @@ import Testing
       }
     }
     print(market.summary)
-    #expect(snapshots.isEmpty && market.report.trades > 10_000 && market.report.settled > 1_000)
+    #expect(snapshots.isEmpty && market.report.trades > 10 * Self.accounts && market.report.settled > 1_000)
     #expect(market.report.stages.count > 20 && market.engine.openInterest > 0 && market.residue == 0)
   }
 }

@@ -24,7 +24,8 @@ enum SharedData {
   }()
 }
 
-@Suite(.enabled(if: SharedData.optionChains != nil)) struct ReplayDataTests {
+@Suite(.enabled(if: SharedData.optionChains != nil, "no recorded option chains: set NOVATION_SHARED"))
+struct ReplayDataTests {
   /// A mark in coin times the future's price is Black's price at the recorded volatility.
   @Test func recordedMarksAreBlackPrices() throws {
     let directory = try #require(SharedData.optionChains)
