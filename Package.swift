@@ -180,7 +180,8 @@ let shell: [Target] = [
     of: "Node",
     [
       "Clearing", "Consensus", "FuzzTargets", "Gossip", "Ledger", "Pricing", "Primitives", "Reference", "Replica",
-      "Simulator", "Sodium", "Storage", "TextFuzzTargets", "Wire", .product(name: "Logging", package: "swift-log"),
+      "Simulator", "Sodium", "Storage", "TestSupport", "TextFuzzTargets", "Wire",
+      .product(name: "Logging", package: "swift-log"),
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
       .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),

@@ -25,7 +25,34 @@ Lane = Literal["waiting", "computing"]
 
 WAITING_TARGETS: tuple[str, ...] = ("NetworkTests", "NodeTests")
 # These start first, so that no long job is left to run alone at the end.
-LONGEST: tuple[str, ...] = ("SimulatorTests", "ReplicaTests")
+LONGEST: tuple[str, ...] = (
+    "SimulatorTests",
+    "ReplicaTests",
+    "/ValidatorTests",
+    "/SessionTests",
+    "/ThresholdTests",
+    "/RunbookTests",
+    "/TurnoverTests",
+    "/CareTests",
+    "/CrashTests",
+    "/StateSyncTests",
+    "/UpgradeTests",
+    "/NameResolutionTests",
+    "/HTTPTests",
+    "/CommandTests",
+    "/ServiceTests",
+    "/SilentClientTests",
+    "/ObserverTests",
+    "/ShareRepairTests",
+    "/LinkTests",
+    "/RetentionTests",
+    "/PathTests",
+    "/FrozenNodeTests",
+    "/StandstillTests",
+    "/TwoLivesTests",
+    ".RecordedFallTests",
+    ".PeerNetworkTests",
+)
 JOB_SECONDS_MAX: int = 1200
 # A script reports a skip with this exit code, as Automake's tests do.
 SKIPPED: int = 77
@@ -49,7 +76,7 @@ class Outcome:
 
 
 class Run:
-    """A started job. It leads a process group, so that whatever it leaves behind can be ended with it."""
+    """A started job. It leads a session and a process group, so that whatever it leaves behind can be ended with it."""
 
     def __init__(self, job: Job, folder: Path) -> None:
         self.job: Job = job
@@ -64,8 +91,23 @@ class Run:
             command = ["nice", "-n", "19", *command]
         with self._log.open("wb") as log:
             self._process: subprocess.Popen[bytes] = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0
+                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
             )
+        if job.lane == "computing":
+            self._lower_session_priority()
+
+    def _lower_session_priority(self) -> None:
+        """Where the kernel shares the processors between sessions, `nice` counts only within one. See sched(7)."""
+        for _ in range(5):
+            try:
+                Path(f"/proc/{self._process.pid}/autogroup").write_text("19")
+            except BlockingIOError:
+                # Ordinary users may do this only ten times a second.
+                time.sleep(0.11)
+                continue
+            except OSError:
+                pass
+            return
 
     def is_over(self) -> bool:
         return self._process.poll() is not None or time.monotonic() - self.began > JOB_SECONDS_MAX
