@@ -47,9 +47,9 @@ private struct LoneNode {
     try NodeHome.initialize(ledger: Self.home + "/ledger", identity: Sample.key.publicKey)
     let genesis = try GenesisFile.read(Self.home + "/genesis.json")
     terms = NetworkTerms(chain: genesis.chain, underlyings: genesis.market.underlyings)
-    let node = try NodeProcess(configurationPath: Self.home + "/node.toml", syntheticSeed: 1)
+    let node = try NodeSetup(configurationPath: Self.home + "/node.toml", syntheticSeed: 1)
     Task.detached {
-      do { try await node.run() } catch { fatalError("the node stopped: \(error)") }
+      do { try await NodeProcess(node).run() } catch { fatalError("the node stopped: \(error)") }
       // A signal, which was meant for the process.
       exit(1)
     }

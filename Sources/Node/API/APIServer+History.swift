@@ -72,7 +72,7 @@ extension APIServer {
   /// The certificate that covers a block, and the headers on the way to it.
   private func blockProof(_ height: Height) async throws -> BlockProofDocument {
     guard let certificate = try await proof(of: height),
-      (height...height + Height(ProofVerifier.headersMax)).contains(certificate.height)
+      (height...height + Height(BlockProofDocument.headersMax)).contains(certificate.height)
     else { throw Self.notCertified(height) }
     let headers = try (height..<certificate.height).map { height in
       guard let stored = try host.store.block(at: height),

@@ -24,8 +24,6 @@ final class APISocket: Sendable {
 
   /// Names the descriptor of the lock for the program that replaces this one.
   private static let inheritedLockVariable: String = "NOVATION_SOCKET_LOCK"
-  /// The limit of NIO, for server and client alike. The kernel would take 107.
-  static let pathBytesMax: Int = 103
 
   let path: String
   /// Where the server binds. NIO unlinks this path when the listener closes, whoever owns it by then, so it is a private
@@ -39,7 +37,7 @@ final class APISocket: Sendable {
     try Self.checkLength(path)
     let privatePath: String = "\(path).\(getpid())"
     self.path = path
-    bindPath = privatePath.utf8.count <= Self.pathBytesMax ? privatePath : path
+    bindPath = privatePath.utf8.count <= UnixSocketPath.bytesMax ? privatePath : path
     lock = if let inherited = Self.inheritedLock(path + ".lock") { inherited } else { try Self.takeLock(for: path) }
     do throws(NodeError) {
       try Self.vacate(path)
@@ -117,9 +115,9 @@ final class APISocket: Sendable {
   }
 
   private static func checkLength(_ path: String) throws(NodeError) {
-    guard path.utf8.count > pathBytesMax else { return }
+    guard path.utf8.count > UnixSocketPath.bytesMax else { return }
     throw NodeError(
-      "api.socket \(path) has \(path.utf8.count) bytes, and the server takes at most \(pathBytesMax): choose a shorter path"
+      "api.socket \(path) has \(path.utf8.count) bytes, and the server takes at most \(UnixSocketPath.bytesMax): choose a shorter path"
     )
   }
 
@@ -191,7 +189,7 @@ final class APISocket: Sendable {
 
   /// The `errno` of an attempt to connect, or 0 if it succeeded.
   private static func connectionError(_ path: String) -> Int32 {
-    guard path.utf8.count <= pathBytesMax else { return ENAMETOOLONG }
+    guard path.utf8.count <= UnixSocketPath.bytesMax else { return ENAMETOOLONG }
     let type: Int32 = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
     let descriptor: Int32 = socket(AF_UNIX, type, 0)
     guard descriptor >= 0 else { return errno }

@@ -68,10 +68,3 @@ extension KeysDocument.Succession {
       signatures: succession.endorsements.map { Endorsement(validator: $0.validator, signature: $0.signature.hex) })
   }
 }
-
-extension APIServer {
-  func keys(_ request: Request) async throws -> Response {
-    APIResponse.json(
-      try await read(try ReadOptions(request)) { replica, point in KeysDocument(replica.keySchedule, at: point) })
-  }
-}

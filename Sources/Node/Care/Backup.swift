@@ -42,7 +42,7 @@ public enum Backup {
   public static func make(
     configurationPath: String, to directory: String, history: Bool = true, progress: (String) -> Void = { _ in }
   ) throws -> BackupManifest {
-    let node = try NodeProcess(configurationPath: configurationPath)
+    let node = try NodeSetup(configurationPath: configurationPath)
     let directory: String = TypedPath.withoutTrailingSlashes(directory)
     guard !FileAccess.exists(directory) else {
       throw NodeError("\(directory) exists; give a directory that does not")
@@ -65,7 +65,7 @@ public enum Backup {
   static let unfinished = ".partial"
 
   /// The ledger of a node that may run.
-  static func openLedger(of node: NodeProcess) throws -> LMDBStore {
+  static func openLedger(of node: NodeSetup) throws -> LMDBStore {
     // The node comes first; a service manager may have seen to that already.
     setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10)
     let ledger = node.configuration.node.home + "/ledger"
@@ -79,7 +79,7 @@ public enum Backup {
 
   /// Writes a copy into a new directory and reads it back.
   static func copy(
-    _ source: LMDBStore, to directory: String, history: Bool, node: NodeProcess, progress: (String) -> Void
+    _ source: LMDBStore, to directory: String, history: Bool, node: NodeSetup, progress: (String) -> Void
   ) throws -> BackupManifest {
     progress("copying \(source.path)")
     do {
@@ -135,7 +135,7 @@ public enum Backup {
 
   /// Reads a copy whole. Refuses one whose state no quorum of the genesis signed, unless it holds genesis alone.
   static func examine(
-    _ directory: String, node: NodeProcess, progress: (String) -> Void
+    _ directory: String, node: NodeSetup, progress: (String) -> Void
   ) throws -> BackupManifest {
     let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain)
     defer { store.close() }

@@ -28,7 +28,7 @@ public struct BackupFolder {
   }
 
   private let path: String
-  private let node: NodeProcess
+  private let node: NodeSetup
   private let progress: (String) -> Void
   private var history: String { path + "/" + Self.historyName }
 
@@ -42,7 +42,7 @@ public struct BackupFolder {
     configurationPath: String, to folder: String, isFull: Bool = false, keep: Int,
     progress: @escaping (String) -> Void = { _ in }
   ) throws -> Added {
-    let node = try NodeProcess(configurationPath: configurationPath)
+    let node = try NodeSetup(configurationPath: configurationPath)
     let pace = Pace()
     let folder = BackupFolder(path: TypedPath.withoutTrailingSlashes(folder), node: node) { text in
       progress(text)

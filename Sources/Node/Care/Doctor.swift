@@ -39,12 +39,12 @@ public struct Diagnosis: Sendable, Encodable {
 }
 
 public struct Doctor {
-  private let node: NodeProcess
+  private let node: NodeSetup
   private var diagnosis: Diagnosis
   /// The node runs and has its ledger open.
   private var isInUse = false
 
-  private init(_ node: NodeProcess) {
+  private init(_ node: NodeSetup) {
     self.node = node
     diagnosis = Diagnosis(home: node.configuration.node.home)
   }
@@ -55,9 +55,9 @@ public struct Doctor {
   public static func examine(
     configurationPath: String, progress: (String) -> Void = { _ in }
   ) throws -> Diagnosis {
-    let node: NodeProcess
+    let node: NodeSetup
     do {
-      node = try NodeProcess(configurationPath: configurationPath)
+      node = try NodeSetup(configurationPath: configurationPath)
     } catch let error as GenesisError {
       let settings = try NodeConfiguration.load(from: configurationPath).node
       return Diagnosis(

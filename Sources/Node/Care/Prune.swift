@@ -29,14 +29,14 @@ public enum Prune {
   public static func run(
     configurationPath: String, keep: UInt64?, isCompact: Bool, isTrial: Bool, progress: (String) -> Void = { _ in }
   ) throws -> PruneReport {
-    let node = try NodeProcess(configurationPath: configurationPath)
+    let node = try NodeSetup(configurationPath: configurationPath)
     return try FileAccess.asOwner(of: node.configuration.node.home) {
       try run(node, keep: keep, isCompact: isCompact, isTrial: isTrial, progress)
     }
   }
 
   private static func run(
-    _ node: NodeProcess, keep: UInt64?, isCompact: Bool, isTrial: Bool, _ progress: (String) -> Void
+    _ node: NodeSetup, keep: UInt64?, isCompact: Bool, isTrial: Bool, _ progress: (String) -> Void
   ) throws -> PruneReport {
     let settings = node.configuration.ledger
     guard settings.history == .pruned else {

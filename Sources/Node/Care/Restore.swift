@@ -15,7 +15,7 @@ extension Backup {
   public static func restore(
     configurationPath: String, from directory: String, history: Bool = true, progress: (String) -> Void = { _ in }
   ) throws -> (manifest: BackupManifest, kept: String?) {
-    let node = try NodeProcess(configurationPath: configurationPath)
+    let node = try NodeSetup(configurationPath: configurationPath)
     let home = node.configuration.node.home
     let ledger = home + "/ledger"
     try checkPlaces(backup: directory, home: home)
@@ -72,7 +72,7 @@ extension Backup {
   /// Puts a stopped node's ledger aside, so that the node fetches the chain from its peers when it starts. The journal stays,
   /// and with it what the node has promised. Gives the new path.
   public static func restoreFromPeers(configurationPath: String) throws -> String {
-    let node = try NodeProcess(configurationPath: configurationPath)
+    let node = try NodeSetup(configurationPath: configurationPath)
     guard node.genesis.isFetchable else {
       throw NodeError("no peer can give this node the chain from its beginning on: restore a backup with --from")
     }
@@ -147,7 +147,7 @@ extension Backup {
   }
 
   private static func examineJoined(
-    _ fresh: String, _ copied: BackupManifest, _ node: NodeProcess, _ progress: (String) -> Void
+    _ fresh: String, _ copied: BackupManifest, _ node: NodeSetup, _ progress: (String) -> Void
   ) throws {
     let joined = try examine(fresh, node: node, progress: progress)
     guard joined.stateRoot == copied.stateRoot, joined.height == copied.height else {
@@ -161,7 +161,7 @@ extension Backup {
   }
 
   /// False for a ledger of another chain.
-  @discardableResult private static func refuseIfRunning(_ ledger: String, _ node: NodeProcess) throws -> Bool {
+  @discardableResult private static func refuseIfRunning(_ ledger: String, _ node: NodeSetup) throws -> Bool {
     guard FileAccess.exists(NodeHome.databasePath(ledger: ledger)) else { return true }
     do {
       try FileAccess.asOwner(of: ledger) { () throws(StoreError) in

@@ -74,7 +74,7 @@ public enum StateFile {
 
   /// R1: writes the newest state of a stopped node's ledger, after holding it against its certificate.
   public static func export(configurationPath: String, to path: String) throws -> StateReport {
-    let node = try NodeProcess(configurationPath: configurationPath)
+    let node = try NodeSetup(configurationPath: configurationPath)
     let store = try openLedger(of: node)
     defer { store.close() }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) { throw NodeError(fault) }
@@ -87,7 +87,7 @@ public enum StateFile {
     return StateReport(state, checkedBy: "the ledger")
   }
 
-  private static func openLedger(of node: NodeProcess) throws -> LMDBStore {
+  private static func openLedger(of node: NodeSetup) throws -> LMDBStore {
     let ledger = node.configuration.node.home + "/ledger"
     return try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
       try LMDBStore(atRest: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain)
@@ -104,7 +104,7 @@ public enum StateFile {
     if let genesis { checks.append(("the genesis's validators", .genesis(genesis))) }
     if let groupKey { checks.append(("the group key", .groupKey(groupKey))) }
     if let configurationPath {
-      let node = try NodeProcess(configurationPath: configurationPath)
+      let node = try NodeSetup(configurationPath: configurationPath)
       let store = try openLedger(of: node)
       defer { store.close() }
       guard node.genesis.chain == chain, let own = try store.block(at: state.height) else {
@@ -127,7 +127,7 @@ public enum StateFile {
   public static func restore(
     configurationPath: String, from path: String, isNew: Bool = false
   ) throws -> (height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool) {
-    let node = try NodeProcess(configurationPath: configurationPath)
+    let node = try NodeSetup(configurationPath: configurationPath)
     let identity = try node.loadIdentityFile().file.publicKey
     let state = try load(path)
     return try FileAccess.asOwner(of: node.configuration.node.home) {
@@ -136,7 +136,7 @@ public enum StateFile {
   }
 
   private static func resume(
-    _ node: NodeProcess, _ identity: PublicKey, _ state: ExportedState, isNew: Bool
+    _ node: NodeSetup, _ identity: PublicKey, _ state: ExportedState, isNew: Bool
   ) throws -> (height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool) {
     let home = node.configuration.node.home
     let (ledger, fresh) = (home + "/ledger", home + "/ledger.resuming")
@@ -172,7 +172,7 @@ public enum StateFile {
 
   /// Whether this node cannot have voted on the new chain: there is the ledger of the former one, or a journal that nothing was
   /// ever written to. A disk that was lost is no proof. Refuses a node that has begun.
-  private static func isFirstStart(_ ledger: String, _ node: NodeProcess, _ identity: PublicKey) throws -> Bool {
+  private static func isFirstStart(_ ledger: String, _ node: NodeSetup, _ identity: PublicKey) throws -> Bool {
     let database = NodeHome.databasePath(ledger: ledger)
     if FileAccess.exists(database + "/" + LMDBStore.fileName) {
       do {

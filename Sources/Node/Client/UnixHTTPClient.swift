@@ -163,7 +163,7 @@ public final class UnixHTTPClient: Sendable {
     case 2: "there is no such socket"
     case 111: "nobody listens on it"
     case 13: "permission denied"
-    case 91, 36: "the path is too long for a socket, whose limit is \(APISocket.pathBytesMax) bytes"
+    case 91, 36: "the path is too long for a socket, whose limit is \(UnixSocketPath.bytesMax) bytes"
     default: "system error \(code)"
     }
   }

@@ -170,7 +170,7 @@ private struct ConfigurationReader {
     if configuration.api.socket.utf8.count > 107 {
       refuse(
         ["api", "socket"],
-        "expected at most 107 bytes, the system's limit for a socket (the server's is \(APISocket.pathBytesMax)), found \(configuration.api.socket.utf8.count)"
+        "expected at most 107 bytes, the system's limit for a socket (the server's is \(UnixSocketPath.bytesMax)), found \(configuration.api.socket.utf8.count)"
           + " in \(printable(configuration.api.socket)); choose a shorter path")
     }
     if configuration.limits.peerQueue < configuration.limits.peerMessage {

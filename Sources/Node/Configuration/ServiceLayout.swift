@@ -1,4 +1,4 @@
-// Where the systemd units expect a node's files, and laying them out there.
+// Where the systemd units expect a node's files.
 
 import Glibc
 import Primitives
@@ -7,8 +7,8 @@ public import Sodium
 /// The files of `novation.service`, or of `novation@INSTANCE.service`.
 public struct ServiceLayout: Sendable {
   public static let directory = "/etc/novation"
-  private static let state = "/var/lib/novation"
-  private static let account = "novation"
+  static let state = "/var/lib/novation"
+  static let account = "novation"
 
   public let instance: String?
 
@@ -40,38 +40,5 @@ public struct ServiceLayout: Sendable {
         default: false
         }
       }
-  }
-
-  /// What the configuration says beyond the defaults.
-  public func complete(_ configuration: inout NodeConfiguration) {
-    configuration.node.home = home
-    configuration.node.genesis = genesis
-    configuration.identity.key = "credential:identity"
-    configuration.identity.passwordFile = "credential:password"
-    configuration.api.socket = socket
-  }
-
-  /// Makes key, password, configuration and empty ledger, each with the owner and mode the unit needs. Nothing that exists
-  /// is replaced. Needs root.
-  public func make(_ key: SigningKey, name: String, configuration: NodeConfiguration) throws {
-    guard geteuid() == 0, let (user, group) = SystemAccounts.user(Self.account) else {
-      throw NodeError("needs root and the account \"\(Self.account)\": install the package first, then use sudo")
-    }
-    for path in [self.configuration, identity, password, home + "/ledger"] where FileAccess.exists(path) {
-      throw NodeError("\(path) exists already: nothing is replaced")
-    }
-    try FileAccess.makeDirectory(Self.directory, mode: 0o750)
-    chown(Self.directory, 0, group)
-    // The key file is useless without the password, which `systemd-creds encrypt` can bind to this machine.
-    let file = try KeyFile.sealed(key, name: name, password: try Password.make(at: password))
-    try FileAccess.write(Array(file.text().utf8), to: identity, mode: 0o600, isNew: true)
-    try NodeHome.initialize(ledger: home + "/ledger", identity: key.publicKey)
-    // The account has to reach its instance through the directory above.
-    for path in [Self.state, home, home + "/ledger", NodeHome.journalPath(ledger: home + "/ledger")] {
-      chown(path, user, group)
-    }
-    try FileAccess.write(
-      Array(configuration.documentedText().utf8), to: self.configuration, mode: 0o640, isNew: true)
-    chown(self.configuration, 0, group)
   }
 }

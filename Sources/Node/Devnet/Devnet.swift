@@ -34,7 +34,7 @@ public struct DevnetOptions: Sendable {
   public var isProtected = false
   /// Each node serves its reads and the dashboard on a free port of the loopback interface.
   public var hasDashboard = false
-  public var logLevel = NodeConfiguration.LogLevel.info
+  public var logLevel = LogLevel.info
 
   public init() {}
 }
@@ -44,7 +44,7 @@ public struct Devnet: Sendable {
   public private(set) var document: DevnetDocument
 
   /// Longest path of a Unix socket.
-  private static let socketPathMax: Int = APISocket.pathBytesMax
+  private static let socketPathMax: Int = UnixSocketPath.bytesMax
 
   /// The network that lies in a directory.
   public init(at directory: String) throws {

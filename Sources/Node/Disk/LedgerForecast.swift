@@ -3,34 +3,17 @@
 import Primitives
 public import Storage
 
-/// The size of a ledger and where it is heading; `ledger` in the status document. Sizes are bytes.
-public struct LedgerForecast: Codable, Sendable {
-  public enum Limit: String, Codable, Sendable { case mapSize, disk }
-
+extension LedgerForecast {
   public static let warningDays: Double = 14
-
-  public var fileBytes: Int64
-  /// The part of the file that holds data.
-  public var liveBytes: Int64
-  /// How large the file can become.
-  public var limitBytes: Int64
-  public var limitedBy: Limit
-  /// Zero once retention removes as much as is added; null in the first seconds of a ledger.
-  @Nullable public var growthBytesPerDay: Int64?
-  /// Null if the limit is never reached, or the growth is not known yet.
-  @Nullable public var daysLeft: Double?
-  /// The file size that retention stays within; null without retention, or where that is beyond the limit.
-  @Nullable public var plateauBytes: Int64?
 
   public init(
     fileBytes: Int64, footprint: LedgerFootprint, mapSize: Int64, disk: DiskBudget?, meter: GrowthMeter?,
     policy: RetentionPolicy
   ) {
     let onDisk: Int64 = disk.map { fileBytes + max(0, $0.room) } ?? .max
-    self.fileBytes = fileBytes
-    liveBytes = Int64(footprint.live)
-    limitBytes = min(mapSize, onDisk)
-    limitedBy = mapSize <= onDisk ? .mapSize : .disk
+    self.init(
+      fileBytes: fileBytes, liveBytes: Int64(footprint.live), limitBytes: min(mapSize, onDisk),
+      limitedBy: mapSize <= onDisk ? .mapSize : .disk)
     guard let meter, let perDay = meter.bytesPerDay else { return }
     growthBytesPerDay = Self.whole(perDay)
     if let plateau = Self.plateau(footprint, perDay: perDay, perBlock: meter.bytesPerBlock, policy),

@@ -47,14 +47,6 @@ struct LedgerOutlook: Sendable {
 
   var warnings: [String] { concerns.map { HumanText.advise($0.detail, $0.advice) } }
 
-  var findings: [Finding] {
-    let found: [Finding] = concerns.map {
-      Finding(check: "growth", state: .warning, detail: $0.detail, advice: $0.advice)
-    }
-    return found.contains { $0.detail == forecast.shortage }
-      ? found : found + [Finding(check: "growth", state: .fine, detail: forecast.summary)]
-  }
-
   func render(into text: inout PrometheusText) {
     let growth: Int64 = forecast.growthBytesPerDay ?? 0
     text.add(.gauge("novation_ledger_growth_bytes_per_day", "Recent growth of the ledger's data."), Double(growth))

@@ -13,7 +13,6 @@ public enum Clock {
   private static let error = Atomic<Int64>(0)
   /// Lets the system clock seem so many nanoseconds ahead, to try on a test network what a wrong one does.
   static func seem(aheadBy error: Int64) { Self.error.store(error, ordering: .relaxed) }
-  public static var now: Moment { Moment(monotonic: monotonic, wall: wall) }
 
   private static func read(_ clock: clockid_t) -> Int64 {
     var time = timespec()

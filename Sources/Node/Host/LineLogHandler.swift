@@ -7,12 +7,12 @@ import Primitives
 /// The level of all loggers of the process, which a reload may change.
 final class LogLevelSetting: Sendable {
   private let box: NIOLockedValueBox<Logger.Level>
-  init(_ level: NodeConfiguration.LogLevel) { box = NIOLockedValueBox(Self.level(level)) }
+  init(_ level: LogLevel) { box = NIOLockedValueBox(Self.level(level)) }
 
   var level: Logger.Level { box.withLockedValue { $0 } }
-  func set(_ level: NodeConfiguration.LogLevel) { box.withLockedValue { $0 = Self.level(level) } }
+  func set(_ level: LogLevel) { box.withLockedValue { $0 = Self.level(level) } }
 
-  private static func level(_ level: NodeConfiguration.LogLevel) -> Logger.Level {
+  private static func level(_ level: LogLevel) -> Logger.Level {
     Logger.Level(rawValue: level.rawValue) ?? .info
   }
 }
@@ -22,9 +22,9 @@ struct LineLogHandler: LogHandler {
   private var own: Logger.Level?
   var metadata: Logger.Metadata = [:]
   private let setting: LogLevelSetting
-  private let format: NodeConfiguration.LogFormat
+  private let format: LogFormat
 
-  init(format: NodeConfiguration.LogFormat, level: LogLevelSetting) {
+  init(format: LogFormat, level: LogLevelSetting) {
     self.format = format
     setting = level
     ProcessLog.start(format: format)
@@ -45,29 +45,5 @@ struct LineLogHandler: LogHandler {
       time: Clock.wall, level: event.level.rawValue, message: "\(event.message)",
       fields: metadata.merging(event.metadata ?? [:]) { $1 }.mapValues { "\($0)" })
     Terminal.error.line(ServiceJournal.prefix(event.level) + line.render(format))
-  }
-}
-
-/// A text that one thread sets and another reads.
-final class LockedText: Sendable {
-  private let box = NIOLockedValueBox<String?>(nil)
-  var text: String? { box.withLockedValue { $0 } }
-  func set(_ text: String) { box.withLockedValue { $0 = $0 ?? text } }
-}
-
-/// Lets one line a second through, and counts the others: whoever is outside must not be able to fill the log.
-struct LogLimit {
-  private var last: Instant?
-  private var unsaid = 0
-
-  /// Nil where the line is one too many; else how many were left out before it.
-  mutating func next(at now: Instant) -> Int? {
-    if let last, now - last < Duration64.second {
-      unsaid += 1
-      return nil
-    }
-    last = now
-    defer { unsaid = 0 }
-    return unsaid
   }
 }

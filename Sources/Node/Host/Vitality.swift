@@ -1,4 +1,4 @@
-// What the service manager is told: that the node serves, what it does, and that it still makes sense.
+// A snapshot of the node's health for the service manager's status line and watchdog.
 
 import Logging
 import NIOConcurrencyHelpers
@@ -38,92 +38,5 @@ struct Vitality: Sendable {
       line += ", votes withheld"
     }
     return line
-  }
-}
-
-/// Counts the servers that run; whoever waits goes on when all do.
-final class ServingSignal: Sendable {
-  private let stream: AsyncStream<Void>
-  private let continuation: AsyncStream<Void>.Continuation
-  private let missing: NIOLockedValueBox<Int>
-
-  init(servers: Int) {
-    (stream, continuation) = AsyncStream.makeStream(of: Void.self)
-    missing = NIOLockedValueBox(servers)
-  }
-
-  func note() {
-    let left = missing.withLockedValue { missing in
-      missing -= 1
-      return missing
-    }
-    if left == 0 { continuation.finish() }
-  }
-
-  func wait() async { for await _ in stream {} }
-}
-
-/// Tells the service manager that the node serves and makes sense, and the log once a minute.
-struct Heartbeat: Service {
-  let host: ReplicaHost
-  let notifier: SystemdNotifier
-  let serving: ServingSignal
-  let halted: HaltSignal
-  let log: Logger
-  private static let minute = Duration64.minute
-
-  func run() async throws {
-    await cancelWhenGracefulShutdown {
-      await serving.wait()
-      guard !Task.isCancelled else { return }
-      // A start in the place of a running node was given more time.
-      let ready: String = "READY=1" + (notifier.watchdogMicroseconds.map { "\nWATCHDOG_USEC=\($0)" } ?? "")
-      var isReadySent: Bool = false
-      let interval = min((notifier.watchdogMicroseconds ?? .max) / 3, 2_000_000)
-      var saidAt = Clock.monotonic
-      var shareLog: ShareLog = ShareLog()
-      var trimmer: HeapTrimmer = HeapTrimmer()
-      while !Task.isCancelled {
-        if !isReadySent { isReadySent = notifier.send(ready, isRepeated: true) }
-        if let report = try? await host.readSpeculative({ [host] in ShareReport($0, host) }) {
-          shareLog.note(report, in: log)
-        }
-        if let vitality = try? await host.vitality() {
-          notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line, isRepeated: true)
-          if Clock.monotonic - saidAt >= Self.minute {
-            saidAt = Clock.monotonic
-            log.info("\(vitality.line)")
-          }
-        }
-        trimmer.trimIfDue()
-        do { try await Task.sleep(for: .microseconds(interval)) } catch { return }
-      }
-    }
-    if !halted.isForRestart { notifier.send("STOPPING=1") }
-  }
-}
-
-/// SIGHUP: reads the configuration again, takes what can change while the node runs, and says what cannot.
-struct Reloader: Sendable {
-  let path: String
-  let running: NodeConfiguration
-  let level: LogLevelSetting
-  let log: Logger
-
-  func reload() {
-    let fresh: NodeConfiguration
-    do {
-      fresh = try NodeConfiguration.load(from: path)
-    } catch {
-      return log.error("the configuration is left as it is", metadata: ["reason": "\(error)"])
-    }
-    level.set(fresh.log.level)
-    let waiting = fresh.changes(from: running).filter { $0 != "log.level" }
-    log.notice(
-      "configuration read again",
-      metadata: [
-        "log.level": "\(fresh.log.level.rawValue)",
-        "needs a restart": "\(waiting.isEmpty ? "nothing" : waiting.joined(separator: " "))",
-      ])
   }
 }

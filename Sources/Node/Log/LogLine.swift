@@ -19,7 +19,7 @@ public struct LogLine: Sendable {
   }
 
   /// Without a line end, and without any character for which `isControl` holds.
-  public func render(_ format: NodeConfiguration.LogFormat) -> String {
+  public func render(_ format: LogFormat) -> String {
     switch format {
     case .text:
       let pairs: [String] = fields.sorted { $0.key < $1.key }.map { " \(Self.escaped($0))=\(Self.escaped($1))" }

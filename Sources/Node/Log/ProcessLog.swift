@@ -10,7 +10,7 @@ public enum ProcessLog {
   static let flushMilliseconds: Int = 1000
 
   private static let buffer: AtomicLazyReference<LogBuffer> = AtomicLazyReference()
-  private static let noticeFormat: Mutex<NodeConfiguration.LogFormat> = Mutex(.text)
+  private static let noticeFormat: Mutex<LogFormat> = Mutex(.text)
 
   /// Evaluated once. Without a writer thread, standard error stays unbuffered.
   private static let setUp: Void = {
@@ -24,7 +24,7 @@ public enum ProcessLog {
   public static func start() { setUp }
 
   /// Like `start()`, with dropped lines reported in the log's own format.
-  static func start(format: NodeConfiguration.LogFormat) {
+  static func start(format: LogFormat) {
     noticeFormat.withLock { $0 = format }
     start()
   }

@@ -5,15 +5,13 @@ import Consensus
 import Primitives
 
 extension ProofVerifier {
-  /// Most headers between a block and the certificate that covers it.
-  static let headersMax = 128
 
   func verifyBlock(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     guard let proof = document["proof"], proof != .null else {
       throw ProofFault("the block carries no proof; ask for it with --proof")
     }
     guard let certificate = proof["certificate"], let headers = proof["headers"]?.array,
-      headers.count <= Self.headersMax
+      headers.count <= BlockProofDocument.headersMax
     else { throw ProofFault("proof.certificate is missing, or proof.headers is not a list of headers") }
     let certified = try CertifiedState(certificate, verifier: self)
     var header = certified.header

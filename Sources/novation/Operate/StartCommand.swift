@@ -29,7 +29,7 @@ struct StartCommand: AsyncParsableCommand {
   func run() async throws {
     if !check { ProcessLog.start() }
     let node = try explained {
-      try NodeProcess(
+      try NodeSetup(
         configurationPath: config, syntheticSeed: syntheticSeed, claimedVersion: claimedVersion,
         clockError: Int64(clockAhead) * Duration64.second)
     }
@@ -41,7 +41,7 @@ struct StartCommand: AsyncParsableCommand {
       return Terminal.output.line(json ? JSONText.render(found) : printable(found.description))
     }
     do {
-      try await node.run()
+      try await NodeProcess(node).run()
     } catch {
       throw CommandFailure(.failed, "\(error)")
     }

@@ -15,7 +15,7 @@ import Testing
     #expect(devnet.nodeCount == 3)
     #expect(devnet.runningCount == 0)
     for node in 0..<3 {
-      let process = try NodeProcess(configurationPath: devnet.layout.configuration(node))
+      let process = try NodeSetup(configurationPath: devnet.layout.configuration(node))
       let check = try process.check()
       #expect(check.description.contains("validator \(node) of 3 of chain \(devnet.document.chainId)"))
       #expect(check.index == node && check.hasJournal && check.warning == nil)

@@ -97,7 +97,7 @@ import Testing
     0...0x1f, 0x7f...0x9f, 0x061c...0x061c, 0x200e...0x200f, 0x2028...0x202e, 0x2066...0x2069,
   ].flatMap { (range: ClosedRange<UInt32>) in range.compactMap(Unicode.Scalar.init) }
 
-  private func render(_ text: String, _ format: NodeConfiguration.LogFormat) -> String {
+  private func render(_ text: String, _ format: LogFormat) -> String {
     LogLine(time: 1_000_000, level: "info", message: text, fields: ["peer": text]).render(format)
   }
 

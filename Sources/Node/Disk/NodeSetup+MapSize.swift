@@ -2,7 +2,7 @@
 
 import Storage
 
-extension NodeProcess {
+extension NodeSetup {
   /// `ledger`: the directory of the node's ledger, or of one that is to replace it.
   func checkMapSize(ledger: String) throws {
     let path: String = NodeHome.databasePath(ledger: ledger) + "/" + LMDBStore.fileName

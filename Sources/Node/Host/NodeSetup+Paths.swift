@@ -6,7 +6,7 @@ import Primitives
 import Replica
 import Storage
 
-extension NodeProcess {
+extension NodeSetup {
   /// About files that work, and should be put right all the same.
   public var pathWarnings: [String] { isCheckedForService ? [] : NodePaths(configuration).warnings() }
 

@@ -31,7 +31,7 @@ public struct NodeCheck: Codable, Sendable, CustomStringConvertible {
   }
 }
 
-extension NodeProcess {
+extension NodeSetup {
   /// What the node is, or an error about what keeps it from starting.
   public func check() throws -> NodeCheck {
     let identity = try loadIdentity()

@@ -1,0 +1,93 @@
+// Opens the ledger and builds the replica with its host and threads.
+
+import CLinux
+import Consensus
+import Clearing
+import Glibc
+import Gossip
+import Ledger
+import Logging
+import NIOCore
+import NIOPosix
+public import Primitives
+import Replica
+import ServiceLifecycle
+import Sodium
+import Storage
+import Threshold
+import Wire
+
+extension NodeSetup {
+  /// What works on the ledger and its state.
+  struct Works {
+    let host: ReplicaHost
+    let states: StateKeeper
+    let journal: JournalWriter
+    let group: MultiThreadedEventLoopGroup
+    let pools: [NIOThreadPool]
+    let known: KnownValidators
+    /// Of the ledger's last block.
+    let height: Height
+  }
+
+  /// When this returns the replica alone holds the state: its first change would otherwise copy all of it.
+  func open(
+    _ ledger: String, identity: SigningKey, life: Life, _ metrics: NodeMetrics, _ log: Logger
+  ) throws -> Works {
+    var opened = try LedgerOpening.open(
+      ledger: ledger, genesis: genesis, identity: identity.publicKey, settings: configuration.ledger,
+      newestVersion: newestVersion, log: log
+    ) { state in
+      let known = KnownValidators(state, genesis)
+      _ = try validatorIndex(of: identity.publicKey, known)
+      // An observer that was never a validator has promised nothing that a lost journal could make it forget.
+      return configuration.node.role == .observer && !known.keys.contains(identity.publicKey)
+    }
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let workers = NIOThreadPool(numberOfThreads: 2)
+    let writer = NIOThreadPool(numberOfThreads: 1)
+    let journal = JournalWriter(opened.journal)
+    for pool in [workers, writer] { pool.start() }
+    let states = StateKeeper(
+      ledger: ledger, store: opened.store, mapSizeMax: Int(configuration.ledger.mapSize), loop: group.next(), log: log)
+    let head = opened.recovery.head?.proposal.header.height
+    opened.recovery.fetched = states.begun(above: head ?? genesis.base)
+    let secrets = SecretsFile(home: configuration.node.home, identity: identity, chain: genesis.chain)
+    let host = ReplicaHost(
+      replica: makeReplica(opened, identity: identity, life: life, kept: try secrets.loadOrQuarantine(log: log), log),
+      store: opened.store,
+      journal: journal, loop: group.next(), workers: workers, writer: writer, secrets: secrets, states: states,
+      metrics: metrics,
+      retention: RetentionPolicy(configuration.ledger),
+      mayVote: configuration.node.role == .validator, log: log)
+    return Works(
+      host: host, states: states, journal: journal, group: group, pools: [workers, writer],
+      known: KnownValidators(opened.state, genesis), height: head ?? 0)
+  }
+
+  private func makeReplica(
+    _ opened: LedgerOpening, identity: SigningKey, life: Life, kept: ShareKeeper, _ log: Logger
+  ) -> Replica {
+    var settings = ReplicaSettings()
+    settings.catchUpBy = configuration.ledger.history == .full ? .stateIfNeeded : .whicheverIsFaster
+    settings.groupKey = PublicKey(hex: configuration.ledger.groupKey)
+    settings.consensus.heartbeat = configuration.consensus.heartbeat
+    settings.consensus.delayMin = configuration.consensus.minimumDelay
+    settings.consensus.delayMax = configuration.consensus.maximumDelay
+    settings.observersMax = observerPlaces
+    settings.overlay.acceptedMax = Int(configuration.network.maxPeers)
+    settings.overlay.port = SocketAddressText(configuration.network.listen)?.port ?? 0
+    settings.rejoins = configuration.node.role == .validator && configuration.node.rejoin == .automatic
+    settings.newestVersion = newestVersion
+    let replica = Replica(
+      chain: genesis.chain, signer: .ed25519(identity), scheme: .ed25519, settings: settings,
+      clearing: opened.state.clearing, system: opened.state.system, tree: opened.state.tree, recovery: opened.recovery,
+      secrets: ReplicaSecrets(seed: .random(32), kept: kept), bootId: life.bootId)
+    if configuration.node.role == .validator, replica.index == nil {
+      log.info(
+        "not a validator yet (or not any more): follows the chain as an observer",
+        metadata: ["key": "\(identity.publicKey.hex)", "chain": "\(genesis.chain)"])
+    }
+    return replica
+  }
+}

@@ -1,0 +1,154 @@
+// A node's configuration, genesis and identity, loaded and checked. `NodeProcess` runs it; maintenance commands read it.
+
+import CLinux
+import Consensus
+import Clearing
+import Glibc
+import Gossip
+import Ledger
+import Logging
+import NIOCore
+import NIOPosix
+public import Primitives
+import Replica
+import ServiceLifecycle
+import Sodium
+import Storage
+import Threshold
+import Wire
+
+public struct NodeSetup: Sendable {
+  let configurationPath: String
+  let configuration: NodeConfiguration
+  let genesis: Genesis
+  /// Seed of the synthetic market that a test network's validators publish; nil for none.
+  let syntheticSeed: UInt64?
+  /// V14: the newest version of the protocol that this node runs.
+  let newestVersion: ProtocolVersion
+  /// Nanoseconds; see `Clock.seem`.
+  let clockError: Int64
+
+  /// Loads and checks everything that needs no running network; what `start --check` does.
+  ///
+  /// `claimedVersion`: a version of the protocol that this program does not have, to try an upgrade on a test network.
+  /// `clockError`: nanoseconds by which this machine's clock is to seem ahead there.
+  public init(
+    configurationPath: String, syntheticSeed: UInt64? = nil, claimedVersion: ProtocolVersion? = nil,
+    clockError: Int64 = 0
+  ) throws {
+    self.configurationPath = configurationPath
+    configuration = try NodeConfiguration.load(from: configurationPath)
+    genesis = try GenesisFile.read(configuration.node.genesis)
+    self.syntheticSeed = syntheticSeed
+    newestVersion = claimedVersion ?? newestProtocolVersion
+    self.clockError = clockError
+    if syntheticSeed != nil || claimedVersion != nil || clockError != 0, genesis.market.network != "test" {
+      throw NodeError(
+        "a synthetic market, a claimed version and a wrong clock are for test networks only; this genesis says network \"\(genesis.market.network)\""
+      )
+    }
+  }
+
+  /// Of a key of the configuration whose value is good by itself, and not for this network or machine.
+  func refusal(_ section: String, _ key: String, _ message: String) -> ConfigurationError {
+    let text = (try? TOMLSource.read(configurationPath)) ?? ""
+    return ConfigurationError(problems: [
+      .init(
+        file: configurationPath, line: SourceLines(text).line(of: [section, key]), key: "\(section).\(key)",
+        message: message)
+    ])
+  }
+
+  /// The key file, its secret still sealed.
+  func loadIdentityFile() throws -> LoadedKeyFile {
+    guard let source = SecretSource(configuration.identity.key) else {
+      throw refusal("identity", "key", "expected a path or credential:NAME, found \"\(configuration.identity.key)\"")
+    }
+    return try LoadedKeyFile(source.forService(of: configurationPath))
+  }
+
+  /// The key is for the service manager, which hands it to the node alone.
+  var isIdentityWithheld: Bool {
+    guard geteuid() != 0, case .credential = SecretSource(configuration.identity.key) else { return false }
+    return (try? loadIdentityFile()) == nil
+  }
+
+  func loadIdentity() throws -> SigningKey {
+    let loaded = try loadIdentityFile()
+    let passwordFile = configuration.identity.passwordFile
+    return try loaded.open { () throws(KeyError) in
+      guard let source = SecretSource(passwordFile) else {
+        return try Password.prompt("Password of \(loaded.path): ", otherwise: "set identity.password_file")
+      }
+      return try Password.read(from: source.forService(of: configurationPath))
+    }
+  }
+
+  /// With a few for those who are refused, and told where else to ask, and for those whom an observer dials.
+  var observerPlaces: Int { Int(configuration.network.maxPeers) + 8 }
+
+  /// As far as the ledger of a stopped node tells.
+  func knownValidators() -> KnownValidators {
+    KnownValidators.read(ledger: configuration.node.home + "/ledger", genesis)
+  }
+
+  /// The place of this node among the present validators. Refuses an observer with the key of one; whoever is to be a
+  /// validator and is not one, yet or any more, follows the chain.
+  func validatorIndex(of key: PublicKey, _ known: KnownValidators) throws -> Int? {
+    let index = known.index(of: key)
+    guard index == nil || configuration.node.role == .validator else {
+      throw refusal(
+        "identity", "key",
+        "\(key.hex) is a validator's key; an observer needs one of its own, which `novation init` makes")
+    }
+    return index
+  }
+
+  /// Whoever is told of in `network.peers` by an index is a validator of the genesis. A key may be that of a validator of any
+  /// committee, for one that has left must not keep a node from starting; or an observer's, whom this node then follows.
+  func networkConfiguration(
+    identity: SigningKey, _ known: KnownValidators, life: Life? = nil
+  ) throws -> PeerNetworkConfiguration {
+    guard let listen = SocketAddressText(configuration.network.listen) else {
+      throw refusal("network", "listen", "expected host:port, found \"\(configuration.network.listen)\"")
+    }
+    var addresses: [PublicKey: (host: String, port: Int)] = [:]
+    var named: [AgreementPublicKey: (host: String, port: Int)] = [:]
+    for peer in configuration.network.peers {
+      let address: (host: String, port: Int) = (peer.address.host, Int(peer.address.port))
+      switch peer.identity {
+      case .index(let index):
+        guard Int(index) < genesis.validators.count else {
+          throw refusal(
+            "network", "peers", "\(peer): the genesis has the validators 0 to \(genesis.validators.count - 1)")
+        }
+        addresses[genesis.validators[Int(index)].key] = address
+      case .key(let key) where known.keys.contains(key): addresses[key] = address
+      case .key(let key):
+        guard let agreementKey = Ed25519.agreementKey(of: key) else {
+          throw refusal("network", "peers", "\(peer) does not begin with a node's key")
+        }
+        // A ledger that has only begun does not tell which of the two it is.
+        if known.isPartial { addresses[key] = address }
+        named[agreementKey] = address
+      }
+    }
+    var network = PeerNetworkConfiguration(
+      chain: genesis.chain, identity: identity, addresses: addresses, fed: Set(addresses.keys),
+      observersMax: observerPlaces, listenHost: listen.host,
+      listenPort: Int(listen.port), messageBytesMax: Int(configuration.limits.peerMessage),
+      backlogBytesMax: Int(configuration.limits.peerQueue), life: life, newestVersion: newestVersion)
+    network.named = named
+    return network
+  }
+}
+
+/// What the API tells of a node besides its replica.
+struct NodeInfo: Sendable {
+  let genesis: Genesis
+  /// Hash of the genesis, kept since every transaction is held against it.
+  let chain: Digest
+  let configuration: NodeConfiguration
+  let publicKey: PublicKey
+  let startedAt: Instant
+}
