@@ -6,7 +6,7 @@ import PackageDescription
 let mutated = Context.environment["NOVATION_MUTANTS"] != nil
 
 /// `NOVATION_FUZZ=1` builds the cores with libFuzzer's coverage and AddressSanitizer, for `Tests/Fuzz`;
-/// `NOVATION_FUZZ=texts` builds `Node` that way as well, for the texts that it reads.
+/// `NOVATION_FUZZ=texts` also builds the server and client modules that way, to fuzz their text parsers.
 let fuzzing = Context.environment["NOVATION_FUZZ"] != nil
 let fuzzingTexts = Context.environment["NOVATION_FUZZ"] == "texts"
 let sanitized = ["-sanitize=address", "-sanitize-coverage=edge,trace-cmp,inline-8bit-counters,pc-table"]
@@ -135,29 +135,75 @@ let fuzzer: Target = .executableTarget(
 
 let shell: [Target] = [
   module(
+    "Platform", ["CLinux", "Primitives", "Sodium"],
+    [
+      .product(name: "Logging", package: "swift-log"), .product(name: "NIOConcurrencyHelpers", package: nio),
+      .product(name: "NIOCore", package: nio),
+    ]),
+  module(
+    "APIModel",
+    ["Clearing", "Consensus", "Ledger", "Platform", "Pricing", "Primitives", "Replica", "Threshold", "Wire"]),
+  module(
+    "Verifier",
+    ["APIModel", "Clearing", "Consensus", "Ledger", "Platform", "Primitives", "Replica", "Sodium", "Threshold", "Wire"]),
+  module(
+    "Client", ["APIModel", "Clearing", "Platform", "Primitives", "Sodium", "Wire"],
+    [
+      .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
+      .product(name: "NIOPosix", package: nio),
+    ]),
+  module(
+    "Transport", ["Channel", "Clearing", "Gossip", "Platform", "Primitives", "Replica", "Sodium", "Wire"],
+    [
+      .product(name: "Logging", package: "swift-log"), .product(name: "NIOConcurrencyHelpers", package: nio),
+      .product(name: "NIOCore", package: nio), .product(name: "NIOPosix", package: nio),
+    ]),
+  module(
     "Node",
     [
-      "CLinux", "CZlib", "Channel", "Clearing", "Consensus", "Gossip", "Ledger", "Pricing", "Primitives", "Replica",
-      "Simulator", "Sodium", "Storage", "Threshold", "Wire",
+      "APIModel", "Clearing", "Consensus", "Gossip", "Ledger", "Platform", "Primitives", "Replica", "Sodium", "Storage",
+      "Threshold", "Transport", "Wire",
     ],
     [
-      .product(name: "CoreMetrics", package: "swift-metrics"),
-      .product(name: "HTTPTypes", package: "swift-http-types"),
-      .product(name: "Hummingbird", package: "hummingbird"),
-      .product(name: "HummingbirdCore", package: "hummingbird"),
-      .product(name: "Logging", package: "swift-log"),
-      .product(name: "NIOConcurrencyHelpers", package: nio),
-      .product(name: "NIOCore", package: nio),
-      .product(name: "NIOHTTP1", package: nio),
-      .product(name: "NIOPosix", package: nio),
+      .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),
+      .product(name: "NIOConcurrencyHelpers", package: nio), .product(name: "NIOCore", package: nio),
+      .product(name: "NIOPosix", package: nio), .product(name: "TOMLKit", package: "TOMLKit"),
+    ]),
+  module(
+    "Server",
+    [
+      "APIModel", "CLinux", "Clearing", "Consensus", "Gossip", "Ledger", "Node", "Platform", "Primitives", "Replica",
+      "Sodium", "Storage", "Threshold", "Transport", "Wire",
+    ],
+    [
+      .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
+      .product(name: "HummingbirdCore", package: "hummingbird"), .product(name: "Logging", package: "swift-log"),
+      .product(name: "NIOConcurrencyHelpers", package: nio), .product(name: "NIOCore", package: nio),
+      .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
       .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
+    ]),
+  module(
+    "Maintenance",
+    [
+      "APIModel", "Clearing", "Client", "Consensus", "Ledger", "Node", "Platform", "Primitives", "Replica", "Sodium",
+      "Storage", "Threshold", "Wire",
+    ]),
+  module(
+    "DevTools",
+    [
+      "APIModel", "CLinux", "CZlib", "Clearing", "Client", "Consensus", "Gossip", "Ledger", "Node", "Platform",
+      "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "Storage", "Transport", "Wire",
+    ],
+    [
+      .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
+      .product(name: "NIOPosix", package: nio), .product(name: "TOMLKit", package: "TOMLKit"),
       .product(name: "UnixSignals", package: "swift-service-lifecycle"),
-      .product(name: "TOMLKit", package: "TOMLKit"),
     ]),
   .executableTarget(
     name: "novation",
     dependencies: [
-      "Clearing", "Node", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Maintenance", "Node", "Platform", "Pricing",
+      "Primitives", "Replica", "Server", "Simulator", "Sodium", "Verifier", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,
@@ -168,20 +214,20 @@ let shell: [Target] = [
     ]
   ),
 
-  // The fuzz targets that need `Node`; `NodeTests` replays them.
+  // The fuzz targets that need the server and client modules; `NodeTests` replays them.
   .target(
     name: "TextFuzzTargets",
     dependencies: [
-      "Clearing", "Consensus", "FuzzTargets", "Ledger", "Node", "Primitives", "Replica", "Simulator", "Sodium",
-      "Threshold", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "FuzzTargets", "Ledger", "Maintenance", "Node",
+      "Platform", "Primitives", "Replica", "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
     ],
     path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
   tests(
     of: "Node",
     [
-      "Clearing", "Consensus", "FuzzTargets", "Gossip", "Ledger", "Pricing", "Primitives", "Reference", "Replica",
-      "Simulator", "Sodium", "Storage", "TestSupport", "TextFuzzTargets", "Wire",
-      .product(name: "Logging", package: "swift-log"),
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "FuzzTargets", "Gossip", "Ledger", "Platform",
+      "Pricing", "Primitives", "Reference", "Replica", "Server", "Simulator", "Sodium", "Storage", "TestSupport",
+      "TextFuzzTargets", "Transport", "Verifier", "Wire", .product(name: "Logging", package: "swift-log"),
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
       .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),

@@ -2,8 +2,9 @@
 
 import ArgumentParser
 import Glibc
-import Node
+import Platform
 import Primitives
+import Server
 
 @main
 enum Program {

@@ -5,7 +5,7 @@ import Testing
 /// in the name of a test that holds it.
 @Suite struct RulebookTests {
   /// The engine, and what the API makes of its events.
-  private static let code = ["Sources/Clearing", "Sources/Pricing", "Sources/Node/API"]
+  private static let code = ["Sources/Clearing", "Sources/Pricing", "Sources/APIModel", "Sources/Server"]
   private static let tests = ["Clearing", "Pricing", "Reference", "Network"].map { "Tests/\($0)Tests" }
 
   @Test func everyRuleStandsAtItsCodeAndAtItsTest() throws {

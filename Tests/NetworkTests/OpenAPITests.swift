@@ -26,7 +26,7 @@ import Testing
 
   /// The routes stand in one file, one a line.
   @Test func describesExactlyTheRoutesOfTheServer() throws {
-    let source = Package.text("Sources/Node/API/APIServer.swift")
+    let source = Package.text("Sources/Server/API/APIServer.swift")
     try #require(!source.isEmpty)
     let routes = Set(source.matches(of: /router\.(get|post)\("([^"]+)"\)/).map { "\($0.1) \($0.2)" })
     let paths = api.document["paths"]

@@ -3,10 +3,10 @@
 import Clearing
 import Consensus
 import Ledger
-package import Node
-package import Primitives
+package import Platform
 import Replica
 import Wire
+package import Primitives
 
 extension ProofFixture {
   package static let future = "BTC-27MAR26"

@@ -1,14 +1,15 @@
 // A small network's genesis, a state, and certificates of it with real signatures: what a proof is made of.
 
 import Clearing
+package import Platform
+import Threshold
+package import Verifier
+import Wire
 package import Consensus
 package import Ledger
-package import Node
 package import Primitives
 package import Replica
 package import Sodium
-import Threshold
-import Wire
 
 package struct ProofFixture: Sendable {
   package let keys: [SigningKey]

@@ -1,14 +1,20 @@
 // The texts that `Node` reads from files, options and servers: reading never traps, what can be written again reads as the
 // same, and what is done first with a value does not trap either.
 
+import APIModel
 import Clearing
+import Client
 import Consensus
+import DevTools
 public import FuzzTargets
+import Maintenance
 import Node
+import Platform
 import Primitives
 import Replica
 import Simulator
 import Sodium
+import Verifier
 import Wire
 
 struct Absent: Error {}

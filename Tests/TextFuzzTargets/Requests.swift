@@ -1,13 +1,17 @@
 // Paths, queries, headers and bodies of the API. They are read where they are used, so they go to a real node: the only
 // validator of its network, in this process. It takes the process's signals and runs until that ends.
 
+import APIModel
 import Clearing
+import Client
 import FoundationEssentials
 public import FuzzTargets
 import Glibc
 import Node
+import Platform
 import Primitives
 import Replica
+import Server
 import Sodium
 import Wire
 

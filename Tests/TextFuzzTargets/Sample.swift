@@ -1,7 +1,9 @@
 // Valid texts of every kind, about one small market.
 
 import Clearing
+import Client
 import Node
+import Platform
 import Primitives
 import Sodium
 import Wire

@@ -1,5 +1,7 @@
 // Why a configuration was refused: every problem with its file, line and key.
 
+import Platform
+
 /// One or more problems, in the order of the file; each prints as `FILE:LINE: KEY: what is wrong and what is accepted`.
 public struct ConfigurationError: Error, Equatable, CustomStringConvertible {
   public struct Problem: Sendable, Equatable, CustomStringConvertible {
@@ -10,11 +12,22 @@ public struct ConfigurationError: Error, Equatable, CustomStringConvertible {
     public var key: String?
     public var message: String
 
+    public init(file: String, line: Int? = nil, key: String? = nil, message: String) {
+      self.file = file
+      self.line = line
+      self.key = key
+      self.message = message
+    }
+
     public var description: String {
       printable([line.map { "\(file):\($0)" } ?? file, key, message].compactMap(\.self).joined(separator: ": "))
     }
   }
 
   public var problems: [Problem]
+
+  public init(problems: [Problem]) {
+    self.problems = problems
+  }
   public var description: String { problems.map(\.description).joined(separator: "\n") }
 }

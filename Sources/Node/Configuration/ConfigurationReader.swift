@@ -1,5 +1,6 @@
 // Reads a configuration file and refuses what it does not know.
 
+import Platform
 import Primitives
 import TOMLKit
 

@@ -1,5 +1,7 @@
 // Writes a configuration as a file in which every key is documented.
 
+import Platform
+
 extension NodeConfiguration {
   /// The documented file with the default values, for `init`.
   public static func template() -> String { NodeConfiguration().documentedText() }
@@ -24,7 +26,7 @@ extension NodeConfiguration {
   }
 
   /// The keys whose values differ from those of another configuration.
-  func changes(from other: NodeConfiguration) -> [String] {
+  public func changes(from other: NodeConfiguration) -> [String] {
     Setting.all.filter { literal($0.kind) != other.literal($0.kind) }.map(\.path)
   }
 

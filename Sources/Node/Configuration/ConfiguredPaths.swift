@@ -1,6 +1,7 @@
 // Turns the paths of a configuration file into absolute ones, and catches those that cannot be what was meant.
 
 import Glibc
+import Platform
 import Primitives
 
 struct ConfiguredPaths {

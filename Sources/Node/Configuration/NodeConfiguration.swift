@@ -1,6 +1,7 @@
 // What an operator may choose about one node: the values of its configuration file with their defaults. What every node
 // of a network must agree on stands in the genesis, never here.
 
+public import Platform
 public import Primitives
 
 /// One node's configuration. Paths are absolute after loading; durations are nanoseconds, sizes bytes.

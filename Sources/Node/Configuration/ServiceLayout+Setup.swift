@@ -1,6 +1,7 @@
 // Creates a node's files where its systemd unit expects them.
 
 import Glibc
+public import Platform
 import Primitives
 public import Sodium
 

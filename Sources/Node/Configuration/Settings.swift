@@ -1,6 +1,7 @@
 // Every key of the configuration file: its place, its type and range, and the sentences that document it. Reading,
 // refusing and writing the file all follow this one table.
 
+import Platform
 import Primitives
 
 /// One key of the file.

@@ -2,18 +2,18 @@
 // only, so this reads the keys of a document that is already known to be valid, and nothing of their values' meaning.
 
 /// Lines of key paths such as "network.max_peers", from 1.
-struct SourceLines {
+public struct SourceLines {
   private(set) var lines: [String: Int] = [:]
 
   /// `text` must have parsed as TOML; on anything else the lines may be wrong, but it ends and does not trap.
-  init(_ text: String) {
+  public init(_ text: String) {
     var scanner = KeyScanner(text)
     scanner.scanDocument()
     lines = scanner.lines
   }
 
   /// The line of the key, or else of the nearest table around it.
-  func line(of path: [String]) -> Int {
+  public func line(of path: [String]) -> Int {
     var path = path
     while !path.isEmpty {
       if let line = lines[path.joined(separator: ".")] { return line }

@@ -1,13 +1,14 @@
 // The text and the table of a TOML file, or where and why there is none.
 
+import Platform
 import Primitives
-import TOMLKit
+public import TOMLKit
 
-enum TOMLSource {
+public enum TOMLSource {
   /// Largest file that is read.
   static let fileLimit = 1 << 20
 
-  static func read(_ path: String) throws(ConfigurationError) -> String {
+  public static func read(_ path: String) throws(ConfigurationError) -> String {
     let bytes: [UInt8]
     do {
       bytes = TextEncoding.utf8(try FileAccess.read(path, limit: fileLimit))
@@ -29,7 +30,7 @@ enum TOMLSource {
   }
 
   /// `file` is the path for messages.
-  static func table(of text: String, file: String) throws(ConfigurationError) -> TOMLTable {
+  public static func table(of text: String, file: String) throws(ConfigurationError) -> TOMLTable {
     // The parser takes a C string: what follows a NUL would be silently ignored.
     if let position = text.utf8.firstIndex(of: 0) {
       let line = text.utf8[..<position].count { $0 == UInt8(ascii: "\n") } + 1

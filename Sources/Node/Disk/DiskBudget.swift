@@ -24,7 +24,7 @@ public struct DiskBudget: Sendable, Equatable {
   }
 
   /// Of a node's ledger, which may have a disk of its own.
-  init?(home: String) {
+  public init?(home: String) {
     guard let found = DiskBudget(at: home + "/ledger") ?? DiskBudget(at: home) else { return nil }
     self = found
   }

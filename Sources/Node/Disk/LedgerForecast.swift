@@ -1,5 +1,7 @@
 // When a ledger will be full at its present growth.
 
+public import APIModel
+import Platform
 import Primitives
 public import Storage
 
@@ -86,7 +88,7 @@ extension LedgerForecast {
   }
 
   /// "3.2 GiB"
-  static func text(_ bytes: Int64) -> String {
+  public static func text(_ bytes: Int64) -> String {
     let units: [(name: String, shift: Int64)] = [("TiB", 40), ("GiB", 30), ("MiB", 20)]
     guard let unit = units.first(where: { bytes >> $0.shift > 0 }) else { return "\(bytes >> 10) KiB" }
     let tenths: Int64 = ((bytes >> (unit.shift - 10)) * 10 + 512) >> 10

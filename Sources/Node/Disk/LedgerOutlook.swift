@@ -1,15 +1,17 @@
 // The forecast for a ledger on disk, and what its operator should hear about it.
 
-import Ledger
+public import APIModel
+public import Ledger
+import Platform
 import Primitives
-import Storage
+public import Storage
 
-struct LedgerOutlook: Sendable {
-  let forecast: LedgerForecast
-  private(set) var concerns: [(detail: String, advice: String)] = []
+public struct LedgerOutlook: Sendable {
+  public let forecast: LedgerForecast
+  public private(set) var concerns: [(detail: String, advice: String)] = []
 
   /// Takes a few short reads. The node may be running or stopped.
-  init(of store: LMDBStore, settings: NodeConfiguration.Ledger) throws(StoreError) {
+  public init(of store: LMDBStore, settings: NodeConfiguration.Ledger) throws(StoreError) {
     var policy: RetentionPolicy = RetentionPolicy(settings)
     // Pruning by age stops at the newest group certificate, so it bounds nothing while the group does not sign.
     if let age = policy.age, let head = try store.head(), let certified = try store.latestCertificate()?.height,
@@ -45,9 +47,9 @@ struct LedgerOutlook: Sendable {
     }
   }
 
-  var warnings: [String] { concerns.map { HumanText.advise($0.detail, $0.advice) } }
+  public var warnings: [String] { concerns.map { HumanText.advise($0.detail, $0.advice) } }
 
-  func render(into text: inout PrometheusText) {
+  public func render(into text: inout PrometheusText) {
     let growth: Int64 = forecast.growthBytesPerDay ?? 0
     text.add(.gauge("novation_ledger_growth_bytes_per_day", "Recent growth of the ledger's data."), Double(growth))
     text.add(

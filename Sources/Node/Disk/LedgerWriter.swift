@@ -1,6 +1,7 @@
 // Commits to the ledger of a running node, and keeps it within its retention limits and its disk.
 
 public import Ledger
+import Platform
 public import Primitives
 public import Storage
 import Synchronization

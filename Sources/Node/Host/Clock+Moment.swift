@@ -1,9 +1,8 @@
 // Both clocks in the form that the replica takes.
 
-public import Consensus
+import Consensus
 import Glibc
-public import Primitives
-import Synchronization
+import Platform
 
 extension Clock {
   static var now: Moment { Moment(monotonic: monotonic, wall: wall) }

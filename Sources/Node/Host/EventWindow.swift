@@ -1,20 +1,20 @@
 // What became final lately, for streams that begin there. Those of earlier heights read the ledger first.
 
-import Clearing
-import Consensus
-import Primitives
-import Replica
-import Threshold
+public import Clearing
+public import Consensus
+public import Primitives
+public import Replica
+public import Threshold
 
 /// Of an executed block, what events are made from.
-struct StreamBlock: Sendable {
-  var hash: Digest
-  var header: Header
-  var stateRoot: Digest
-  var transactions: Int
-  var events: [Event]
+public struct StreamBlock: Sendable {
+  public var hash: Digest
+  public var header: Header
+  public var stateRoot: Digest
+  public var transactions: Int
+  public var events: [Event]
 
-  init(hash: Digest, header: Header, stateRoot: Digest, transactions: Int, events: [Event]) {
+  public init(hash: Digest, header: Header, stateRoot: Digest, transactions: Int, events: [Event]) {
     self.hash = hash
     self.header = header
     self.stateRoot = stateRoot
@@ -22,14 +22,14 @@ struct StreamBlock: Sendable {
     self.events = events
   }
 
-  init(_ hash: Digest, _ header: Header, _ executed: ExecutedBlock) {
+  public init(_ hash: Digest, _ header: Header, _ executed: ExecutedBlock) {
     self.init(
       hash: hash, header: header, stateRoot: executed.stateRoot, transactions: executed.result.outcomes.count,
       events: executed.result.events)
   }
 
-  var height: Height { header.height }
-  var hasPrices: Bool { events.contains { if case .price = $0.kind { true } else { false } } }
+  public var height: Height { header.height }
+  public var hasPrices: Bool { events.contains { if case .price = $0.kind { true } else { false } } }
 }
 
 /// The newest blocks, without a gap. Old ones go when there are too many, or too many events in them.
@@ -72,7 +72,7 @@ struct EventWindow: Sendable {
 }
 
 /// What a stream is told.
-enum StreamItem: Sendable {
+public enum StreamItem: Sendable {
   /// It is final.
   case block(StreamBlock)
   /// It is not: the same block, or its end, follows.
@@ -81,7 +81,7 @@ enum StreamItem: Sendable {
 }
 
 /// How a stream begins.
-enum StreamStart: Sendable {
+public enum StreamStart: Sendable {
   /// With these blocks and then what follows; or with these books, as they are after `height`, and what follows.
   case accepted(subscriber: UInt64, backlog: [StreamBlock], books: [BookView], height: Height)
   case full

@@ -7,7 +7,7 @@ import Storage
 import Wire
 
 /// After `init` the journal is touched on `thread` alone.
-final class JournalWriter: @unchecked Sendable {
+public final class JournalWriter: @unchecked Sendable {
   private let journal: Journal
   private let thread = NIOThreadPool(numberOfThreads: 1)
   let sizeAtStart: Int
@@ -33,5 +33,5 @@ final class JournalWriter: @unchecked Sendable {
   }
 
   /// Ends after the write that is under way.
-  func stop() async { try? await thread.shutdownGracefully() }
+  public func stop() async { try? await thread.shutdownGracefully() }
 }

@@ -1,15 +1,16 @@
 // What the ledger of a node says of versions of the protocol that this program does not run (V14).
 
-import Clearing
+public import Clearing
 import Ledger
+import Platform
 import Primitives
 import Storage
 import Wire
 
-struct KnownUpgrade {
-  let upgrade: Upgrade
+public struct KnownUpgrade {
+  public let upgrade: Upgrade
   /// The next block follows it: this program cannot go on.
-  let isDue: Bool
+  public let isDue: Bool
 
   /// Nil where every block that is decided can be followed, and where there is no ledger.
   static func beyond(_ newest: ProtocolVersion, ledger: String, chain: Digest) -> KnownUpgrade? {

@@ -1,17 +1,18 @@
 // Who the validators are and were, as far as this node knows: by its state, by the records of its ledger, or by the genesis
 // alone.
 
-import Clearing
+public import Clearing
 import Consensus
 import Ledger
-import Primitives
+import Platform
+public import Primitives
 import Replica
 import Storage
 import Wire
 
-struct KnownValidators {
+public struct KnownValidators: Sendable {
   /// The present committee, in its order.
-  let members: [Validator]
+  public let members: [Validator]
   /// Of everybody who is a validator or ever was one.
   let keys: Set<PublicKey>
   /// The ledger does not tell: it has only begun, or it is damaged. Others may be validators by now.
@@ -68,5 +69,5 @@ struct KnownValidators {
   }
 
   /// The place of whoever has this key in the present committee; nil for an observer.
-  func index(of key: PublicKey) -> Int? { members.firstIndex { $0.key == key } }
+  public func index(of key: PublicKey) -> Int? { members.firstIndex { $0.key == key } }
 }

@@ -4,6 +4,7 @@ import Clearing
 import Consensus
 import Ledger
 import Logging
+import Platform
 import Primitives
 import Replica
 import Sodium

@@ -1,19 +1,21 @@
 // What lies in a node's home: the ledger and the journal.
 
-import Ledger
+public import Ledger
+import Platform
 public import Primitives
-import Storage
+public import Storage
 
 public enum NodeHome {
-  static func journalPath(ledger: String) -> String { ledger + "/journal" }
-  static func databasePath(ledger: String) -> String { ledger + "/state" }
+  public static func journalPath(ledger: String) -> String { ledger + "/journal" }
+  public static func databasePath(ledger: String) -> String { ledger + "/state" }
 
   /// A journal belongs to one identity: that of another node is refused.
-  static func journalOwner(_ identity: PublicKey) -> Digest { Digest(words: identity.words) }
+  public static func journalOwner(_ identity: PublicKey) -> Digest { Digest(words: identity.words) }
 
   /// The ledger of a node, to look at: beside the node itself where that has it open. Nothing of a stopped node is
   /// written.
-  static func openLedger(_ ledger: String, chain: Digest) throws(StoreError) -> (store: LMDBStore, isInUse: Bool) {
+  public static func openLedger(_ ledger: String, chain: Digest) throws(StoreError) -> (store: LMDBStore, isInUse: Bool)
+  {
     try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
       let database = databasePath(ledger: ledger)
       do throws(StoreError) {

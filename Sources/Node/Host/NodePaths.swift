@@ -1,6 +1,7 @@
 // Whether this process can use the files that a node writes. Only looks, so it is safe beside a running node.
 
 import Glibc
+import Platform
 import Storage
 
 struct NodePaths {

@@ -1,6 +1,8 @@
+public import APIModel
+import Platform
+import Primitives
 import Replica
 import Sodium
-import Primitives
 // `start --check`: everything that can be wrong with a node before it runs, without touching what it keeps.
 
 /// A node that can start.
@@ -55,10 +57,10 @@ extension NodeSetup {
   }
 
   /// Whether a damaged ledger is put aside and fetched from the peers.
-  var fetchesAnew: Bool { configuration.ledger.onDamage == .resync && genesis.isFetchable }
+  public var fetchesAnew: Bool { configuration.ledger.onDamage == .resync && genesis.isFetchable }
 
   /// V14: as far as the ledger of a stopped node tells.
-  var knownUpgrade: KnownUpgrade? {
+  public var knownUpgrade: KnownUpgrade? {
     KnownUpgrade.beyond(newestVersion, ledger: configuration.node.home + "/ledger", chain: genesis.chain)
   }
 }

@@ -1,37 +1,34 @@
 // Opens the ledger and builds the replica with its host and threads.
 
-import CLinux
-import Consensus
 import Clearing
+import Consensus
 import Glibc
 import Gossip
 import Ledger
-import Logging
+public import Logging
 import NIOCore
-import NIOPosix
+public import NIOPosix
+import Platform
 public import Primitives
-import Replica
-import ServiceLifecycle
-import Sodium
-import Storage
+public import Replica
+public import Sodium
 import Threshold
-import Wire
 
 extension NodeSetup {
   /// What works on the ledger and its state.
-  struct Works {
-    let host: ReplicaHost
-    let states: StateKeeper
-    let journal: JournalWriter
-    let group: MultiThreadedEventLoopGroup
-    let pools: [NIOThreadPool]
-    let known: KnownValidators
+  public struct Works: Sendable {
+    public let host: ReplicaHost
+    public let states: StateKeeper
+    public let journal: JournalWriter
+    public let group: MultiThreadedEventLoopGroup
+    public let pools: [NIOThreadPool]
+    public let known: KnownValidators
     /// Of the ledger's last block.
-    let height: Height
+    public let height: Height
   }
 
   /// When this returns the replica alone holds the state: its first change would otherwise copy all of it.
-  func open(
+  public func open(
     _ ledger: String, identity: SigningKey, life: Life, _ metrics: NodeMetrics, _ log: Logger
   ) throws -> Works {
     var opened = try LedgerOpening.open(

@@ -2,6 +2,7 @@
 
 import Glibc
 import Ledger
+public import Platform
 import Primitives
 import Replica
 import Storage
@@ -11,14 +12,14 @@ extension NodeSetup {
   public var pathWarnings: [String] { isCheckedForService ? [] : NodePaths(configuration).warnings() }
 
   /// Throws if the node could not use its home or its socket.
-  func checkPaths() throws(ConfigurationError) {
+  public func checkPaths() throws(ConfigurationError) {
     if let problem = homeProblem { throw refusal("node", "home", problem.text) }
     if let problem = socketProblem { throw refusal("api", "socket", problem.text) }
   }
 
-  var homeProblem: PathProblem? { asNodeUser { NodePaths(configuration).homeProblem() } }
+  public var homeProblem: PathProblem? { asNodeUser { NodePaths(configuration).homeProblem() } }
 
-  var socketProblem: PathProblem? {
+  public var socketProblem: PathProblem? {
     asNodeUser { NodePaths(configuration).socketProblem(isDirectoryProvided: isCheckedForService) }
   }
 

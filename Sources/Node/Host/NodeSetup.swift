@@ -1,32 +1,24 @@
 // A node's configuration, genesis and identity, loaded and checked. `NodeProcess` runs it; maintenance commands read it.
 
-import CLinux
-import Consensus
+import APIModel
 import Clearing
 import Glibc
-import Gossip
-import Ledger
-import Logging
-import NIOCore
-import NIOPosix
+public import Platform
 public import Primitives
-import Replica
-import ServiceLifecycle
-import Sodium
-import Storage
-import Threshold
-import Wire
+public import Replica
+public import Sodium
+public import Transport
 
 public struct NodeSetup: Sendable {
-  let configurationPath: String
-  let configuration: NodeConfiguration
-  let genesis: Genesis
+  public let configurationPath: String
+  public let configuration: NodeConfiguration
+  public let genesis: Genesis
   /// Seed of the synthetic market that a test network's validators publish; nil for none.
-  let syntheticSeed: UInt64?
+  public let syntheticSeed: UInt64?
   /// V14: the newest version of the protocol that this node runs.
-  let newestVersion: ProtocolVersion
+  public let newestVersion: ProtocolVersion
   /// Nanoseconds; see `Clock.seem`.
-  let clockError: Int64
+  public let clockError: Int64
 
   /// Loads and checks everything that needs no running network; what `start --check` does.
   ///
@@ -60,7 +52,7 @@ public struct NodeSetup: Sendable {
   }
 
   /// The key file, its secret still sealed.
-  func loadIdentityFile() throws -> LoadedKeyFile {
+  public func loadIdentityFile() throws -> LoadedKeyFile {
     guard let source = SecretSource(configuration.identity.key) else {
       throw refusal("identity", "key", "expected a path or credential:NAME, found \"\(configuration.identity.key)\"")
     }
@@ -68,12 +60,12 @@ public struct NodeSetup: Sendable {
   }
 
   /// The key is for the service manager, which hands it to the node alone.
-  var isIdentityWithheld: Bool {
+  public var isIdentityWithheld: Bool {
     guard geteuid() != 0, case .credential = SecretSource(configuration.identity.key) else { return false }
     return (try? loadIdentityFile()) == nil
   }
 
-  func loadIdentity() throws -> SigningKey {
+  public func loadIdentity() throws -> SigningKey {
     let loaded = try loadIdentityFile()
     let passwordFile = configuration.identity.passwordFile
     return try loaded.open { () throws(KeyError) in
@@ -88,7 +80,7 @@ public struct NodeSetup: Sendable {
   var observerPlaces: Int { Int(configuration.network.maxPeers) + 8 }
 
   /// As far as the ledger of a stopped node tells.
-  func knownValidators() -> KnownValidators {
+  public func knownValidators() -> KnownValidators {
     KnownValidators.read(ledger: configuration.node.home + "/ledger", genesis)
   }
 
@@ -106,7 +98,7 @@ public struct NodeSetup: Sendable {
 
   /// Whoever is told of in `network.peers` by an index is a validator of the genesis. A key may be that of a validator of any
   /// committee, for one that has left must not keep a node from starting; or an observer's, whom this node then follows.
-  func networkConfiguration(
+  public func networkConfiguration(
     identity: SigningKey, _ known: KnownValidators, life: Life? = nil
   ) throws -> PeerNetworkConfiguration {
     guard let listen = SocketAddressText(configuration.network.listen) else {
@@ -144,11 +136,21 @@ public struct NodeSetup: Sendable {
 }
 
 /// What the API tells of a node besides its replica.
-struct NodeInfo: Sendable {
-  let genesis: Genesis
+public struct NodeInfo: Sendable {
+  public let genesis: Genesis
   /// Hash of the genesis, kept since every transaction is held against it.
-  let chain: Digest
-  let configuration: NodeConfiguration
-  let publicKey: PublicKey
-  let startedAt: Instant
+  public let chain: Digest
+  public let configuration: NodeConfiguration
+  public let publicKey: PublicKey
+  public let startedAt: Instant
+
+  public init(
+    genesis: Genesis, chain: Digest, configuration: NodeConfiguration, publicKey: PublicKey, startedAt: Instant
+  ) {
+    self.genesis = genesis
+    self.chain = chain
+    self.configuration = configuration
+    self.publicKey = publicKey
+    self.startedAt = startedAt
+  }
 }

@@ -1,6 +1,7 @@
 // The newest certificates of the group, which the ledger has a little later, and who waits for one.
 
 import NIOCore
+import Platform
 import Primitives
 import Threshold
 

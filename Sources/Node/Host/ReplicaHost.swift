@@ -2,20 +2,22 @@
 // waiting; messages and answers leave when the journal records they depend on are durable (`DurabilityGate`), which
 // another thread sees to while the loop goes on.
 
-import Clearing
+public import Clearing
 import Consensus
 import CoreMetrics
 public import Gossip
 import Ledger
 import Logging
-import NIOCore
+public import NIOCore
 import NIOPosix
+import Platform
 public import Primitives
 public import Replica
 public import Sodium
-import Storage
+public import Storage
 import Synchronization
-import Threshold
+public import Threshold
+public import Transport
 import Wire
 
 /// What became of a submitted transaction.
@@ -34,8 +36,8 @@ public enum ReadFailure: Error, Sendable {
 
 /// Confined to `loop` except for the `async` methods, which hop there.
 public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
-  let loop: any EventLoop
-  let store: LMDBStore
+  public let loop: any EventLoop
+  public let store: LMDBStore
   private let journal: JournalWriter
   private let workers: NIOThreadPool
   private let writer: NIOThreadPool
@@ -48,7 +50,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// An observer's journal is made anew when it is missing, so it must never vote.
   private let mayVote: Bool
   private var network: PeerNetwork?
-  private(set) var replica: Replica
+  public private(set) var replica: Replica
   /// The committee by whose order peers are numbered here: the replica's, as soon as its effects are performed.
   private(set) var numbering: Epoch
 
@@ -65,13 +67,13 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var overdueReads: Scheduled<Void>?
   private static let parkedMax = 250 * Duration64.millisecond
   private let certificates: RecentCertificates
-  private(set) var finality = LatencyWindow()
-  private(set) var reliability = ReliabilityWindow()
+  public private(set) var finality = LatencyWindow()
+  public private(set) var reliability = ReliabilityWindow()
   private let hub = StreamHub()
-  private(set) var recent = RecentEvents()
-  private(set) var progress = SyncProgress()
+  public private(set) var recent = RecentEvents()
+  public private(set) var progress = SyncProgress()
   /// Of chunks, while this node fetches a state.
-  private(set) var stateProgress = SyncProgress()
+  public private(set) var stateProgress = SyncProgress()
   private var finalizedAt: Instant = 0
   /// How far this machine's clock was ahead of the newest block's time when that became final here.
   private(set) var clockLead: Int64?
@@ -82,14 +84,14 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var writeBegan: Instant?
   private var commitsBegan: [Instant] = []
   /// Called once when the replica must not go on: the text says why.
-  var onHalt: (@Sendable (String) -> Void)?
+  public var onHalt: (@Sendable (String) -> Void)?
   /// S5: called once when everything is there for another start of the node.
-  var onRestart: (@Sendable () -> Void)?
+  public var onRestart: (@Sendable () -> Void)?
   private var isHalted = false
   /// L3: before this the replica is not stepped, so nothing is signed.
-  private(set) var isStarted = false
+  public private(set) var isStarted = false
   private var gate = DurabilityGate()
-  private(set) var journalBytes: Int
+  public private(set) var journalBytes: Int
   private var isHurryScheduled = false
   /// How long an unhurried message waits for another to share its write.
   private static let unhurriedWait = 2 * Duration64.millisecond
@@ -102,7 +104,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let committeeVersion: Atomic<ProtocolVersion>
   /// Those of the present committee, for checking transactions on any thread. The replica checks again what was checked under
   /// others.
-  var rules: ProtocolRules { ProtocolRules(version: committeeVersion.load(ordering: .relaxed)) }
+  public var rules: ProtocolRules { ProtocolRules(version: committeeVersion.load(ordering: .relaxed)) }
 
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
@@ -129,21 +131,21 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   /// Starts the network, which starts the replica when this node may speak for its key; on the loop. The future fails if
   /// the address cannot be bound.
-  func start(network: PeerNetwork) -> EventLoopFuture<Void> {
+  public func start(network: PeerNetwork) -> EventLoopFuture<Void> {
     self.network = network
     return network.start(reportingTo: self)
   }
 
   /// Validators that are connected and speak.
-  var connectedPeers: Int { network?.heardCount ?? 0 }
+  public var connectedPeers: Int { network?.heardCount ?? 0 }
   /// On the loop. An observer needs somebody to follow.
-  func isInQuorum(_ replica: Replica) -> Bool {
+  public func isInQuorum(_ replica: Replica) -> Bool {
     guard isStarted else { return false }
     guard replica.index != nil else { return connectedPeers > 0 || replica.followsObserver }
     return connectedPeers + 1 >= replica.committee.quorum
   }
   /// L12, at most a second old: it goes through all positions, and anybody may ask. On the loop.
-  func stressLoss(_ replica: Replica) -> Amount {
+  public func stressLoss(_ replica: Replica) -> Amount {
     let now = Clock.monotonic
     if let stress, now - stress.at < Duration64.second { return stress.loss }
     let loss = replica.clearing.stressLoss()
@@ -151,27 +153,27 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     return loss
   }
   /// Nanoseconds since a block became final here, or since this node began to work.
-  var sinceLastBlock: Int64 { isStarted ? Clock.monotonic - finalizedAt : 0 }
+  public var sinceLastBlock: Int64 { isStarted ? Clock.monotonic - finalizedAt : 0 }
   /// The newest version of the protocol that this node runs.
-  var newestVersion: ProtocolVersion { network?.configuration.newestVersion ?? newestProtocolVersion }
+  public var newestVersion: ProtocolVersion { network?.configuration.newestVersion ?? newestProtocolVersion }
   /// That a validator's node runs, as it says itself; nil where it is not connected. `own`: this node's place, from whoever
   /// holds the replica already.
-  func newestVersion(of validator: Int, own: ValidatorIndex?) -> ProtocolVersion? {
+  public func newestVersion(of validator: Int, own: ValidatorIndex?) -> ProtocolVersion? {
     own.map(Int.init) == validator ? newestVersion : network?.newestVersion(of: validator)
   }
-  func isConnected(_ peer: Int) -> Bool { network?.isConnected(peer) ?? false }
+  public func isConnected(_ peer: Int) -> Bool { network?.isConnected(peer) ?? false }
   /// The number of a connected node that is no validator.
-  func observer(_ key: AgreementPublicKey) -> ValidatorIndex? { network?.observer(key) }
-  var traffic: [PeerTraffic] { network?.traffic ?? [] }
-  var observerTraffic: PeerTraffic { network?.observerTraffic ?? PeerTraffic() }
-  var streams: Int { hub.count }
+  public func observer(_ key: AgreementPublicKey) -> ValidatorIndex? { network?.observer(key) }
+  public var traffic: [PeerTraffic] { network?.traffic ?? [] }
+  public var observerTraffic: PeerTraffic { network?.observerTraffic ?? PeerTraffic() }
+  public var streams: Int { hub.count }
   /// Highest height with a certificate.
-  var provenHeight: Height { certificates.height }
+  public var provenHeight: Height { certificates.height }
   /// Nanoseconds since a newer certificate came, or since the start.
   var sinceLastCertificate: Int64 { Clock.monotonic - certificates.grewAt }
 
   /// To each validator of a committee, as the kernel measures it; nil where there is no session.
-  func roundTrips() async -> (numbering: Epoch, times: [Int64?]) {
+  public func roundTrips() async -> (numbering: Epoch, times: [Int64?]) {
     let measured = loop.flatSubmit { [self] () -> EventLoopFuture<(numbering: Epoch, times: [Int64?])> in
       let present = self.numbering
       let times = network?.roundTrips() ?? loop.makeSucceededFuture([])
@@ -378,7 +380,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// After this nothing is stepped any more and the journal is closed; on the loop.
-  func stop() {
+  public func stop() {
     isHalted = true
     wake?.task.cancel()
     for ticket in submissions.keys.sorted() { answer(ticket, .unknown) }
@@ -515,12 +517,12 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// Hands a checked transaction to the replica and waits for finality at most `timeout` nanoseconds.
-  func submit(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome {
+  public func submit(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome {
     (try? await loop.waitUnlessCancelled { [self] in begin(bytes, input, timeout: timeout) }) ?? .unknown
   }
 
   /// The same without waiting: the outcome if the replica has one at once, or nil when the transaction is on its way.
-  func hand(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome? {
+  public func hand(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome? {
     let outcome = loop.flatSubmit { [self] () -> EventLoopFuture<SubmitOutcome?> in
       // The first answer counts, and the turn that takes the transaction comes before what is queued now.
       let known = loop.makePromise(of: SubmitOutcome?.self)
@@ -560,7 +562,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// Runs `body` on the state that a linearizable read may see.
-  func readLinearizable<R: Sendable>(
+  public func readLinearizable<R: Sendable>(
     timeout: Int64, _ body: @escaping @Sendable (inout Replica) throws -> R
   ) async throws -> R {
     try await loop.waitUnlessCancelled { [self] in
@@ -579,13 +581,13 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// Runs `body` on this node's own final state.
-  func readLocal<R: Sendable>(_ body: @escaping @Sendable (inout Replica) throws -> R) async throws -> R {
+  public func readLocal<R: Sendable>(_ body: @escaping @Sendable (inout Replica) throws -> R) async throws -> R {
     try await onLoop { [self] in readFinal(body) }
   }
 
   /// Runs `body` on what is executed, final or not: it may be undone. What a replica says of itself, its height and how far
   /// behind it is, is that of the last final block here as well.
-  func readSpeculative<R: Sendable>(_ body: @escaping @Sendable (inout Replica) throws -> R) async throws -> R {
+  public func readSpeculative<R: Sendable>(_ body: @escaping @Sendable (inout Replica) throws -> R) async throws -> R {
     try await onLoop { [self] in loop.makeCompletedFuture { try body(&replica) } }
   }
 
@@ -598,7 +600,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   /// Whether this node gets anywhere: for the service manager. The answer comes through the loop, so a stuck loop gives
   /// none.
-  func vitality() async throws -> Vitality {
+  public func vitality() async throws -> Vitality {
     try await loop.submit { [self] in
       let oldest = [writeBegan, commitsBegan.first].compactMap { $0 }.min()
       return Vitality(
@@ -640,12 +642,12 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// A certificate that has just been made.
-  func recentCertificate(at height: Height) async -> GroupCertificate? {
+  public func recentCertificate(at height: Height) async -> GroupCertificate? {
     (try? await loop.submit { [self] in certificates[height] }.get()) ?? nil
   }
 
   /// Waits until `height` or a later one has a certificate; false after `timeout` nanoseconds.
-  func waitProven(_ height: Height, timeout: Int64) async -> Bool {
+  public func waitProven(_ height: Height, timeout: Int64) async -> Bool {
     let promise = loop.makePromise(of: Void.self)
     loop.execute { [self] in
       guard height > certificates.height else { return promise.succeed(()) }
@@ -663,7 +665,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// Calls `deliver` on the loop with everything that becomes final, until it returns false: after the blocks from `from`
   /// on, or after the books as `books` finds them now. Nothing is ever called unless the stream is accepted.
   /// `speculates`: also with what is executed and not final.
-  func subscribe(
+  public func subscribe(
     limit: Int, from: Height?, speculates: Bool, books: (@Sendable (Replica) -> [BookView])?,
     deliver: @escaping @Sendable (StreamItem) -> Bool
   ) async -> StreamStart {
@@ -676,12 +678,12 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// Counts a stream that reads the ledger before it subscribes; nil if too many are open.
-  func beginReading(limit: Int) async -> StreamSlot? {
+  public func beginReading(limit: Int) async -> StreamSlot? {
     try? await loop.submit { [self] () -> StreamSlot? in hub.beginReading(limit: limit).map(slot(of:)) }.get()
   }
 
   /// The slot of a subscriber or reader; releasing it ends the deliveries.
-  func slot(of stream: UInt64) -> StreamSlot {
+  public func slot(of stream: UInt64) -> StreamSlot {
     StreamSlot { [self] in loop.execute { [self] in hub.release(stream) } }
   }
 }

@@ -3,20 +3,21 @@
 
 import Glibc
 import Logging
-import Primitives
-import Sodium
-import Threshold
+import Platform
+public import Primitives
+public import Sodium
+public import Threshold
 
-struct SecretsFile {
-  static let name = "shares"
+public struct SecretsFile {
+  public static let name = "shares"
   private static let limit = 64 << 10
   private static let magic = Array("novation-shares/1\n".utf8)
 
-  let path: String
+  public let path: String
   private let key: SecretBytes
   private let context: [UInt8]
 
-  init(home: String, identity: SigningKey, chain: Digest) {
+  public init(home: String, identity: SigningKey, chain: Digest) {
     path = home + "/" + Self.name
     key = identity.withSeed { SecretBytes(copying: $0) }.derived("novation/shares-file/v1", counter: 0)
     context = chain.bytes
@@ -39,7 +40,7 @@ struct SecretsFile {
   }
 
   /// What was kept; nothing where there is no file. Throws for a damaged one.
-  func load() throws -> ShareKeeper {
+  public func load() throws -> ShareKeeper {
     guard FileAccess.exists(path) else { return ShareKeeper() }
     let bytes = try FileAccess.read(path, limit: Self.limit)
     let body = Array(bytes.dropFirst(Self.magic.count))

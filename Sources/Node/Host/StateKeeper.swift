@@ -11,13 +11,14 @@ import Ledger
 import Logging
 import NIOCore
 import NIOPosix
+import Platform
 import Primitives
-import Replica
+public import Replica
 import Storage
 import Wire
 
 /// Confined to the loop of its host.
-final class StateKeeper: @unchecked Sendable {
+public final class StateKeeper: @unchecked Sendable {
   /// By this much the ledger may grow while a state is cut, without having to wait for the end of that.
   private static let growth = 4 << 30
 
@@ -235,7 +236,7 @@ final class StateKeeper: @unchecked Sendable {
 
   /// S5: puts a ledger that has arrived in the place of the former one, before that is opened. Gives the path of the former
   /// where it is kept.
-  static func install(ledger: String, genesis: Genesis, keepsFormer: Bool) throws -> String? {
+  public static func install(ledger: String, genesis: Genesis, keepsFormer: Bool) throws -> String? {
     let (arrived, database) = (ledger + "/arrived", NodeHome.databasePath(ledger: ledger))
     guard FileAccess.exists(arrived) else { return nil }
     var former: (head: Height?, ballot: [UInt8]?) = (nil, nil)
@@ -282,7 +283,7 @@ final class StateKeeper: @unchecked Sendable {
   }
 
   /// Gives up what takes long, and keeps what was fetched.
-  func stop() async {
+  public func stop() async {
     let open = try? await loop.submit { [self] in [cutting, fetched] }.get()
     for archive in open ?? [] { archive?.close() }
     for pool in [slow, quick] { try? await pool.shutdownGracefully() }

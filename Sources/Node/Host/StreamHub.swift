@@ -80,8 +80,8 @@ final class StreamHub {
 
 /// A stream's share of `limits.streams`. The last reference releases it at the latest, because the response's body may never
 /// be written.
-final class StreamSlot: Sendable {
-  let release: @Sendable () -> Void
+public final class StreamSlot: Sendable {
+  public let release: @Sendable () -> Void
   init(release: @escaping @Sendable () -> Void) { self.release = release }
   deinit { release() }
 }

@@ -1,12 +1,9 @@
 // A snapshot of the node's health for the service manager's status line and watchdog.
 
-import Logging
-import NIOConcurrencyHelpers
 import Primitives
-import ServiceLifecycle
 
 /// Where a node stands, in numbers that cost nothing to read.
-struct Vitality: Sendable {
+public struct Vitality: Sendable {
   /// A write that takes longer than this, in nanoseconds, is stuck.
   static let longestWrite = 10 * Duration64.second
 
@@ -23,10 +20,10 @@ struct Vitality: Sendable {
   var oldestWrite: Int64
 
   /// Whether the watchdog is fed. A node without a quorum in reach makes sense: starting it again would not help.
-  var makesSense: Bool { !isHalted && oldestWrite < Self.longestWrite }
+  public var makesSense: Bool { !isHalted && oldestWrite < Self.longestWrite }
 
   /// The line that `systemctl status` shows.
-  var line: String {
+  public var line: String {
     var line = "height \(height), view \(view), \(peers) of \(others) peers"
     if oldestWrite >= Self.longestWrite {
       line += ", waiting for the disk since \(oldestWrite / Duration64.second) s"

@@ -7,8 +7,8 @@ import NIOConcurrencyHelpers
 import Primitives
 import Replica
 
-struct NodeMetrics: Sendable {
-  let registry: PrometheusRegistry
+public struct NodeMetrics: Sendable {
+  public let registry: PrometheusRegistry
   /// Of a client's transaction, from its arrival at this node to finality.
   let finality: CoreMetrics.Timer
   /// From the time in a block's header to its finality here.
@@ -55,7 +55,7 @@ struct NodeMetrics: Sendable {
     .histogram("novation_request_seconds", works, "Time from a request's head to its answer's head, by route."),
   ]
 
-  init() {
+  public init() {
     let registry = PrometheusRegistry(Self.families)
     func timer(_ name: String) -> CoreMetrics.Timer { CoreMetrics.Timer(label: name, factory: registry) }
     func counter(_ name: String) -> Counter { Counter(label: name, factory: registry) }
@@ -80,7 +80,7 @@ struct NodeMetrics: Sendable {
   }
 
   /// Blocks by the time they took to be final.
-  var finalityCounts: HistogramCounts { registry.counts(of: "novation_block_finality_seconds") }
+  public var finalityCounts: HistogramCounts { registry.counts(of: "novation_block_finality_seconds") }
 
   func finalized(_ block: FinalizedBlock, at now: Timestamp) {
     blockFinality.recordNanoseconds(max(0, now - block.header.timestamp))
@@ -100,7 +100,7 @@ struct NodeMetrics: Sendable {
   }
 
   /// `route` is the pattern of the path, never what a client sent.
-  func answered(_ route: String, status: Int, nanoseconds: Int64) {
+  public func answered(_ route: String, status: Int, nanoseconds: Int64) {
     let figures = answers.withLockedValue { answers in
       let answer = Answer(route: route, status: status)
       if let known = answers[answer] { return known }

@@ -1,15 +1,16 @@
 // What the system says of a process, under the names that Prometheus' own clients use.
 
 import Glibc
+import Platform
 
-struct ProcessMetrics {
-  private(set) var processorSeconds = 0.0
+public struct ProcessMetrics {
+  public private(set) var processorSeconds = 0.0
   private var residentBytes = 0.0
   private var virtualBytes = 0.0
   private var threads = 0.0
 
   /// From proc_pid_stat(5); zeros where it cannot be read.
-  init(of process: String = "self") {
+  public init(of process: String = "self") {
     guard let bytes = try? FileAccess.read("/proc/\(process)/stat", limit: 4096),
       let close = bytes.lastIndex(of: UInt8(ascii: ")"))
     else { return }
@@ -23,7 +24,7 @@ struct ProcessMetrics {
     residentBytes = fields[21] * Double(sysconf(Int32(_SC_PAGESIZE)))
   }
 
-  func render(uptimeSeconds: Double, into text: inout PrometheusText) {
+  public func render(uptimeSeconds: Double, into text: inout PrometheusText) {
     text.add(.counter("process_cpu_seconds_total", "Processor time used."), processorSeconds)
     text.add(.gauge("process_resident_memory_bytes", "Memory in use."), residentBytes)
     text.add(.gauge("process_virtual_memory_bytes", "Address space, the map of the ledger included."), virtualBytes)

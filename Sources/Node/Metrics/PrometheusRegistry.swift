@@ -1,12 +1,12 @@
 // Where swift-metrics puts what the node counts as it happens, until somebody asks for it as Prometheus text.
 
-import CoreMetrics
+public import CoreMetrics
 import NIOConcurrencyHelpers
 import Synchronization
 
 /// Exports the families it was made with; what is reported under another name is dropped, and so is what exceeds
 /// `seriesMax` sets of labels of one family: nobody outside can make the text grow.
-final class PrometheusRegistry: MetricsFactory, Sendable {
+public final class PrometheusRegistry: MetricsFactory, Sendable {
   static let seriesMax = 1024
 
   private let families: [MetricFamily]
@@ -17,7 +17,7 @@ final class PrometheusRegistry: MetricsFactory, Sendable {
     series = NIOLockedValueBox(Dictionary(uniqueKeysWithValues: families.map { ($0.name, [:]) }))
   }
 
-  func render(into text: inout PrometheusText) {
+  public func render(into text: inout PrometheusText) {
     let now = series.withLockedValue { $0 }
     for family in families {
       text.begin(family)
@@ -47,33 +47,33 @@ final class PrometheusRegistry: MetricsFactory, Sendable {
     }
   }
 
-  func makeCounter(label: String, dimensions: [(String, String)]) -> any CounterHandler {
+  public func makeCounter(label: String, dimensions: [(String, String)]) -> any CounterHandler {
     cell(label, dimensions) { _ in CounterCell() } ?? CounterCell()
   }
 
-  func makeMeter(label: String, dimensions: [(String, String)]) -> any MeterHandler {
+  public func makeMeter(label: String, dimensions: [(String, String)]) -> any MeterHandler {
     cell(label, dimensions) { _ in GaugeCell() } ?? GaugeCell()
   }
 
-  func makeRecorder(label: String, dimensions: [(String, String)], aggregate: Bool) -> any RecorderHandler {
+  public func makeRecorder(label: String, dimensions: [(String, String)], aggregate: Bool) -> any RecorderHandler {
     cell(label, dimensions) { HistogramCell($0.bounds) } ?? HistogramCell([])
   }
 
-  func makeTimer(label: String, dimensions: [(String, String)]) -> any TimerHandler {
+  public func makeTimer(label: String, dimensions: [(String, String)]) -> any TimerHandler {
     cell(label, dimensions) { HistogramCell($0.bounds) } ?? HistogramCell([])
   }
 
   // Cells live as long as the node: their number is bounded.
-  func destroyCounter(_ handler: any CounterHandler) {}
-  func destroyMeter(_ handler: any MeterHandler) {}
-  func destroyRecorder(_ handler: any RecorderHandler) {}
-  func destroyTimer(_ handler: any TimerHandler) {}
+  public func destroyCounter(_ handler: any CounterHandler) {}
+  public func destroyMeter(_ handler: any MeterHandler) {}
+  public func destroyRecorder(_ handler: any RecorderHandler) {}
+  public func destroyTimer(_ handler: any TimerHandler) {}
 }
 
 /// Upper bounds of buckets, and how many values each holds and one above them all; not cumulative.
-struct HistogramCounts: Sendable {
-  var bounds: [Double]
-  var counts: [UInt64]
+public struct HistogramCounts: Sendable {
+  public var bounds: [Double]
+  public var counts: [UInt64]
 }
 
 private protocol MetricCell: AnyObject, Sendable {

@@ -1,21 +1,21 @@
 // The text format of Prometheus, version 0.0.4: families of samples, each with what it means.
 
 /// What a metric is called, is and means.
-struct MetricFamily: Sendable {
+public struct MetricFamily: Sendable {
   enum Kind: String, Sendable { case counter, gauge, histogram }
 
-  var name: String
+  public var name: String
   var kind: Kind
   /// One sentence without line ends.
   var help: String
   /// Upper bounds of a histogram's buckets, ascending; seconds.
   var bounds: [Double]
 
-  static func counter(_ name: String, _ help: String) -> MetricFamily {
+  public static func counter(_ name: String, _ help: String) -> MetricFamily {
     MetricFamily(name: name, kind: .counter, help: help, bounds: [])
   }
 
-  static func gauge(_ name: String, _ help: String) -> MetricFamily {
+  public static func gauge(_ name: String, _ help: String) -> MetricFamily {
     MetricFamily(name: name, kind: .gauge, help: help, bounds: [])
   }
 
@@ -25,12 +25,12 @@ struct MetricFamily: Sendable {
 }
 
 /// `{name="value",...}` of a sample; empty for none.
-struct MetricLabels: Sendable, Hashable {
-  let text: String
+public struct MetricLabels: Sendable, Hashable {
+  public let text: String
 
   static let none = MetricLabels([])
 
-  init(_ pairs: [(String, String)]) {
+  public init(_ pairs: [(String, String)]) {
     text = pairs.isEmpty ? "" : "{" + pairs.map { "\($0)=\"\(Self.escape($1))\"" }.joined(separator: ",") + "}"
   }
 
@@ -54,25 +54,25 @@ struct MetricLabels: Sendable, Hashable {
 }
 
 /// Text under construction: `begin` a family, then its samples.
-struct PrometheusText {
-  private(set) var text = ""
+public struct PrometheusText {
+  public private(set) var text = ""
 
-  mutating func begin(_ family: MetricFamily) {
+  public mutating func begin(_ family: MetricFamily) {
     text += "# HELP \(family.name) \(family.help)\n# TYPE \(family.name) \(family.kind.rawValue)\n"
   }
 
-  mutating func sample(_ name: String, _ labels: String, _ value: Double) {
+  public mutating func sample(_ name: String, _ labels: String, _ value: Double) {
     text += "\(name)\(labels) \(Self.number(value))\n"
   }
 
   /// A family of one sample.
-  mutating func add(_ family: MetricFamily, _ value: Double) {
+  public mutating func add(_ family: MetricFamily, _ value: Double) {
     begin(family)
     sample(family.name, "", value)
   }
 
   /// A family with a sample for each set of labels.
-  mutating func add(_ family: MetricFamily, _ samples: [(labels: [(String, String)], value: Double)]) {
+  public mutating func add(_ family: MetricFamily, _ samples: [(labels: [(String, String)], value: Double)]) {
     begin(family)
     for (labels, value) in samples { sample(family.name, MetricLabels(labels).text, value) }
   }
@@ -81,4 +81,6 @@ struct PrometheusText {
     if value == .infinity { return "+Inf" }
     return value.magnitude < 9e15 && value == value.rounded(.towardZero) ? String(Int64(value)) : "\(value)"
   }
+
+  public init() {}
 }

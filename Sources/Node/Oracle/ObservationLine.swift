@@ -2,6 +2,7 @@
 // for the surface of an expiry.
 
 public import Clearing
+import Platform
 public import Primitives
 
 /// What became of a line of a feeder.

@@ -1,22 +1,24 @@
 // What this validator publishes as prices: each round one signed observation through its own lane. The prices come from
 // a feeder, from a replay, or on a test network from the synthetic market.
 
+public import APIModel
 import Clearing
 import Ledger
-import Logging
+public import Logging
 import NIOCore
+import Platform
 import Primitives
-import Replica
-import Sodium
+public import Replica
+public import Sodium
 import Wire
 
 /// Why an observation was refused, for the one who sent it.
-struct ObservationFault: Error, CustomStringConvertible {
-  var description: String
+public struct ObservationFault: Error, CustomStringConvertible {
+  public var description: String
 }
 
 /// Confined to the host's loop.
-final class PricePublisher: @unchecked Sendable {
+public final class PricePublisher: @unchecked Sendable {
   private let host: ReplicaHost
   private let identity: SigningKey
   private let genesis: Genesis
@@ -32,7 +34,7 @@ final class PricePublisher: @unchecked Sendable {
   private var lastRound: Round = 0
   private static let tickLength: Timestamp = Limits.roundLength / 10
 
-  init(
+  public init(
     host: ReplicaHost, identity: SigningKey, genesis: Genesis, syntheticSeed: UInt64?,
     metrics: NodeMetrics, log: Logger
   ) {
@@ -45,7 +47,7 @@ final class PricePublisher: @unchecked Sendable {
   }
 
   /// Begins to publish once a round; a node that is no validator publishes nothing.
-  func start() {
+  public func start() {
     host.loop.execute { [self] in tick() }
   }
 
@@ -97,7 +99,7 @@ final class PricePublisher: @unchecked Sendable {
   }
 
   /// Judges a feeder's lines. What is accepted is published from the next round on, in place of all else.
-  func take(_ lines: [[UInt8]]) async throws -> FeedDocument {
+  public func take(_ lines: [[UInt8]]) async throws -> FeedDocument {
     let underlyings = genesis.market.underlyings
     let parsed = lines.map { line -> Result<TimedQuote, ObservationRefusal> in
       do throws(ObservationRefusal) {
@@ -149,7 +151,7 @@ final class PricePublisher: @unchecked Sendable {
   }
 
   /// Publishes these prices from the next round on, in place of what was published before.
-  func use(_ document: ObservationDocument) async throws {
+  public func use(_ document: ObservationDocument) async throws {
     let prices = try document.prices.map { entry in
       IndexQuote(underlying: try underlying(entry.underlying), price: try decimal(entry.price, "price"))
     }

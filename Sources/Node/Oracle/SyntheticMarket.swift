@@ -120,7 +120,7 @@ public struct SyntheticMarket: Sendable {
     return Observation(round: round, prices: prices, surfaces: surfaces)
   }
 
-  static func micro(_ value: Double) -> Int64 {
+  public static func micro(_ value: Double) -> Int64 {
     value.isFinite && abs(value) < 1e12 ? Int64((value * 1_000_000).rounded()) : 0
   }
 }

@@ -1,7 +1,8 @@
 // `novation bench`: load on a running network, and what it bears.
 
 import ArgumentParser
-import Node
+import DevTools
+import Platform
 
 struct BenchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

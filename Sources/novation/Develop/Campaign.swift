@@ -1,7 +1,7 @@
 // Many simulated runs at a time, and the file that keeps those that are done.
 
 import Glibc
-import Node
+import Platform
 import Primitives
 import Simulator
 

@@ -1,6 +1,6 @@
 // What simulated runs leave behind, and what many of them add up to.
 
-import Node
+import Platform
 import Primitives
 import Simulator
 

@@ -1,7 +1,8 @@
 // `novation devnet`: a local network of real processes.
 
 import ArgumentParser
-import Node
+import DevTools
+import Platform
 import Primitives
 
 struct DevnetCommand: AsyncParsableCommand {

@@ -1,7 +1,8 @@
 // `novation replay`: recorded or generated market data through a running devnet.
 
 import ArgumentParser
-import Node
+import DevTools
+import Platform
 
 struct ReplayCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

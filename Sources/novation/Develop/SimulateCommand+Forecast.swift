@@ -1,6 +1,7 @@
 // `novation simulate --topology`: what a network would be like, with everybody up and with each validator down.
 
-import Node
+import DevTools
+import Platform
 import Primitives
 import Simulator
 

@@ -1,6 +1,6 @@
 // `novation simulate --operations`: what clients see while nodes and links fail, and whether one order explains it.
 
-import Node
+import Platform
 import Primitives
 import Simulator
 

@@ -1,7 +1,7 @@
 // `novation simulate`: whole networks under faults, in virtual time, from seeds.
 
 public import ArgumentParser
-import Node
+import Platform
 import Primitives
 public import Simulator
 

@@ -1,8 +1,9 @@
 // `novation doctor`, `backup`, `snapshot`, `restore`, `prune`: care of a node's ledger.
 
-import Primitives
 import ArgumentParser
-import Node
+import Maintenance
+import Platform
+import Primitives
 
 struct DoctorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,7 +1,8 @@
 // `novation manual`: manual pages, made from the same descriptions as the help.
 
 import ArgumentParser
-import Node
+import Platform
+import Server
 
 struct ManualCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

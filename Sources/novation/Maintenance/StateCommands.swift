@@ -1,9 +1,11 @@
 // `novation export-state` and `novation genesis resume`: how a network goes on that has lost more validators than it may.
 
-import Replica
+import APIModel
 import ArgumentParser
-import Node
+import Maintenance
+import Platform
 import Primitives
+import Replica
 
 struct ExportStateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -2,7 +2,6 @@
 
 import ArgumentParser
 import Clearing
-import Node
 
 extension ValidatorCommand {
   struct Bond: AsyncParsableCommand {

@@ -1,8 +1,9 @@
 // `novation genesis`: what all nodes of a network agree on before its first block.
 
+import APIModel
 import ArgumentParser
 import Clearing
-import Node
+import Platform
 import Primitives
 import Replica
 

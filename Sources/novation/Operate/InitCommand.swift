@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Node
+import Platform
 import Primitives
 import Sodium
 

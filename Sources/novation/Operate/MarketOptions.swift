@@ -2,7 +2,8 @@
 
 import ArgumentParser
 import Clearing
-import Node
+import Client
+import Platform
 import Primitives
 
 struct MarketOptions: ParsableArguments {

@@ -1,8 +1,10 @@
 // `novation oracle publish`: how real prices come in.
 
 import ArgumentParser
+import Client
 import Glibc
 import Node
+import Platform
 
 struct OracleCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

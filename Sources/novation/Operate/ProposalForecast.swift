@@ -2,7 +2,7 @@
 
 import Clearing
 import Consensus
-import Node
+import Platform
 import Primitives
 import Simulator
 

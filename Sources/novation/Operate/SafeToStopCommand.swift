@@ -1,7 +1,8 @@
 // `novation validator safe-to-stop`: whether the network can do without this node now (SHARE-7).
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 
 extension ValidatorCommand {
   struct SafeToStop: AsyncParsableCommand {

@@ -2,7 +2,9 @@
 
 import ArgumentParser
 import Node
+import Platform
 import Primitives
+import Server
 
 struct StartCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -2,8 +2,9 @@
 
 import ArgumentParser
 import Clearing
+import Client
 import Consensus
-import Node
+import Platform
 import Primitives
 import Sodium
 import Wire

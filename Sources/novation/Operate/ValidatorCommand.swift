@@ -1,7 +1,8 @@
 // `novation validator list|status`: who decides, how they are doing, and what is about to change.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 
 struct ValidatorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 // Withdrawals and rules of listing as people read them.
 
-import Node
+import Platform
 import Primitives
 
 extension MarketView {

@@ -1,7 +1,8 @@
 // `novation export trades|settlements|fees|statement`: CSV or JSON of what the ledger holds.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 import Primitives
 
 struct ExportCommand: AsyncParsableCommand {

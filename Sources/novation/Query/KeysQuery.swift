@@ -1,7 +1,8 @@
 // `novation query keys`: the group key and its successions.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 
 struct KeysQuery: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(

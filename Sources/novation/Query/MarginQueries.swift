@@ -2,8 +2,9 @@
 
 import ArgumentParser
 import Clearing
+import Client
 import Glibc
-import Node
+import Platform
 import Primitives
 
 extension QueryCommand {

@@ -1,6 +1,6 @@
 // An option chain from what a node tells of instruments and prices: marks, and what they imply.
 
-import Node
+import Platform
 import Pricing
 import Primitives
 

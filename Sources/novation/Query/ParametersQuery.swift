@@ -1,7 +1,8 @@
 // `novation query parameters`.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 
 struct ParametersQuery: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(

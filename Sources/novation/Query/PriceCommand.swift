@@ -1,7 +1,7 @@
 // `novation price`: theoretical price and Greeks, by the arithmetic the chain uses.
 
 import ArgumentParser
-import Node
+import Platform
 import Pricing
 import Primitives
 

@@ -1,7 +1,8 @@
 // `novation query ...`: state, from any node.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 import Primitives
 
 struct QueryCommand: AsyncParsableCommand {

@@ -1,6 +1,6 @@
 // Answers of the API as people read them.
 
-import Node
+import Platform
 import Primitives
 
 private func money(_ document: JSONValue, _ key: String) -> TextTable.Cell {

@@ -1,7 +1,8 @@
 // `novation reliability`: how much of what a node accepts is final, and proven, in time.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 import Primitives
 
 struct ReliabilityCommand: AsyncParsableCommand {

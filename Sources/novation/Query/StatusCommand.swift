@@ -1,7 +1,10 @@
 // `novation status`: one screen about one node.
 
+import APIModel
 import ArgumentParser
+import Client
 import Node
+import Platform
 import Primitives
 
 struct StatusCommand: AsyncParsableCommand {

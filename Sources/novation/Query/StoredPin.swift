@@ -1,7 +1,8 @@
 // The file of `novation verify --trust`: when it is read, created and written.
 
-import Node
+import Platform
 import Primitives
+import Verifier
 
 struct StoredPin {
   private(set) var trust: TrustFile

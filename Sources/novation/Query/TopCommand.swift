@@ -1,7 +1,8 @@
 // `novation top`: a screen about one node that is drawn again and again.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 import Primitives
 
 struct TopCommand: AsyncParsableCommand {

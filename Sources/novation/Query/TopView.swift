@@ -1,6 +1,6 @@
 // What `novation top` shows: the latest look at a node, rates between looks, and how they went.
 
-import Node
+import Platform
 import Primitives
 
 struct TopView {

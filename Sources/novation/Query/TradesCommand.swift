@@ -1,7 +1,8 @@
 // `novation trades`: the last trades of an instrument, or all trades as they become final.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 import Primitives
 import Synchronization
 

@@ -1,8 +1,11 @@
 // `novation verify`: a certificate, receipt or account checked offline.
 
+import APIModel
 import ArgumentParser
-import Node
+import Maintenance
+import Platform
 import Primitives
+import Verifier
 
 struct VerifyCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,7 +1,8 @@
 // Commands that show something once, or again and again with --watch.
 
 import ArgumentParser
-import Node
+import Client
+import Platform
 import Primitives
 
 struct WatchOptions: ParsableArguments {

@@ -2,7 +2,7 @@
 
 import ArgumentParser
 import Glibc
-import Node
+import Platform
 
 enum CommandRunner {
   static func run(_ root: any AsyncParsableCommand.Type) async {

@@ -1,7 +1,7 @@
 // A screen of the terminal that is drawn again and again.
 
 import Glibc
-import Node
+import Platform
 
 /// The other screen of the terminal, without echo, which cuts lines that are too long; the first one is as it was afterwards.
 final class LiveScreen {

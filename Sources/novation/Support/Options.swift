@@ -1,8 +1,9 @@
 // Options that several commands share.
 
 import ArgumentParser
+import Client
 import Glibc
-import Node
+import Platform
 import Primitives
 import Sodium
 

@@ -1,6 +1,6 @@
 // Passwords as the options name them.
 
-import Node
+import Platform
 import Sodium
 
 extension PasswordOption {

@@ -1,6 +1,6 @@
 // Expands the home directory in options that take a path. No shell does so in `--config=~/n.toml` or in a unit file.
 
-import Node
+import Platform
 
 enum PathArguments {
   private static let options: Set<String> = [

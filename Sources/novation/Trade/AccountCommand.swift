@@ -2,7 +2,8 @@
 
 import ArgumentParser
 import Clearing
-import Node
+import Client
+import Platform
 import Primitives
 
 /// Contracts of one instrument: BTC-27MAR26-100000-C:0.5, with a minus for a short position.

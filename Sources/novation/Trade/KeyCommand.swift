@@ -1,8 +1,9 @@
 // `novation key new|list|show|import|export`: the keystore. (`delegate` and `revoke` have a file of their own.)
 
 import ArgumentParser
+import Client
 import Glibc
-import Node
+import Platform
 import Primitives
 import Sodium
 

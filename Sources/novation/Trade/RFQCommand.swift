@@ -1,9 +1,11 @@
 // `novation rfq quote|show|take`: prices asked for and given outside the books.
 
+import APIModel
 import ArgumentParser
 import Clearing
+import Client
 import Glibc
-import Node
+import Platform
 import Primitives
 import Sodium
 import Wire

@@ -1,7 +1,7 @@
 // A receipt as people read it.
 
 import Clearing
-import Node
+import Platform
 import Primitives
 
 enum ReceiptView {

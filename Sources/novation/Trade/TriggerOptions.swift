@@ -2,7 +2,6 @@
 
 import ArgumentParser
 import Clearing
-import Node
 import Primitives
 
 struct TriggerOptions: ParsableArguments {

@@ -1,6 +1,7 @@
 // The client's side of resuming a stream, and the header lists that both sides read.
 
-import Node
+import APIModel
+import Client
 import Testing
 
 @Suite struct EventSubscriptionTests {

@@ -1,7 +1,8 @@
 // Answers of a node as exit codes and receipts.
 
 import Clearing
-import Node
+import Client
+import Platform
 import Primitives
 import Sodium
 import Testing

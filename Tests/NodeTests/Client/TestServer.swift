@@ -3,7 +3,6 @@
 import NIOCore
 import NIOHTTP1
 import NIOPosix
-import Node
 
 /// What the server does with a request.
 enum TestAnswer: Sendable {

@@ -1,6 +1,6 @@
 // The client against a server that answers, stalls, hangs up and talks nonsense.
 
-import Node
+import Client
 import Primitives
 import Testing
 

@@ -1,6 +1,7 @@
 // The configuration file: what it accepts, and what a refusal says.
 
 import Node
+import Platform
 import Primitives
 import Testing
 

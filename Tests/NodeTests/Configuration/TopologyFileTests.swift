@@ -1,5 +1,6 @@
 // The file of a forecast: what it says, and where it is wrong.
 
+import DevTools
 import Node
 import Primitives
 import Simulator

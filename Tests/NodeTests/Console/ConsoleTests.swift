@@ -2,7 +2,7 @@
 
 import Dispatch
 import Glibc
-import Node
+import Platform
 import Primitives
 import Synchronization
 import Testing

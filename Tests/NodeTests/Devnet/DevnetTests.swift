@@ -1,9 +1,12 @@
 // A local network's directory: made once, never mistaken for another thing. Nothing is started here.
 
-import Replica
+import APIModel
+import DevTools
 import Glibc
 import Node
+import Platform
 import Primitives
+import Replica
 import Testing
 
 @Suite struct DevnetTests {

@@ -1,5 +1,6 @@
 // The arithmetic of retention, growth and days left.
 
+import APIModel
 import Node
 import Primitives
 import Storage

@@ -5,7 +5,7 @@ import Clearing
 import Consensus
 import Gossip
 import Ledger
-import Node
+import Platform
 import Primitives
 import Replica
 import Sodium

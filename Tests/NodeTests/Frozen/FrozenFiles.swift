@@ -1,8 +1,9 @@
 // The files of one network that a released executable recorded, unpacked into a temporary folder (docs/spec/fixtures.md).
 
+import APIModel
 import Foundation
 import Ledger
-import Node
+import Platform
 import Primitives
 import Replica
 import Storage

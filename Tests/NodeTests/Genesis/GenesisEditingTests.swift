@@ -1,9 +1,10 @@
 // Putting a genesis together step by step, and what is refused on the way.
 
+import APIModel
 import Clearing
-import Replica
-import Node
+import Platform
 import Primitives
+import Replica
 import Sodium
 import Testing
 import Wire

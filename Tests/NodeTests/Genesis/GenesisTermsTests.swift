@@ -1,7 +1,8 @@
 // The market's parameters: what nodes say of them is what the genesis file said, and the rulebook lists every one.
 
+import APIModel
 import Clearing
-import Node
+import Platform
 import Primitives
 import Replica
 import Testing
@@ -24,7 +25,7 @@ import Testing
       #expect(section.values.children.count > 5)
       for (label, value) in section.values.children {
         let name = "\(section.name).\(label ?? "")"
-        #expect("\(value)" != "nil", "\(name) is missing in Sources/Node/Genesis/GenesisFile+Terms.swift")
+        #expect("\(value)" != "nil", "\(name) is missing in Sources/APIModel/Genesis/GenesisFile+Terms.swift")
         #expect(book.contains("| `\(name)` |"), "\(name) is missing in docs/spec/clearing.md")
       }
     }

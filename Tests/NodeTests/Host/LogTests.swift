@@ -1,7 +1,7 @@
 // The log's buffer against real pipes and devices, and the escaping of its lines.
 
 import Glibc
-import Node
+import Platform
 import Testing
 
 @Suite struct LogBufferTests {

@@ -2,6 +2,7 @@
 
 import Clearing
 import Node
+import Platform
 import Primitives
 import Testing
 

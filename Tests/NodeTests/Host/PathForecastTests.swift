@@ -1,8 +1,8 @@
 // What measured paths say of finality with others up, for a committee small enough to count by hand.
 
 import Consensus
-import Node
 import Primitives
+import Server
 import Testing
 
 @Suite struct PathForecastTests {

@@ -2,6 +2,7 @@
 
 import Node
 import Primitives
+import Server
 import Testing
 
 @Suite struct ReliabilityWindowTests {

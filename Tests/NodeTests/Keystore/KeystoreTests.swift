@@ -1,7 +1,8 @@
 // Key files and the keystore: what is written can be opened by whoever knows the password, and by nobody else.
 
+import Client
 import Glibc
-import Node
+import Platform
 import Primitives
 import Sodium
 import Testing

@@ -4,11 +4,12 @@ import Clearing
 import Logging
 import NIOCore
 import NIOPosix
-import Node
+import Platform
 import Primitives
 import Replica
 import Sodium
 import Testing
+import Transport
 
 /// One node's end of the mesh, and what it was told; confined to `loop`.
 private final class Station: PeerNetworkDelegate, @unchecked Sendable {

@@ -2,7 +2,7 @@
 // unit is somebody's (see docs/spec/testing.md).
 
 import Clearing
-import Node
+import DevTools
 import Primitives
 import Reference
 import TestSupport

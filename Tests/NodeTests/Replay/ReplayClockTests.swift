@@ -1,7 +1,7 @@
 // Which network fits a recording, and the tape.
 
 import Clearing
-import Node
+import DevTools
 import Primitives
 import Testing
 

@@ -1,8 +1,9 @@
 // The recorded chains beside the repository, where they are.
 
 import Clearing
+import DevTools
 import Glibc
-import Node
+import Platform
 import Pricing
 import Primitives
 import Testing

@@ -1,7 +1,8 @@
 // Small option chains made here, and files to put them in.
 
+import DevTools
 import Glibc
-import Node
+import Platform
 
 enum Chain {
   static let columns = [

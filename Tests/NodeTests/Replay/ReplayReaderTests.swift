@@ -1,7 +1,8 @@
 // Option-chain files: what is read, what is skipped, and what is refused with file and line.
 
 import Clearing
-import Node
+import DevTools
+import Platform
 import Primitives
 import Testing
 

@@ -1,13 +1,14 @@
 // Offline verification: what is printed is recomputed, and one changed digit anywhere is noticed.
 
+import Consensus
 import Foundation
 import Ledger
-import Consensus
-import Node
+import Platform
 import Primitives
 import Sodium
 import Testing
 import TextFuzzTargets
+import Verifier
 import Wire
 
 @Suite struct ProofVerifierTests {

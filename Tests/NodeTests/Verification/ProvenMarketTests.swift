@@ -3,10 +3,11 @@
 
 import Consensus
 import Ledger
-import Node
+import Platform
 import Primitives
 import Testing
 import TextFuzzTargets
+import Verifier
 import Wire
 
 @Suite struct ProvenMarketTests {

@@ -1,0 +1,129 @@
+// Withdrawals and rules of listing as documents.
+
+public import Clearing
+public import Primitives
+
+/// An open withdrawal: what whoever keeps the money needs to pay it.
+public struct WithdrawalDocument: Codable, Sendable {
+  /// Its number.
+  public var withdrawal: UInt64
+  public var account: String
+  public var amount: String
+  /// Bytes, as the source understands them.
+  public var destination: String
+  /// Place of the source in the genesis.
+  public var source: Int
+  /// Null where the genesis names no sources.
+  @Nullable public var sourceName: String?
+  public var requested: String
+  /// It may be paid from then on, and until then; null: without an end.
+  public var payableFrom: String
+  @Nullable public var payableUntil: String?
+  /// Nobody can take it back any more.
+  public var authorised: Bool
+  /// Of a single one: which state it is from.
+  public var height: UInt64?
+  public var stateRoot: String?
+  public var consistency: String?
+  public var proof: ProofDocument?
+
+  /// `time`: of the block after which it stands so.
+  public init(_ number: UInt64, _ record: WithdrawalRecord, at time: Timestamp, sources: [String] = []) {
+    withdrawal = number
+    account = record.account.hex
+    amount = money(record.amount)
+    destination = Hex.encode(record.destination)
+    source = Int(record.source)
+    sourceName = sources.indices.contains(source) ? sources[source] : nil
+    requested = ISO8601.format(record.requested)
+    payableFrom = ISO8601.format(record.payableFrom)
+    payableUntil = record.payableUntil == .max ? nil : ISO8601.format(record.payableUntil)
+    authorised = record.isAuthorised(at: time)
+  }
+
+  public init(
+    _ number: UInt64, _ record: WithdrawalRecord, at time: Timestamp, sources: [String], _ point: ReadPoint
+  ) {
+    self.init(number, record, at: time, sources: sources)
+    height = point.height
+    stateRoot = point.stateRoot
+    consistency = point.consistency
+  }
+}
+
+public struct WithdrawalsDocument: Codable, Sendable {
+  /// Ascending by number, at most a thousand.
+  public var withdrawals: [WithdrawalDocument]
+  public var height: UInt64
+  public var stateRoot: String
+  public var consistency: String
+
+  public init(withdrawals: [WithdrawalDocument], height: UInt64, stateRoot: String, consistency: String) {
+    self.withdrawals = withdrawals
+    self.height = height
+    self.stateRoot = stateRoot
+    self.consistency = consistency
+  }
+}
+
+/// The engine lists by it what is missing (rules E1 to E4).
+public struct ListingRuleDocument: Codable, Sendable {
+  public var underlying: String
+  public var days: Int
+  public var weeks: Int
+  public var months: Int
+  public var quarters: Int
+  public var hour: Int
+  /// On each side of the index.
+  public var strikes: Int
+  /// Largest distance of strikes, in parts per million of the index.
+  public var stepPpm: Int64
+  public var tick: String
+  public var lot: String
+  public var futureTick: String
+  /// Zero: no futures.
+  public var futureLot: String
+  public var limit: Int
+
+  public init(_ rule: ListingRule, underlyings: [UnderlyingTerms]) {
+    underlying = underlyings.indices.contains(Int(rule.underlying)) ? underlyings[Int(rule.underlying)].symbol : ""
+    days = Int(rule.days)
+    weeks = Int(rule.weeks)
+    months = Int(rule.months)
+    quarters = Int(rule.quarters)
+    hour = Int(rule.hour)
+    strikes = Int(rule.strikes)
+    stepPpm = rule.step
+    tick = money(rule.tick)
+    lot = lots(rule.lot)
+    futureTick = money(rule.futureTick)
+    futureLot = lots(rule.futureLot)
+    limit = Int(rule.limit)
+  }
+}
+
+public struct ListingRulesDocument: Codable, Sendable {
+  public var rules: [ListingRuleDocument]
+  public var height: UInt64
+  public var stateRoot: String
+  public var consistency: String
+
+  public init(rules: [ListingRuleDocument], height: UInt64, stateRoot: String, consistency: String) {
+    self.rules = rules
+    self.height = height
+    self.stateRoot = stateRoot
+    self.consistency = consistency
+  }
+}
+
+extension GenesisFile.Custody {
+  init(_ terms: CustodyTerms) {
+    sources = terms.sources
+    least = money(terms.least)
+    accountDaily = money(terms.accountDaily)
+    networkDaily = money(terms.networkDaily)
+    largeFrom = money(terms.largeFrom)
+    delaySeconds = terms.delay / Duration64.second
+    lifetimeSeconds = terms.lifetime / Duration64.second
+  }
+}

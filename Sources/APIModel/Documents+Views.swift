@@ -1,0 +1,344 @@
+// From the engine's values to documents: units become decimal strings, numbers become names.
+
+public import Clearing
+import Consensus
+import FoundationEssentials
+import Platform
+import Pricing
+public import Primitives
+public import Replica
+import Wire
+
+public func money(_ value: Int64) -> String { Decimal.format(value, scale: Decimal.moneyScale) }
+public func lots(_ value: Int64) -> String { Decimal.format(value, scale: Decimal.quantityScale) }
+
+extension InstrumentKind {
+  var name: String {
+    switch self {
+    case .future: "future"
+    case .call: "call"
+    case .put: "put"
+    }
+  }
+}
+
+extension OrderDocument {
+  public init(_ view: OrderView, underlyings: [UnderlyingTerms]) {
+    self.init(
+      id: String(view.id), instrument: InstrumentName.format(view.instrument, underlyings: underlyings),
+      side: view.side == .buy ? "buy" : "sell", price: money(view.price), quantity: lots(view.quantity),
+      filled: lots(view.filled), remaining: lots(view.remaining),
+      shown: view.shown.map(lots), volatility: view.volatility.map(money), state: "open",
+      timeInForce: view.timeInForce.name, goodTill: view.timeInForce.time(view.goodTill),
+      untilHeight: view.timeInForce.height(view.goodTill), reduceOnly: view.reduceOnly, postOnly: view.postOnly,
+      clientId: view.clientID.map(String.init), label: view.label == 0 ? nil : view.label)
+  }
+}
+
+public struct OrderReadDocument: Codable, Sendable {
+  public var order: OrderDocument
+  public var account: String
+  public var height: UInt64
+  public var stateRoot: String
+  public var consistency: String
+  public var proof: ProofDocument?
+
+  public init(
+    order: OrderDocument, account: String, height: UInt64, stateRoot: String, consistency: String,
+    proof: ProofDocument? = nil
+  ) {
+    self.order = order
+    self.account = account
+    self.height = height
+    self.stateRoot = stateRoot
+    self.consistency = consistency
+    self.proof = proof
+  }
+}
+
+extension AccountDocument {
+  public init(_ view: AccountView, at point: ReadPoint, underlyings: [UnderlyingTerms]) {
+    self.init(
+      account: view.account.hex, balances: ["USD": money(view.cash)],
+      positions: view.positions.map { PositionDocument($0, underlyings: underlyings) },
+      orders: view.orders.map { OrderDocument($0, underlyings: underlyings) },
+      triggers: view.triggers.map { TriggerDocument($0, underlyings: underlyings) },
+      margin: MarginDocument(view.margin),
+      fees: FeesDocument(
+        tier: view.fees.tier, takerPpm: view.fees.rates.taker, makerPpm: view.fees.rates.maker,
+        turnover: money(view.fees.turnover), turnoverToday: money(view.fees.today)),
+      delegations: view.delegations.map { DelegationDocument($0, underlyings: underlyings) },
+      owner: view.owner?.hex, subAccount: view.subAccount,
+      subAccounts: view.subAccounts.map {
+        SubAccountDocument(number: $0, account: AccountID(subAccount: $0, of: view.account).hex)
+      },
+      acceptances: view.acceptances.map { AcceptanceDocument($0, underlyings: underlyings) },
+      protections: view.protections.map { ProtectionDocument($0, underlyings: underlyings) },
+      lease: view.lease.map { LeaseDocument(span: TimeSpan.format($0.span), until: ISO8601.format($0.until)) },
+      height: point.height, stateRoot: point.stateRoot, consistency: point.consistency, proof: nil)
+  }
+}
+
+extension ProtectionDocument {
+  init(_ view: ProtectionView, underlyings: [UnderlyingTerms]) {
+    let limits = view.limits
+    self.init(
+      underlying: underlyings[Int(limits.underlying)].symbol, window: TimeSpan.format(limits.window),
+      quantity: limits.quantity > 0 ? lots(limits.quantity) : nil, delta: limits.delta > 0 ? lots(limits.delta) : nil,
+      vega: limits.vega > 0 ? money(limits.vega) : nil, trades: limits.trades > 0 ? limits.trades : nil,
+      freeze: limits.freeze > 0 ? TimeSpan.format(limits.freeze) : nil,
+      used: Used(
+        quantity: lots(view.lots), delta: Decimal.format(view.delta, scale: Decimal.quantityScale + 6),
+        vega: money(view.vega), trades: view.trades),
+      windowEnds: view.windowEnds.map { ISO8601.format($0) }, isFrozen: view.frozenUntil != nil,
+      frozenUntil: view.frozenUntil.flatMap { $0 < .max ? ISO8601.format($0) : nil })
+  }
+}
+
+extension AcceptanceDocument {
+  init(_ acceptance: Acceptance, underlyings: [UnderlyingTerms]) {
+    self.init(
+      from: acceptance.transfer.account.hex,
+      positions: acceptance.transfer.positions.map {
+        Position(
+          instrument: InstrumentName.format($0.instrument, underlyings: underlyings), quantity: lots($0.quantity))
+      },
+      cash: money(acceptance.transfer.cash), until: ISO8601.format(acceptance.until))
+  }
+}
+
+extension DelegationDocument {
+  init(_ delegation: Delegation, underlyings: [UnderlyingTerms]) {
+    self.init(
+      key: delegation.key.hex,
+      scope: DelegationScope.names.filter { delegation.scope.contains($0.scope) }.map(\.name), until: delegation.until,
+      underlyings: delegation.underlyings.compactMap { place in
+        underlyings.indices.contains(Int(place)) ? underlyings[Int(place)].symbol : nil
+      },
+      orderNotional: delegation.orderNotional > 0 ? money(delegation.orderNotional) : nil)
+  }
+}
+
+extension InstrumentDocument {
+  public init(_ view: InstrumentView) {
+    self.init(
+      name: view.name, kind: view.kind.name, underlying: view.underlying,
+      strike: view.kind.isOption ? money(view.strike) : nil, expiry: ISO8601.format(view.expiry),
+      state: String(describing: view.state), tick: money(view.tick), lot: lots(view.lot),
+      markPrice: view.markPrice.map(money), index: view.index.map(money), bestBid: view.bestBid.map(money),
+      bestAsk: view.bestAsk.map(money), lastPrice: view.lastPrice.map(money), volume: lots(view.volume),
+      openInterest: lots(view.openInterest), settlementPrice: view.settlementPrice.map(money),
+      auction: view.auction.map(AuctionDocument.init))
+  }
+}
+
+extension AuctionDocument {
+  init(_ view: AuctionView) {
+    self.init(
+      reason: String(describing: view.reason), until: ISO8601.format(view.until), price: view.price.map(money),
+      quantity: lots(view.quantity))
+  }
+}
+
+extension TimeInForce {
+  var name: String { String(describing: self) }
+  /// What `goodTill` means to an order: a time, a height, or nothing.
+  func time(_ goodTill: Int64) -> String? { self == .gtt && goodTill != .max ? ISO8601.format(goodTill) : nil }
+  func height(_ goodTill: Int64) -> UInt64? { self == .gth ? UInt64(clamping: goodTill) : nil }
+}
+
+extension BookDocument {
+  public init(_ view: BookView, name: String, at point: ReadPoint) {
+    func levels(_ side: [BookLevelView]) -> [Level] {
+      side.map { Level(price: money($0.price), quantity: lots($0.quantity), orders: $0.orders.count) }
+    }
+    self.init(
+      instrument: name, bids: levels(view.bids), asks: levels(view.asks), height: point.height,
+      stateRoot: point.stateRoot, consistency: point.consistency)
+  }
+}
+
+extension BookOrderDocument {
+  public init(_ order: OrderID, price: Price, shown: Quantity, priority: UInt64) {
+    self.init(order: String(order), price: money(price), quantity: lots(shown), priority: priority)
+  }
+}
+
+extension OrderBookDocument {
+  public init(_ view: BookView, name: String) {
+    func orders(_ side: [BookLevelView]) -> [BookOrderDocument] {
+      side.flatMap { level in
+        level.orders.map { BookOrderDocument($0.id, price: level.price, shown: $0.shown, priority: $0.priority) }
+      }
+    }
+    self.init(instrument: name, bids: orders(view.bids), asks: orders(view.asks))
+  }
+}
+
+extension TradeDocument {
+  public init(_ view: TradeView, name: String) {
+    self.init(
+      sequence: view.trade, instrument: name, price: money(view.price), quantity: lots(view.quantity),
+      takerSide: view.takerSide == .buy ? "buy" : "sell", height: view.height, time: ISO8601.format(view.timestamp))
+  }
+}
+
+extension LiquidationsDocument {
+  public init(_ views: [LiquidationView], _ funds: FundsView, at point: ReadPoint) {
+    func shares(_ list: [FundsView.Share]) -> [FundShareDocument] {
+      list.map { FundShareDocument(account: $0.account.hex, amount: money($0.amount)) }
+    }
+    self.init(
+      liquidations: views.map {
+        LiquidationDocument(
+          account: $0.account.hex, stage: $0.stage.name, equity: money($0.equity), maintenance: money($0.maintenance),
+          reward: money($0.reward), found: $0.found)
+      },
+      funds: FundsDocument(
+        insurance: money(funds.insurance), houseCapital: money(funds.houseCapital),
+        defaultFund: money(funds.defaultFund), claims: money(funds.claims), required: money(funds.required),
+        houseRequired: money(funds.houseRequired), coverage: funds.coverage.map(money), members: shares(funds.members),
+        backstops: shares(funds.backstops)),
+      height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
+  }
+}
+
+extension OracleDocument {
+  public init(_ view: OracleView, at point: ReadPoint) {
+    var underlyings: [Underlying] = []
+    for feed in view.feeds {
+      if feed.expiry == 0 {
+        underlyings.append(
+          Underlying(
+            name: feed.underlying, index: money(feed.price), round: feed.round, time: ISO8601.format(feed.time),
+            confidence: money(feed.confidence), priceRange: money(feed.priceRange),
+            nextPriceRange: money(feed.nextPriceRange), expiries: []))
+      } else if let last = underlyings.lastIndex(where: { $0.name == feed.underlying }) {
+        underlyings[last].expiries.append(
+          Expiry(
+            expiry: ISO8601.format(feed.expiry), forward: money(feed.price), round: feed.round,
+            confidence: money(feed.confidence),
+            volatilities: feed.volatilities.map(money), surface: feed.surface.map { Surface($0) }))
+      }
+    }
+    self.init(
+      round: view.round, marketTime: ISO8601.format(view.marketTime), underlyings: underlyings, height: point.height,
+      stateRoot: point.stateRoot, consistency: point.consistency)
+  }
+}
+
+extension OracleDocument.Surface {
+  fileprivate init(_ record: SurfaceRecord) {
+    /// From Q40 to 1e-12.
+    func decimal(_ value: Int64) -> String {
+      Decimal.format(Int64(clamping: (Int128(value) * 1_000_000_000_000) >> 40), scale: 12)
+    }
+    let slice = record.slice
+    self.init(
+      slice: record.isKnown
+        ? .init(
+          a: decimal(slice.a), b: decimal(slice.b), rho: decimal(slice.rho), m: decimal(slice.m),
+          sigma: decimal(slice.sigma), seconds: record.reference / Duration64.second, round: record.round) : nil,
+      fault: String(describing: record.fault))
+  }
+}
+
+extension ErrorDocument.Detail {
+  init(_ code: RejectionCode) {
+    self.init(code: code.name, message: code.message, hint: code.hint)
+  }
+}
+
+extension ReceiptDocument {
+  public init(accepted hash: Digest) {
+    self.init(
+      transaction: hash.hex, height: nil, index: nil, stateRoot: nil, status: "accepted", orders: [], fills: [],
+      proof: nil, error: nil)
+  }
+
+  public init(_ receipt: Receipt, underlyings: [UnderlyingTerms]) {
+    let outcome = receipt.outcome
+    let code = outcome.rejection ?? (outcome.status == .rejected ? outcome.errors.first?.code : nil)
+    self.init(
+      transaction: receipt.transaction.hex, height: receipt.height, index: receipt.index,
+      stateRoot: receipt.stateRoot.hex, status: outcome.status == .executed ? "final" : "rejected",
+      orders: outcome.orders.map {
+        ReceiptOrderDocument(
+          id: String($0.id), instrument: InstrumentName.format($0.instrument, underlyings: underlyings),
+          price: $0.price.map(money), filled: lots($0.filled), remaining: lots($0.remaining),
+          state: String(describing: $0.state), error: $0.error?.name)
+      },
+      fills: outcome.fills.map {
+        FillDocument(
+          instrument: InstrumentName.format($0.instrument, underlyings: underlyings), price: money($0.price),
+          quantity: lots($0.quantity), maker: $0.maker.hex)
+      },
+      withdrawals: outcome.withdrawals.isEmpty ? nil : outcome.withdrawals,
+      combos: outcome.combos.isEmpty
+        ? nil : outcome.combos.map { InstrumentName.format($0, underlyings: underlyings) },
+      refused: outcome.status != .executed || outcome.errors.isEmpty
+        ? nil : outcome.errors.map { RefusedActionDocument(action: $0.action, error: ErrorDocument.Detail($0.code)) },
+      proof: nil, error: code.map { ErrorDocument.Detail($0) })
+  }
+}
+
+/// The market terms that a program needs to trade, and those that decide what a trader may do; fixed at genesis.
+public struct GenesisDocument: Codable, Sendable {
+  public var chainId: String
+  var name: String
+  public var network: String
+  public var time: String
+  public var clockStart: String
+  public var clockRate: Int64
+  public var underlyings: [String]
+  var custodian: String
+  var listingAuthority: String
+  var validators: [String]
+  var fees: GenesisFile.Fees
+  var matching: Matching
+  /// Margin, price bands and auctions, and liquidation, in the words of the genesis file.
+  var risk: GenesisFile.Risk
+  var trading: GenesisFile.Trading
+  var liquidation: GenesisFile.Liquidation
+  /// Left out where the custodian alone says what came in.
+  var custody: GenesisFile.Custody?
+  /// The state that the node was in when it said so; the terms hold in every one.
+  var height: UInt64
+  var stateRoot: String
+  var consistency: String
+
+  /// Who trades first at a price (rules M1 to M3).
+  struct Matching: Codable, Sendable {
+    var firstSharePpm: Int64
+    var leastAllocation: String
+  }
+
+  public init(genesis: Genesis, at point: ReadPoint) {
+    let market = genesis.market
+    (height, stateRoot, consistency) = (point.height, point.stateRoot, point.consistency)
+    chainId = genesis.chain.hex
+    name = genesis.name
+    network = market.network
+    time = ISO8601.format(market.time)
+    clockStart = ISO8601.format(market.clockStart)
+    clockRate = market.clockRate
+    underlyings = market.underlyings.map(\.symbol)
+    custodian = market.custodian.hex
+    listingAuthority = market.listingAuthority.hex
+    validators = market.validators.map(\.hex)
+    custody = market.custody.map { GenesisFile.Custody($0) }
+    matching = Matching(
+      firstSharePpm: market.trading.firstShare, leastAllocation: lots(market.trading.leastAllocation))
+    risk = GenesisFile.Risk(market.risk)
+    trading = GenesisFile.Trading(market.trading)
+    // They are in `matching`.
+    (trading.firstSharePpm, trading.leastAllocation) = (nil, nil)
+    liquidation = GenesisFile.Liquidation(market.liquidation)
+    fees = GenesisFile.Fees(
+      takerPpm: market.fees.taker, makerPpm: market.fees.maker, premiumCapPpm: market.fees.premiumCap,
+      turnoverDays: market.fees.days,
+      tiers: market.fees.tiers.map {
+        .init(turnover: money($0.turnover), takerPpm: $0.rates.taker, makerPpm: $0.rates.maker)
+      })
+  }
+}

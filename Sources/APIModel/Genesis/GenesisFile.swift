@@ -1,0 +1,509 @@
+// The genesis as a file that people can read and edit: JSON, with every amount a decimal string.
+
+public import Clearing
+import FoundationEssentials
+import Glibc
+import Platform
+import Primitives
+public import Replica
+import Threshold
+
+/// Why a genesis file was refused.
+public struct GenesisError: Error, CustomStringConvertible {
+  public var description: String
+  /// As the file has it; nil where it is not one value that is wrong.
+  var value: String?
+
+  init(_ text: String, value: String? = nil) {
+    description = text
+    self.value = value
+  }
+}
+
+/// The document. docs/spec/clearing.md lists the market's parameters with their defaults.
+public struct GenesisFile: Codable, Sendable {
+  public struct Validator: Codable, Sendable {
+    public var name: String
+    public var key: String
+    /// host:port
+    public var address: String
+    /// What its operator tells: who runs it, in whose network, where, and which version.
+    public var operatorName: String?
+    public var network: String?
+    public var country: String?
+    public var version: String?
+
+    public init(name: String, key: String, address: String, data: OperatorData = OperatorData()) {
+      self.name = name
+      self.key = key
+      self.address = address
+      func told(_ text: String) -> String? { text.isEmpty ? nil : text }
+      operatorName = told(data.operatorName)
+      network = told(data.network)
+      country = told(data.country)
+      version = told(data.version)
+    }
+
+    var data: OperatorData {
+      OperatorData(
+        operatorName: operatorName ?? "", network: network ?? "", country: country ?? "", version: version ?? "")
+    }
+  }
+
+  public struct Funded: Codable, Sendable {
+    public var account: String
+    public var amount: String
+
+    public init(account: String, amount: String) {
+      self.account = account
+      self.amount = amount
+    }
+  }
+
+  public struct Instrument: Codable, Sendable {
+    public var name: String
+    public var tick: String
+    public var lot: String
+
+    public init(name: String, tick: String, lot: String) {
+      self.name = name
+      self.tick = tick
+      self.lot = lot
+    }
+  }
+
+  public struct Risk: Codable, Sendable {
+    public var priceRangePpm: Int64?
+    /// Z4; the range does not change where this is no more.
+    public var priceRangeMostPpm: Int64?
+    public var shortOptionPpm: Int64?
+    public var deltaPpm: Int64?
+    public var maintenancePpm: Int64?
+    public var maintenanceShortOptionPpm: Int64?
+    public var basisPpm: Int64?
+    public var vegaPpm: Int64?
+    public var skewPpm: Int64?
+    public var termPpm: Int64?
+    public var haircutPpm: Int64?
+    /// Y3; surfaces are fitted where it is given.
+    public var surfaceMovePpm: Int64?
+
+    public init(
+      priceRangePpm: Int64? = nil, priceRangeMostPpm: Int64? = nil, shortOptionPpm: Int64? = nil,
+      deltaPpm: Int64? = nil, maintenancePpm: Int64? = nil, maintenanceShortOptionPpm: Int64? = nil,
+      basisPpm: Int64? = nil, vegaPpm: Int64? = nil, skewPpm: Int64? = nil, termPpm: Int64? = nil,
+      haircutPpm: Int64? = nil, surfaceMovePpm: Int64? = nil
+    ) {
+      self.priceRangePpm = priceRangePpm
+      self.priceRangeMostPpm = priceRangeMostPpm
+      self.shortOptionPpm = shortOptionPpm
+      self.deltaPpm = deltaPpm
+      self.maintenancePpm = maintenancePpm
+      self.maintenanceShortOptionPpm = maintenanceShortOptionPpm
+      self.basisPpm = basisPpm
+      self.vegaPpm = vegaPpm
+      self.skewPpm = skewPpm
+      self.termPpm = termPpm
+      self.haircutPpm = haircutPpm
+      self.surfaceMovePpm = surfaceMovePpm
+    }
+  }
+
+  public struct Fees: Codable, Sendable {
+    public var takerPpm: Int64
+    public var makerPpm: Int64
+    public var premiumCapPpm: Int64
+    /// Days whose turnover counts for the tiers; 30 if left out.
+    public var turnoverDays: Int64?
+    public var tiers: [FeeTier]?
+  }
+
+  /// What trades cost from a turnover in USD on; a negative maker's fee is a rebate.
+  public struct FeeTier: Codable, Sendable {
+    public var turnover: String
+    public var takerPpm: Int64
+    public var makerPpm: Int64
+  }
+
+  /// Liquidation and default; what is left out has the engine's value (see `docs/spec/clearing.md`).
+  public struct Liquidation: Codable, Sendable {
+    public var enabled: Bool?
+    /// What the insurance fund and the house's own capital begin with, USD.
+    public var insurance: String?
+    public var houseCapital: String?
+    public var graceSeconds: Int64?
+    public var fundNoticeSeconds: Int64?
+    public var bookTurns: Int64?
+    public var auctionTurns: Int64?
+    public var lastTurns: Int64?
+
+    public init(
+      enabled: Bool? = nil, insurance: String? = nil, houseCapital: String? = nil, graceSeconds: Int64? = nil,
+      fundNoticeSeconds: Int64? = nil, bookTurns: Int64? = nil, auctionTurns: Int64? = nil, lastTurns: Int64? = nil
+    ) {
+      self.enabled = enabled
+      self.insurance = insurance
+      self.houseCapital = houseCapital
+      self.graceSeconds = graceSeconds
+      self.fundNoticeSeconds = fundNoticeSeconds
+      self.bookTurns = bookTurns
+      self.auctionTurns = auctionTurns
+      self.lastTurns = lastTurns
+    }
+  }
+
+  /// Key generation, in blocks; what is left out has its default (see `docs/spec/threshold.md`).
+  public struct Keys: Codable, Sendable {
+    public var epochBlocks: UInt64?
+    public var windowBlocks: UInt64?
+
+    public init(epochBlocks: UInt64? = nil, windowBlocks: UInt64? = nil) {
+      self.epochBlocks = epochBlocks
+      self.windowBlocks = windowBlocks
+    }
+  }
+
+  /// Price bands, call auctions, and who trades first at a price; what is left out does not take place.
+  public struct Trading: Codable, Sendable {
+    public var limitOfMarkPpm: Int64?
+    public var limitOfIndexPpm: Int64?
+    public var bandOfMarkPpm: Int64?
+    public var bandOfIndexPpm: Int64?
+    public var limitOfVolatilityPpm: Int64?
+    public var bandOfVolatilityPpm: Int64?
+    public var openingAuctionSeconds: Int64?
+    public var volatilityAuctionSeconds: Int64?
+    public var outageAuctionSeconds: Int64?
+    /// Of an arriving order for the first one at a price; the others share the rest. By time alone if left out.
+    public var firstSharePpm: Int64?
+    /// Contracts.
+    public var leastAllocation: String?
+
+    public init(
+      limitOfMarkPpm: Int64? = nil, limitOfIndexPpm: Int64? = nil, bandOfMarkPpm: Int64? = nil,
+      bandOfIndexPpm: Int64? = nil, limitOfVolatilityPpm: Int64? = nil, bandOfVolatilityPpm: Int64? = nil,
+      openingAuctionSeconds: Int64? = nil, volatilityAuctionSeconds: Int64? = nil, outageAuctionSeconds: Int64? = nil,
+      firstSharePpm: Int64? = nil, leastAllocation: String? = nil
+    ) {
+      self.limitOfMarkPpm = limitOfMarkPpm
+      self.limitOfIndexPpm = limitOfIndexPpm
+      self.bandOfMarkPpm = bandOfMarkPpm
+      self.bandOfIndexPpm = bandOfIndexPpm
+      self.limitOfVolatilityPpm = limitOfVolatilityPpm
+      self.bandOfVolatilityPpm = bandOfVolatilityPpm
+      self.openingAuctionSeconds = openingAuctionSeconds
+      self.volatilityAuctionSeconds = volatilityAuctionSeconds
+      self.outageAuctionSeconds = outageAuctionSeconds
+      self.firstSharePpm = firstSharePpm
+      self.leastAllocation = leastAllocation
+    }
+  }
+
+  /// Who attests money elsewhere, and how much of it may leave; the custodian alone if left out (see `docs/spec/clearing.md`).
+  public struct Custody: Codable, Sendable {
+    public var sources: [String]
+    /// Least that one withdrawal takes.
+    public var least: String?
+    /// USD in a day, of one owner and of all together.
+    public var accountDaily: String?
+    public var networkDaily: String?
+    /// An owner's sum in a day from which on withdrawals wait.
+    public var largeFrom: String?
+    public var delaySeconds: Int64?
+    /// How long a withdrawal may be paid.
+    public var lifetimeSeconds: Int64?
+  }
+
+  /// The chain whose state this one begins with (R3).
+  public struct Resume: Codable, Sendable {
+    public var chain: String
+    public var height: UInt64
+    public var block: String
+    /// Nanoseconds since 1970 of the last block.
+    public var timestamp: Int64
+    public var stateRoot: String
+    public var groupKey: String?
+    public var committee: UInt64
+  }
+
+  public var name: String
+  /// "test" allows a market clock of its own.
+  public var network: String
+  /// ISO 8601.
+  public var time: String
+  public var clockStart: String?
+  public var clockRate: Int64?
+  public var underlyings: [String]
+  public var validators: [Validator]
+  public var custodian: String
+  public var listingAuthority: String
+  public var accounts: [Funded]
+  public var instruments: [Instrument]
+  public var risk: Risk?
+  public var fees: Fees?
+  public var liquidation: Liquidation?
+  public var keys: Keys?
+  public var trading: Trading?
+  public var custody: Custody?
+  /// Of the protocol (V10); 1 where it is left out.
+  public var protocolVersion: UInt32?
+  public var resume: Resume?
+  /// VER-8: by name, those that start at another value than their initial one.
+  public var parameters: [String: Int64]?
+
+  public init(
+    name: String, network: String, time: String, clockStart: String? = nil, clockRate: Int64? = nil,
+    underlyings: [String], validators: [Validator], custodian: String, listingAuthority: String, accounts: [Funded],
+    instruments: [Instrument], risk: Risk? = nil, fees: Fees? = nil, liquidation: Liquidation? = nil, keys: Keys? = nil,
+    trading: Trading? = nil, custody: Custody? = nil, protocolVersion: UInt32? = nil, resume: Resume? = nil,
+    parameters: [String: Int64]? = nil
+  ) {
+    self.name = name
+    self.network = network
+    self.time = time
+    self.clockStart = clockStart
+    self.clockRate = clockRate
+    self.underlyings = underlyings
+    self.validators = validators
+    self.custodian = custodian
+    self.listingAuthority = listingAuthority
+    self.accounts = accounts
+    self.instruments = instruments
+    self.risk = risk
+    self.fees = fees
+    self.liquidation = liquidation
+    self.keys = keys
+    self.trading = trading
+    self.custody = custody
+    self.protocolVersion = protocolVersion
+    self.resume = resume
+    self.parameters = parameters
+  }
+
+  /// The genesis that it describes; throws with a sentence that names the entry at fault.
+  public func genesis() throws(GenesisError) -> Genesis {
+    var nodes: [GenesisValidator] = []
+    for entry in validators {
+      guard let key = PublicKey(hex: entry.key) else {
+        throw fault("validator \(entry.name)", "key is not 64 hex digits", at: entry.key)
+      }
+      guard let address = SocketAddressText(entry.address) else {
+        throw fault(
+          "validator \(entry.name)", "address \"\(entry.address)\" is not host:port", at: entry.address)
+      }
+      nodes.append(
+        GenesisValidator(name: entry.name, key: key, host: address.host, port: address.port, data: entry.data))
+    }
+    guard let time = ISO8601.parse(time) else { throw fault("time", "\"\(time)\" is not ISO 8601", at: time) }
+    var start = time
+    if let clockStart {
+      guard let parsed = ISO8601.parse(clockStart) else {
+        throw fault("clockStart", "\"\(clockStart)\" is not ISO 8601", at: clockStart)
+      }
+      start = parsed
+    }
+    guard let custodian = PublicKey(hex: custodian) else {
+      throw fault("custodian", "key is not 64 hex digits", at: custodian)
+    }
+    guard let authority = PublicKey(hex: listingAuthority) else {
+      throw fault("listingAuthority", "key is not 64 hex digits", at: listingAuthority)
+    }
+    let terms = underlyings.map { UnderlyingTerms(symbol: $0) }
+    var market = MarketGenesis(
+      network: network, time: time, clockStart: start, clockRate: clockRate ?? 1, underlyings: terms,
+      custodian: custodian, listingAuthority: authority, validators: nodes.map(\.key))
+    market.listings = try listings(terms)
+    market.accounts = try funds()
+    if let risk {
+      market.risk.priceRange = risk.priceRangePpm ?? market.risk.priceRange
+      market.risk.priceRangeMost = risk.priceRangeMostPpm ?? market.risk.priceRangeMost
+      market.risk.shortOption = risk.shortOptionPpm ?? market.risk.shortOption
+      market.risk.delta = risk.deltaPpm ?? market.risk.delta
+      market.risk.maintenance = risk.maintenancePpm ?? market.risk.maintenance
+      market.risk.maintenanceShortOption = risk.maintenanceShortOptionPpm ?? market.risk.maintenanceShortOption
+      market.risk.basis = risk.basisPpm ?? market.risk.basis
+      market.risk.vega = risk.vegaPpm ?? market.risk.vega
+      market.risk.skew = risk.skewPpm ?? market.risk.skew
+      market.risk.term = risk.termPpm ?? market.risk.term
+      market.risk.haircut = risk.haircutPpm ?? market.risk.haircut
+      market.risk.surfaceMove = risk.surfaceMovePpm ?? market.risk.surfaceMove
+    }
+    if let fees { market.fees = try schedule(fees) }
+    if let liquidation { market.liquidation = try parameters(liquidation) }
+    if let trading { market.trading = try rules(trading) }
+    market.custody = try custody.map(custodyTerms)
+    let window = keys?.windowBlocks ?? 8
+    let schedule = KeyScheduleSettings(
+      epochBlocks: keys?.epochBlocks ?? 200,
+      windows: CeremonyWindows(keys: window, dealing: window, complaints: window, life: window))
+    let genesis = Genesis(
+      name: name, validators: nodes, market: market, keys: schedule, resume: try resume.map(resumePoint),
+      version: protocolVersion ?? 1, parameters: try parameterValues())
+    if let text = genesis.fault() { throw GenesisError(text) }
+    return genesis
+  }
+
+  private func parameterValues() throws(GenesisError) -> [ParameterValue] {
+    let given = parameters ?? [:]
+    if let unknown = given.keys.sorted().first(where: { Parameter(name: $0) == nil }) {
+      let names = Parameter.allCases.map(\.name).joined(separator: ", ")
+      throw fault("parameters", "\"\(unknown)\" is not a parameter; use one of \(names)", at: unknown)
+    }
+    let values = Parameter.allCases.compactMap { parameter in
+      given[parameter.name].map { ParameterValue(parameter, $0) }
+    }
+    return values.sorted { $0.parameter.rawValue < $1.parameter.rawValue }
+  }
+
+  private func resumePoint(_ given: Resume) throws(GenesisError) -> ResumePoint {
+    guard let chain = Digest(hex: given.chain), let block = Digest(hex: given.block),
+      let root = Digest(hex: given.stateRoot), let key = PublicKey(hex: given.groupKey ?? PublicKey.zero.hex)
+    else { throw fault("resume", "chain, block, stateRoot or groupKey is not 64 hex digits") }
+    guard given.height < ordinalLimit - 1, given.committee < ordinalLimit else {
+      throw fault("resume", "height or committee is too large")
+    }
+    return ResumePoint(
+      chain: chain, height: given.height, block: block, timestamp: given.timestamp, stateRoot: root, groupKey: key,
+      committee: given.committee)
+  }
+
+  private func parameters(_ given: Liquidation) throws(GenesisError) -> LiquidationParameters {
+    var result = LiquidationParameters()
+    result.isOn = given.enabled ?? result.isOn
+    result.insurance = try money(given.insurance, "liquidation.insurance")
+    result.houseCapital = try money(given.houseCapital, "liquidation.houseCapital")
+    let year = 365 * Duration64.day / Duration64.second
+    if let seconds = given.graceSeconds { result.grace = min(max(-1, seconds), year + 1) * Duration64.second }
+    if let seconds = given.fundNoticeSeconds { result.fundNotice = min(max(-1, seconds), year + 1) * Duration64.second }
+    result.bookTurns = given.bookTurns ?? result.bookTurns
+    result.auctionTurns = given.auctionTurns ?? result.auctionTurns
+    result.lastTurns = given.lastTurns ?? result.lastTurns
+    return result
+  }
+
+  private func schedule(_ given: Fees) throws(GenesisError) -> FeeSchedule {
+    var result = FeeSchedule(taker: given.takerPpm, maker: given.makerPpm, premiumCap: given.premiumCapPpm)
+    result.days = given.turnoverDays ?? result.days
+    for tier in given.tiers ?? [] {
+      let turnover = try money(tier.turnover, "fees.tiers")
+      result.tiers.append(Clearing.FeeTier(turnover: turnover, taker: tier.takerPpm, maker: tier.makerPpm))
+    }
+    return result
+  }
+
+  private func rules(_ given: Trading) throws(GenesisError) -> TradingRules {
+    // Anything longer than an hour is refused by the engine; cut here so that the product fits.
+    func span(_ seconds: Int64?) -> Timestamp { min(max(-1, seconds ?? 0), 3_601) * Duration64.second }
+    var result = TradingRules()
+    result.limitOfMark = given.limitOfMarkPpm ?? 0
+    result.limitOfIndex = given.limitOfIndexPpm ?? 0
+    result.bandOfMark = given.bandOfMarkPpm ?? 0
+    result.bandOfIndex = given.bandOfIndexPpm ?? 0
+    result.limitOfVolatility = given.limitOfVolatilityPpm ?? 0
+    result.bandOfVolatility = given.bandOfVolatilityPpm ?? 0
+    result.openingAuction = span(given.openingAuctionSeconds)
+    result.volatilityAuction = span(given.volatilityAuctionSeconds)
+    result.outageAuction = span(given.outageAuctionSeconds)
+    result.firstShare = given.firstSharePpm ?? result.firstShare
+    if let text = given.leastAllocation {
+      guard let lots = Decimal.parse(text, scale: Decimal.quantityScale) else {
+        throw fault("trading.leastAllocation", "\"\(text)\" is not a decimal number")
+      }
+      result.leastAllocation = lots
+    }
+    return result
+  }
+
+  private func custodyTerms(_ given: Custody) throws(GenesisError) -> CustodyTerms {
+    var result = CustodyTerms(sources: given.sources)
+    if given.least != nil { result.least = try money(given.least, "custody.least") }
+    if given.accountDaily != nil { result.accountDaily = try money(given.accountDaily, "custody.accountDaily") }
+    if given.networkDaily != nil { result.networkDaily = try money(given.networkDaily, "custody.networkDaily") }
+    if given.largeFrom != nil { result.largeFrom = try money(given.largeFrom, "custody.largeFrom") }
+    // Anything longer is refused by the engine; cut here so that the product fits.
+    let most = CustodyTerms.maxSpan / Duration64.second + 1
+    if let seconds = given.delaySeconds { result.delay = min(max(-1, seconds), most) * Duration64.second }
+    if let seconds = given.lifetimeSeconds { result.lifetime = min(max(-1, seconds), most) * Duration64.second }
+    return result
+  }
+
+  private func money(_ text: String?, _ place: String) throws(GenesisError) -> Amount {
+    guard let text else { return 0 }
+    guard let amount = Decimal.parse(text, scale: Decimal.moneyScale) else {
+      throw fault(place, "\"\(text)\" is not a decimal number", at: text)
+    }
+    return amount
+  }
+
+  private func listings(_ terms: [UnderlyingTerms]) throws(GenesisError) -> [Listing] {
+    var result: [Listing] = []
+    for entry in instruments {
+      guard let id = InstrumentName.parse(entry.name, underlyings: terms) else {
+        throw fault(
+          "instrument \(entry.name)", "not a name such as BTC-27MAR26-100000-C of a listed underlying", at: entry.name)
+      }
+      guard let tick = Decimal.parse(entry.tick, scale: Decimal.moneyScale),
+        let lot = Decimal.parse(entry.lot, scale: Decimal.quantityScale)
+      else { throw fault("instrument \(entry.name)", "tick or lot is not a decimal number", at: entry.name) }
+      result.append(Listing(instrument: id, tick: tick, lot: lot))
+    }
+    return result
+  }
+
+  private func funds() throws(GenesisError) -> [FundedAccount] {
+    var result: [FundedAccount] = []
+    var seen: Set<AccountID> = []
+    for entry in accounts {
+      guard let account = AccountID(hex: entry.account) else {
+        throw fault("account \(entry.account)", "not 64 hex digits", at: entry.account)
+      }
+      guard seen.insert(account).inserted else { throw fault("account \(entry.account)", "funded twice") }
+      guard let amount = Decimal.parse(entry.amount, scale: Decimal.moneyScale) else {
+        throw fault(
+          "account \(entry.account)", "amount \"\(entry.amount)\" is not a decimal number", at: entry.account)
+      }
+      result.append(FundedAccount(account: account, amount: amount))
+    }
+    return result
+  }
+
+  private func fault(_ entry: String, _ what: String, at value: String? = nil) -> GenesisError {
+    GenesisError("\(entry): \(what)", value: value)
+  }
+
+  /// Largest file read.
+  public static let bytesMax = 64 << 20
+
+  public static func load(_ path: String) throws(GenesisError) -> GenesisFile {
+    let bytes: [UInt8]
+    do {
+      bytes = TextEncoding.utf8(try FileAccess.read(path, limit: bytesMax))
+    } catch {
+      throw GenesisError(error.description)
+    }
+    do {
+      return try JSONText.read(strictly: bytes)
+    } catch {
+      throw GenesisError("\(path)\(line(of: error.key, in: bytes)): \(error)")
+    }
+  }
+
+  /// The genesis that a file describes; what is wrong with it is said with path and, where it is one value, line.
+  public static func read(_ path: String) throws(GenesisError) -> Genesis {
+    let file = try load(path)
+    do throws(GenesisError) {
+      return try file.genesis()
+    } catch {
+      let bytes = TextEncoding.utf8((try? FileAccess.read(path, limit: bytesMax)) ?? [])
+      throw GenesisError("\(path)\(line(of: error.value, in: bytes)): \(error)")
+    }
+  }
+
+  /// ":12" for the first line that has the word in quotes.
+  private static func line(of word: String?, in bytes: [UInt8]) -> String {
+    guard let word, let place = bytes.firstRange(of: Array("\"\(word)\"".utf8)) else { return "" }
+    return ":\(bytes[..<place.lowerBound].count { $0 == UInt8(ascii: "\n") } + 1)"
+  }
+
+  public func render() -> String { JSONText.render(self) }
+}

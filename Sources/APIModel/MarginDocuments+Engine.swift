@@ -1,0 +1,62 @@
+// Between the documents of margin and Greeks and the engine's values.
+
+public import Clearing
+import Pricing
+public import Primitives
+
+extension MarginDocument {
+  init(_ view: MarginView) {
+    self.init(
+      mode: view.mode.rawValue, equity: money(view.equity), initial: money(view.initial),
+      maintenance: money(view.maintenance), excess: money(view.excess))
+  }
+}
+
+extension MarginAnswerDocument {
+  public init(_ view: WhatIfView, at point: ReadPoint, underlyings: [UnderlyingTerms]) {
+    self.init(
+      account: view.after.account.hex, before: MarginDocument(view.before.margin),
+      after: MarginDocument(view.after.margin), covered: view.after.margin.excess >= 0,
+      balances: ["USD": money(view.after.cash)],
+      positions: view.after.positions.map { PositionDocument($0, underlyings: underlyings) }, fees: money(view.fees),
+      height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
+  }
+}
+
+extension PositionDocument {
+  init(_ view: PositionView, underlyings: [UnderlyingTerms]) {
+    self.init(
+      instrument: InstrumentName.format(view.instrument, underlyings: underlyings), quantity: lots(view.quantity),
+      averagePrice: money(view.averagePrice), markPrice: view.markPrice.map(money) ?? "")
+  }
+}
+
+extension GreeksDocument {
+  public init(_ greeks: InstrumentGreeks, quantity: Quantity? = nil, underlyings: [UnderlyingTerms]) {
+    typealias Scale = TheoreticalPrice
+    let values = greeks.values
+    self.init(
+      instrument: InstrumentName.format(greeks.instrument, underlyings: underlyings), quantity: quantity.map(lots),
+      price: Decimal.format(values.price, scale: Scale.priceScale), forward: money(greeks.forward),
+      volatility: Decimal.format(greeks.volatility, scale: 9),
+      days: Decimal.format(greeks.remaining / (Duration64.day / 1_000_000), scale: 6),
+      delta: Decimal.format(values.delta, scale: Scale.deltaScale),
+      gamma: Decimal.format(values.gamma, scale: Scale.gammaScale),
+      vega: Decimal.format(values.vega, scale: Scale.vegaScale),
+      theta: Decimal.format(values.thetaPerYear, scale: Scale.thetaPerYearScale),
+      vegaPerPoint: Decimal.format(values.vegaPerPoint, scale: Scale.vegaScale),
+      thetaPerDay: Decimal.format(values.thetaPerDay, scale: Scale.thetaPerDayScale))
+  }
+}
+
+extension AccountGreeksDocument.Total {
+  public init(_ total: PortfolioGreeks, underlyings: [UnderlyingTerms]) {
+    typealias Scale = TheoreticalPrice
+    self.init(
+      underlying: Int(total.underlying) < underlyings.count ? underlyings[Int(total.underlying)].symbol : "?",
+      delta: Decimal.format(total.delta, scale: Scale.deltaScale), deltaValue: money(total.deltaValue),
+      gamma: Decimal.format(total.gamma, scale: Scale.gammaScale),
+      vegaPerPoint: Decimal.format(total.vegaPerPoint, scale: Scale.vegaScale),
+      thetaPerDay: Decimal.format(total.thetaPerDay, scale: Scale.thetaPerDayScale))
+  }
+}

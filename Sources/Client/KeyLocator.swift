@@ -1,0 +1,68 @@
+// Which key file a person means by "alice", "keys/alice.key" or "credential:trader", and whose account a name is.
+
+import Clearing
+public import Platform
+public import Primitives
+
+public struct KeyLocator: Sendable {
+  /// Searched in this order.
+  public let keystores: [Keystore]
+  /// A socket that is not there: whoever forgets to name a devnet's looks for its keys in vain.
+  private let missingSocket: String?
+
+  /// Looks in the key directory of the devnet that the socket belongs to (`D/nodeN/novation.sock` has `D/keys`), then
+  /// in `keystore`.
+  public init(socket: String?, keystore: Keystore = .standard) {
+    guard let socket else {
+      keystores = [keystore]
+      missingSocket = nil
+      return
+    }
+    let network = FilePaths.directory(of: FilePaths.directory(of: FilePaths.absolute(socket)))
+    keystores = [Keystore(directory: (network == "/" ? "" : network) + "/keys"), keystore]
+    missingSocket = FileAccess.exists(socket) ? nil : socket
+  }
+
+  /// The file of a path (anything with "/" or ending in ".key"), a credential, or a name in a keystore.
+  public func load(_ text: String) throws(KeyError) -> LoadedKeyFile {
+    guard let source = SecretSource(text) else { throw KeyError("\"\(printable(text))\" is no path or name of a key") }
+    if case .path(let path) = source, !path.contains("/"), !path.hasSuffix(".key") {
+      guard KeyFile.isName(path), let store = keystores.first(where: { FileAccess.exists($0.path(of: path)) }) else {
+        throw KeyError(
+          "there is no key named \"\(printable(path))\" in \(keystores.map(\.directory).joined(separator: " or "))",
+          hint: missingSocket.map {
+            "there is no node at \(printable($0)) either: --socket names one, and finds its devnet's keys"
+          }
+            ?? "see `novation key list`, or give the path of a key file",
+          code: missingSocket == nil ? .failed : .unreachable)
+      }
+      return try store.load(path)
+    }
+    return try LoadedKeyFile(source)
+  }
+
+  /// The account of 64 hexadecimal digits, of a key's name, or of the path of a key file, which ends in ".key"; with "/1"
+  /// after it, its first sub-account.
+  public func account(_ text: String) throws(KeyError) -> AccountID {
+    let isPath = text.hasSuffix(".key")
+    if !isPath, let slash = text.lastIndex(of: "/") {
+      let main = String(text[..<slash])
+      // A sub-account has none of its own.
+      guard let number = SubAccountNumber(text[text.index(after: slash)...]),
+        (1...Limits.maxSubAccounts).contains(number), main.hasSuffix(".key") || !main.contains("/")
+      else {
+        throw KeyError(
+          "\"\(printable(text))\" is no account",
+          hint: "write a sub-account like alice/1, with a number from 1 to \(Limits.maxSubAccounts)")
+      }
+      return AccountID(subAccount: number, of: try account(main))
+    }
+    if let id = AccountID(hex: text) { return id }
+    guard isPath || KeyFile.isName(text) else {
+      throw KeyError(
+        "\"\(printable(text))\" is no account",
+        hint: "give 64 hexadecimal digits, the name of a key, or the path of a key file")
+    }
+    return AccountID(words: try load(text).file.publicKey.words)
+  }
+}

@@ -1,0 +1,95 @@
+// What a market order is: an immediate one, a little worse than the best price of the other side. So a thin book costs no
+// more than was allowed.
+
+public import Clearing
+public import Platform
+public import Primitives
+
+extension NodeAPI {
+  /// The price of a market order of an account for an instrument or combo, measured from the best price that others offer: an
+  /// order of its owner trades with none of the owner's own (rule 13). `protection`: the largest part of the best price by
+  /// which it may be worse, in 1e-6. Throws where there is nobody to trade with.
+  public func marketPrice(
+    _ side: Side, _ instrument: InstrumentID, for account: AccountID, protection: Int64, terms: NetworkTerms,
+    timeout: Duration
+  ) async throws(CommandFailure) -> Price {
+    let name = InstrumentName.format(instrument, underlyings: terms.underlyings)
+    let own = try await orders(ofOwnerOf: account, timeout)
+    var offers = [try await best(side, name, besides: own, timeout)].compactMap { $0 }
+    let tick: Price?
+    if instrument.isCombo {
+      let combo = try await combo(name, timeout)
+      if let implied = try await implied(side, combo, besides: own, timeout) { offers.append(implied) }
+      tick = combo.price("tick")
+    } else {
+      tick = try await read(RequestPath("instruments", name), timeout: timeout)["instrument"]?.price("tick")
+    }
+    guard let best = side == .buy ? offers.min() : offers.max() else {
+      throw CommandFailure(
+        .failed, "nobody else \(side == .buy ? "offers" : "bids for") \(name) now",
+        hint: "place an order that waits for somebody, with --price")
+    }
+    return Self.marketPrice(side, best: best, protection: protection, tick: max(1, tick ?? 1))
+  }
+
+  /// On the tick, and never better than the best price.
+  public static func marketPrice(_ side: Side, best: Price, protection: Int64, tick: Price) -> Price {
+    let room = Int64(clamping: Int128(best.magnitude) * Int128(protection) / 1_000_000) / tick * tick
+    // Only what the books of a combo's legs offer can be beside its tick.
+    let rest = best % tick
+    let near = best - rest
+    return side == .buy ? near + (rest > 0 ? tick : 0) + room : near - (rest < 0 ? tick : 0) - room
+  }
+
+  /// Ids of the open orders of all accounts of an owner.
+  private func orders(ofOwnerOf account: AccountID, _ timeout: Duration) async throws(CommandFailure) -> Set<String> {
+    var main = try await read(RequestPath("accounts", account.hex), timeout: timeout)
+    if let owner = main["owner"]?.string { main = try await read(RequestPath("accounts", owner), timeout: timeout) }
+    var accounts = [main]
+    for sub in main["subAccounts"]?.array ?? [] {
+      guard let id = sub["account"]?.string else { continue }
+      accounts.append(try await read(RequestPath("accounts", id), timeout: timeout))
+    }
+    return Set(accounts.flatMap { $0["orders"]?.array ?? [] }.compactMap { $0["id"]?.string })
+  }
+
+  /// The best price in a book that an order of this side can have, if there is one.
+  private func best(
+    _ side: Side, _ name: String, besides own: Set<String>, _ timeout: Duration
+  ) async throws(CommandFailure) -> Price? {
+    // Each of one's own orders hides one price at most.
+    let path = RequestPath("books", name, "orders").with("depth", String(min(1000, own.count + 1)))
+    let orders = try await read(path, timeout: timeout)[side == .buy ? "asks" : "bids"]?.array ?? []
+    return orders.first { !own.contains($0["order"]?.string ?? "") }?.price("price")
+  }
+
+  private func combo(_ name: String, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
+    let combos = try await read(RequestPath("combos"), timeout: timeout)["combos"]?.array ?? []
+    guard let combo = combos.first(where: { $0["name"]?.string == name }) else {
+      throw CommandFailure(.failed, "there is no \(name)", hint: "see `novation combo list`")
+    }
+    return combo
+  }
+
+  /// What a combo costs or brings in the books of its legs; nil where one has no price, or is not open.
+  private func implied(
+    _ side: Side, _ combo: JSONValue, besides own: Set<String>, _ timeout: Duration
+  ) async throws(CommandFailure) -> Price? {
+    guard combo.price(side == .buy ? "impliedAsk" : "impliedBid") != nil else { return nil }
+    var sum: Price = 0
+    for leg in combo["legs"]?.array ?? [] {
+      guard let name = leg["instrument"]?.string, let ratio = leg["ratio"]?.integer,
+        let best = try await best(ratio > 0 ? side : side.opposite, name, besides: own, timeout),
+        let price = best.multiplied(by: ratio)
+      else { return nil }
+      sum = sum.saturatingAdding(price)
+    }
+    return sum
+  }
+}
+
+extension JSONValue {
+  fileprivate func price(_ key: String) -> Price? {
+    self[key]?.string.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }
+  }
+}

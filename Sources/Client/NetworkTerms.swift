@@ -1,0 +1,112 @@
+// What one needs to know of a network to sign for it, and what a signed command looks like.
+
+public import Clearing
+import Glibc
+public import Platform
+public import Primitives
+public import Sodium
+import Wire
+
+/// Chain and names, as the node's genesis states them.
+public struct NetworkTerms: Sendable {
+  public let chain: Digest
+  /// In the order of the genesis: an instrument's number contains its place.
+  public let underlyings: [UnderlyingTerms]
+  /// Names of where money is kept, likewise; none where the custodian keeps it.
+  public let sources: [String]
+
+  public init(chain: Digest, underlyings: [UnderlyingTerms], sources: [String] = []) {
+    self.chain = chain
+    self.underlyings = underlyings
+    self.sources = sources
+  }
+
+  public static func load(from api: NodeAPI, timeout: Duration) async throws(CommandFailure) -> NetworkTerms {
+    let document = try await api.read(RequestPath("genesis"), timeout: timeout)
+    guard let chain = document["chainId"]?.string.flatMap({ Digest(hex: $0) }),
+      let symbols = document["underlyings"]?.array?.map({ $0.string ?? "" }),
+      symbols.allSatisfy(InstrumentName.isSymbol)
+    else { throw NodeAPI.failure(.malformed("/v1/genesis lacks chainId or underlyings")) }
+    let sources = (document["custody"]?["sources"]?.array ?? []).compactMap(\.string)
+    return NetworkTerms(chain: chain, underlyings: symbols.map { UnderlyingTerms(symbol: $0) }, sources: sources)
+  }
+
+  /// The first one where none is named.
+  public func source(_ name: String?) throws(CommandFailure) -> SourceID {
+    guard let name else { return 0 }
+    guard let place = sources.firstIndex(of: name), let id = SourceID(exactly: place) else {
+      throw CommandFailure(
+        .failed, "\"\(printable(name))\" is no source of money of this network",
+        hint: sources.isEmpty ? "its custodian keeps it" : "there are \(sources.joined(separator: ", "))")
+    }
+    return id
+  }
+
+  /// What says that money came in, or with amount 0 that none did: a validator's word (O2), or the booking of a custodian that
+  /// keeps the money alone. Either way the number counts once.
+  public func deposit(
+    _ amount: Amount, for account: AccountID, number: UInt64, source: String?
+  ) throws(CommandFailure) -> Action {
+    let place = try self.source(source)
+    guard sources.isEmpty else {
+      return .attest(.deposit(source: place, number: number, account: account, amount: amount))
+    }
+    return .deposit(Deposit(account: account, amount: amount, reference: Digest(words: (0, 0, 0, number))))
+  }
+
+  /// What says that a withdrawal was paid, or was not: as `deposit`.
+  public func payment(of withdrawal: UInt64, paid: Bool) -> Action {
+    sources.isEmpty
+      ? .closeWithdrawal(number: withdrawal, paid: paid) : .attest(.payment(withdrawal: withdrawal, paid: paid))
+  }
+
+  /// The instrument of a name such as BTC-27MAR26-100000-C.
+  public func instrument(_ name: String) throws(CommandFailure) -> InstrumentID {
+    guard let id = InstrumentName.parse(anyCase: name, underlyings: underlyings) else {
+      let known = underlyings.map(\.symbol).joined(separator: ", ")
+      throw CommandFailure(
+        .failed, "\"\(printable(name))\" names no instrument of this network",
+        hint:
+          "write it like BTC-27MAR26-100000-C or BTC-27MAR26; the underlyings are \(known); see `novation query instrument`"
+      )
+    }
+    return id
+  }
+
+  public func underlying(_ symbol: String) throws(CommandFailure) -> UnderlyingID {
+    guard let place = underlyings.firstIndex(where: { $0.symbol == symbol.uppercased() }),
+      let id = UnderlyingID(exactly: place)
+    else {
+      throw CommandFailure(
+        .failed, "\"\(printable(symbol))\" is no underlying of this network",
+        hint: "there are \(underlyings.map(\.symbol).joined(separator: ", "))")
+    }
+    return id
+  }
+
+  /// Signs actions of the key's main account, or of one that has delegated to it. The nonce is drawn by time and chance, so that concurrent commands do not
+  /// collide; after `lifetime` the transaction can no longer execute.
+  public func sign(
+    _ actions: [Action], key: SigningKey, account: AccountID? = nil, mode: TransactionMode = .allOrNothing,
+    clientID: UInt64? = nil, lifetime: Int64
+  ) -> SignedTransaction {
+    let now = Clock.wall
+    var transaction = Transaction(
+      chain: chain, signer: key.publicKey, account: account,
+      nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
+      expiry: now.saturatingAdding(lifetime), clientID: clientID, mode: mode, actions: actions)
+    transaction.signature = key.sign(transaction.signingBytes)
+    return SignedTransaction(bytes: transaction.wireBytes)
+  }
+}
+
+/// Canonical bytes that a node takes, and their name.
+public struct SignedTransaction: Sendable {
+  public let bytes: [UInt8]
+  public let hash: Digest
+
+  public init(bytes: [UInt8]) {
+    self.bytes = bytes
+    hash = Blake2b.hash(bytes)
+  }
+}

@@ -1,0 +1,135 @@
+// `bench --siege`: how finality stands while a validator and strangers attack. The last validator is the one that turns against
+// the others: its process is stopped, and its key speaks from here.
+
+import APIModel
+import Clearing
+import Glibc
+import NIOCore
+import NIOPosix
+public import Platform
+import Primitives
+import Replica
+import Sodium
+
+public struct SiegeReport: Codable, Sendable {
+  /// One load on the honest validators.
+  public struct Phase: Codable, Sendable {
+    public var name: String
+    public var load: BenchReport.Load
+    /// Memory of each honest validator that no file backs.
+    public var anonymousBytes: [Int64]
+  }
+
+  public var phases: [Phase]
+  public var strangers: Int
+  /// Of all attackers together.
+  public var messages: Int
+  public var sessions: Int
+  /// Share of a core that the attackers took from the honest nodes.
+  public var attackersShare: Double
+  public var lines: [BenchReport.Line]
+
+  public func render(style: Style) -> String {
+    var loads = TextTable([
+      .init("load"), .init("tx/s", .right), .init("p50 ms", .decimal), .init("p99 ms", .decimal),
+      .init("cores of each node", .right), .init("MB of each node", .right),
+    ])
+    for phase in phases {
+      loads.add([
+        .init(phase.name), .init(HumanText.count(Int64(phase.load.transactionsPerSecond.rounded()))),
+        .init(DevnetStatusDocument.milliseconds(phase.load.latency.p50Milliseconds)),
+        .init(DevnetStatusDocument.milliseconds(phase.load.latency.p99Milliseconds)),
+        .init(phase.load.nodeCores.map(Self.share).joined(separator: " ")),
+        .init(phase.anonymousBytes.map { "\($0 / 1_000_000)" }.joined(separator: " ")),
+      ])
+    }
+    return BenchReport.Line.table(lines).render(style: style) + "\n" + loads.render(style: style)
+  }
+
+  static func share(_ value: Double) -> String { "\(Double((value * 100).rounded()) / 100)" }
+}
+
+extension Bench {
+  static let strangers = 50
+
+  public static func besiege(
+    _ options: BenchOptions, progress: @escaping @Sendable (String) -> Void
+  ) async throws -> SiegeReport {
+    guard let directory = options.directory else { throw CommandFailure(.usage, "a siege needs a devnet") }
+    var devnet = try Devnet(at: directory)
+    let rogue = devnet.validatorCount - 1
+    guard rogue >= 3, let pid = devnet.pid(of: rogue) else {
+      throw CommandFailure(.failed, "a siege needs four validators that run: fewer bear none that turns against them")
+    }
+    var options = options
+    options.sockets = devnet.document.nodes.prefix(rogue).map(\.socket)
+    progress("reading the market")
+    let network = try await BenchNetwork(sockets: options.sockets)
+    let bench = Bench(options: options, progress: progress, network: network, devnet: devnet)
+    var traders = (0..<options.connections).map { BenchTrader(seed: options.seed, number: $0, run: bench.run) }
+    try await bench.fund(traders.map(\.account))
+    var phases = BenchPhases(
+      network: network, options: options, processes: (0..<rogue).compactMap { devnet.pid(of: $0) }, progress: progress)
+    let rate = options.rate ?? 200
+    let healthy = try await bench.phase("all four are well", &phases, &traders, rate)
+    Glibc.kill(pid, SIGTERM)
+    while ChildProcess.isRunning(pid) { try await Task.sleep(for: .milliseconds(20)) }
+    let silent = try await bench.phase("one is silent", &phases, &traders, rate)
+
+    let genesis = try GenesisFile.read(devnet.layout.genesis)
+    let key = try LoadedKeyFile(path: devnet.layout.identity(rogue)).file.open { () throws(KeyError) in
+      throw KeyError("the validator's key is encrypted", hint: "a devnet's is not")
+    }
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let loop = group.next()
+    let attackers =
+      [Attacker(genesis, key: key, index: rogue, besides: rogue, seed: options.seed, loop: loop)]
+      + (1...strangers).map {
+        Attacker(
+          genesis, key: .generate(), index: nil, besides: rogue, seed: options.seed &+ UInt64($0), loop: loop)
+      }
+    for attacker in attackers { try await loop.flatSubmit { attacker.start() }.get() }
+    let (began, processor) = (Clock.monotonic, try await loop.submit { ProcessFigures.threadProcessorTime }.get())
+    let besieged = try await bench.phase("it and \(strangers) strangers attack", &phases, &traders, rate)
+    let spent = try await loop.submit { ProcessFigures.threadProcessorTime }.get() - processor
+    let elapsed = Clock.monotonic - began
+    let counts = try await loop.submit {
+      for attacker in attackers { attacker.stop() }
+      return (attackers.reduce(0) { $0 + $1.sent }, attackers.reduce(0) { $0 + $1.sessions })
+    }.get()
+    try await Task.sleep(for: .milliseconds(200))
+    try await group.shutdownGracefully()
+    progress("starting node\(rogue) again")
+    try devnet.start(rogue)
+    return SiegeReport(
+      phases: [healthy, silent, besieged], strangers: strangers, messages: counts.0, sessions: counts.1,
+      attackersShare: Double(spent) / Double(elapsed), lines: lines(healthy, silent, besieged))
+  }
+
+  private func phase(
+    _ name: String, _ phases: inout BenchPhases, _ traders: inout [BenchTrader], _ rate: Double
+  ) async throws -> SiegeReport.Phase {
+    let load = try await phases.hold(&traders, rate: rate)
+    return SiegeReport.Phase(
+      name: name, load: load, anonymousBytes: phases.processes.compactMap { ProcessFigures.anonymousBytes(of: $0) })
+  }
+
+  private static func lines(
+    _ healthy: SiegeReport.Phase, _ silent: SiegeReport.Phase, _ besieged: SiegeReport.Phase
+  ) -> [BenchReport.Line] {
+    func ratio(_ name: String, _ before: SiegeReport.Phase, asked: Double?) -> BenchReport.Line {
+      let (a, b) = (before.load.latency.p99Milliseconds ?? 0, besieged.load.latency.p99Milliseconds ?? .infinity)
+      return .init(
+        name: name, asked: asked.map { "<= \(SiegeReport.share($0))x" } ?? "",
+        measured: "\(SiegeReport.share(b / max(a, 0.001)))x", isMet: asked.map { b <= a * $0 })
+    }
+    let memory = besieged.anonymousBytes.max() ?? 0
+    return [
+      ratio("p99 finality under attack, of that when all are well", healthy, asked: 2),
+      ratio("  of that when one is silent", silent, asked: nil),
+      .init(
+        name: "largest memory of an honest node, without files", asked: "< 300 MB",
+        measured: "\(memory / 1_000_000) MB", isMet: memory < 300_000_000),
+    ]
+  }
+}

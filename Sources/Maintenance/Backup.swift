@@ -1,0 +1,154 @@
+// Copies of a ledger. A copy holds no key and no journal: a node that starts from one has forgotten its votes and says so
+// (amnesia), so an old copy can never make it vote twice.
+
+import FoundationEssentials
+import Glibc
+import Ledger
+import Node
+import Platform
+public import Primitives
+import Replica
+import Storage
+
+/// What a copy holds; beside it as `backup.json`.
+public struct BackupManifest: Codable, Sendable, Equatable {
+  /// Older blocks, in a file of the folder `history` beside the copy's directory.
+  public struct Part: Codable, Sendable, Equatable {
+    public var file: String
+    public var firstHeight: Height
+    public var lastHeight: Height
+    public var bytes: Int
+    public var digest: String
+  }
+
+  public var format = 1
+  public var chain: String
+  public var height: Height
+  public var block: String
+  public var stateRoot: String
+  /// Of the newest block.
+  public var time: String
+  /// Height of the newest state that a quorum signed.
+  public var certifiedHeight: Height
+  public var records: Int
+  /// Ascending, without gaps, up to the first block in the copy itself; null for a copy that is complete without.
+  public var history: [Part]?
+}
+
+public enum Backup {
+  static let manifestName = "backup.json"
+  private static let manifestLimit = 1 << 20
+
+  /// Copies the ledger of a node, which may run meanwhile, into a new directory, then reads the copy back whole. The copy
+  /// appears under its name only when it is verified. `history: false` makes a snapshot: the state and the newest blocks.
+  public static func make(
+    configurationPath: String, to directory: String, history: Bool = true, progress: (String) -> Void = { _ in }
+  ) throws -> BackupManifest {
+    let node = try NodeSetup(configurationPath: configurationPath)
+    let directory: String = TypedPath.withoutTrailingSlashes(directory)
+    guard !FileAccess.exists(directory) else {
+      throw NodeError("\(directory) exists; give a directory that does not")
+    }
+    let partial = directory + unfinished
+    guard !FileAccess.exists(partial) else {
+      throw NodeError("\(partial) is left from a backup that did not finish; remove it")
+    }
+    let source = try openLedger(of: node)
+    defer { source.close() }
+    let pace = Pace()
+    let manifest = try copy(source, to: partial, history: history, node: node) { text in
+      progress(text)
+      pace.rest()
+    }
+    try finish(partial, manifest, as: directory)
+    return manifest
+  }
+
+  static let unfinished = ".partial"
+
+  /// The ledger of a node that may run.
+  static func openLedger(of node: NodeSetup) throws -> LMDBStore {
+    // The node comes first; a service manager may have seen to that already.
+    setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10)
+    let ledger = node.configuration.node.home + "/ledger"
+    return try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
+      try LMDBStore(reading: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain)
+    }
+  }
+
+  /// Blocks that a copy without history keeps below its newest certificate.
+  private static let snapshotBlocks: Height = 100
+
+  /// Writes a copy into a new directory and reads it back.
+  static func copy(
+    _ source: LMDBStore, to directory: String, history: Bool, node: NodeSetup, progress: (String) -> Void
+  ) throws -> BackupManifest {
+    progress("copying \(source.path)")
+    do {
+      try FileAccess.makeDirectory(directory, mode: 0o700)
+      let database = NodeHome.databasePath(ledger: directory)
+      if history {
+        try source.copy(to: database) { progress("copying: \(DiskSpace.text($0)) written") }
+      } else {
+        let certified = try source.latestCertificate()?.height ?? 0
+        try source.copy(to: database, blocksFrom: certified.subtracting(snapshotBlocks) ?? 0) { done, total in
+          progress("copying: \(done) of \(total) blocks")
+        }
+      }
+    } catch {
+      remove(directory)
+      throw error
+    }
+    return try examine(directory, node: node, progress: progress)
+  }
+
+  /// Gives a verified copy its manifest and its name.
+  static func finish(_ partial: String, _ manifest: BackupManifest, as directory: String) throws {
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .prettyPrinted]
+    let text = try encoder.encode(manifest)
+    try FileAccess.write([UInt8](text) + [0x0a], to: partial + "/" + manifestName, mode: 0o600)
+    try FileAccess.move(partial, to: directory)
+  }
+
+  /// Removes the files that a copy consists of, and nothing else that may lie there.
+  static func remove(_ copy: String) {
+    unlink(copy + "/" + manifestName)
+    removeDatabase(NodeHome.databasePath(ledger: copy))
+    rmdir(copy)
+  }
+
+  static func removeDatabase(_ database: String) {
+    for name in FileAccess.names(in: database) where name == "lock" || name.hasPrefix(LMDBStore.fileName) {
+      unlink(database + "/" + name)
+    }
+    rmdir(database)
+  }
+
+  static func manifest(in directory: String) throws -> BackupManifest {
+    let path = directory + "/" + manifestName
+    let bytes = try FileAccess.read(path, limit: manifestLimit)
+    do {
+      return try JSONDecoder().decode(BackupManifest.self, from: Data(TextEncoding.utf8(bytes)))
+    } catch {
+      throw NodeError("\(path) is not the manifest of a backup: \(error)")
+    }
+  }
+
+  /// Reads a copy whole. Refuses one whose state no quorum of the genesis signed, unless it holds genesis alone.
+  static func examine(
+    _ directory: String, node: NodeSetup, progress: (String) -> Void
+  ) throws -> BackupManifest {
+    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain)
+    defer { store.close() }
+    let found = try store.verify { done, total in progress("verifying: \(done) of \(total) entries") }
+    guard let head = found.head else { throw NodeError("the ledger in \(directory) is empty") }
+    let certificate = try store.latestCertificate()
+    if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
+      throw NodeError("\(directory): \(fault)")
+    }
+    return BackupManifest(
+      chain: node.genesis.chain.hex, height: head.height, block: head.hash.hex, stateRoot: head.stateRoot.hex,
+      time: ISO8601.format(head.timestamp), certifiedHeight: certificate?.height ?? 0, records: found.records)
+  }
+}

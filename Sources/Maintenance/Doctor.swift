@@ -1,0 +1,314 @@
+// Finds what would keep a node from starting or from voting, and says what to do about each. The node may run meanwhile.
+
+import APIModel
+import Clearing
+import Glibc
+import Ledger
+import Node
+import Platform
+import Primitives
+import Replica
+import Sodium
+import Storage
+import Threshold
+
+/// One thing that was looked at.
+public struct Finding: Sendable, Encodable {
+  public enum State: String, Sendable, Encodable { case fine, warning, bad }
+
+  public var check: String
+  public var state: State
+  public var detail: String
+  /// What to do; nil when it is fine.
+  public var advice: String?
+}
+
+public struct Diagnosis: Sendable, Encodable {
+  public var home: String
+  public var findings: [Finding] = []
+  /// Nothing keeps the node from starting and voting.
+  public var healthy: Bool { !findings.contains { $0.state == .bad } }
+
+  private enum CodingKeys: String, CodingKey { case home, findings, healthy }
+
+  public func encode(to encoder: any Encoder) throws {
+    var container = encoder.container(keyedBy: CodingKeys.self)
+    try container.encode(home, forKey: .home)
+    try container.encode(findings, forKey: .findings)
+    try container.encode(healthy, forKey: .healthy)
+  }
+}
+
+public struct Doctor {
+  private let node: NodeSetup
+  private var diagnosis: Diagnosis
+  /// The node runs and has its ledger open.
+  private var isInUse = false
+
+  private init(_ node: NodeSetup) {
+    self.node = node
+    diagnosis = Diagnosis(home: node.configuration.node.home)
+  }
+
+  /// Reads configuration, genesis, key, disk, ledger and journal; changes nothing but LMDB's lock file. The journal of a node
+  /// that runs is left to it. `progress` is told how far the ledger has been read. Throws what is wrong with the
+  /// configuration, without which there is nothing to look at; without a genesis that is the only finding.
+  public static func examine(
+    configurationPath: String, progress: (String) -> Void = { _ in }
+  ) throws -> Diagnosis {
+    let node: NodeSetup
+    do {
+      node = try NodeSetup(configurationPath: configurationPath)
+    } catch let error as GenesisError {
+      let settings = try NodeConfiguration.load(from: configurationPath).node
+      return Diagnosis(
+        home: settings.home,
+        findings: [
+          Finding(check: "configuration", state: .fine, detail: configurationPath),
+          Finding(
+            check: "genesis", state: .bad, detail: "\(error)",
+            advice: "Put the network's genesis file at \(settings.genesis), the same that every node has, or correct "
+              + "node.genesis. `novation genesis create` begins one for another network."),
+        ])
+    }
+    var doctor = Doctor(node)
+    doctor.fine("configuration", configurationPath)
+    doctor.fine("genesis", "chain \(doctor.node.genesis.chain.hex)")
+    doctor.examineIdentity()
+    doctor.examinePaths()
+    doctor.examineDisk()
+    let head = doctor.examineLedger(progress)
+    doctor.examineVersion()
+    doctor.examineJournal(head)
+    doctor.examineClock(head)
+    return doctor.diagnosis
+  }
+
+  private var ledger: String { node.configuration.node.home + "/ledger" }
+
+  private mutating func fine(_ check: String, _ detail: String) { add(check, .fine, detail, nil) }
+
+  private mutating func add(_ check: String, _ state: Finding.State, _ detail: String, _ advice: String?) {
+    diagnosis.findings.append(Finding(check: check, state: state, detail: detail, advice: advice))
+  }
+
+  // MARK: - Checks
+
+  private mutating func examineIdentity() {
+    do {
+      let loaded = try node.loadIdentityFile()
+      for warning in loaded.warnings { add("identity", .warning, warning, nil) }
+      let key = loaded.file.publicKey
+      let known = node.knownValidators()
+      let place = known.index(of: key)
+      switch (node.configuration.node.role, place) {
+      case (.observer, .some):
+        add(
+          "identity", .bad, "\(key.hex) is a validator's key",
+          "Set node.role to \"validator\", or identity.key to a key of the observer's own.")
+      case (.validator, nil):
+        add(
+          "identity", .warning, "\(key.hex) is no validator at this height: the node follows the chain as an observer",
+          "Nothing, if it is to become one; else set identity.key to the validator's key file.")
+      default: fine("identity", place.map { "validator \($0) of \(known.members.count)" } ?? "observer")
+      }
+    } catch {
+      guard !node.isIdentityWithheld else { return add("identity", .warning, "not examined: \(error)", Self.withheld) }
+      add("identity", .bad, "\(error)", "Set identity.key to a readable key file.")
+    }
+  }
+
+  private mutating func examinePaths() {
+    if let problem = node.homeProblem { add("home", .bad, problem.cause, problem.remedy) }
+    // A warning, because a service manager may yet create the socket's directory.
+    if let problem = node.socketProblem { add("socket", .warning, problem.cause, problem.remedy) }
+  }
+
+  private static let withheld = "Root may read it: run this with sudo."
+
+  private mutating func examineDisk() {
+    guard let free = DiskSpace.left(home: node.configuration.node.home) else {
+      return add(
+        "disk", .bad, "\(node.configuration.node.home) cannot be examined: \(String(cString: strerror(errno)))",
+        "Create it with `novation init`, or correct node.home.")
+    }
+    let text = "\(DiskSpace.text(free)) free"
+    if free < DiskSpace.wanted {
+      let isTooLittle: Bool =
+        DiskBudget(home: diagnosis.home).map { $0.free < $0.neededToStart(history: node.configuration.ledger.history) }
+        ?? false
+      add("disk", isTooLittle ? .bad : .warning, text, "Free space, or move node.home to a larger disk.")
+    } else {
+      fine("disk", text)
+    }
+    do { try node.checkMapSize(ledger: ledger) } catch { add("map size", .bad, "\(error)", nil) }
+    if let finding = FormerLedgers.finding(home: diagnosis.home) { diagnosis.findings.append(finding) }
+    for name in FileAccess.names(in: diagnosis.home) where name.hasPrefix(SecretsFile.name + ".damaged-") {
+      add(
+        "quarantine", .warning, "\(diagnosis.home)/\(name) is a file of shares that did not open",
+        "Delete it: the identity key may still decrypt old shares in it, which must not outlive their epoch.")
+    }
+    for name in Quarantine.contents(of: ledger) {
+      add(
+        "quarantine", .warning, "\(ledger)/\(name) is a ledger that was found damaged and put aside",
+        "Check the disk and the memory of this machine; remove the directory when the node is in sync.")
+    }
+  }
+
+  /// The newest block, if the ledger is whole.
+  private mutating func examineLedger(_ progress: (String) -> Void) -> LedgerHead? {
+    do {
+      let opened = try NodeHome.openLedger(ledger, chain: node.genesis.chain)
+      let store = opened.store
+      defer { store.close() }
+      isInUse = opened.isInUse
+      // The node comes first.
+      if isInUse { setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10) }
+      // Before the long read, during which a running node's file may grow.
+      let outlook: LedgerOutlook? = try? LedgerOutlook(of: store, settings: node.configuration.ledger)
+      let found: LedgerVerification
+      do throws(StoreError) {
+        found = try store.verify { done, total in progress("ledger: \(done) of \(total) entries") }
+      } catch {
+        guard error.kind == .damaged, let head = try? store.head(), isStateWhole(store) else { throw error }
+        add("ledger", .bad, "\(error.message) The state is whole: the node goes on, without this of the past.", repair)
+        return head
+      }
+      fine(
+        "ledger",
+        "\(found.blocks) blocks, \(found.records) records, \(found.transactions) transactions; the state root matches")
+      diagnosis.findings += outlook?.findings ?? []
+      try examineCertificate(store)
+      try examineShares(store, head: found.head)
+      try examineEvents(store, progress)
+      return found.head
+    } catch let error as StoreError where error.kind == .missing {
+      add("ledger", .warning, error.message, "A new node makes it when it starts; else restore a backup.")
+    } catch let error as StoreError where error.kind == .damaged {
+      add(
+        "ledger", .bad, error.message,
+        node.fetchesAnew
+          ? "Start the node: the ledger is put aside, and the chain fetched from its peers. Then look at disk and memory."
+          : repair)
+    } catch let error as StoreError {
+      add("ledger", .bad, error.message, error.advice)
+    } catch {
+      add("ledger", .bad, "\(error)", repair)
+    }
+    return nil
+  }
+
+  /// Whether the node can start from this ledger. One that runs has done so.
+  private func isStateWhole(_ store: LMDBStore) -> Bool {
+    isInUse || (try? LedgerState(of: store, genesis: node.genesis, scheme: .ed25519)) != nil
+  }
+
+  /// The command that makes the ledger whole again.
+  private var repair: String {
+    let restore = "novation restore --config \(node.configurationPath)"
+    let stop = isInUse ? "Stop the node. " : ""
+    guard node.genesis.isFetchable else { return stop + "`\(restore) --from BACKUP` puts a backup in its place." }
+    return stop
+      + "`\(restore) --from-peers` puts this ledger aside, and the node fetches the whole chain when it starts; with `--from BACKUP` it has less to fetch. Then look at disk and memory."
+  }
+
+  private mutating func examineCertificate(_ store: LMDBStore) throws {
+    guard let head = try store.head(), head.height > node.genesis.base else { return }
+    if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
+      return add("certificate", .bad, fault, repair)
+    }
+    let signed = try store.latestCertificate().map { ", the group the one at \($0.height)" } ?? ""
+    fine("certificate", "a quorum signed the state at height \(head.height)\(signed)")
+  }
+
+  private mutating func examineShares(_ store: LMDBStore, head: LedgerHead?) throws {
+    guard let head, let schedule = try ShareAudit.schedule(in: store), let loaded = try? node.loadIdentityFile() else {
+      return
+    }
+    let key: PublicKey = loaded.file.publicKey
+    if schedule.active != nil, schedule.holders.keys.contains(key) {
+      // The doctor asks for no password.
+      let opens: Bool = !loaded.file.isEncrypted || !node.configuration.identity.passwordFile.isEmpty
+      if opens, let identity = try? node.loadIdentity() {
+        let file: SecretsFile = SecretsFile(home: diagnosis.home, identity: identity, chain: node.genesis.chain)
+        if let finding = ShareAudit.share(in: file, of: key, schedule: schedule) { diagnosis.findings.append(finding) }
+      } else {
+        add(
+          "share", .warning, "not examined, for the identity key cannot be opened without its password",
+          "`novation status` tells whether the running node holds its share.")
+      }
+    }
+    if let finding = try ShareAudit.certificates(in: store, head: head) { diagnosis.findings.append(finding) }
+  }
+
+  private mutating func examineEvents(_ store: LMDBStore, _ progress: (String) -> Void) throws {
+    switch try EventAudit.run(store, genesis: node.genesis, progress: progress) {
+    case .none: break
+    case .whole(let heights):
+      fine(
+        "events",
+        "of blocks \(heights.lowerBound) to \(heights.upperBound), each bound to those before; the state names the last"
+      )
+    case .broken(let fault): add("events", .bad, fault, repair)
+    }
+  }
+
+  private mutating func examineVersion() {
+    guard let known = node.knownUpgrade else {
+      return fine("protocol", "this program runs version \(node.newestVersion)")
+    }
+    add(
+      "protocol", known.isDue ? .bad : .warning, known.upgrade.demand(on: node.newestVersion),
+      "Install a newer novation and start it; nothing is lost.")
+  }
+
+  private mutating func examineJournal(_ head: LedgerHead?) {
+    // What a node writes this moment would look cut off.
+    guard !isInUse else { return fine("journal", "in use, not read") }
+    guard !node.isIdentityWithheld else {
+      return add("journal", .warning, "not examined, for this node's key cannot be read", Self.withheld)
+    }
+    do {
+      let key = try node.loadIdentityFile().file.publicKey
+      let path = NodeHome.journalPath(ledger: ledger)
+      guard FileAccess.exists(path) else {
+        return add(
+          "journal", head == nil ? .bad : .warning, "there is none at \(path)",
+          head == nil
+            ? "Make the node with `novation init`."
+            : "Never copy one from elsewhere. \(hope)")
+      }
+      let image = try FileAccess.read(path, limit: 1 << 30)
+      let contents = try Journal.examine(image: image, owner: NodeHome.journalOwner(key))
+      switch contents.condition {
+      case .clean: fine("journal", "\(contents.records.count) records")
+      case .tornTailCut: fine("journal", "\(contents.records.count) records; the write that a crash cut off is ignored")
+      case .damaged(let why):
+        add("journal", .warning, why, hope)
+      case .missing: add("journal", .warning, "it is empty", hope)
+      }
+    } catch let error as StoreError {
+      add("journal", .bad, error.message, error.advice)
+    } catch {
+      add("journal", .bad, "\(error)", "Check the file and its owner.")
+    }
+  }
+
+  private var hope: String {
+    let count = node.knownValidators().members.count
+    return "When the node starts: \(NodeWarnings.returnToVoting(validators: count))."
+  }
+
+  private mutating func examineClock(_ head: LedgerHead?) {
+    let now = Clock.wall
+    guard let head, head.height > 0 else { return fine("clock", ISO8601.format(now)) }
+    let last = head.timestamp
+    if last > now + Duration64.second {
+      add(
+        "clock", .bad, "it says \(ISO8601.format(now)), but the newest block is of \(ISO8601.format(last))",
+        "Set the clock: a validator whose clock is behind refuses what others propose.")
+    } else {
+      fine("clock", "\(ISO8601.format(now)); the newest block is of \(ISO8601.format(last))")
+    }
+  }
+}

@@ -1,6 +1,0 @@
-// The length limit of a Unix socket's path.
-
-enum UnixSocketPath {
-  /// The limit of NIO, for server and client alike. The kernel would take 107.
-  static let bytesMax: Int = 103
-}

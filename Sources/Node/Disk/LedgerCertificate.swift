@@ -1,0 +1,78 @@
+// Whether the certificates that a ledger holds prove its state: by the group key, and that key by its validators' votes.
+
+import Clearing
+public import Consensus
+import Ledger
+public import Primitives
+public import Replica
+import Sodium
+public import Storage
+import Threshold
+import Wire
+
+public enum LedgerCertificate {
+  /// The group key that certifies a block of the ledger; nil before key generation is through.
+  public static func groupKey(at height: Height, in store: LMDBStore) throws -> PublicKey? {
+    guard let bytes = try store.record(table: SystemTables().keys.id, key: SystemKey().wireBytes) else { return nil }
+    // Read second, so that a succession committed between the two reads is among them.
+    var successions: [ActivatedSuccession] = []
+    try store.records(of: SystemTables().successions.id) { _, value in
+      if let activated = try? WireReader.decode(ActivatedSuccession.self, from: value) { successions.append(activated) }
+      return true
+    }
+    successions.sort { $0.activatedAt < $1.activatedAt }
+    return successions.groupKey(at: height)
+      ?? (try? WireReader.decode(KeyScheduleRecord.self, from: bytes))?.schedule.active?.groupKey
+  }
+
+  /// The validators that signed as this committee; nil for one that the ledger does not know.
+  public static func committee(_ number: Epoch, in store: LMDBStore, genesis: Genesis) throws -> Committee? {
+    if number == genesis.committee.epoch { return genesis.committee }
+    guard let bytes = try store.record(table: ClearingTables().committees.id, key: CommitteeKey(number).wireBytes),
+      let record = try? WireReader.decode(CommitteeRecord.self, from: bytes), !record.keys.isEmpty
+    else { return nil }
+    return Committee(chain: genesis.chain, epoch: number, keys: record.keys)
+  }
+
+  /// What is wrong with what proves the newest block; nil when a quorum of its committee signed its state, and what the
+  /// group signed last is what the ledger holds.
+  public static func fault(in store: LMDBStore, genesis: Genesis) throws -> String? {
+    guard let head = try store.head(), head.height > genesis.base else { return nil }
+    guard let block = try store.block(at: head.height) else { return "block \(head.height) is missing" }
+    guard let held = try? WireReader.decode(Certificates.self, from: block.certificates),
+      let votes = held.stateVotes(of: block.hash)
+    else {
+      return "no quorum signed the state at height \(head.height)"
+    }
+    guard votes.kind == .state, votes.block == block.hash, votes.stateRoot == block.stateRoot else {
+      return "the votes at height \(head.height) are for another block or state"
+    }
+    guard let committee = try committee(votes.epoch, in: store, genesis: genesis) else {
+      return "the votes at height \(head.height) are of committee \(votes.epoch), which the ledger does not know"
+    }
+    guard votes.verify(committee: committee, scheme: .ed25519) else {
+      return "the votes at height \(head.height) are not those of a quorum of this network"
+    }
+    guard let stored = try store.latestCertificate() else { return nil }
+    return try fault(of: stored, in: store, genesis: genesis)
+  }
+
+  /// What is wrong with a 64-byte certificate.
+  static func fault(of stored: StoredCertificate, in store: LMDBStore, genesis: Genesis) throws -> String? {
+    let height = stored.height
+    guard let certificate = try? WireReader.decode(GroupCertificate.self, from: stored.bytes) else {
+      return "the certificate at height \(height) does not decode"
+    }
+    guard let block = try store.block(at: height) else { return "block \(height), which is certified, is missing" }
+    guard certificate.headerHash == block.hash, certificate.stateRoot == block.stateRoot else {
+      return "the certificate at height \(height) is of another block or state"
+    }
+    guard let key = try groupKey(at: height, in: store) else {
+      return "a block is certified, but the records hold no group key"
+    }
+    guard certificate.verify(chain: genesis.chain, groupKey: key) else {
+      return "the signature of the certificate at height \(height) is not the group's"
+    }
+    return nil
+  }
+}

@@ -1,0 +1,111 @@
+// What an operator should know about a node that runs, each as a sentence.
+
+public import Clearing
+import Consensus
+import Platform
+public import Primitives
+public import Replica
+
+public enum NodeWarnings {
+  public static func all(_ replica: Replica, _ host: ReplicaHost, _ info: NodeInfo) -> [String] {
+    let home = info.configuration.node.home
+    var warnings = [
+      connections(
+        connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
+        isObserver: replica.index == nil, followsObserver: replica.followsObserver),
+      replica.consensus.isAmnesiac
+        ? "votes withheld, since the journal was lost: \(returnToVoting(validators: replica.committee.n))" : nil,
+      host.isStarted ? nil : "not at work yet: waits until the validators give this node the place of its key",
+      replica.isBehind
+        ? "catching up with the network"
+        : standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat),
+      replica.stateProgress?.needsGroupKey == true
+        ? "this node does not know the present validators or group key: set ledger.group_key to that key"
+        : nil,
+      replica.isBehind ? nil : clock(lead: host.clockLead),
+      disk(free: DiskSpace.left(home: home)),
+      replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
+      replica.clearing.upgrade.flatMap { upgrade in
+        unready(
+          replica.members.enumerated().map { ($1.name, host.newestVersion(of: $0, own: replica.index)) }, for: upgrade,
+          quorum: replica.committee.quorum)
+      },
+    ]
+    for name in Quarantine.contents(of: home + "/ledger") {
+      warnings.append("\(home)/ledger/\(name) is a damaged ledger that was put aside: see novation doctor")
+    }
+    return warnings.compactMap { $0 }
+  }
+
+  /// What becomes of a validator that may have forgotten its votes. Others have to tell it n - f views, so with f = 0 one more
+  /// than there are.
+  public static func returnToVoting(validators: Int) -> String {
+    validators < 4
+      ? "with fewer than four validators nobody can prove that it may vote again; go on under a new genesis, by \"Halt and resume\" in docs/OPERATIONS.md"
+      : "it votes again when others prove that this is safe"
+  }
+
+  public static func outdated(_ upgrade: Upgrade, newest: ProtocolVersion) -> String {
+    upgrade.demand(on: newest) + ": install a newer novation before that, or the node stops there"
+  }
+
+  /// Validators with the newest version that each runs, as far as that is known here.
+  public static func unready(
+    _ validators: [(name: String, newest: ProtocolVersion?)], for upgrade: Upgrade, quorum: Int
+  ) -> String? {
+    let missing = validators.filter { ($0.newest ?? 0) < upgrade.version }
+    guard !missing.isEmpty else { return nil }
+    let names = missing.map { $0.newest == nil ? "\($0.name) (not connected)" : $0.name }.joined(separator: ", ")
+    let isStill = validators.count - missing.count < quorum
+    return
+      "not known to be ready for version \(upgrade.version) of the protocol, which begins with block \(upgrade.from): "
+      + names + (isStill ? "; without a quorum that is, the network stands still there" : "")
+  }
+
+  public static func connections(
+    connected: Int, validators: Int, quorum: Int, isObserver: Bool, followsObserver: Bool = false
+  ) -> String? {
+    if isObserver {
+      guard connected < quorum else { return nil }
+      return connected == 0 && !followsObserver
+        ? "no validator is connected: this node learns nothing new"
+        : "only \(connected) of \(validators) validators are connected: no linearizable reads"
+    }
+    guard connected + 1 < quorum else { return nil }
+    return
+      "only \(connected) of \(validators - 1) validators are connected: no quorum, nothing becomes final"
+  }
+
+  /// An idle network makes a block at each heartbeat, and one whose leaders are down within a few.
+  private static let standstillAfter = 10 * Duration64.second
+
+  /// `time`: since the last block became final here.
+  public static func standstill(_ time: Int64, heartbeat: Int64) -> String? {
+    guard time >= max(standstillAfter, 4 * heartbeat) else { return nil }
+    return "no block for \(time / Duration64.second) s: the network stands still, or this node hears too few of it"
+  }
+
+  /// Half of what C14 allows a header to lag.
+  private static let clockTolerance = Duration64.second
+
+  /// `lead`: nanoseconds by which this machine's clock was ahead of the newest block's time when that became final; nil
+  /// before the first.
+  public static func clock(lead: Int64?) -> String? {
+    guard let lead else { return nil }
+    let size = Decimal.format(Int64(clamping: lead.magnitude / UInt64(Duration64.millisecond)), scale: 3)
+    // Blocks come a heartbeat or a few views after their time on a slow network, and never before it.
+    if lead < -clockTolerance / 10 {
+      return "this machine's clock is \(size) s behind the network's: votes wait for it; set the clock"
+    }
+    if lead > 5 * clockTolerance {
+      return
+        "the newest block came \(size) s after its time: this machine's clock is ahead, or the network is slow; check the clock"
+    }
+    return nil
+  }
+
+  public static func disk(free: UInt64?) -> String? {
+    guard let free, free < DiskSpace.wanted else { return nil }
+    return "\(DiskSpace.text(free)) of disk are left: free space before the node has to stop"
+  }
+}

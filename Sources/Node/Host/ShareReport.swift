@@ -1,0 +1,113 @@
+// What operators are told about shares of the group key and about stopping this node (SHARE-6, SHARE-7).
+
+public import APIModel
+import Clearing
+import Consensus
+import Platform
+import Primitives
+public import Replica
+
+/// Taken on the host's loop in one moment.
+public struct ShareReport: Sendable {
+  /// An idle network certifies a block at every heartbeat.
+  public static let staleAfter: Int64 = 10 * Duration64.second
+  public static let missingShare: String =
+    "this validator has no usable share of the group key: it votes but cannot sign, and asks the others to repair it"
+
+  public let readiness: CommitteeReadiness
+  public let sharesRepaired: UInt64
+  public let repairsAnswered: UInt64
+  private let names: [String]
+  private let certificateAge: Int64?
+  private let areCertificatesStale: Bool
+
+  public init(_ replica: Replica, _ host: ReplicaHost) {
+    readiness = replica.readiness(at: Clock.monotonic)
+    names = replica.members.map(\.name)
+    sharesRepaired = replica.counters.sharesRepaired
+    repairsAnswered = replica.counters.repairsAnswered
+    let age: Int64? = replica.groupKey == nil ? nil : host.sinceLastCertificate
+    certificateAge = age
+    // Blocks come without certificates: a stall and a node that is behind have warnings of their own.
+    let limit: Int64 = max(Self.staleAfter, 4 * replica.settings.consensus.heartbeat)
+    areCertificatesStale = readiness.isInSync && (age ?? 0) - host.sinceLastBlock >= limit
+  }
+
+  /// A node that is behind cannot tell: its keys may be outdated.
+  private var isShareMissing: Bool { readiness.isInSync && readiness.ownShare == .missing }
+
+  /// With up to three validators all are needed anyway.
+  private var hasNoSpare: Bool {
+    guard let spare = readiness.spareHolders, let active = readiness.active else { return false }
+    return spare < 0 || (spare == 0 && active.states.count > active.threshold)
+  }
+
+  public var document: SharesDocument {
+    SharesDocument(
+      own: readiness.ownShare?.rawValue, holders: readiness.spareHolders == nil ? nil : readiness.active?.count,
+      threshold: readiness.active?.threshold, noSpare: hasNoSpare,
+      certificateAgeSeconds: certificateAge.map { $0 / Duration64.second }, certificatesStale: areCertificatesStale)
+  }
+
+  public var missingShareWarning: String? { isShareMissing ? Self.missingShare : nil }
+
+  public var noSpareWarning: String? {
+    guard hasNoSpare, let active = readiness.active else { return nil }
+    let lacking: [Int] = active.states.indices.filter { active.states[$0] != .held }
+    return "no spare share holder: \(active.count) validators are known to hold a share and \(active.threshold) must "
+      + "sign; stop no validator until there is one more (without a known share: \(list(lacking)))"
+  }
+
+  public var staleCertificatesWarning: String? {
+    guard areCertificatesStale, let certificateAge else { return nil }
+    return "no certificate for \(certificateAge / Duration64.second) s: proofs and withdrawals wait; see the SHARE "
+      + "column of `novation validator status`"
+  }
+
+  public var warnings: [String] { [missingShareWarning, noSpareWarning, staleCertificatesWarning].compactMap { $0 } }
+
+  public var safeToStop: SafeToStopDocument {
+    guard let obstacle = readiness.obstacleToStopping else {
+      let kept: String = readiness.active == nil ? "the quorum" : "the quorum and the signing threshold"
+      return SafeToStopDocument(
+        safe: true, reason: readiness.own == nil ? "this node is an observer" : "the other validators keep \(kept)")
+    }
+    return SafeToStopDocument(safe: false, reason: describe(obstacle))
+  }
+
+  private func describe(_ obstacle: CommitteeReadiness.Obstacle) -> String {
+    let others: Int = names.count - 1
+    switch obstacle {
+    case .notInSync: return "this node is not in sync, so it cannot tell whether the others can do without it"
+    case .tooFewVoters(let needed, _) where needed > others:
+      return "with fewer than four validators every one is needed for each block"
+    case .tooFewVoters(let needed, let lacking):
+      return "only \(others - lacking.count) other validators vote, and the quorum is \(needed) "
+        + "(down, behind or withholding votes: \(list(lacking)))"
+    case .firstKeyPending: return "the first group key is still being generated"
+    case .committeeChanging: return "the committee is changing; wait until the new one has taken over"
+    case .tooFewHolders(let needed, let lacking, let ofNextEpoch):
+      return "only \(others - lacking.count) other validators vote and hold a share"
+        + (ofNextEpoch ? " for the next epoch" : "") + ", and \(needed) must sign (lacking: \(list(lacking)))"
+    }
+  }
+
+  private func list(_ indices: [Int]) -> String { indices.map { names[$0] }.joined(separator: ", ") }
+
+  public func render(into text: inout PrometheusText) {
+    text.add(.gauge("novation_share_missing", "1 while this validator has no usable share."), isShareMissing ? 1 : 0)
+    text.add(
+      .gauge("novation_share_holders", "Validators known to hold a share; 0 where this node cannot tell."),
+      Double(document.holders ?? 0))
+    text.add(
+      .gauge("novation_share_no_spare", "1 while losing one more share holder would stop certificates."),
+      hasNoSpare ? 1 : 0)
+    text.add(
+      .gauge("novation_certificate_age_seconds", "Time since the newest certificate came; 0 without a group key."),
+      Double(certificateAge ?? 0) / 1e9)
+    text.add(.counter("novation_shares_repaired_total", "Own shares repaired since start."), Double(sharesRepaired))
+    text.add(
+      .counter("novation_share_repairs_answered_total", "Repair requests of other validators answered since start."),
+      Double(repairsAnswered))
+  }
+}

@@ -1,0 +1,175 @@
+// How the API answers: JSON with sorted keys, and errors that say what is wrong and what to do.
+
+import APIModel
+import Clearing
+import FoundationEssentials
+import HTTPTypes
+import Hummingbird
+import Logging
+import NIOConcurrencyHelpers
+import NIOCore
+import Node
+import Platform
+import Primitives
+
+/// A refusal with its HTTP status.
+struct APIError: Error {
+  var status: HTTPResponse.Status
+  var code: String
+  var message: String
+  var hint: String
+
+  init(_ status: HTTPResponse.Status, _ code: String, _ message: String, hint: String) {
+    self.status = status
+    self.code = code
+    self.message = message
+    self.hint = hint
+  }
+
+  static func malformed(_ message: String, hint: String) -> APIError {
+    .init(.badRequest, "malformed", message, hint: hint)
+  }
+
+  static func notFound(
+    _ what: String, hint: String = "Check the spelling; `novation query instrument` lists what is traded."
+  ) -> APIError {
+    .init(.notFound, "notFound", what, hint: hint)
+  }
+
+  static func noAccount(_ id: String) -> APIError {
+    .notFound("there is no account \(id)", hint: RejectionCode.unknownAccount.hint)
+  }
+
+  static let noQuorum = APIError(
+    .serviceUnavailable, "noQuorum", "no quorum of validators answered, so this node cannot promise a current state",
+    hint:
+      "Read with consistency=local to accept an older state, or ask again when `novation status` shows enough peers."
+  )
+  static let busy = APIError(
+    .tooManyRequests, "slowDown", "this node holds as much unfinished work as it may",
+    hint: "Wait a moment and send again; the same client id is safe to repeat.")
+}
+
+enum APIResponse {
+  static let contentType = "application/json; charset=utf-8"
+  private static let headers: HTTPFields = [.contentType: contentType]
+  private static let encoder = {
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    return encoder
+  }()
+
+  static func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) -> Response {
+    guard let data = try? encoder.encode(value) else {
+      return text(
+        "{\"error\":{\"code\":\"internal\",\"message\":\"answer cannot be encoded\",\"hint\":\"\"}}",
+        .internalServerError)
+    }
+    var buffer = ByteBufferAllocator().buffer(capacity: data.count + 1)
+    buffer.writeBytes(data)
+    buffer.writeInteger(UInt8(0x0a))
+    return Response(status: status, headers: headers, body: ResponseBody(byteBuffer: buffer))
+  }
+
+  static func text(_ text: String, _ status: HTTPResponse.Status = .ok, type: String = contentType) -> Response {
+    Response(status: status, headers: [.contentType: type], body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
+  }
+
+  static func error(_ error: APIError) -> Response {
+    json(ErrorDocument(code: error.code, message: error.message, hint: error.hint), status: error.status)
+  }
+}
+
+/// What every request passes: the gate, the wording of errors, and figures by route. It is one middleware because each
+/// more costs every request.
+struct FrontMiddleware: RouterMiddleware {
+  typealias Context = BasicRequestContext
+  let gate: RequestGate
+  let metrics: NodeMetrics
+  let log: Logger
+
+  func handle(
+    _ request: Request, context: Context, next: (Request, Context) async throws -> Response
+  ) async throws -> Response {
+    let began = Clock.monotonic
+    let response = gate.enter(at: began) ? await answer(request, context, next) : APIResponse.error(.busy)
+    // What no route takes is one route together.
+    metrics.answered(
+      context.endpointPath ?? "NotFound", status: Int(response.status.code), nanoseconds: Clock.monotonic - began)
+    // RFC 9110, section 9.3.2: nothing follows the head, refusals included.
+    return request.method == .head ? response.createHeadResponse() : EventSourceRetry.adapt(response, to: request)
+  }
+
+  /// Turns every error into the document of an error, so that no path answers with an empty body or a trace.
+  private func answer(
+    _ request: Request, _ context: Context, _ next: (Request, Context) async throws -> Response
+  ) async -> Response {
+    defer { gate.leave() }
+    do {
+      try request.checkExpectation()
+      return try await next(request, context)
+    } catch let error as APIError {
+      return APIResponse.error(error)
+    } catch let error as HTTPError {
+      return APIResponse.error(translate(error, request))
+    } catch ReadFailure.noQuorum {
+      return APIResponse.error(.noQuorum)
+    } catch ReadFailure.overloaded {
+      return APIResponse.error(.busy)
+    } catch is CancellationError {
+      return APIResponse.error(
+        APIError(.serviceUnavailable, "stopping", "the node is stopping", hint: "Ask another node."))
+    } catch {
+      log.error("a request failed", metadata: ["path": "\(request.uri.path.prefix(200))", "reason": "\(error)"])
+      return APIResponse.error(APIError(.internalServerError, "internal", "\(error)", hint: "See the node's log."))
+    }
+  }
+
+  private func translate(_ error: HTTPError, _ request: Request) -> APIError {
+    switch error.status {
+    case .notFound:
+      APIError(
+        .notFound, "notFound", "no such resource: \(request.method) \(request.uri.path.prefix(200))",
+        hint: "The paths are described in docs/openapi.yaml.")
+    case .contentTooLarge:
+      APIError(.contentTooLarge, "tooLarge", "the request body is too large", hint: "Split the batch.")
+    default: APIError(error.status, "malformed", error.body ?? "\(error.status)", hint: "See docs/openapi.yaml.")
+    }
+  }
+}
+
+/// Bounds how many requests are served at once and how many a second; what is above is refused, not queued.
+final class RequestGate: Sendable {
+  private let concurrentMax: Int
+  private let perSecond: Int64
+  private let state = NIOLockedValueBox(State())
+
+  private struct State {
+    var running = 0
+    var tokens: Int64 = 0
+    var refilledAt: Int64 = 0
+  }
+
+  init(concurrentMax: Int64, perSecond: Int64) {
+    self.concurrentMax = Int(concurrentMax)
+    self.perSecond = perSecond
+  }
+
+  /// Whether a request is served; it then has to `leave`.
+  func enter(at now: Instant) -> Bool {
+    state.withLockedValue { state in
+      let elapsed = min(now - state.refilledAt, 1_000_000_000)
+      let refill = elapsed / 1000 * perSecond / 1_000_000
+      if refill > 0 {
+        state.tokens = min(perSecond, state.tokens + refill)
+        state.refilledAt = now
+      }
+      guard state.tokens > 0, state.running < concurrentMax else { return false }
+      state.tokens -= 1
+      state.running += 1
+      return true
+    }
+  }
+
+  func leave() { state.withLockedValue { $0.running -= 1 } }
+}

@@ -1,0 +1,220 @@
+// Reads of what is past: blocks, transactions and certificates, from the ledger on disk.
+
+import APIModel
+import Clearing
+import Consensus
+import Gossip
+import Hummingbird
+import Ledger
+import Node
+import Platform
+import Primitives
+import Replica
+import Storage
+import Threshold
+import Wire
+
+extension APIServer {
+  private var storedHeight: Height { (try? host.store.head())?.height ?? 0 }
+
+  /// Waits until the ledger has everything that a read of this consistency has to see. What is past does not change, so what
+  /// is found there already may be told at once; that something is not there may not.
+  private func reachLedger(_ options: ReadOptions, isFound: Bool = false) async throws {
+    if isFound, options.atLeast == 0 { return }
+    let final = try await read(options) { $1.height }
+    let wanted = options.consistency == .local ? options.atLeast : final
+    let deadline = Clock.monotonic + Self.readTimeout
+    while storedHeight < wanted {
+      guard Clock.monotonic < deadline else { throw Self.tooOld(storedHeight, wanted) }
+      try await Task.sleep(for: .milliseconds(2))
+    }
+  }
+
+  private func options(_ request: Request, hasProof: Bool = false) throws -> ReadOptions {
+    var options = try ReadOptions(request, hasProof: hasProof)
+    // Nothing is stored that may be undone.
+    if options.consistency == .speculative { options.consistency = .local }
+    return options
+  }
+
+  private func missing(_ what: String) -> APIError {
+    let first = (try? host.store.firstHeight()) ?? 0
+    return .notFound(
+      "\(what) is not in this node's ledger, which has the blocks \(first) to \(storedHeight)",
+      hint: "Older blocks are with nodes that keep the full history; what is newer is not final yet.")
+  }
+
+  func block(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let options = try options(request, hasProof: true)
+    let height = try await height(context, options)
+    let base = info.genesis.base
+    if height == base {
+      guard !options.wantsProof else {
+        throw APIError.malformed("the first block has no proof", hint: "Its hash is the chain id; leave proof out.")
+      }
+      return APIResponse.json(genesisBlock(base))
+    }
+    if height < base {
+      throw APIError.notFound("block \(height) is of the chain that this one goes on from, which ended before \(base)")
+    }
+    try await reachLedger(options, isFound: height <= storedHeight)
+    guard let stored = try host.store.block(at: height) else { throw missing("block \(height)") }
+    guard let proposal = try? WireReader.decode(Proposal.self, from: stored.proposal) else {
+      throw StoreError(.damaged, "Block \(height) in the ledger is damaged.", advice: "Run novation doctor.")
+    }
+    var document = BlockDocument(
+      height: stored.height, hash: stored.hash.hex, parent: proposal.header.parentHash.hex,
+      stateRoot: stored.stateRoot.hex, timestamp: ISO8601.format(stored.timestamp), view: proposal.header.view,
+      leader: Int(proposal.header.leader), transactions: stored.transactions.map(\.hex),
+      consistency: options.consistency.rawValue)
+    if options.wantsProof { document.proof = try await offLoop { try await blockProof(height) } }
+    return APIResponse.json(document)
+  }
+
+  /// The certificate that covers a block, and the headers on the way to it.
+  private func blockProof(_ height: Height) async throws -> BlockProofDocument {
+    guard let certificate = try await proof(of: height),
+      (height...height + Height(BlockProofDocument.headersMax)).contains(certificate.height)
+    else { throw Self.notCertified(height) }
+    let headers = try (height..<certificate.height).map { height in
+      guard let stored = try host.store.block(at: height),
+        let proposal = try? WireReader.decode(Proposal.self, from: stored.proposal)
+      else { throw missing("block \(height)") }
+      return Hex.encode(proposal.header.wireBytes)
+    }
+    return BlockProofDocument(headers: headers, certificate: certificate)
+  }
+
+  private func genesisBlock(_ height: Height) -> BlockDocument {
+    let root = (try? host.store.block(at: height))?.flatMap { $0.stateRoot.hex } ?? ""
+    return BlockDocument(
+      height: height, hash: info.genesis.chain.hex, parent: (info.genesis.resume?.block ?? .zero).hex, stateRoot: root,
+      timestamp: ISO8601.format(info.genesis.resume?.timestamp ?? info.genesis.market.time), view: 0, leader: 0,
+      transactions: [],
+      consistency: "local")
+  }
+
+  func transaction(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let text = context.text("hash")
+    guard let hash = Digest(hex: text) else {
+      throw APIError.malformed("transaction \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use a receipt's hash.")
+    }
+    let options = try options(request, hasProof: true)
+    try await reachLedger(options, isFound: try host.store.place(of: hash) != nil)
+    guard var document = try storedReceipt(hash) else { throw missing("transaction \(hash.hex)") }
+    if options.wantsProof, let height = document.height, let index = document.index {
+      document.proof = try await receiptProof(height, Int(index))
+    }
+    document.consistency = options.consistency.rawValue
+    return APIResponse.json(document)
+  }
+
+  /// The receipt of a transaction that the ledger holds.
+  func storedReceipt(_ hash: Digest) throws -> ReceiptDocument? {
+    guard let place = try host.store.place(of: hash), let block = try host.store.block(at: place.height),
+      Int(place.index) < block.receipts.count,
+      let outcome = try? WireReader.decode(TransactionOutcome.self, from: block.receipts[Int(place.index)])
+    else { return nil }
+    let receipt = Receipt(
+      transaction: hash, height: place.height, index: place.index, stateRoot: block.stateRoot, outcome: outcome)
+    return ReceiptDocument(receipt, underlyings: info.genesis.market.underlyings)
+  }
+
+  /// The transaction itself, from the batches of its block.
+  func storedTransaction(_ hash: Digest) throws -> Transaction? {
+    guard let place = try host.store.place(of: hash), let block = try host.store.block(at: place.height) else {
+      return nil
+    }
+    for batch in block.batches {
+      let transactions = (try? WireReader.decode(LaneBatch.self, from: batch))?.transactions ?? []
+      for bytes in transactions where TransactionCheck.hash(of: bytes) == hash {
+        return try? WireReader.decode(Transaction.self, from: bytes)
+      }
+    }
+    return nil
+  }
+
+  func certificate(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let withVotes = try request.uri.queryParameters.flag("votes")
+    // A certificate is its own proof.
+    let options = try options(request, hasProof: true)
+    func respond(_ stored: StoredCertificate) throws -> Response {
+      var document = try certificateDocument(stored, withVotes: withVotes)
+      document.consistency = options.consistency.rawValue
+      return APIResponse.json(document)
+    }
+    if context.text("height") == "latest" {
+      try await reachLedger(options)
+      guard let stored = try host.store.latestCertificate() else { throw missing("a certificate") }
+      return try respond(stored)
+    }
+    let height = try await height(context, options)
+    try await reachLedger(options, isFound: try host.store.certificate(covering: height) != nil)
+    guard let stored = try host.store.certificate(covering: height) else {
+      throw missing("a certificate for height \(height)")
+    }
+    return try respond(stored)
+  }
+
+  func certificateDocument(_ stored: StoredCertificate, withVotes: Bool = false) throws -> CertificateDocument {
+    guard let certificate = try? WireReader.decode(GroupCertificate.self, from: stored.bytes) else {
+      throw damagedCertificate(stored.height)
+    }
+    return try certificateDocument(certificate, withVotes: withVotes)
+  }
+
+  /// With the header of its block, which the ledger has by now.
+  func certificateDocument(_ certificate: GroupCertificate, withVotes: Bool = false) throws -> CertificateDocument {
+    guard let block = try host.store.block(at: certificate.height),
+      let proposal = try? WireReader.decode(Proposal.self, from: block.proposal),
+      let groupKey = try LedgerCertificate.groupKey(at: certificate.height, in: host.store)
+    else { throw damagedCertificate(certificate.height) }
+    var document = CertificateDocument(
+      certificate, header: proposal.header, chain: info.genesis.chain, groupKey: groupKey)
+    if withVotes, let held = try? WireReader.decode(Certificates.self, from: block.certificates),
+      let votes = held.stateVotes(of: block.hash)
+    {
+      if let committee = try LedgerCertificate.committee(votes.epoch, in: host.store, genesis: info.genesis) {
+        document.add(votes, of: committee)
+      }
+    }
+    return document
+  }
+
+  private func damagedCertificate(_ height: Height) -> StoreError {
+    StoreError(.damaged, "Certificate \(height) in the ledger is damaged.", advice: "Run novation doctor.")
+  }
+
+  /// The receipt's way to the certificate of exactly its height; without one the certificate of a later height, which
+  /// proves the block but not what it did. Nil while neither is there.
+  func receiptProof(_ height: Height, _ index: Int) async throws -> CertificateDocument? {
+    guard var document = try await proof(of: height) else { return nil }
+    guard document.height == height, let block = try host.store.block(at: height),
+      let events = try host.store.events(at: height)
+    else { return document }
+    document.receipt = ReceiptInclusionDocument(
+      outcome: Hex.encode(block.receipts[index]),
+      record: Hex.encode(
+        BlockRecord(
+          height: height, receipts: UInt32(truncatingIfNeeded: block.receipts.count),
+          receiptsRoot: ReceiptTree.root(block.receipts), events: BlockEvents.hash(of: events),
+          underlyings: info.genesis.market.underlyings
+        ).wireBytes),
+      recordPath: Hex.encode(block.receiptsProof),
+      path: ReceiptTree.path(to: index, of: block.receipts).map(\.hex))
+    return document
+  }
+
+  /// A height of the path, or the last stored one for "latest".
+  private func height(_ context: BasicRequestContext, _ options: ReadOptions) async throws -> Height {
+    let text = context.text("height")
+    if text == "latest" {
+      try await reachLedger(options)
+      return storedHeight
+    }
+    guard let height = Height(text), height < ordinalLimit else {
+      throw APIError.malformed("height \"\(text.prefix(40))\" is not a number", hint: "Use a height or \"latest\".")
+    }
+    return height
+  }
+}

@@ -1,0 +1,13 @@
+// GET /v1/keys.
+
+import APIModel
+import Hummingbird
+import Replica
+import Threshold
+
+extension APIServer {
+  func keys(_ request: Request) async throws -> Response {
+    APIResponse.json(
+      try await read(try ReadOptions(request)) { replica, point in KeysDocument(replica.keySchedule, at: point) })
+  }
+}

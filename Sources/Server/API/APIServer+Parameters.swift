@@ -1,0 +1,56 @@
+// `GET /v1/parameters`: the network's parameters, and the protocol versions that it has run.
+
+import APIModel
+import Clearing
+import Hummingbird
+import Ledger
+import Primitives
+import Replica
+
+public struct ParametersDocument: Codable, Sendable {
+  public struct Parameter: Codable, Sendable {
+    public var name: String
+    public var value: Int64
+    public var minimum: Int64
+    public var maximum: Int64
+    /// The first block with this value.
+    public var since: UInt64
+    public var summary: String
+  }
+
+  public struct Activation: Codable, Sendable {
+    public var version: UInt32
+    public var height: UInt64
+    public var committee: UInt64
+  }
+
+  public var protocolVersion: UInt32
+  /// Empty under version 1.
+  public var parameters: [Parameter]
+  public var activations: [Activation]
+  public var height: UInt64
+  public var stateRoot: String
+  public var consistency: String
+}
+
+extension APIServer {
+  func parameters(_ request: Request) async throws -> Response {
+    APIResponse.json(
+      try await read(try ReadOptions(request)) { replica, point in
+        let stored = Parameter.allCases.compactMap { parameter in
+          replica.clearing.tables.parameters[parameter].map { record in
+            let terms = parameter.terms
+            return ParametersDocument.Parameter(
+              name: parameter.name, value: record.value, minimum: terms.range.lowerBound,
+              maximum: terms.range.upperBound, since: record.since, summary: terms.summary)
+          }
+        }
+        let activations = replica.clearing.activations.map {
+          ParametersDocument.Activation(version: $0.version, height: $0.record.height, committee: $0.record.committee)
+        }
+        return ParametersDocument(
+          protocolVersion: replica.clearing.protocolVersion, parameters: stored, activations: activations,
+          height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
+      })
+  }
+}

@@ -1,0 +1,213 @@
+// Reads of the clearing state. Each runs on the loop that carries the replica, on final state unless it asks for more.
+
+import APIModel
+import Clearing
+import Consensus
+import Hummingbird
+import Ledger
+import NIOCore
+import Node
+import Platform
+import Primitives
+import Replica
+
+extension APIServer {
+  /// Runs `body` on the state that the request's consistency allows; 503 where no quorum answers.
+  func read<R: Sendable>(
+    _ options: ReadOptions, _ body: @escaping @Sendable (inout Replica, ReadPoint) throws -> R
+  ) async throws -> R {
+    let name = options.consistency.rawValue
+    let atLeast = options.atLeast
+    let run: @Sendable (inout Replica) throws -> R = { replica in
+      guard replica.finalHeight >= atLeast else {
+        throw Self.tooOld(replica.finalHeight, atLeast)
+      }
+      let point = ReadPoint(height: replica.finalHeight, stateRoot: replica.finalRoot.hex, consistency: name)
+      return try body(&replica, point)
+    }
+    switch options.consistency {
+    case .linearizable: return try await host.readLinearizable(timeout: options.timeout, run)
+    case .local: return try await host.readLocal(run)
+    case .causal:
+      try await reach(atLeast, within: options.timeout)
+      return try await host.readLocal(run)
+    case .speculative:
+      return try await host.readSpeculative { replica in
+        let (height, root) = replica.executedTip
+        guard height >= atLeast else { throw Self.tooOld(height, atLeast) }
+        return try body(&replica, ReadPoint(height: height, stateRoot: root.hex, consistency: name))
+      }
+    }
+  }
+
+  /// Waits until this node's final state is as new as what the client has seen elsewhere.
+  private func reach(_ height: Height, within timeout: Int64) async throws {
+    let deadline = Clock.monotonic + timeout
+    while true {
+      let reached = try await host.readSpeculative { $0.finalHeight }
+      if reached >= height { return }
+      guard Clock.monotonic < deadline else { throw Self.tooOld(reached, height) }
+      try await Task.sleep(for: .milliseconds(5))
+    }
+  }
+
+  static func tooOld(_ height: Height, _ wanted: Height) -> APIError {
+    APIError(
+      .serviceUnavailable, "tooOld", "this node is at height \(height), below \(wanted)",
+      hint: "Ask again in a moment or ask another node.")
+  }
+
+  func account(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let text = context.text("id")
+    guard let id = AccountID(hex: text) else {
+      throw APIError.malformed(
+        "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "An account is its public key.")
+    }
+    let terms = info.genesis.market.underlyings
+    let only = try request.uri.queryParameters["instrument"].map { try instrumentID(String($0)) }
+    let find: @Sendable (inout Replica) throws -> AccountView = { replica in
+      guard var view = replica.account(id) else { throw APIError.noAccount(id.hex) }
+      if let only { view.keep(only: only) }
+      return view
+    }
+    return try await answer(
+      try ReadOptions(request, hasProof: true),
+      { replica, point in AccountDocument(try find(&replica), at: point, underlyings: terms) },
+      proofs: { replica in RecordProofs.account(try find(&replica), in: &replica) })
+  }
+
+  func instruments(_ request: Request) async throws -> Response {
+    let options = try ReadOptions(request)
+    return APIResponse.json(
+      try await read(options) { replica, point in
+        InstrumentsDocument(
+          instruments: replica.clearing.instruments().map { InstrumentDocument($0) }, height: point.height,
+          stateRoot: point.stateRoot, consistency: point.consistency)
+      })
+  }
+
+  func combos(_ request: Request) async throws -> Response {
+    let terms = info.genesis.market.underlyings
+    return APIResponse.json(
+      try await read(try ReadOptions(request)) { replica, point in
+        CombosDocument(
+          combos: replica.clearing.combos().map { ComboDocument($0, underlyings: terms) }, height: point.height,
+          stateRoot: point.stateRoot, consistency: point.consistency)
+      })
+  }
+
+  func instrument(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let id = try instrumentID(context)
+    return try await answer(
+      try ReadOptions(request, hasProof: true),
+      { replica, point in
+        guard let view = replica.clearing.instrument(id) else { throw APIError.notFound("there is no such instrument") }
+        return InstrumentReadDocument(
+          instrument: InstrumentDocument(view), height: point.height, stateRoot: point.stateRoot,
+          consistency: point.consistency)
+      }, proofs: { replica in RecordProofs.instrument(id, in: replica) })
+  }
+
+  func book(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let (view, point) = try await bookView(request, context, depth: 20)
+    return APIResponse.json(BookDocument(view, name: name(view.instrument), at: point))
+  }
+
+  /// OB1: order by order, all of them unless a depth is given.
+  func bookOrders(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let (view, point) = try await bookView(request, context, depth: .max)
+    let book = OrderBookDocument(view, name: name(view.instrument))
+    return APIResponse.json(
+      OrderBookReadDocument(
+        instrument: book.instrument, bids: book.bids, asks: book.asks, height: point.height,
+        stateRoot: point.stateRoot, consistency: point.consistency))
+  }
+
+  /// Texts are made of it by the caller, who does not stand in the node's way.
+  private func bookView(
+    _ request: Request, _ context: BasicRequestContext, depth: Int
+  ) async throws -> (BookView, ReadPoint) {
+    let id = try instrumentID(context)
+    let name = context.text("name")
+    var depth = depth
+    if let text = request.uri.queryParameters["depth"] {
+      guard let value = Int(text), (1...1000).contains(value) else {
+        throw APIError.malformed("depth \"\(text.prefix(40))\" is out of range", hint: "Use 1 to 1000.")
+      }
+      depth = value
+    }
+    return try await read(try ReadOptions(request)) { [depth] replica, point in
+      guard let view = replica.clearing.book(id, depth: depth) else {
+        throw APIError.notFound("there is no instrument \(name)")
+      }
+      return (view, point)
+    }
+  }
+
+  func trades(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let id = try instrumentID(context)
+    let name = name(id)
+    let (recent, point): ([TradeView], ReadPoint) = try await read(try ReadOptions(request)) { replica, point in
+      guard replica.clearing.instrument(id) != nil else {
+        throw APIError.notFound("there is no instrument \(name)")
+      }
+      return (replica.clearing.trades(id), point)
+    }
+    var trades = recent.map { TradeDocument($0, name: name) }
+    if trades.count < Limits.maxTradesKept {
+      trades += await past.trades(of: id, limit: Limits.maxTradesKept - trades.count)
+    }
+    return APIResponse.json(
+      TradesDocument(
+        trades: trades, height: point.height, stateRoot: point.stateRoot, consistency: point.consistency))
+  }
+
+  func order(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let text = context.text("id")
+    guard let id = OrderID(text) else {
+      throw APIError.malformed("order \"\(text.prefix(40))\" is not a number", hint: "Use the id of a receipt.")
+    }
+    let terms = info.genesis.market.underlyings
+    return try await answer(
+      try ReadOptions(request, hasProof: true),
+      { replica, point in
+        guard let view = replica.clearing.order(id) else {
+          throw APIError.notFound(
+            "there is no open order \(id)",
+            hint: "One that is filled or cancelled stands in its receipt, its trades in `novation export statement`.")
+        }
+        return OrderReadDocument(
+          order: OrderDocument(view, underlyings: terms), account: view.account.hex, height: point.height,
+          stateRoot: point.stateRoot, consistency: point.consistency)
+      }, proofs: { replica in RecordProofs.order(id, in: replica) })
+  }
+
+  func oracle(_ request: Request) async throws -> Response {
+    APIResponse.json(
+      try await read(try ReadOptions(request)) { replica, point in
+        OracleDocument(replica.clearing.oracle(), at: point)
+      })
+  }
+
+  func liquidations(_ request: Request) async throws -> Response {
+    APIResponse.json(
+      try await read(try ReadOptions(request)) { [host] replica, point in
+        let funds = replica.clearing.funds(required: host.stressLoss(replica))
+        return LiquidationsDocument(replica.liquidations(), funds, at: point)
+      })
+  }
+
+  /// As the network writes it, whatever capitals the request had.
+  private func name(_ id: InstrumentID) -> String {
+    InstrumentName.format(id, underlyings: info.genesis.market.underlyings)
+  }
+
+  func instrumentID(_ context: BasicRequestContext) throws -> InstrumentID { try instrumentID(context.text("name")) }
+
+  private func instrumentID(_ name: String) throws -> InstrumentID {
+    guard let id = InstrumentName.parse(anyCase: name, underlyings: info.genesis.market.underlyings) else {
+      throw APIError.notFound("there is no instrument \"\(name.prefix(80))\"")
+    }
+    return id
+  }
+}

@@ -1,0 +1,77 @@
+// Whether a change of the validators would be refused, before anybody signs it.
+
+public import APIModel
+import Clearing
+import Consensus
+import Hummingbird
+import NIOCore
+import Node
+import Primitives
+import Replica
+import Sodium
+import Wire
+
+/// Why a proposal, an approval or a withdrawal would be refused now.
+public struct RefusalDocument: Codable, Sendable {
+  /// As in a receipt, "notActive" before an upgrade, or "notConnected" or "notSynced" for a new validator's node; null where nothing stands in the way.
+  @Nullable public var code: String?
+  @Nullable public var message: String?
+  public var height: UInt64
+  public var stateRoot: String
+  public var consistency: String
+}
+
+extension APIServer {
+  func refusal(_ request: Request) async throws -> Response {
+    let query = request.uri.queryParameters
+    guard let signer = query["signer"].flatMap({ PublicKey(hex: String($0)) }) else {
+      throw APIError.malformed("signer is no public key", hint: "Give the 64 hexadecimal digits of a validator's key.")
+    }
+    guard let bytes = query["action"].flatMap({ Hex.decode(String($0)) }),
+      let action = try? WireReader.decode(Action.self, from: bytes)
+    else {
+      throw APIError.malformed(
+        "action is no action", hint: "Give the canonical bytes of a change's proposal, approval or withdrawal as hex.")
+    }
+    return APIResponse.json(
+      try await read(try ReadOptions(request)) { [host] replica, point in
+        let refusal =
+          Self.premature(bytes, under: replica.committee.protocolRules)
+          ?? replica.clearing.refusal(of: action, by: signer).map { (code: $0.name, message: $0.message) }
+          ?? Self.unready(action, replica, host)
+        return RefusalDocument(
+          code: refusal?.code, message: refusal?.message, height: point.height, stateRoot: point.stateRoot,
+          consistency: point.consistency)
+      })
+  }
+
+  /// VER-2
+  private static func premature(_ action: [UInt8], under rules: ProtocolRules) -> (code: String, message: String)? {
+    do { _ = try WireReader.decode(Action.self, from: action, rules: rules) } catch {
+      guard case .needsVersion(let version) = error.reason else { return nil }
+      return ("notActive", "This needs protocol version \(version), but the network runs version \(rules.version).")
+    }
+    return nil
+  }
+
+  /// Blocks that a node may lack and still take part in the next key generation.
+  private static let lag: Height = 100
+
+  /// What the chain cannot know: whether the node of a new validator is there and follows. A validator's node sees it, for
+  /// whoever is to join dials all of them.
+  private static func unready(
+    _ action: Action, _ replica: Replica, _ host: ReplicaHost
+  ) -> (code: String, message: String)? {
+    guard case .proposeChange(.add(let new)) = action, replica.index != nil else { return nil }
+    guard let peer = Ed25519.agreementKey(of: new.key).flatMap(host.observer) else {
+      return (
+        "notConnected",
+        "The node of \(new.name) is not connected with this one: start it as a validator, and let it reach this one."
+      )
+    }
+    guard let held = replica.progress(of: peer), held + lag < replica.finalHeight else { return nil }
+    return (
+      "notSynced", "The node of \(new.name) has blocks up to \(held) of \(replica.finalHeight): let it catch up first."
+    )
+  }
+}

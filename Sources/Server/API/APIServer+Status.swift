@@ -1,0 +1,84 @@
+// What operators and their machines look at: status.
+
+import APIModel
+import Clearing
+import Consensus
+import Hummingbird
+import NIOCore
+import Node
+import Platform
+import Primitives
+import Replica
+import Threshold
+
+extension APIServer {
+  func status() async throws -> StatusDocument {
+    let outlook: LedgerOutlook? = try? LedgerOutlook(of: host.store, settings: info.configuration.ledger)
+    return try await host.readSpeculative { [host, info] replica in
+      let totals = replica.clearing.statistics
+      let sizes = replica.clearing.sizes
+      let statistics = replica.consensus.statistics
+      let behind = replica.isBehind || !host.isStarted
+      let shares: ShareReport = ShareReport(replica, host)
+      let warnings = NodeWarnings.all(replica, host, info) + shares.warnings + (outlook?.warnings ?? [])
+      return StatusDocument(
+        chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
+        height: replica.finalHeight, view: replica.consensus.view, epoch: replica.keyEpoch ?? 0,
+        stateRoot: replica.finalRoot.hex,
+        groupKey: replica.groupKey?.hex, groupKeyGeneration: replica.keySchedule.generation,
+        role: replica.index == nil ? "observer" : "validator",
+        index: replica.index.map(Int.init),
+        standby: replica.standby.map {
+          .init(state: $0.stateName, restEpochs: $0.restEpochs, rejoins: replica.rejoinsByItself)
+        },
+        syncing: behind, sync: behind ? Self.sync(host, replica) : nil,
+        peers: host.connectedPeers, observers: replica.observers, validators: replica.committee.n,
+        quorum: replica.committee.quorum,
+        finality: .init(
+          p50Milliseconds: host.finality.percentile(500).map(milliseconds),
+          p99Milliseconds: host.finality.percentile(990).map(milliseconds), samples: host.finality.count),
+        certifiedHeight: host.provenHeight, storedHeight: replica.committedHeight,
+        totals: .init(
+          transactions: replica.counters.transactions, actions: totals.actions, trades: totals.nextTrade - 1,
+          accounts: sizes.accounts, openOrders: sizes.openOrders, instruments: sizes.instruments,
+          marginCalls: totals.marginCalls, fastFinal: statistics.fastFinals, slowFinal: statistics.slowFinals,
+          viewsSkipped: statistics.viewsNullified, rollbacks: replica.counters.rollbacks),
+        marketTime: ISO8601.format(replica.clearing.marketTime(at: Clock.wall) / Duration64.second * Duration64.second),
+        clockRate: UInt64(info.genesis.market.clockRate),
+        uptimeSeconds: (Clock.monotonic - info.startedAt) / Duration64.second, version: NodeProcess.version,
+        protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
+        upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
+        shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, warnings: warnings,
+        consistency: "local")
+    }
+  }
+
+  func genesis() async throws -> GenesisDocument {
+    let point = try await host.readSpeculative {
+      ReadPoint(height: $0.finalHeight, stateRoot: $0.finalRoot.hex, consistency: "local")
+    }
+    return GenesisDocument(genesis: info.genesis, at: point)
+  }
+
+  /// Nil for what never ends: what is missing is a peer's word.
+  private static func seconds(for missing: UInt64, at rate: Double) -> Int64? {
+    rate > 0 ? Int64(exactly: (Double(missing) / rate).rounded(.up)) : nil
+  }
+
+  private static func sync(_ host: ReplicaHost, _ replica: Replica) -> StatusDocument.Sync {
+    if let state = replica.stateProgress, let height = state.height {
+      let rate = host.stateProgress.rate(height: Height(state.kept), at: Clock.monotonic)
+      let left = rate.flatMap { seconds(for: UInt64(max(0, state.total - state.kept)), at: $0) }
+      return .init(
+        target: replica.networkHeight, blocksPerSecond: nil, secondsLeft: left, stateHeight: height,
+        statePercent: (1000 * Double(state.kept) / Double(max(1, state.total))).rounded() / 10)
+    }
+    let height = replica.finalHeight
+    let rate = host.progress.rate(height: height, at: Clock.monotonic)
+    let missing = replica.networkHeight - min(height, replica.networkHeight)
+    let left = rate.flatMap { seconds(for: missing, at: $0) }
+    return .init(
+      target: replica.networkHeight, blocksPerSecond: rate.map { ($0 * 10).rounded() / 10 }, secondsLeft: left,
+      stateHeight: nil, statePercent: nil)
+  }
+}

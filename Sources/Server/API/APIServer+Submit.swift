@@ -1,0 +1,245 @@
+// Writes: a signed transaction in, a receipt out.
+
+import APIModel
+import Clearing
+import FoundationEssentials
+import HTTPTypes
+import Hummingbird
+import Ledger
+import NIOCore
+import Node
+import Platform
+import Primitives
+import Replica
+import Sodium
+import Storage
+import Wire
+
+extension APIServer {
+  private enum Wait: String { case final, accepted, proven }
+
+  /// Canonical bytes, or `{"transaction": "hex of them"}`.
+  func submit(_ request: Request) async throws -> Response {
+    let wait = try wait(request)
+    let timeout = try request.uri.queryParameters.timeout ?? Self.submitTimeout
+    let bytes = try await transactionBytes(request)
+    try Self.checkSize(bytes.count)
+    let input = TransactionCheck.run(bytes, chain: info.chain, scheme: .ed25519, rules: host.rules)
+    // ANSWER-1: what has executed gets its receipt, however late it comes again.
+    if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
+    do {
+      try check(input, bytes)
+      // Nobody hears what becomes of it, so it is not taken where nothing can.
+      if wait == .accepted, try await !isInQuorum() {
+        throw APIError(
+          .serviceUnavailable, "noQuorum", "too few validators are connected, so nothing becomes final",
+          hint: "Send it again when `novation status` shows enough peers: the same bytes execute at most once.")
+      }
+    } catch {
+      // The ledger's time is read before the receipt, so that a transaction without one is in no block up to that time.
+      let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
+      if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
+      if try await mayExecute(input, after: ledgerTime) { throw Self.unknown(input.hash) }
+      throw error
+    }
+    if wait == .accepted {
+      switch await host.hand(bytes, input, timeout: Self.submitTimeout) {
+      case .refused(let refusal)?: throw Self.error(refusal)
+      case .unknown?: throw Self.unknown(input.hash)
+      case .final?, nil: break
+      }
+      return APIResponse.json(ReceiptDocument(accepted: input.hash), status: .accepted)
+    }
+    switch await host.submit(bytes, input, timeout: timeout) {
+    case .final(let receipt):
+      // The same bytes may have been on their way through another node: then these were executed, and only their repetition
+      // was refused.
+      if receipt.outcome.rejection == .nonceUsed {
+        guard let first = try await firstReceipt(input.hash, by: receipt.height) else { throw Self.unknown(input.hash) }
+        return try await respond(first, wait: wait)
+      }
+      if let first = receipt.outcome.duplicateOf, let document = try await firstReceipt(first, repeatedBy: input) {
+        return try await respond(document, wait: wait)
+      }
+      return try await respond(ReceiptDocument(receipt, underlyings: info.genesis.market.underlyings), wait: wait)
+    case .refused(let refusal): throw Self.error(refusal)
+    case .unknown:
+      // ANSWER-2: it may have reached the ledger between the look there and the submission.
+      guard let known = try storedReceipt(input.hash) else { throw Self.unknown(input.hash) }
+      return try await respond(known, wait: wait)
+    }
+  }
+
+  /// ANSWER-1: whether this node took the transaction before, and a block after `ledgerTime` can still execute it.
+  private func mayExecute(_ input: TransactionInput, after ledgerTime: Timestamp) async throws -> Bool {
+    guard input.signatureValid, let expiry = input.transaction?.expiry, expiry > ledgerTime else { return false }
+    let hash: Digest = input.hash
+    return try await host.readSpeculative { $0.mayExecute(hash) }
+  }
+
+  /// ANSWER-1: a missing receipt proves nothing if a block that could have executed the transaction is pruned.
+  private func prunedHint(nonceTime: Timestamp) -> String? {
+    let earliest: Timestamp = nonceTime.subtracting(Limits.nonceAhead) ?? .min
+    guard let first = try? host.store.firstHeight(), first > info.genesis.base,
+      let oldest = try? host.store.block(at: first), oldest.timestamp > earliest
+    else { return nil }
+    return
+      "This node's history does not reach back to its lifetime. If it was sent before, ask a node with more history whether it executed, before you sign a new one."
+  }
+
+  private static func unknown(_ hash: Digest) -> APIError {
+    APIError(
+      .serviceUnavailable, "unknown", "the transaction was not final in time; it may still become final",
+      hint: "Ask /v1/transactions/\(hash.hex) or send the same bytes again: they execute at most once.")
+  }
+
+  private static func error(_ refusal: Refusal) -> APIError {
+    guard case .noLane = refusal else { return .busy }
+    return APIError(
+      .serviceUnavailable, "noLane",
+      "this node puts nothing on the chain now: it is an observer and no validator is connected, or it has just started",
+      hint: "Send it to another node, or again in a moment: the same bytes execute at most once.")
+  }
+
+  /// A client id was used before: what the transaction did that used it, if that asked for the same. Nil when it did not, or
+  /// is not in the ledger in time.
+  private func firstReceipt(_ hash: Digest, repeatedBy input: TransactionInput) async throws -> ReceiptDocument? {
+    for _ in 0..<100 {
+      if let known = try storedReceipt(hash) {
+        return try storedTransaction(hash).map { $0.asksTheSame(as: input.transaction) } ?? false ? known : nil
+      }
+      try await Task.sleep(for: .milliseconds(20))
+    }
+    return nil
+  }
+
+  /// Where the ledger has a transaction first, once it has the block at `height`; nil if that takes too long.
+  private func firstReceipt(_ hash: Digest, by height: Height) async throws -> ReceiptDocument? {
+    for _ in 0..<250 {
+      if try host.store.head()?.height ?? 0 >= height { return try storedReceipt(hash) }
+      try await Task.sleep(for: .milliseconds(20))
+    }
+    return nil
+  }
+
+  private func respond(_ document: ReceiptDocument, wait: Wait) async throws -> Response {
+    var document = document
+    if wait == .proven, let height = document.height, let index = document.index {
+      document.proof = try await receiptProof(height, Int(index))
+    }
+    return APIResponse.json(document, status: document.status == "rejected" ? .unprocessableContent : .ok)
+  }
+
+  /// What no engine needs to see: other chains, wrong signatures, expired transactions.
+  private func check(_ input: TransactionInput, _ bytes: [UInt8]) throws {
+    guard let transaction = input.transaction else {
+      var reason = "not a transaction"
+      do { _ = try WireReader.decode(Transaction.self, from: bytes, rules: input.rules) } catch {
+        if case .needsVersion(let version) = error.reason {
+          throw APIError(
+            .conflict, "notActive",
+            "the transaction needs protocol version \(version), but the network runs version \(input.rules.version)",
+            hint: "Send it after the upgrade; `novation status` shows the version.")
+        }
+        reason = "\(error)"
+      }
+      throw APIError.malformed("transaction: \(reason)", hint: "See docs/openapi.yaml for the encoding.")
+    }
+    guard transaction.chain == info.chain else {
+      throw APIError.malformed(
+        "the transaction was signed for chain \(transaction.chain.hex), this is \(info.chain.hex)",
+        hint: "Take the chain id from /v1/status.")
+    }
+    guard input.signatureValid else {
+      throw APIError.malformed(
+        "the signature is not valid for key \(transaction.signer.hex)", hint: "Sign the canonical bytes with the key.")
+    }
+    let now = Clock.wall
+    guard transaction.expiry > now else {
+      throw APIError(
+        .conflict, "expired", "the transaction expired at \(ISO8601.format(transaction.expiry))",
+        hint: prunedHint(nonceTime: Nonce.time(of: transaction.nonce)) ?? "Sign a new one.")
+    }
+    let drawn = Nonce.time(of: transaction.nonce)
+    guard drawn > now - Limits.nonceLifetime, drawn < now + Limits.nonceAhead else {
+      throw APIError(
+        .conflict, "nonce", "the nonce was drawn at \(ISO8601.format(drawn)), outside the accepted window",
+        hint: "Draw it from the present time; check this machine's clock."
+          + (prunedHint(nonceTime: drawn).map { " " + $0 } ?? ""))
+    }
+  }
+
+  private func wait(_ request: Request) throws -> Wait {
+    guard let text = request.uri.queryParameters["wait"] else { return .final }
+    guard let wait = Wait(rawValue: String(text)) else {
+      throw APIError.malformed("wait \"\(text.prefix(40))\" is unknown", hint: "Use final, accepted or proven.")
+    }
+    return wait
+  }
+
+  private static func checkSize(_ count: Int) throws(APIError) {
+    guard count > TransactionCheck.bytesMax else { return }
+    throw APIError(
+      .contentTooLarge, "tooLarge", "the transaction has \(count) bytes, above \(TransactionCheck.bytesMax)",
+      hint: "Split the batch.")
+  }
+
+  private func transactionBytes(_ request: Request) async throws -> [UInt8] {
+    let field: String = request.headers[.contentType] ?? ""
+    try request.checkDeclaredLength(limit: Int(limits.requestBody))
+    // By prefix, as version 1 matched them.
+    let essence: String = MediaType.essence(of: field) ?? ""
+    guard let type = [MediaType.bytes, MediaType.json].first(where: { essence.hasPrefix($0) }) else {
+      throw APIError.malformed(
+        "content type \"\(field.prefix(80))\"", hint: "Send application/octet-stream or application/json.")
+    }
+    if type == MediaType.bytes, let length = request.declaredLength { try Self.checkSize(length) }
+    let buffer: ByteBuffer = try await request.readBody(limit: Int(limits.requestBody))
+    if type == MediaType.bytes { return Array(buffer.readableBytesView) }
+    struct Body: Decodable { var transaction: String }
+    guard let body = try? JSONDecoder().decode(Body.self, from: Data(buffer.readableBytesView)),
+      let bytes = Hex.decode(body.transaction)
+    else {
+      throw APIError.malformed(
+        "the body is not {\"transaction\": \"hexadecimal bytes\"}", hint: "See docs/openapi.yaml.")
+    }
+    return bytes
+  }
+
+  /// Waits for the certificate that covers a height: its own, or the next one above it.
+  func proof(of height: Height) async throws -> CertificateDocument? {
+    guard await host.waitProven(height, timeout: Self.readTimeout) else { return nil }
+    for _ in 0..<500 {
+      if let recent = await host.recentCertificate(at: height), (try host.store.head()?.height ?? 0) >= height {
+        return try certificateDocument(recent)
+      }
+      if let stored = try host.store.certificate(covering: height) { return try certificateDocument(stored) }
+      try await Task.sleep(for: .milliseconds(2))
+    }
+    return nil
+  }
+
+  /// Prices for this validator to publish from now on; test networks only.
+  func observe(_ request: Request) async throws -> Response {
+    let buffer = try await request.readBody(limit: Int(limits.requestBody))
+    let document: ObservationDocument
+    do {
+      document = try JSONText.read(strictly: Array(buffer.readableBytesView))
+    } catch {
+      throw APIError.malformed("not an observation: \(error)", hint: "See docs/openapi.yaml.")
+    }
+    do {
+      try await publisher.use(document)
+    } catch let error as ObservationFault {
+      throw APIError.malformed(error.description, hint: "Use decimal strings and listed underlyings.")
+    }
+    return APIResponse.text("{\"accepted\":true}\n")
+  }
+}
+
+extension Transaction {
+  /// Whether it is the same command, signed again: then its client id is not a slip.
+  fileprivate func asksTheSame(as other: Transaction?) -> Bool {
+    account == other?.account && mode == other?.mode && actions == other?.actions
+  }
+}

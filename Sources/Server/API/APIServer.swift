@@ -1,0 +1,282 @@
+// The HTTP API on the Unix socket, and its reads on the TCP listener: routes, their limits and where they go. What a
+// route answers stands in the files beside this one.
+
+import Clearing
+import Consensus
+import Glibc
+import HTTPTypes
+import Hummingbird
+import HummingbirdCore
+import Logging
+import NIOCore
+import NIOPosix
+import Node
+import Platform
+import Primitives
+import Replica
+import ServiceLifecycle
+
+struct APIServer: Sendable {
+  let host: ReplicaHost
+  let info: NodeInfo
+  let publisher: PricePublisher
+  let metrics: NodeMetrics
+  let past: PastTrades
+  let log: Logger
+
+  /// Longest wait of a write that asks for finality, in nanoseconds.
+  static let submitTimeout: Int64 = 30 * Duration64.second
+  /// Longest wait of a linearizable read.
+  static let readTimeout: Int64 = 5 * Duration64.second
+
+  var limits: NodeConfiguration.Limits { info.configuration.limits }
+
+  /// The whole interface, on the Unix socket. `serving` is told when it answers.
+  func service(on socket: APISocket, group: MultiThreadedEventLoopGroup, serving: ServingSignal) -> some Service {
+    let mode = UInt32(info.configuration.api.socketMode, radix: 8) ?? 0o660
+    let groupName = info.configuration.api.socketGroup
+    return Application(
+      router: router(), server: connectionRules,
+      configuration: ApplicationConfiguration(
+        address: .unixDomainSocket(path: socket.bindPath), serverName: "novation",
+        availableConnectionsDelegate: connectionsMax(share: 1)),
+      onServerRunning: { channel in
+        Self.restrict(socket.bindPath, mode: mode, group: groupName)
+        guard socket.publish() else { return channel.close(promise: nil) }
+        serving.note()
+      },
+      eventLoopGroupProvider: .shared(group),
+      logger: quiet)
+  }
+
+  /// The reads alone, on TCP; nil where the configuration asks for none.
+  func listener(group: MultiThreadedEventLoopGroup, serving: ServingSignal) -> (any Service)? {
+    guard let address = SocketAddressText(info.configuration.api.listen) else { return nil }
+    return ResolvingListener(address: address, loop: group.next(), serving: serving, log: log) { numericHost, serving in
+      listener(for: address, on: numericHost, group: group, serving: serving)
+    }
+  }
+
+  private func listener(
+    for address: SocketAddressText, on numericHost: String, group: MultiThreadedEventLoopGroup, serving: ServingSignal
+  ) -> any Service {
+    Application(
+      router: listenerRouter(), server: connectionRules,
+      configuration: ApplicationConfiguration(
+        address: .hostname(numericHost, port: Int(address.port)), serverName: "novation",
+        availableConnectionsDelegate: connectionsMax(share: 4)),
+      onServerRunning: { [log] channel in
+        let port = channel.localAddress?.port.flatMap(UInt16.init(exactly:)) ?? address.port
+        log.info(
+          "read-only listener",
+          metadata: ["address": "\(SocketAddressText(host: address.host, port: port))"])
+        serving.note()
+      },
+      eventLoopGroupProvider: .shared(group),
+      logger: quiet)
+  }
+
+  private var quiet: Logger {
+    var quiet = log
+    quiet.logLevel = .warning
+    return quiet
+  }
+
+  /// Permissions and group of the socket: who may trade through this node.
+  private static func restrict(_ path: String, mode: UInt32, group: String) {
+    if !group.isEmpty, let number = SystemAccounts.group(group) { _ = chown(path, uid_t.max, number) }
+    chmod(path, mode)
+  }
+
+  /// What the socket serves.
+  func router() -> Router<BasicRequestContext> {
+    let router = gatedRouter(share: 1)
+    addReads(to: router, streams: Int(limits.streams))
+    router.post("/v1/transactions") { request, _ in try await submit(request) }
+    router.post("/v1/margin/what-if") { request, _ in try await whatIf(request) }
+    router.post("/v1/oracle/lines") { request, _ in try await feed(request) }
+    if info.genesis.market.network == "test" {
+      router.post("/v1/test/observations") { request, _ in try await observe(request) }
+    }
+    refuseOtherMethods(on: router)
+    return router
+  }
+
+  /// What the TCP listener serves: nothing that writes. Strangers get a part of the limits, so that they cannot starve
+  /// those at the socket.
+  func listenerRouter() -> Router<BasicRequestContext> {
+    let router = gatedRouter(share: 4)
+    addReads(to: router, streams: Int(limits.streams) / 2)
+    let cache = DashboardCache()
+    router.get("/") { _, _ in try await dashboard(cache) }
+    refuseOtherMethods(on: router)
+    return router
+  }
+
+  private func gatedRouter(share: Int64) -> Router<BasicRequestContext> {
+    let router = Router(options: .autoGenerateHeadEndpoints)
+    let gate = RequestGate(
+      concurrentMax: max(1, limits.concurrentRequests / share), perSecond: max(1, limits.requestsPerSecond / share))
+    router.middlewares.add(FrontMiddleware(gate: gate, metrics: metrics, log: log))
+    return router
+  }
+
+  private func addReads(to router: Router<BasicRequestContext>, streams: Int) {
+    router.get("/healthz") { _, _ in APIResponse.text("{\"healthy\":true}\n") }
+    router.get("/readyz") { _, _ in try await ready() }
+    router.get("/metrics") { _, _ in try await metrics() }
+    router.get("/v1/status") { _, _ in APIResponse.json(try await status()) }
+    router.get("/v1/accounts/{id}") { request, context in try await account(request, context) }
+    router.get("/v1/accounts/{id}/greeks") { request, context in try await accountGreeks(request, context) }
+    router.get("/v1/instruments") { request, _ in try await instruments(request) }
+    router.get("/v1/instruments/{name}") { request, context in try await instrument(request, context) }
+    router.get("/v1/instruments/{name}/greeks") { request, context in try await instrumentGreeks(request, context) }
+    router.get("/v1/combos") { request, _ in try await combos(request) }
+    router.get("/v1/books/{name}") { request, context in try await book(request, context) }
+    router.get("/v1/books/{name}/orders") { request, context in try await bookOrders(request, context) }
+    router.get("/v1/trades/{name}") { request, context in try await trades(request, context) }
+    router.get("/v1/orders/{id}") { request, context in try await order(request, context) }
+    router.get("/v1/withdrawals") { request, _ in try await withdrawals(request) }
+    router.get("/v1/withdrawals/{number}") { request, context in try await withdrawal(request, context) }
+    router.get("/v1/parameters") { request, _ in try await parameters(request) }
+    router.get("/v1/listing-rules") { request, _ in try await listingRules(request) }
+    router.get("/v1/oracle") { request, _ in try await oracle(request) }
+    router.get("/v1/liquidations") { request, _ in try await liquidations(request) }
+    router.get("/v1/validators") { request, _ in try await validators(request) }
+    router.get("/v1/validators/refusal") { request, _ in try await refusal(request) }
+    router.get("/v1/keys") { request, _ in try await keys(request) }
+    router.get("/v1/reliability") { request, _ in try await reliability(request) }
+    router.get("/v1/blocks/{height}") { request, context in try await block(request, context) }
+    router.get("/v1/transactions/{hash}") { request, context in try await transaction(request, context) }
+    router.get("/v1/certificates/{height}") { request, context in try await certificate(request, context) }
+    router.get("/v1/events") { request, _ in try await offLoop { try await events(request) } }
+    router.get("/v1/stream") { request, _ in try await stream(request, max: streams) }
+    router.get("/v1/genesis") { _, _ in APIResponse.json(try await genesis()) }
+  }
+
+  /// Known paths answer 405 with the methods they do have, not 404 (RFC 9110, section 15.5.6).
+  private func refuseOtherMethods(on router: Router<BasicRequestContext>) {
+    let methods: [HTTPTypes.HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete]
+    let paths = Dictionary(grouping: router.routes, by: { "\($0.path)" })
+    for known in paths.values {
+      guard let path = known.first?.path else { continue }
+      var allowed = known.map(\.method)
+      // The router makes one of each GET.
+      if allowed.contains(.get) { allowed.append(.head) }
+      let list = allowed.map(\.rawValue).sorted().joined(separator: ", ")
+      for method in methods where !allowed.contains(method) {
+        router.on(path, method: method) { request, _ -> Response in
+          var refusal = APIResponse.error(
+            APIError(
+              .methodNotAllowed, "methodNotAllowed", "\(request.uri.path.prefix(200)) takes \(list), not \(method)",
+              hint: "The paths are described in docs/openapi.yaml."))
+          refusal.headers[.allow] = list
+          return refusal
+        }
+      }
+    }
+  }
+
+  /// Whether as many validators are connected as it takes to order anything.
+  func isInQuorum() async throws -> Bool { try await host.readSpeculative { [host] in host.isInQuorum($0) } }
+
+  private func ready() async throws -> Response {
+    let obstacle: String? = try await host.readSpeculative { [host] replica in
+      if replica.isBehind { return "this node is catching up" }
+      guard host.isInQuorum(replica) else { return "too few validators are connected" }
+      let readiness: CommitteeReadiness = replica.readiness(at: Clock.monotonic)
+      guard readiness.isInSync else { return "this node has not heard yet how far the network is" }
+      // SHARE-6: a rolling restart must not go on to the next validator.
+      if readiness.ownShare == .missing { return ShareReport.missingShare }
+      return NodeWarnings.standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat)
+    }
+    if let obstacle {
+      throw APIError(.serviceUnavailable, "notReady", obstacle, hint: "See /v1/status.")
+    }
+    return APIResponse.text("{\"ready\":true}\n")
+  }
+}
+
+/// `consistency`, `atLeast`, `proof` and `timeout` of a read.
+struct ReadOptions {
+  enum Consistency: String { case linearizable, causal, local, speculative }
+
+  var consistency = Consistency.linearizable
+  var atLeast: Height = 0
+  var wantsProof = false
+  /// How long a quorum may take to answer, in nanoseconds.
+  var timeout = APIServer.readTimeout
+
+  /// - Parameter hasProof: whether what is read can be proven.
+  init(_ request: Request, hasProof: Bool = false) throws(APIError) {
+    let query = request.uri.queryParameters
+    if let text = query["consistency"] {
+      guard let value = Consistency(rawValue: String(text)) else {
+        throw .malformed(
+          "consistency \"\(text.prefix(40))\" is unknown",
+          hint: "Use linearizable, causal, local or speculative.")
+      }
+      consistency = value
+    }
+    if let text = query["atLeast"] {
+      guard let value = Height(text), value < ordinalLimit else {
+        throw .malformed("atLeast \"\(text.prefix(40))\" is not a height", hint: "Use a whole number.")
+      }
+      atLeast = value
+    }
+    if let wanted = try query.timeout { timeout = min(timeout, wanted) }
+    wantsProof = try query.flag("proof")
+    guard !wantsProof || hasProof else {
+      throw .malformed(
+        "there is no proof of this",
+        hint: "Accounts, blocks, transactions, and single orders, instruments and withdrawals have one; leave it out.")
+    }
+    guard !wantsProof || consistency != .speculative else {
+      throw .malformed("a speculative read has no proof", hint: "What is not final is not certified; leave proof out.")
+    }
+  }
+}
+
+extension FlatDictionary<Substring, Substring> {
+  /// Whether a parameter of the query says so; false where it is missing.
+  func flag(_ name: Substring) throws(APIError) -> Bool {
+    guard let text = self[name] else { return false }
+    guard text == "true" || text == "false" || text == "1" || text == "0" else {
+      throw .malformed("\(name) \"\(text.prefix(40))\" is not true or false", hint: "Use \(name)=true.")
+    }
+    return text == "true" || text == "1"
+  }
+
+  /// How long the client wants to wait, in nanoseconds; nil where it does not say.
+  var timeout: Int64? {
+    get throws(APIError) {
+      guard let text = self["timeout"] else { return nil }
+      guard let seconds = Int64(text), (1...300).contains(seconds) else {
+        throw .malformed("timeout \"\(text.prefix(40))\" is out of range", hint: "Use 1 to 300 seconds.")
+      }
+      return seconds * Duration64.second
+    }
+  }
+}
+
+extension BasicRequestContext {
+  /// A parameter of the path, percent-decoded (RFC 3986, section 2.1); what does not decode stays as it is.
+  func text(_ name: String) -> String {
+    let text = parameters.get(name) ?? ""
+    guard text.utf8.contains(UInt8(ascii: "%")) else { return text }
+    var bytes: [UInt8] = []
+    var rest = Array(text.utf8)[...]
+    while let byte = rest.popFirst() {
+      guard byte == UInt8(ascii: "%") else {
+        bytes.append(byte)
+        continue
+      }
+      guard rest.count >= 2, let value = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) else {
+        return text
+      }
+      bytes.append(value)
+      rest = rest.dropFirst(2)
+    }
+    return String(validating: bytes, as: UTF8.self) ?? text
+  }
+}

@@ -1,0 +1,129 @@
+// Proofs of records: their bytes, their paths in the state tree, and the certificate of its root.
+
+import APIModel
+import Clearing
+import HTTPTypes
+import Hummingbird
+import Ledger
+import Platform
+import Primitives
+import Replica
+import Wire
+
+/// Proven bytes of some records at one height, before the certificate of that height is at hand.
+struct RecordProofs: Sendable {
+  struct Item: Sendable {
+    var table: TableID
+    var key: [UInt8]
+    var value: [UInt8]?
+    var proof: StateProof
+  }
+
+  var height: Height
+  var stateRoot: Digest
+  var items: [Item]
+  var solvency: ProofDocument.Solvency?
+
+  private init(of replica: Replica) {
+    (height, stateRoot, items) = (replica.finalHeight, replica.finalRoot, [])
+  }
+
+  /// An account's own record, and those of the positions, open orders and triggers that the view shows.
+  static func account(_ view: AccountView, in replica: inout Replica) -> RecordProofs {
+    var proofs = RecordProofs(of: replica)
+    let tables = replica.clearing.tables
+    let id = view.account
+    proofs.add(tables.accounts, AccountKey(id), replica)
+    proofs.addNames(replica)
+    for position in view.positions { proofs.add(tables.positions, PositionKey(id, position.instrument), replica) }
+    for order in view.orders { proofs.add(tables.orders, OrderKey(order.id), replica) }
+    for trigger in view.triggers { proofs.add(tables.triggers, OrderKey(trigger.id), replica) }
+    if let record = replica.clearing.solvency, let path = replica.solvencyPath(of: id) {
+      proofs.add(tables.solvency, SingletonKey(), replica)
+      proofs.solvency = ProofDocument.Solvency(record, path)
+    }
+    return proofs
+  }
+
+  static func order(_ id: OrderID, in replica: Replica) -> RecordProofs {
+    var proofs = RecordProofs(of: replica)
+    proofs.add(replica.clearing.tables.orders, OrderKey(id), replica)
+    proofs.addNames(replica)
+    return proofs
+  }
+
+  static func instrument(_ id: InstrumentID, in replica: Replica) -> RecordProofs {
+    var proofs = RecordProofs(of: replica)
+    proofs.add(replica.clearing.tables.instruments, id, replica)
+    proofs.addNames(replica)
+    return proofs
+  }
+
+  /// The record by which a withdrawal is paid elsewhere.
+  static func withdrawal(_ number: UInt64, in replica: Replica) -> RecordProofs {
+    var proofs = RecordProofs(of: replica)
+    proofs.add(replica.clearing.tables.withdrawals, WithdrawalKey(number), replica)
+    return proofs
+  }
+
+  /// The record that says which underlyings the numbers in the others mean.
+  private mutating func addNames(_ replica: Replica) { add(replica.system.tables.blocks, SystemKey(), replica) }
+
+  private mutating func add<Key, Record>(_ table: Table<Key, Record>, _ key: Key, _ replica: Replica) {
+    let bytes = key.wireBytes
+    items.append(
+      Item(
+        table: table.id, key: bytes, value: table[key]?.wireBytes,
+        proof: replica.tree.proof(table: table.id, key: bytes)))
+  }
+}
+
+/// What records prove.
+protocol ProvableDocument: Encodable, Sendable {
+  var proof: ProofDocument? { get set }
+}
+
+extension AccountDocument: ProvableDocument {}
+extension OrderReadDocument: ProvableDocument {}
+extension InstrumentReadDocument: ProvableDocument {}
+extension WithdrawalDocument: ProvableDocument {}
+
+extension APIServer {
+  /// Answers with a document, and where it is asked for with the proof of its records. Then it reads until the height that
+  /// was read gets a certificate of its own: one quorum may sign a later state instead, and only a certificate of exactly
+  /// this state proves its records.
+  func answer<Document: ProvableDocument>(
+    _ options: ReadOptions, _ find: @escaping @Sendable (inout Replica, ReadPoint) throws -> Document,
+    proofs: @escaping @Sendable (inout Replica) throws -> RecordProofs
+  ) async throws -> Response {
+    guard options.wantsProof else { return APIResponse.json(try await read(options, find)) }
+    let deadline = Clock.monotonic + Self.readTimeout
+    while true {
+      var (document, proofs): (Document, RecordProofs) = try await read(options) { replica, point in
+        (try find(&replica, point), try proofs(&replica))
+      }
+      if let proof = try await finish(proofs) {
+        document.proof = proof
+        return APIResponse.json(document)
+      }
+      guard Clock.monotonic < deadline else { throw Self.notCertified(proofs.height) }
+    }
+  }
+
+  static func notCertified(_ height: Height) -> APIError {
+    APIError(
+      .serviceUnavailable, "notCertified", "height \(height) has no certificate of its own (yet)",
+      hint: "Ask again in a moment.")
+  }
+
+  /// Adds the certificate of exactly the height at which the records were read; nil if there is none.
+  private func finish(_ proofs: RecordProofs) async throws -> ProofDocument? {
+    guard let certificate = try await proof(of: proofs.height), certificate.height == proofs.height else { return nil }
+    return ProofDocument(
+      records: proofs.items.map { item in
+        .init(
+          table: Int(item.table.rawValue), key: Hex.encode(item.key), value: item.value.map { Hex.encode($0) },
+          path: Hex.encode(item.proof.wireBytes))
+      }, solvency: proofs.solvency, stateRoot: proofs.stateRoot.hex, certificate: certificate)
+  }
+}

@@ -1,0 +1,200 @@
+// Events of the ledger as documents: one flat shape for all kinds, so that a table can be made of it.
+
+public import APIModel
+import Clearing
+import Primitives
+
+/// One account's side of an event.
+public struct EventDocument: Codable, Sendable {
+  public var height: UInt64
+  /// Block time.
+  public var time: String
+  /// Of the event in the chain; a trade has two entries with one sequence, its sides.
+  public var sequence: UInt64
+  /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
+  /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred
+  public var type: String
+  public var account: String
+  /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
+  public var counterparty: String?
+  public var instrument: String?
+  /// Bought, or with a minus sold.
+  public var quantity: String?
+  /// For one contract; of a settlement, of the underlying.
+  public var price: String?
+  /// What the account received, or with a minus paid, the fee not included: amounts less fees add up to the change of its
+  /// balance. A trade of futures pays nothing; what closing them pays is an entry of its own, `gain`.
+  public var amount: String?
+  public var fee: String?
+  public var trade: UInt64?
+  public var order: String?
+  /// taker | maker
+  public var role: String?
+  /// The combo whose leg it is, or "negotiated" for a trade on a firm quote; the house's own account that a transfer is with, such
+  /// as insurance; or what else tells entries of one type apart.
+  public var detail: String?
+}
+
+public struct EventsDocument: Codable, Sendable {
+  public var events: [EventDocument]
+  /// Heights that were looked at.
+  public var from: UInt64
+  public var to: UInt64
+  /// Where to go on; null at the end of what was asked for.
+  @Nullable public var next: UInt64?
+  /// The oldest and the newest height of this ledger.
+  public var first: UInt64
+  public var head: UInt64
+  /// Of the state after `head`.
+  public var height: UInt64
+  public var stateRoot: String
+  /// Always "local": it is read from this node's own ledger.
+  public var consistency: String
+}
+
+/// Makes documents of one block's events.
+struct EventDocuments {
+  let height: Height
+  let underlyings: [UnderlyingTerms]
+  private let time: String
+  private var settlementPrices: [UnderlyingID: [Timestamp: Price]] = [:]
+  private(set) var documents: [EventDocument] = []
+
+  init(_ happened: BlockEvents, height: Height, underlyings: [UnderlyingTerms]) {
+    self.height = height
+    self.underlyings = underlyings
+    time = ISO8601.format(happened.timestamp)
+    // An expiry's price stands behind what it paid.
+    for case .expirySettled(let underlying, let expiry, let price, _, _) in happened.events.map(\.kind) {
+      settlementPrices[underlying, default: [:]][expiry] = price
+    }
+    for event in happened.events { add(event) }
+  }
+
+  private mutating func add(_ event: Event) {
+    let sequence = event.sequence
+    switch event.kind {
+    case .deposit(let account, let amount, _): append(sequence, "deposit", account) { $0.amount = money(amount) }
+    case .withdrawalRequested(let number, let account, let amount):
+      append(sequence, "withdrawal", account) {
+        $0.amount = money(-amount)
+        $0.detail = String(number)
+      }
+    case .withdrawalClosed(let number, let account, let amount, let paid):
+      append(sequence, paid ? "withdrawalPaid" : "withdrawalRefused", account) {
+        $0.amount = money(paid ? 0 : amount)
+        $0.detail = String(number)
+      }
+    case .transfer(let from, let to, let amount):
+      let fund = SystemAccount.allCases.first { $0.id == from || $0.id == to }.map { "\($0)" }
+      for (account, other, amount) in [(from, to, -amount), (to, from, amount)] {
+        append(sequence, "transfer", account, other) {
+          $0.amount = money(amount)
+          $0.detail = fund
+        }
+      }
+    case .trade(let trade): add(trade, sequence, combo: nil)
+    case .comboTrade(let combo):
+      for leg in combo.legs { add(leg, sequence, combo: name(combo.combo)) }
+    case .negotiatedTrade(let trade):
+      for leg in trade.trades { add(leg, sequence, combo: "negotiated") }
+    case .settled(let account, let instrument, let quantity, let amount):
+      let price = settlementPrices[instrument.underlying]?[instrument.expiry]
+      let name = self.name(instrument)
+      append(sequence, "settlement", account) {
+        $0.instrument = name
+        $0.quantity = lots(quantity)
+        $0.price = price.map(money)
+        $0.amount = money(amount)
+      }
+    case .positionMoved(let from, let to, let instrument, let quantity, let price, let entry):
+      let name = self.name(instrument)
+      let worth = price / Limits.pricePerLot &* quantity
+      let paid = instrument.kind?.isOption == true ? worth : worth &- entry
+      for (account, other, sign) in [(from, to, Int64(-1)), (to, from, 1)] {
+        append(sequence, "positionMoved", account, other) {
+          $0.instrument = name
+          $0.quantity = lots(sign &* quantity)
+          $0.price = money(price)
+          $0.amount = paid == 0 ? nil : money(0 &- sign &* paid)
+        }
+      }
+    case .gainPaid(let account, let instrument, let amount):
+      let name = self.name(instrument)
+      append(sequence, "gain", account) {
+        $0.instrument = name
+        $0.amount = money(amount)
+      }
+    case .waterfall(let debtor, let layer, let payer, let amount):
+      for (account, other, amount) in [(payer, debtor, -amount), (debtor, payer, amount)] {
+        append(sequence, "waterfall", account, other) {
+          $0.amount = money(amount)
+          $0.detail = String(layer)
+        }
+      }
+    case .positionsTransferred(let transfer):
+      for (account, other, amount, fee) in [
+        (transfer.from, transfer.to, 0 &- transfer.cash, transfer.fromFee),
+        (transfer.to, transfer.from, transfer.cash, transfer.toFee),
+      ] {
+        append(sequence, "positionsTransferred", account, other) {
+          $0.amount = money(amount)
+          $0.fee = money(fee)
+          $0.detail = String(transfer.positions)
+        }
+      }
+    case .fundShare(let account, let change, let amount):
+      append(sequence, "fundShare", account) {
+        $0.amount = money(-change)
+        $0.detail = money(amount)
+      }
+    case .claimPaid(let account, let amount): append(sequence, "claimPaid", account) { $0.amount = money(amount) }
+    case .bond(let account, let change, let amount):
+      append(sequence, "bond", account) {
+        $0.amount = money(-change)
+        $0.detail = money(amount)
+      }
+    case .offence(let event):
+      // Out of the bond, so nothing of the account's money.
+      append(sequence, "offence", AccountID(event.offence.offender), .bonds) {
+        $0.detail = "\(event.offence.kind), \(money(event.slashed))"
+      }
+    default: break
+    }
+  }
+
+  private mutating func add(_ trade: TradeEvent, _ sequence: UInt64, combo: String?) {
+    let premium = trade.instrument.kind?.isOption == true ? trade.price / Limits.pricePerLot &* trade.quantity : nil
+    let sides: [(AccountID, AccountID, Int64, OrderID, Amount, String)] = [
+      (trade.taker, trade.maker, trade.takerSide.sign, trade.takerOrder, trade.takerFee, "taker"),
+      (trade.maker, trade.taker, -trade.takerSide.sign, trade.makerOrder, trade.makerFee, "maker"),
+    ]
+    let name = self.name(trade.instrument)
+    for (account, other, sign, order, fee, role) in sides {
+      append(sequence, "trade", account, other) {
+        $0.instrument = name
+        $0.quantity = lots(sign &* trade.quantity)
+        $0.price = money(trade.price)
+        $0.amount = premium.map { money(-sign &* $0) }
+        $0.fee = money(fee)
+        $0.trade = trade.trade
+        $0.order = String(order)
+        $0.role = role
+        $0.detail = combo
+      }
+    }
+  }
+
+  private func name(_ id: InstrumentID) -> String { InstrumentName.format(id, underlyings: underlyings) }
+
+  private mutating func append(
+    _ sequence: UInt64, _ type: String, _ account: AccountID, _ counterparty: AccountID? = nil,
+    _ fill: (inout EventDocument) -> Void
+  ) {
+    var document = EventDocument(
+      height: height, time: time, sequence: sequence, type: type, account: account.hex,
+      counterparty: counterparty?.hex)
+    fill(&document)
+    documents.append(document)
+  }
+}

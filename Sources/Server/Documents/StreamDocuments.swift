@@ -1,0 +1,156 @@
+// The JSON documents that are the data of stream events.
+
+import APIModel
+import Clearing
+import Primitives
+
+/// Levels of a book: all of them in a snapshot, those that changed in a difference (quantity 0: the level is gone).
+struct BookEventDocument: Codable, Sendable {
+  struct Level: Codable, Sendable {
+    var price: String
+    var quantity: String
+  }
+
+  var instrument: String
+  var height: UInt64
+  /// Place of the last change in the chain's sequence of events; left out of a snapshot.
+  var sequence: UInt64?
+  /// Best first.
+  var bids: [Level]
+  var asks: [Level]
+}
+
+/// Every order of a book in a snapshot; in a difference those that a block touched.
+struct OrdersEventDocument: Codable, Sendable {
+  var height: UInt64
+  var books: [OrderBookDocument]
+}
+
+struct PriceEventDocument: Codable, Sendable {
+  var underlying: String
+  /// Null for the index.
+  @Nullable var expiry: String?
+  var round: UInt64
+  var price: String
+  var height: UInt64
+}
+
+struct CertificateEventDocument: Codable, Sendable {
+  var height: UInt64
+  var view: UInt64
+  var epoch: UInt64
+  var headerHash: String
+  var stateRoot: String
+  var signature: String
+}
+
+struct BlockEventDocument: Codable, Sendable {
+  var height: UInt64
+  var hash: String
+  var stateRoot: String
+  var view: UInt64
+  var transactions: Int
+  var timestamp: String
+}
+
+struct SettlementEventDocument: Codable, Sendable {
+  var underlying: String
+  var expiry: String
+  var price: String
+  var positions: UInt32
+  /// What the accounts that gained received, together.
+  var paid: String
+  var height: UInt64
+}
+
+struct MarginCallEventDocument: Codable, Sendable {
+  var account: String
+  var equity: String
+  var maintenance: String
+  var height: UInt64
+}
+
+struct LiquidationEventDocument: Codable, Sendable {
+  struct Price: Codable, Sendable {
+    var underlying: String
+    /// Null for the index.
+    @Nullable var expiry: String?
+    var round: UInt64
+    var time: String
+    var price: String
+  }
+
+  var account: String
+  var stage: String
+  var equity: String
+  var maintenance: String
+  var reward: String
+  /// Height whose state holds the prices that it was decided on.
+  var priceHeight: UInt64
+  var prices: [Price]
+  var height: UInt64
+
+  init(_ event: LiquidationEvent, height: UInt64, underlyings: [UnderlyingTerms]) {
+    account = event.account.hex
+    stage = event.stage.name
+    equity = money(event.equity)
+    maintenance = money(event.maintenance)
+    reward = money(event.reward)
+    priceHeight = event.height
+    prices = event.prices.map {
+      Price(
+        underlying: Int($0.underlying) < underlyings.count ? underlyings[Int($0.underlying)].symbol : "?",
+        expiry: $0.expiry == 0 ? nil : ISO8601.format($0.expiry), round: $0.round, time: ISO8601.format($0.time),
+        price: money($0.price))
+    }
+    self.height = height
+  }
+}
+
+struct LiquidationEndedEventDocument: Codable, Sendable {
+  var account: String
+  var height: UInt64
+}
+
+/// The end of a transfer of positions; those that moved stand before it.
+struct PositionsTransferredEventDocument: Codable, Sendable {
+  var from: String
+  var to: String
+  var positions: UInt32
+  /// From `from` to `to`; negative the other way.
+  var cash: String
+  var fromFee: String
+  var toFee: String
+  var height: UInt64
+
+  init(_ transfer: PositionTransferEvent, height: Height) {
+    from = transfer.from.hex
+    to = transfer.to.hex
+    positions = transfer.positions
+    cash = money(transfer.cash)
+    fromFee = money(transfer.fromFee)
+    toFee = money(transfer.toFee)
+    self.height = height
+  }
+}
+
+struct PositionMovedEventDocument: Codable, Sendable {
+  var from: String
+  var to: String
+  var instrument: String
+  /// What the receiver got: negative for a short position.
+  var quantity: String
+  var price: String
+  /// What the receiver's average price is made from, signed as `quantity`: price times quantity, or between accounts of one
+  /// owner what was paid when it was opened.
+  var entry: String
+  var height: UInt64
+}
+
+struct WaterfallEventDocument: Codable, Sendable {
+  var debtor: String
+  var layer: UInt8
+  var payer: String
+  var amount: String
+  var height: UInt64
+}

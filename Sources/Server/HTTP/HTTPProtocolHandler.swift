@@ -1,0 +1,154 @@
+// The rules of an HTTP/1 connection that depend on the request's version and on what was sent when: persistence and framing
+// (RFC 9112, sections 6.1 and 9), and `100 Continue` (RFC 9110, section 10.1.1). Routes see neither.
+
+import APIModel
+import NIOCore
+import NIOHTTP1
+
+/// Sits directly behind the request decoder. Confined to the channel's event loop.
+final class HTTPProtocolHandler: ChannelDuplexHandler {
+  typealias InboundIn = HTTPServerRequestPart
+  typealias InboundOut = HTTPServerRequestPart
+  typealias OutboundIn = HTTPServerResponsePart
+  typealias OutboundOut = HTTPServerResponsePart
+
+  /// An outbound event: the route is about to read the request's body.
+  struct BodyWanted: Sendable {}
+
+  private struct Exchange {
+    let isVersion10: Bool
+    var isPersistent: Bool
+    /// The client holds its body back until it gets `100 Continue`.
+    var awaitsContinue: Bool
+  }
+
+  private enum Phase {
+    /// No response is being written.
+    case waiting
+    case responding(isEventStream: Bool)
+    /// The last response is written. Input is discarded until the client closes or the idle timeout ends the connection:
+    /// closing with unread input would reset it, and the client could lose the response (RFC 9112, section 9.6).
+    case draining
+  }
+
+  /// Most responses are ready sooner than this, and need no probe.
+  private static let probeDelay: TimeAmount = .milliseconds(100)
+
+  private let probe: HalfCloseProbe?
+  /// Requests without a complete response, oldest first. The channel's back pressure bounds them.
+  private var exchanges: CircularBuffer<Exchange> = CircularBuffer(initialCapacity: 2)
+  private var phase: Phase = .waiting
+  /// Completes when the socket has taken the last complete response.
+  private var lastResponse: EventLoopFuture<Void>?
+
+  init(probe: HalfCloseProbe?) { self.probe = probe }
+
+  // MARK: Requests
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    if case .draining = phase { return }
+    switch unwrapInboundIn(data) {
+    case .head(var head):
+      let isVersion10: Bool = head.version.major < 1 || head.version == .http1_0
+      // HTTP/1.0 has no interim responses, so its expectations are ignored.
+      if isVersion10 { head.headers.remove(name: "Expect") }
+      exchanges.append(
+        Exchange(
+          isVersion10: isVersion10, isPersistent: head.isKeepAlive,
+          awaitsContinue: head.headers.contains(name: "Expect")))
+      context.fireChannelRead(wrapInboundOut(.head(head)))
+    case .body: context.fireChannelRead(data)
+    case .end:
+      if !exchanges.isEmpty { exchanges[exchanges.index(before: exchanges.endIndex)].awaitsContinue = false }
+      context.fireChannelRead(data)
+    }
+  }
+
+  func channelReadComplete(context: ChannelHandlerContext) {
+    if case .draining = phase { context.read() }
+    context.fireChannelReadComplete()
+  }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    // A client that was refused need not finish its request.
+    if case .draining = phase, error is HTTPParserError { return }
+    context.fireErrorCaught(error)
+  }
+
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    if case ChannelEvent.inputClosed = event, probe != nil {
+      if case .responding(isEventStream: true) = phase {
+        // A comment: a client that has closed answers it with a reset, and one that only stopped sending ignores it.
+        context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: ":\n\n")))), promise: nil)
+      } else if !exchanges.isEmpty {
+        context.eventLoop.assumeIsolated().scheduleTask(in: Self.probeDelay) { [self] in
+          if case .waiting = phase, !exchanges.isEmpty { probe?.send() }
+        }
+      }
+    }
+    context.fireUserInboundEventTriggered(event)
+  }
+
+  // MARK: Responses
+
+  func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
+    guard event is BodyWanted else { return context.triggerUserOutboundEvent(event, promise: promise) }
+    guard case .waiting = phase, exchanges.first?.awaitsContinue == true else {
+      promise?.succeed(())
+      return
+    }
+    exchanges[exchanges.startIndex].awaitsContinue = false
+    context.writeAndFlush(
+      wrapOutboundOut(.head(HTTPResponseHead(version: .http1_1, status: .continue))), promise: promise)
+  }
+
+  func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+    if case .draining = phase {
+      promise?.fail(ChannelError.outputClosed)
+      return
+    }
+    // The answer to what could not be parsed has no request.
+    guard !exchanges.isEmpty else { return context.write(data, promise: promise) }
+    switch unwrapOutboundIn(data) {
+    case .head(let head): context.write(wrapOutboundOut(.head(begin(head))), promise: promise)
+    case .body: context.write(data, promise: promise)
+    case .end:
+      let written: EventLoopPromise<Void> = promise ?? context.eventLoop.makePromise()
+      lastResponse = written.futureResult
+      phase = exchanges.removeFirst().isPersistent ? .waiting : .draining
+      context.write(data, promise: written)
+      guard case .draining = phase else { return }
+      close(context: context, mode: .output, promise: nil)
+      context.read()
+    }
+  }
+
+  /// NIO closes the whole connection, and drops what is unsent, if the output is closed after the client has stopped sending.
+  func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
+    guard mode == .output, let lastResponse else { return context.close(mode: mode, promise: promise) }
+    context.flush()
+    lastResponse.assumeIsolated().whenComplete { _ in context.close(mode: .output, promise: promise) }
+  }
+
+  /// Decides the framing of the oldest request's response, and whether the connection outlives it.
+  private func begin(_ response: HTTPResponseHead) -> HTTPResponseHead {
+    var head: HTTPResponseHead = response
+    var exchange: Exchange = exchanges[exchanges.startIndex]
+    let hasLength: Bool = head.headers.contains(name: "Content-Length")
+    if exchange.isVersion10, !hasLength {
+      // The encoder chunks only HTTP/1.1. The end of the connection ends this body.
+      head.version = .http1_0
+      exchange.isPersistent = false
+    }
+    // The body may or may not follow now, so the start of the next request would be ambiguous.
+    if exchange.awaitsContinue { exchange.isPersistent = false }
+    if !exchange.isPersistent {
+      head.headers.replaceOrAdd(name: "Connection", value: "close")
+    } else if exchange.isVersion10 {
+      head.headers.replaceOrAdd(name: "Connection", value: "keep-alive")
+    }
+    exchanges[exchanges.startIndex] = exchange
+    phase = .responding(isEventStream: !hasLength && head.headers.first(name: "Content-Type") == MediaType.eventStream)
+    return head
+  }
+}

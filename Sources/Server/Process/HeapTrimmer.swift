@@ -1,0 +1,23 @@
+// Returns freed memory to the system. glibc keeps the free pages inside its heaps, so without this a node stays as large as its
+// largest burst made it: replaying the journal, catching up, or serving a peer that catches up.
+
+import CLinux
+import Platform
+import Primitives
+
+struct HeapTrimmer {
+  private static let pauseMin: Instant = 10 * Duration64.second
+  /// A trim blocks allocations in one heap after the other. The pause after it is this many times as long as it took.
+  private static let pauseFactor: Int64 = 2_000
+  private static let pauseMax: Instant = Duration64.hour
+
+  private var due: Instant = 0
+
+  mutating func trimIfDue() {
+    let began: Instant = Clock.monotonic
+    guard began >= due else { return }
+    linux_trim_heaps()
+    let ended: Instant = Clock.monotonic
+    due = ended + max(Self.pauseMin, min(ended - began, Self.pauseMax / Self.pauseFactor) * Self.pauseFactor)
+  }
+}

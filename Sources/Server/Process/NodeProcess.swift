@@ -1,0 +1,181 @@
+// One node from start to stop: opens what it keeps, restores the state, joins the network and serves the API.
+
+import CLinux
+import Clearing
+import Glibc
+import Logging
+import NIOCore
+import NIOPosix
+public import Node
+import Platform
+import Primitives
+import Replica
+import ServiceLifecycle
+import Sodium
+import Storage
+import Transport
+
+public struct NodeProcess: Sendable {
+  public static let version = "0.1.0"
+  /// Time that running requests get to end after SIGTERM.
+  private static let longestStop = Duration.seconds(2)
+
+  private let setup: NodeSetup
+  private var configuration: NodeConfiguration { setup.configuration }
+  private var genesis: Genesis { setup.genesis }
+
+  public init(_ setup: NodeSetup) { self.setup = setup }
+
+  /// Reading and checking a ledger takes the service manager's patience: this many nanoseconds, and one for each byte at
+  /// some 10 MB a second.
+  private static func longestOpening(_ ledger: String) -> Int64 {
+    let bytes = FileAccess.size(of: NodeHome.databasePath(ledger: ledger) + "/" + LMDBStore.fileName)
+    return 5 * Duration64.minute + min(bytes, Duration64.day / 100) * 100
+  }
+
+  /// A node that stopped because its disk was full starts again when there is room.
+  private func waitForRoom(_ notifier: SystemdNotifier, _ log: Logger) async throws {
+    var turns = 0
+    let history: NodeConfiguration.History = configuration.ledger.history
+    while let disk = DiskBudget(home: configuration.node.home), disk.free < disk.neededToStart(history: history) {
+      if turns % 30 == 0 {
+        log.warning(
+          "waiting for room on the disk",
+          metadata: [
+            "home": "\(configuration.node.home)", "free": "\(DiskSpace.text(disk.free))",
+            "needed": "\(DiskSpace.text(disk.neededToStart(history: history)))",
+          ])
+      }
+      turns += 1
+      notifier.send("STATUS=waiting for room on the disk\nEXTEND_TIMEOUT_USEC=30000000")
+      try await Task.sleep(for: .seconds(2))
+    }
+  }
+
+  /// Runs until SIGTERM or SIGINT, or until the node must not go on.
+  public func run() async throws {
+    Clock.seem(aheadBy: setup.clockError)
+    let format = configuration.log.format
+    let level = LogLevelSetting(configuration.log.level)
+    let log = Logger(label: "novation") { _ in LineLogHandler(format: format, level: level) }
+    let notifier = SystemdNotifier()
+    let metrics = NodeMetrics()
+    // Only the unit starts a node that it hands the key to: else its files would belong to somebody else.
+    _ = try SecretSource(configuration.identity.key)?.resolved()
+    let identity = try setup.loadIdentity()
+    try setup.checkPaths()
+    for warning in setup.pathWarnings { log.warning("\(warning)") }
+    let ledger = configuration.node.home + "/ledger"
+    try FileAccess.makeDirectory(ledger, mode: 0o700)
+    let socket: APISocket = try APISocket(claiming: configuration.api.socket)
+    defer { socket.release() }
+    try setup.checkMapSize(ledger: ledger)
+    try await waitForRoom(notifier, log)
+    notifier.send("STATUS=reading the ledger\nEXTEND_TIMEOUT_USEC=\(Self.longestOpening(ledger) / 1000)")
+    let former = try StateKeeper.install(
+      ledger: ledger, genesis: genesis, keepsFormer: configuration.ledger.history == .full)
+    if let former {
+      log.notice(
+        "the ledger begins anew with a state; the blocks before are kept aside", metadata: ["aside": "\(former)"])
+    }
+    let life = Life(began: Clock.wall, bootId: SecureRandom.uint64() >> 2)
+    let works = try setup.open(ledger, identity: identity, life: life, metrics, log)
+    let (host, loop) = (works.host, works.host.loop)
+    let apiGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let network = PeerNetwork(
+      configuration: try setup.networkConfiguration(identity: identity, works.known, life: life),
+      members: host.replica.members, index: host.replica.index.map(Int.init), loop: loop, log: log)
+    let halted = HaltSignal()
+    host.onHalt = { halted.raise($0) }
+    host.onRestart = { halted.raise(nil) }
+    let info = NodeInfo(
+      genesis: genesis, chain: genesis.chain, configuration: configuration, publicKey: identity.publicKey,
+      startedAt: Clock.monotonic)
+    let publisher = PricePublisher(
+      host: host, identity: identity, genesis: genesis, syntheticSeed: setup.syntheticSeed,
+      metrics: metrics, log: log)
+
+    try await loop.flatSubmit { host.start(network: network) }.get()
+    publisher.start()
+    log.info(
+      "node serves",
+      metadata: [
+        "chain": "\(genesis.chain)", "height": "\(works.height)",
+        "listen": "\(configuration.network.listen)", "socket": "\(configuration.api.socket)",
+      ])
+    do {
+      let api = APIServer(
+        host: host, info: info, publisher: publisher, metrics: metrics,
+        past: PastTrades(host.store, through: works.height, underlyings: genesis.market.underlyings), log: log)
+      try await serve(
+        api, on: socket, group: apiGroup, halted: halted, notifier: notifier,
+        reloader: Reloader(path: setup.configurationPath, running: configuration, level: level, log: log))
+    } catch {
+      await stop(works, network, apiGroup)
+      throw socket.failure ?? error
+    }
+    await stop(works, network, apiGroup)
+    log.info("node stopped")
+    if let reason = halted.reason { throw NodeError("stopped to protect the ledger: \(reason)") }
+    if halted.isForRestart { try startAgain(ledger: ledger, socket, notifier) }
+  }
+
+  /// S5: the same program with the same arguments in this process, and nothing of the former memory.
+  private func startAgain(ledger: String, _ socket: APISocket, _ notifier: SystemdNotifier) throws {
+    ProcessLog.flush()
+    guard NodeSignals.prepareForExec() else { return }
+    // The service manager takes it for a running one, and waits for its signs of life meanwhile.
+    notifier.send("STATUS=starting again\nWATCHDOG_USEC=\(Self.longestOpening(ledger) / 1000)")
+    // The former ledger, which would keep its room on the disk.
+    _ = linux_close_on_exec(3)
+    socket.keepAcrossExec()
+    execv("/proc/self/exe", CommandLine.unsafeArgv)
+    throw NodeError("cannot start again by itself (\(String(cString: strerror(errno)))): start the node")
+  }
+
+  private func serve(
+    _ api: APIServer, on socket: APISocket, group: MultiThreadedEventLoopGroup, halted: HaltSignal,
+    notifier: SystemdNotifier, reloader: Reloader
+  ) async throws {
+    let log = api.log
+    let serving = ServingSignal(servers: configuration.api.listen.isEmpty ? 1 : 2)
+    let servers = [
+      api.service(on: socket, group: group, serving: serving), api.listener(group: group, serving: serving),
+    ]
+    let executor = LoopExecutor(group.next())
+    let heartbeat = Heartbeat(host: api.host, notifier: notifier, serving: serving, halted: halted, log: log)
+    let signals: SignalListener = SignalListener(serving: serving, reloader: reloader)
+    NodeSignals.catchStops()
+    var settings = ServiceGroupConfiguration(
+      services: servers.compactMap { $0 }.map {
+        .init(
+          service: ServiceOnLoop(inner: $0, executor: executor),
+          failureTerminationBehavior: .gracefullyShutdownGroup)
+      } + [
+        .init(service: halted, successTerminationBehavior: .gracefullyShutdownGroup),
+        .init(service: signals, successTerminationBehavior: .gracefullyShutdownGroup),
+        .init(service: heartbeat, successTerminationBehavior: .gracefullyShutdownGroup),
+      ],
+      logger: log)
+    // An open event stream or a request that never ends must not hold up the stop.
+    settings.maximumGracefulShutdownDuration = Self.longestStop
+    do {
+      try await ServiceGroup(configuration: settings).run()
+    } catch is CancellationError {
+      log.info("connections that were still open are cut")
+    }
+  }
+
+  private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ apiGroup: MultiThreadedEventLoopGroup) async {
+    try? await works.host.loop.submit {
+      network.stop()
+      works.host.stop()
+    }.get()
+    await works.states.stop()
+    try? await apiGroup.shutdownGracefully()
+    // Each ends after the write that is under way.
+    await works.journal.stop()
+    for pool in works.pools { try? await pool.shutdownGracefully() }
+    try? await works.group.shutdownGracefully()
+  }
+}

@@ -1,0 +1,30 @@
+// Writes changes in the state of shares to the log: each warning when it appears and when it clears, and each repair.
+
+import Logging
+import Node
+import Replica
+
+struct ShareLog {
+  private var last: ShareReport?
+
+  /// Call periodically.
+  mutating func note(_ report: ShareReport, in log: Logger) {
+    defer { last = report }
+    let conditions: [(before: String?, now: String?, cleared: String)] = [
+      (last?.missingShareWarning, report.missingShareWarning, "this validator no longer lacks its share"),
+      (last?.noSpareWarning, report.noSpareWarning, "there is a spare share holder again"),
+      (last?.staleCertificatesWarning, report.staleCertificatesWarning, "certificates are current again"),
+    ]
+    for (before, now, cleared) in conditions {
+      if before == nil, let now { log.warning("\(now)") }
+      if before != nil, now == nil, report.readiness.isInSync { log.notice("\(cleared)") }
+    }
+    if report.sharesRepaired > last?.sharesRepaired ?? 0 {
+      log.notice("the other validators have repaired this validator's share of the group key")
+    }
+    // A peer can ask all the time, so this goes to the log once per change of magnitude.
+    if report.repairsAnswered.leadingZeroBitCount < (last?.repairsAnswered ?? 0).leadingZeroBitCount {
+      log.notice("helped to repair another validator's share", metadata: ["answers": "\(report.repairsAnswered)"])
+    }
+  }
+}

@@ -1,0 +1,123 @@
+// The route of server-sent events: what becomes final, from now or from a past height on.
+
+import APIModel
+import Clearing
+import HTTPTypes
+import Hummingbird
+import Node
+import Primitives
+import Replica
+
+extension APIServer {
+  func stream(_ request: Request, max streamsMax: Int) async throws -> Response {
+    let asked: StreamRequest = try StreamRequest(request, underlyings: info.genesis.market.underlyings)
+    let wanted: StreamTopics = asked.wanted
+    let feed: StreamFeed = StreamFeed(asked)
+    let books: (@Sendable (Replica) -> [BookView])? =
+      wanted.has("books") || wanted.has("orders")
+      ? { @Sendable replica in Self.snapshots(of: wanted, in: replica) } : nil
+    let start: StreamStart = await host.subscribe(
+      limit: streamsMax, from: asked.from, speculates: asked.speculates, books: books, deliver: feed.deliver)
+    switch start {
+    case .accepted(let subscriber, let backlog, let books, let height):
+      let slot: StreamSlot = host.slot(of: subscriber)
+      return response(to: asked, from: asked.from ?? height + 1) { writer in
+        defer { slot.release() }
+        let events: StreamEvents = writer.events
+        try await writer.begin(snapshots: books.lazy.map { events.snapshot($0, height: height) })
+        try await writer.write(backlog)
+        try await follow(feed, with: &writer)
+      }
+    case .gone:
+      let past: LedgerEvents = try LedgerEvents(host.store, from: asked.from ?? 1, base: info.genesis.base)
+      guard let reading = await host.beginReading(limit: streamsMax) else { throw tooManyStreams(streamsMax) }
+      return response(to: asked, from: past.height) { writer in
+        defer { reading.release() }
+        try await writer.begin(snapshots: [])
+        guard let (slot, backlog) = try await catchUp(from: past, asked, feed, with: &writer) else { return }
+        defer { slot.release() }
+        reading.release()
+        try await writer.write(backlog)
+        try await follow(feed, with: &writer)
+      }
+    case .full: throw tooManyStreams(streamsMax)
+    case .ahead(let last):
+      throw APIError(
+        .serviceUnavailable, "tooOld", "this node is at height \(last)",
+        hint: "Ask again in a moment or ask another node.")
+    }
+  }
+
+  private func tooManyStreams(_ most: Int) -> APIError {
+    APIError(
+      .tooManyRequests, "tooManyStreams", "\(most) event streams are open, or too many of them read the past",
+      hint: "Wait or close one, ask another node, or raise limits.streams.")
+  }
+
+  private func response(
+    to asked: StreamRequest, from height: Height, _ write: @escaping @Sendable (inout StreamWriter) async throws -> Void
+  ) -> Response {
+    let body: ResponseBody = ResponseBody { body in
+      try await offLoop {
+        var writer: StreamWriter = StreamWriter(
+          body: body, events: StreamEvents(underlyings: info.genesis.market.underlyings, wanted: asked.wanted),
+          cursor: StreamCursor(next: height, after: asked.after), idleTimeout: limits.idleTimeout)
+        try await write(&writer)
+        try await writer.finish()
+      }
+    }
+    var headers: HTTPFields = [.contentType: MediaType.eventStream, .cacheControl: "no-cache"]
+    // Otherwise nginx holds events back until its buffer is full.
+    if let name = HTTPField.Name("X-Accel-Buffering") { headers[name] = "no" }
+    return Response(status: .ok, headers: headers, body: body)
+  }
+
+  /// Writes blocks from the ledger until the node's memory continues them, and subscribes there. Nil if the node stops.
+  private func catchUp(
+    from beginning: LedgerEvents, _ asked: StreamRequest, _ feed: StreamFeed, with writer: inout StreamWriter
+  ) async throws -> (slot: StreamSlot, backlog: [StreamBlock])? {
+    var past: LedgerEvents = beginning
+    while true {
+      try Task.checkCancellation()
+      let start: StreamStart = await host.subscribe(
+        limit: .max, from: past.height, speculates: asked.speculates, books: nil, deliver: feed.deliver)
+      switch start {
+      case .accepted(let subscriber, let backlog, _, _): return (host.slot(of: subscriber), backlog)
+      case .gone:
+        let blocks: [StreamBlock] = try past.next()
+        if blocks.isEmpty { try await Task.sleep(for: .milliseconds(20)) }
+        try await writer.write(blocks)
+        try await writer.tick()
+      case .full, .ahead: return nil
+      }
+    }
+  }
+
+  private func follow(_ feed: StreamFeed, with writer: inout StreamWriter) async throws {
+    try await writeGreeks(with: &writer)
+    try await feed.run { entry in
+      guard case .item(let item) = entry else { return try await writer.tick() }
+      try await writer.write(item)
+      if case .block(let block) = item, block.hasPrices { try await writeGreeks(with: &writer) }
+    }
+  }
+
+  /// Of the newest state, after every block that has prices.
+  private func writeGreeks(with writer: inout StreamWriter) async throws {
+    let events: StreamEvents = writer.events
+    guard events.wanted.has("greeks") else { return }
+    let greeks = try await host.readLocal { replica in
+      events.wanted.instruments.compactMap { replica.clearing.greeks($0) }.map {
+        InstrumentGreeksDocument(
+          greeks: GreeksDocument($0, underlyings: events.underlyings), height: replica.finalHeight,
+          stateRoot: replica.finalRoot.hex, consistency: "local")
+      }
+    }
+    try await writer.write(greeks.map(events.event).joined())
+  }
+
+  private static func snapshots(of wanted: StreamTopics, in replica: Replica) -> [BookView] {
+    wanted.instruments.isEmpty
+      ? replica.clearing.books() : wanted.instruments.compactMap { replica.clearing.book($0, depth: .max) }
+  }
+}

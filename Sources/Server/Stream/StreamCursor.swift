@@ -1,0 +1,37 @@
+// A stream's position in the chain. It decides which events the client still lacks, and which `id` resumes without a gap or a
+// repeat when no event has carried one.
+
+import Node
+import Primitives
+
+struct StreamCursor {
+  /// The first block that the client does not have completely.
+  private var next: Height
+  /// The last event that the client has of that block.
+  private var partial: String?
+  /// The last `id` written to this stream.
+  private var written: String?
+
+  init(next: Height, after partial: String?) {
+    self.next = next
+    self.partial = partial
+  }
+
+  /// The text of the block's events that the client lacks.
+  mutating func advance(over block: StreamBlock, _ events: StreamEvents) -> String {
+    guard block.height >= next else { return "" }
+    var list: ArraySlice<StreamEvent> = events.events(of: block)[...]
+    if let id = partial.take(), let place = list.firstIndex(where: { $0.id == id }) { list = list[(place + 1)...] }
+    next = block.height + 1
+    written = list.last?.id ?? written
+    return list.map(\.text).joined()
+  }
+
+  /// The `id` line of the position; nil if the client has it already.
+  mutating func unwrittenID() -> String? {
+    let id: String = partial ?? String(max(next, 1) - 1)
+    guard id != written else { return nil }
+    written = id
+    return "id: \(id)\n"
+  }
+}

@@ -1,0 +1,162 @@
+// A light client's pin as a JSON file, and how one run of `novation verify --trust` moves it (REKEY-3 of docs/spec/rekey.md).
+
+import APIModel
+import Consensus
+import Platform
+public import Primitives
+import Replica
+import Sodium
+import Threshold
+
+/// What a light client trusts between runs. The type does no input or output: `text` is what the caller stores.
+public struct TrustFile: Sendable {
+  private struct Stored: Codable {
+    var chainId: String
+    var groupKey: String
+    var retiredKeys: [String]
+    var committee: [String]
+    var height: UInt64
+    var timestamp: String
+  }
+
+  /// The largest trust file, and the largest document of successions.
+  public static let bytesMax: Int = 4 << 20
+
+  private var pin: KeyPin
+  /// Lists of identity keys that may be the present committee. Untrusted until a certified header names one.
+  private var candidates: [[PublicKey]] = []
+  /// `confirm` has changed the key, and no proof has shown yet that it is the later one.
+  private var isKeyUnproven: Bool = false
+
+  public var chain: Digest { pin.chain }
+  public var groupKey: PublicKey { pin.groupKey }
+  /// False until a proof has shown who the validators are. Such a pin follows no succession.
+  public var hasCommittee: Bool { !pin.committee.keys.isEmpty }
+
+  /// A new pin, from values obtained out of band.
+  public init(chain: Digest, groupKey: PublicKey) {
+    pin = KeyPin(chain: chain, groupKey: groupKey, committee: KeyCommittee(keys: [], threshold: 0), height: 0, time: 0)
+  }
+
+  public init(_ bytes: [UInt8]) throws(ProofFault) {
+    let stored: Stored
+    do throws(JSONFault) {
+      stored = try JSONText.read(Stored.self, strictly: bytes)
+    } catch {
+      throw ProofFault("the trust file is damaged: \(error)")
+    }
+    guard let chain = Digest(hex: stored.chainId) else {
+      throw ProofFault("the trust file's chainId is not 64 hex digits")
+    }
+    guard let time = ISO8601.parse(stored.timestamp) else {
+      throw ProofFault("the trust file's timestamp is not a time such as 2026-03-02T08:00:00Z")
+    }
+    var retired: [PublicKey] = []
+    for text in stored.retiredKeys { retired.append(try Self.key(text, "a retired key of the trust file")) }
+    let keys: [PublicKey] = try Self.committee(stored.committee, of: "the trust file")
+    pin = KeyPin(
+      chain: chain, groupKey: try Self.key(stored.groupKey, "the trust file's groupKey"), retiredKeys: retired,
+      committee: keys.isEmpty ? KeyCommittee(keys: [], threshold: 0) : KeyCommittee(keys), height: stored.height,
+      time: time)
+  }
+
+  public var text: String {
+    JSONText.render(
+      Stored(
+        chainId: pin.chain.hex, groupKey: pin.groupKey.hex, retiredKeys: pin.retiredKeys.map(\.hex),
+        committee: pin.committee.keys.map(\.hex), height: pin.height, timestamp: ISO8601.format(pin.time))) + "\n"
+  }
+
+  /// Takes a group key that was confirmed out of band.
+  public mutating func confirm(_ key: PublicKey) throws(ProofFault) {
+    candidates.append(pin.committee.keys)
+    if key != pin.groupKey { isKeyUnproven = true }
+    guard pin.confirm(key) else {
+      throw ProofFault("the group key \(key.hex) has been replaced by \(pin.groupKey.hex): leave --group-key out")
+    }
+  }
+
+  /// Follows the successions in what `novation query keys --json` printed. Those accepted before a fault stay accepted.
+  public mutating func follow(_ bytes: [UInt8], now: Timestamp) throws(ProofFault) {
+    guard let document = JSONText.parse(KeysDocument.self, bytes) else {
+      throw ProofFault("the successions are not what `novation query keys --json` prints")
+    }
+    guard Digest(hex: document.chainId) == pin.chain else {
+      throw ProofFault("the successions are of another chain than the trusted \(pin.chain.hex)")
+    }
+    candidates.append(try Self.committee(document.committee, of: "the successions"))
+    var successions: [KeySuccession] = []
+    for printed in document.successions { successions.append(try Self.succession(printed)) }
+    do throws(SuccessionRefusal) {
+      try pin.follow(successions, now: now, scheme: .ed25519)
+    } catch {
+      throw ProofFault(explanation(of: error))
+    }
+  }
+
+  /// Verifies a proof under the pinned key, then moves the pin to the proof's block if that is higher and its committee is known.
+  public mutating func verify(_ proof: [UInt8], with verifier: ProofVerifier, now: Timestamp) throws(ProofFault)
+    -> ProofReport
+  {
+    precondition(verifier.chain == pin.chain && verifier.groupKey == pin.groupKey, "the verifier must be this pin's")
+    let report: ProofReport = try verifier.verify(proof)
+    guard let header = report.certifiedHeader else { return report }
+    guard !isKeyUnproven || header.height > pin.height else {
+      throw ProofFault(
+        "a new --group-key needs a proof above the pinned height \(pin.height), and this one is of \(header.height): "
+          + "check an old proof without --trust, or start a new trust file")
+    }
+    isKeyUnproven = false
+    let named: [PublicKey]? = ([pin.committee.keys] + candidates).first { keys in
+      !keys.isEmpty && Committee(chain: pin.chain, epoch: header.epoch, keys: keys).setHash == header.validatorSetHash
+    }
+    // A header from the future must not keep the pin fresh. A pin without a committee still records the height.
+    if named != nil || !hasCommittee {
+      let committee: KeyCommittee = named.map { KeyCommittee($0) } ?? pin.committee
+      pin.refresh(committee: committee, height: header.height, time: min(header.timestamp, now))
+    }
+    return report
+  }
+
+  private func explanation(of refusal: SuccessionRefusal) -> String {
+    let confirm: String = "confirm the new key out of band and pass it as --group-key"
+    return switch refusal {
+    case .notNext:
+      "the next succession does not replace the trusted group key \(pin.groupKey.hex): get the complete list, or \(confirm)"
+    case .stalePin:
+      "the group key was replaced, but the pin is from \(ISO8601.format(pin.time)), more than a day ago: \(confirm)"
+    case .otherCommittee: "a succession is signed by other validators than the pinned ones: \(confirm)"
+    case .unsigned:
+      "a succession lacks valid signatures of \(pin.committee.threshold) pinned validators: get the list from another node"
+    }
+  }
+
+  private static func succession(_ printed: KeysDocument.Succession) throws(ProofFault) -> KeySuccession {
+    let name: String = "succession \(printed.generation)"
+    var endorsements: [KeySuccession.Endorsement] = []
+    for entry in printed.signatures {
+      guard let bytes = Hex.decode(entry.signature), let signature = Signature(bytes) else {
+        throw ProofFault("a signature of \(name) is not 128 hex digits")
+      }
+      endorsements.append(KeySuccession.Endorsement(validator: entry.validator, signature: signature))
+    }
+    return KeySuccession(
+      generation: printed.generation, oldKey: try key(printed.oldKey, "oldKey of \(name)"),
+      newKey: try key(printed.newKey, "newKey of \(name)"), height: printed.height,
+      committee: try committee(printed.committee, of: name), endorsements: endorsements)
+  }
+
+  private static func committee(_ texts: [String], of owner: String) throws(ProofFault) -> [PublicKey] {
+    guard texts.count <= ConsensusLimits.validators else {
+      throw ProofFault("the committee of \(owner) has \(texts.count) keys; the limit is \(ConsensusLimits.validators)")
+    }
+    var keys: [PublicKey] = []
+    for text in texts { keys.append(try key(text, "a key in the committee of \(owner)")) }
+    return keys
+  }
+
+  private static func key(_ text: String, _ name: String) throws(ProofFault) -> PublicKey {
+    guard let key = PublicKey(hex: text) else { throw ProofFault("\(name) is not 64 hex digits") }
+    return key
+  }
+}
