@@ -125,13 +125,18 @@ class Run:
         ended, skipped = self._tests_with("testEnded"), self._tests_with("testSkipped")
         missing: list[str] = sorted(self.job.tests - ended - skipped)
         if code == 0 and not missing:
+            if "NOVATION_MEASURE" in os.environ:
+                print(self._output())
             return Outcome(len(ended), sorted(skipped), None)
         reason: str = f"stopped after {JOB_SECONDS_MAX} s" if code is None else f"exit code {code}"
         if missing:
             reason += f"; {len(missing)} tests did not finish, such as {missing[0]}"
+        return Outcome(0, sorted(skipped), f"{self._output()}\n{self.job.name}: {reason}")
+
+    def _output(self) -> str:
+        """What the job printed, without the lines for tests that started or passed."""
         lines: list[str] = self._log.read_text(errors="replace").splitlines()
-        shown: list[str] = [line for line in lines if not line.startswith(("◇", "✔"))]
-        return Outcome(0, sorted(skipped), "\n".join([*shown, f"{self.job.name}: {reason}"]))
+        return "\n".join(line for line in lines if not line.startswith(("◇", "✔")))
 
     def _tests_with(self, kind: str) -> set[str]:
         found: set[str] = set()
