@@ -28,7 +28,7 @@ let strict: [SwiftSetting] =
   ] + (fuzzing ? [.unsafeFlags(sanitized)] : []) + (mutated ? [.define("MUTANTS")] : [])
 
 /// One of our modules with the modules of lower layers that it imports; `Tests/ArchitectureTests` holds them against the
-/// table of `docs/ARCHITECTURE.md`.
+/// table of `docs/architecture.md`.
 func module(
   _ name: String, _ modules: [Target.Dependency], _ products: [Target.Dependency] = [],
   settings: [SwiftSetting] = strict

@@ -27,6 +27,16 @@ import Testing
     }
   }
 
+  @Test func aRunningNodeNeedsNoDevelopmentToolAndAClientNeedsNoNode() {
+    #expect(Module.reach(of: "DevTools").contains("Reference"))
+    for name in ["Node", "Server", "Transport", "Maintenance"] {
+      #expect(Module.reach(of: name).isDisjoint(with: ["DevTools", "Reference", "Simulator"]), "\(name)")
+    }
+    for name in ["Client", "Verifier"] {
+      #expect(Module.reach(of: name).isDisjoint(with: ["Node", "Storage", "Transport"]), "\(name)")
+    }
+  }
+
   /// What the suite must object to, it objects to; what only looks like it, it lets pass.
   @Test func theCheckBites() throws {
     let consensus = try #require(Module.all.first { $0.name == "Consensus" })

@@ -1,4 +1,4 @@
-/// The module table of docs/ARCHITECTURE.md: what each folder of Sources may import. An import points to a lower layer,
+/// The module table of docs/architecture.md: what each folder of Sources may import. An import points to a lower layer,
 /// or to a module of the same layer that this table names.
 struct Module {
   let name: String
@@ -23,35 +23,68 @@ struct Module {
     Module("Wire", layer: 1, []),
     Module("Sodium", layer: 1, ["CSodium"]),
     Module("Pricing", layer: 1, []),
-    Module("Threshold", layer: 2, ["Wire", "Sodium"]),
+    Module("Curve", layer: 2, ["Sodium"]),
+    Module("Threshold", layer: 2, ["Curve", "Wire", "Sodium"]),
     Module("Channel", layer: 2, ["Wire", "Sodium"]),
     // The in-memory twin of the disk is a store like the other, shared between threads, and needs a lock.
     Module("Ledger", layer: 2, ["Wire", "Sodium", "Synchronization"]),
-    Module("Clearing", layer: 3, ["Pricing", "Wire", "Ledger"]),
-    Module("Reference", layer: 4, ["Clearing", "Ledger", "Wire"]),
+    Module("Governance", layer: 3, ["Wire", "Ledger"]),
+    Module("Clearing", layer: 3, ["Governance", "Pricing", "Wire", "Ledger"]),
+    Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Wire"]),
     Module("Consensus", layer: 3, ["Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
-    Module("Replica", layer: 4, cores),
+    Module("Execution", layer: 4, machines),
+    Module("StateSync", layer: 4, machines.union(["Execution"])),
+    Module("Replica", layer: 4, machines.union(["Execution", "StateSync"])),
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
+    Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
+    Module("Platform", layer: 5, system.union(networking).union(["Sodium", "SystemPackage"])),
+    Module("APIModel", layer: 6, shell),
+    Module("Transport", layer: 6, shell.union(networking)),
+    Module("Verifier", layer: 7, shell.union(["APIModel"])),
+    Module("Client", layer: 7, shell.union(networking).union(["APIModel"])),
+    Module("Node", layer: 7, host),
+    Module("Server", layer: 8, host.union(server).union(["Node"])),
+    Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
+    Module("DevTools", layer: 8, host.union(["Client", "CZlib", "Node", "Simulator", "UnixSignals"])),
     Module(
-      "Node", layer: 5, system.union(server).union(cores).union(["Replica", "Simulator", "Storage", "CZlib", "CLinux"])),
-    Module("Simulator", layer: 5, cores.union(["Reference", "Replica", "Storage", "Synchronization"])),
-    Module("novation", layer: 6, system.union(server).union(cores).union(shell).union(["ArgumentParser"])),
+      "novation", layer: 9,
+      host.union(["ArgumentParser", "Client", "DevTools", "Maintenance", "Node", "Server", "Simulator", "Verifier"])),
   ]
+
+  /// Everything that the table lets a module import, directly or through others.
+  static func reach(of name: String) -> Set<String> {
+    var found: Set<String> = []
+    var pending: [String] = [name]
+    while let next = pending.popLast() {
+      for target in all.first(where: { $0.name == next })?.imports ?? [] where found.insert(target).inserted {
+        pending.append(target)
+      }
+    }
+    return found
+  }
 
   /// Layers 1 to 3.
-  private static let cores: Set = [
-    "Wire", "Sodium", "Pricing", "Threshold", "Channel", "Ledger", "Clearing", "Consensus", "Gossip",
+  private static let machines: Set = [
+    "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
+    "Gossip",
   ]
 
-  private static let shell: Set = ["Replica", "Storage", "Node", "Simulator"]
+  private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])
 
-  private static let system: Set = ["Glibc", "Dispatch", "Foundation", "FoundationEssentials", "Synchronization"]
-
-  private static let server: Set = [
-    "HTTPTypes", "Hummingbird", "HummingbirdCore", "Logging", "CoreMetrics", "NIOConcurrencyHelpers", "NIOCore",
-    "NIOFoundationCompat", "NIOHTTP1", "NIOPosix", "ServiceLifecycle", "TOMLKit", "UnixSignals",
+  private static let system: Set = [
+    "CLinux", "Glibc", "Dispatch", "Foundation", "FoundationEssentials", "Synchronization",
   ]
+
+  private static let shell: Set = system.union(cores).union(["Platform"])
+
+  private static let networking: Set = ["Logging", "NIOConcurrencyHelpers", "NIOCore", "NIOHTTP1", "NIOPosix"]
+
+  private static let host: Set = shell.union(networking).union([
+    "APIModel", "CoreMetrics", "Storage", "TOMLKit", "Transport",
+  ])
+
+  private static let server: Set = ["HTTPTypes", "Hummingbird", "HummingbirdCore", "ServiceLifecycle", "UnixSignals"]
 }
 
 /// What the rules of the cores forbid, as it looks in code.
