@@ -369,6 +369,19 @@ final class TriggerMarket {
     #expect(setup.rejected == [.notReducing, .notReducing])
   }
 
+  @Test func `T5: a trigger that a damaged record leaves off the lot size fires in whole lots`() {
+    let setup: TriggerMarket = TriggerMarket()
+    setup.market.order(Market.carol, .buy, future, 5_000, at: 94_000)
+    setup.place(Setup.stop(.sell, 1_050, at: 90_000, level: 95_000, reduceOnly: true))
+    var damage: Tamper<InstrumentID, InstrumentRecord> = Tamper { table in
+      table.update(TriggerMarket.future) { $0.lot = 100 }
+    }
+    setup.market.house.visitTables(&damage)
+    setup.market.price(95_000)
+    #expect(setup.fired.count == 1 && setup.rejected.isEmpty)
+    #expect(setup.position(Market.alice) == 9_000)
+  }
+
   @Test func `INV-10: a margin call lets reduce-only triggers work and refuses the others`() {
     let setup = TriggerMarket(funds: 250_000)
     setup.market.order(Market.carol, .buy, future, 500, at: 83_500)

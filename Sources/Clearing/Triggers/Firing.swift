@@ -102,8 +102,8 @@ extension ClearingHouse {
       order.quantity = min(order.quantity, closable(order.side, account, number))
       guard order.quantity > 0 else { throw Rejection(.notReducing) }
     }
-    // No rounding is needed: triggers, positions and resting orders are all in whole lots.
-    invariant(order.quantity.isMultiple(of: lot(number)), "a fired order is not in whole lots")
+    // Triggers, positions and resting orders are in whole lots unless a stored record is damaged.
+    order.quantity -= order.quantity % lot(number)
     if order.display >= order.quantity { order.display = 0 }
     guard order.timeInForce != .fok || mayTakeBack(account) else { throw Rejection(.limitReached) }
     let point = order.timeInForce == .fok ? savepoint() : nil
