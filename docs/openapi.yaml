@@ -1,34 +1,34 @@
-# The HTTP API of a node, on its Unix socket. Tests/NetworkTests holds a running node against this file.
+# The HTTP API of a node, on its Unix socket. Tests/NetworkTests checks a running node against this file.
 openapi: "3.1.0"
 info:
   title: Novation node
   version: "0.1.0"
-  summary: Reads, writes and events of one node of a Novation network.
-  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings; hashes, keys and signatures are lower-case hexadecimal; times are ISO 8601 in UTC. Keys may be added, never renamed. Whatever answers GET answers HEAD. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The first line of a request and each header may have 16 KiB, together 32 KiB, and there may be 100 headers: beyond that the answer is 400 and the connection ends. It also ends when the client is silent for limits.idle_timeout (1 minute), but for an event stream, or takes nothing of an answer for as long. Connections, bodies, requests and streams have limits in the node's configuration."
+  summary: "The read, write and event API of a Novation node."
+  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Every GET route also answers HEAD. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
   license:
     name: Apache-2.0
     identifier: Apache-2.0
 servers:
   - url: "http://localhost"
-    description: "Any host name does: the connection is the Unix socket, /run/novation/novation.sock unless api.socket says otherwise. Where api.listen names an address, the reads are served there too, and the dashboard."
+    description: "The host name is ignored, because clients connect to the Unix socket: /run/novation/novation.sock, unless api.socket is set. If api.listen is set, that address also serves the read routes and the dashboard."
 tags:
   - name: reads
-    description: State at the height that the answer names.
+    description: "State at the height given in the response."
   - name: history
-    description: What is past, from the ledger on disk.
+    description: "Historical data from the ledger on disk."
   - name: writes
     description: Signed transactions.
   - name: operation
-    description: What operators and their machines look at.
+    description: "Status and monitoring for operators."
 paths:
   /:
     get:
       operationId: getDashboard
       tags: [operation]
-      summary: "The dashboard: on the read-only listener alone"
+      summary: "The dashboard (read-only listener only)"
       responses:
         "200":
-          description: "A page for people."
+          description: "An HTML page."
           content:
             "text/html; charset=utf-8":
               schema:
@@ -43,7 +43,7 @@ paths:
     get:
       operationId: getStatus
       tags: [operation]
-      summary: "What this node is and how it is doing"
+      summary: "The node's identity and status"
       responses:
         "200":
           description: "The status."
@@ -61,10 +61,10 @@ paths:
     get:
       operationId: getGenesis
       tags: [reads]
-      summary: "What the network agreed on at its beginning"
+      summary: "The network's genesis parameters"
       responses:
         "200":
-          description: "The terms that a program needs to trade."
+          description: "The market terms that a trading client needs."
           content:
             application/json:
               schema:
@@ -85,7 +85,7 @@ paths:
         - name: instrument
           in: query
           required: false
-          description: "Only what it has in this one of its positions, orders and triggers."
+          description: "Return only the positions, orders and triggers in this instrument."
           schema:
             type: string
         - $ref: "#/components/parameters/Consistency"
@@ -121,7 +121,7 @@ paths:
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "Of what has a price."
+          description: "Greeks of the positions that have a price."
           content:
             application/json:
               schema:
@@ -192,7 +192,7 @@ paths:
     get:
       operationId: getInstrumentGreeks
       tags: [reads]
-      summary: "Greeks of one contract, bought"
+      summary: "Greeks of one long contract"
       parameters:
         - $ref: "#/components/parameters/InstrumentName"
         - $ref: "#/components/parameters/Consistency"
@@ -200,7 +200,7 @@ paths:
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "By the surface that margin uses."
+          description: "Computed on the volatility surface that margin uses."
           content:
             application/json:
               schema:
@@ -226,7 +226,7 @@ paths:
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "The combos. A combo's name stands where an instrument is asked for in orders, books and cancels."
+          description: "The combos. A combo's name is accepted wherever orders, books and cancels take an instrument."
           content:
             application/json:
               schema:
@@ -277,7 +277,7 @@ paths:
         - name: depth
           in: query
           required: false
-          description: "Price levels of each side; all if left out."
+          description: "Number of price levels per side; all if omitted."
           schema:
             type: integer
             minimum: 1
@@ -287,7 +287,7 @@ paths:
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "Every order, in the order in which they are served."
+          description: "Every resting order, in priority order."
           content:
             application/json:
               schema:
@@ -314,7 +314,7 @@ paths:
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "At most 200 trades, newest first. Those of before the node's start are looked for in the newest 64 MiB of events."
+          description: "At most 200 trades, newest first. Trades from before the node started are searched for in the newest 64 MiB of events."
           content:
             application/json:
               schema:
@@ -361,7 +361,7 @@ paths:
     get:
       operationId: getWithdrawals
       tags: [reads]
-      summary: "Open withdrawals, for whoever pays them"
+      summary: "Open withdrawals, for the custodian that pays them"
       parameters:
         - $ref: "#/components/parameters/FromWithdrawal"
         - $ref: "#/components/parameters/Consistency"
@@ -369,7 +369,7 @@ paths:
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "At most a thousand, ascending by number."
+          description: "At most 1,000 withdrawals, in ascending order of number."
           content:
             application/json:
               schema:
@@ -414,7 +414,7 @@ paths:
     get:
       operationId: getListingRules
       tags: [reads]
-      summary: "By which rules new expiries and strikes are listed"
+      summary: "The rules for listing new expiries and strikes automatically"
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
@@ -486,14 +486,14 @@ paths:
     get:
       operationId: listLiquidations
       tags: [reads]
-      summary: "Accounts in liquidation, and the funds that stand behind the market"
+      summary: "Accounts in liquidation, and the funds that back the market"
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "Ascending by account; margins and rewards at the prices of now."
+          description: "Sorted by account. Margins and rewards use current prices."
           content:
             application/json:
               schema:
@@ -558,7 +558,7 @@ paths:
     get:
       operationId: getRefusal
       tags: [operation]
-      summary: "Why a proposal, an approval or a withdrawal of a change of the validators would be refused now"
+      summary: "Check whether proposing, approving or withdrawing a validator change would be rejected now"
       parameters:
         - $ref: "#/components/parameters/Action"
         - $ref: "#/components/parameters/Signer"
@@ -567,7 +567,7 @@ paths:
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "The reason, or that there is none."
+          description: "The reason for the rejection, if any."
           content:
             application/json:
               schema:
@@ -584,12 +584,12 @@ paths:
     get:
       operationId: getReliability
       tags: [operation]
-      summary: "Distributed System Reliability: the part of what this node accepted that was final, and proven, in time"
+      summary: "Distributed System Reliability: the share of this node's accepted transactions that were final, and proven, by a deadline"
       parameters:
         - $ref: "#/components/parameters/Target"
       responses:
         "200":
-          description: "From the latest 8192 transactions that this node accepted."
+          description: "Computed from the last 8192 transactions that this node accepted."
           content:
             application/json:
               schema:
@@ -643,7 +643,7 @@ paths:
         - $ref: "#/components/parameters/Proof"
       responses:
         "200":
-          description: "The receipt, also of a rejected transaction."
+          description: "The receipt. Rejected transactions have one too."
           content:
             application/json:
               schema:
@@ -671,7 +671,7 @@ paths:
         - $ref: "#/components/parameters/Votes"
       responses:
         "200":
-          description: "The certificate of that height or of the next one that has its own."
+          description: "The certificate for that height, or for the next height that has one."
           content:
             application/json:
               schema:
@@ -690,8 +690,8 @@ paths:
     get:
       operationId: listEvents
       tags: [history]
-      summary: "What moved money and positions, by height, without gaps"
-      description: "In the order of the chain, from the ledger on disk; next names the height to go on from. A height that the ledger lacks is an error, not a hole."
+      summary: "Events that moved cash or positions, by height and without gaps"
+      description: "Events in chain order, read from the ledger on disk. The field next gives the height for the next page. A height that the ledger lacks is an error and is never skipped."
       parameters:
         - $ref: "#/components/parameters/FromHeight"
         - $ref: "#/components/parameters/ToHeight"
@@ -699,7 +699,7 @@ paths:
         - $ref: "#/components/parameters/EventTypes"
       responses:
         "200":
-          description: "At most 2000 blocks, and somewhat above 5000 events; fewer where blocks hold very many others."
+          description: "At most 2000 blocks and slightly more than 5000 events; fewer if the blocks contain very many other events."
           content:
             application/json:
               schema:
@@ -722,14 +722,14 @@ paths:
     get:
       operationId: stream
       tags: [operation]
-      summary: "Server-sent events of what becomes final"
-      description: "Every node sends the same bytes for the same block. A stream begins now, with from at that height, or after the event named by Last-Event-ID, without a gap, as far back as the node keeps blocks. Without from, the topic books begins with a bookSnapshot of each book (of those with orders, or of those named in instruments); each book event after it replaces the levels that it names, and quantity 0 removes one. The topic orders is the same order by order: an orderSnapshot of each book, then one orders event for every block, so that their heights have no gap; each order in it replaces the one of the same number, and quantity 0 removes it."
+      summary: "Server-sent events for final blocks"
+      description: "Every node sends the same bytes for the same block. A stream starts now, at the height in from, or after the event in Last-Event-ID. It has no gaps, and can start as far back as the node retains blocks. Without from, the books topic starts with a bookSnapshot of each book that has orders, or of those listed in instruments. Each later book event replaces the levels that it lists, and quantity 0 removes a level. The orders topic is the market-by-order equivalent: an orderSnapshot of each book, then one orders event per block, with consecutive heights. Each order in it replaces the one with the same number, and quantity 0 removes it."
       parameters:
         - $ref: "#/components/parameters/Topics"
         - name: instruments
           in: query
           required: false
-          description: "Trades, books, orders and greeks of these instruments only, at most 64 with commas between them."
+          description: "Limit trades, books, orders and greeks to these instruments: a comma-separated list of at most 64."
           schema:
             type: string
         - name: from
@@ -741,20 +741,20 @@ paths:
         - name: Last-Event-ID
           in: header
           required: false
-          description: "The last id that was received, of an event or a position; goes before from."
+          description: "The last id received, from an event or a stream position. Takes precedence over from."
           schema:
             type: string
         - name: consistency
           in: query
           required: false
-          description: "speculative tells also of blocks that this node has executed and that are not final, in events that no other stream has: first speculative, with all that the block does, which may be undone; then undone, of the same hash, or the block's own events once it is final. Of a block whose votes make it final before it is executed, as they mostly do in a network of four validators, there are only its own events. An observer executes final blocks alone, so there is nothing of this there."
+          description: "With speculative, the stream also reports blocks that this node has executed but that are not yet final. A speculative event lists all of the block's effects. It is followed either by an undone event with the same hash, or by the block's usual events once it is final. A block that is final before it is executed, as most are with four validators, has only its usual events. Observers execute only final blocks, so they send no speculative events."
           schema:
             type: string
             enum: [local, speculative]
             default: local
       responses:
         "200":
-          description: "Events named block, trade, comboTrade (all legs of one trade of a combo), negotiatedTrade (all legs and makers of a trade on firm quotes), bookSnapshot, book, orderSnapshot, orders, price (an index, or the forward of an expiry: what marks follow from), settlement, marginCall, liquidation, liquidationEnded, positionMoved, positionsTransferred (the end of a transfer of positions), waterfall, certificate and greeks, whose data are the schemas BlockEvent, Trade, ComboTradeEvent, NegotiatedTradeEvent, BookEvent (twice), OrdersEvent (twice), PriceEvent, SettlementEvent, MarginCallEvent, LiquidationEvent, LiquidationEndedEvent, PositionMovedEvent, PositionsTransferredEvent, WaterfallEvent, CertificateEvent and InstrumentGreeks. The id of an event is its height, or begins with height.sequence inside a block; a certificate comes when it is made, is not sent again, and has no id; snapshots have none either, so that whoever has not had them all begins anew; nor have greeks, which come at first and after every block with prices, of the newest state; nor speculative and undone, whose data are SpeculativeEvent and UndoneEvent. A client that falls behind is cut off. An id without data is the position of the stream, and no event: it comes first, after any snapshots, and then once a second while blocks have no matching event. A quiet stream has a comment every 15 seconds, or four times in limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); trade (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -762,7 +762,7 @@ paths:
         "400":
           $ref: "#/components/responses/Malformed"
         "410":
-          description: "Events that far back are not kept here (gone)."
+          description: "This node no longer has events that old (gone)."
           content:
             application/json:
               schema:
@@ -778,7 +778,7 @@ paths:
       operationId: submitTransaction
       tags: [writes]
       summary: "Submit a signed transaction"
-      description: "Sending the same bytes again is safe: they execute at most once and the answer is the receipt of the first time."
+      description: "Submission is idempotent: the same bytes execute at most once, and a retry returns the original receipt."
       parameters:
         - $ref: "#/components/parameters/Wait"
         - $ref: "#/components/parameters/Timeout"
@@ -795,13 +795,13 @@ paths:
               $ref: "#/components/schemas/TransactionBody"
       responses:
         "200":
-          description: "Final, or proven: the receipt."
+          description: "The receipt of the final or proven transaction."
           content:
             application/json:
               schema:
                 $ref: "#/components/schemas/Receipt"
         "202":
-          description: "With wait=accepted: passed on, not final."
+          description: "With wait=accepted: the transaction was forwarded and is not yet final."
           content:
             application/json:
               schema:
@@ -813,7 +813,7 @@ paths:
         "413":
           $ref: "#/components/responses/TooLarge"
         "422":
-          description: "Final, and rejected by the engine; error says why. Nothing was executed."
+          description: "The transaction is final but the engine rejected it, and error gives the reason. Nothing was executed."
           content:
             application/json:
               schema:
@@ -828,8 +828,8 @@ paths:
     post:
       operationId: askMargin
       tags: [reads]
-      summary: "Margin of an account as it would be; changes nothing"
-      description: "Trades that happen now, orders that come to rest now, then a move of the market, answered by the engine itself on the state that a read would see. On the Unix socket alone."
+      summary: "What-if margin of an account; changes nothing"
+      description: "Applies hypothetical trades and resting orders, and then a market move. The engine computes the result on the state that a read would see. Unix socket only."
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
@@ -842,7 +842,7 @@ paths:
               $ref: "#/components/schemas/WhatIf"
       responses:
         "200":
-          description: "Before and after."
+          description: "The margin before and after."
           content:
             application/json:
               schema:
@@ -863,8 +863,8 @@ paths:
     post:
       operationId: publishLines
       tags: [writes]
-      summary: "Prices of a feeder for this validator to sign, as JSON lines; on the Unix socket alone"
-      description: "A line is {underlying, price, time} for an index, or {underlying, expiry, forward, volatilities, time} for a surface of nine volatilities. Each is judged for itself: what is malformed, unlisted, stale, early or wild is refused and counted. At most 1024 lines."
+      summary: "Submit feeder prices for this validator to sign, as JSON lines (Unix socket only)"
+      description: "A line is {underlying, price, time} for an index, or {underlying, expiry, forward, volatilities, time} for a surface of nine volatilities. Each line is validated separately. Lines that are malformed, unlisted, stale, early or wild (outliers) are rejected and counted. At most 1024 lines."
       requestBody:
         required: true
         content:
@@ -873,7 +873,7 @@ paths:
               type: string
       responses:
         "200":
-          description: "What became of the lines."
+          description: "The result for the submitted lines."
           content:
             application/json:
               schema:
@@ -892,7 +892,7 @@ paths:
     post:
       operationId: publishObservations
       tags: [writes]
-      summary: "Prices that this validator publishes from now on; test networks only"
+      summary: "Set the prices that this validator publishes (test networks only)"
       requestBody:
         required: true
         content:
@@ -901,7 +901,7 @@ paths:
               $ref: "#/components/schemas/Observations"
       responses:
         "200":
-          description: "Taken."
+          description: "Accepted."
           content:
             application/json:
               schema:
@@ -922,7 +922,7 @@ paths:
     get:
       operationId: getMetrics
       tags: [operation]
-      summary: "Metrics in the text format of Prometheus"
+      summary: "Metrics in the Prometheus text format"
       responses:
         "200":
           description: "The metrics."
@@ -940,10 +940,10 @@ paths:
     get:
       operationId: getHealth
       tags: [operation]
-      summary: "Whether the process answers"
+      summary: "Liveness check"
       responses:
         "200":
-          description: "It does."
+          description: "The process is responding."
           content:
             application/json:
               schema:
@@ -958,10 +958,10 @@ paths:
     get:
       operationId: getReadiness
       tags: [operation]
-      summary: "Whether the node has a quorum in reach, is not behind and, as a validator, holds its share of the group key"
+      summary: "Readiness check: the node can reach a quorum, is in sync and, if it is a validator, holds its share of the group key"
       responses:
         "200":
-          description: "It is ready."
+          description: "The node is ready."
           content:
             application/json:
               schema:
@@ -978,7 +978,7 @@ components:
       name: id
       in: path
       required: true
-      description: "An account is its public key."
+      description: "The account's public key."
       schema:
         type: string
         pattern: "^[0-9a-f]{64}$"
@@ -993,7 +993,7 @@ components:
       name: id
       in: path
       required: true
-      description: "The id of a receipt."
+      description: "The order id from a receipt."
       schema:
         type: string
         pattern: "^[0-9]+$"
@@ -1009,7 +1009,7 @@ components:
       name: from
       in: query
       required: false
-      description: "The lowest number."
+      description: "The lowest withdrawal number to return."
       schema:
         type: integer
         minimum: 0
@@ -1025,7 +1025,7 @@ components:
       name: hash
       in: path
       required: true
-      description: "The name of the transaction: the hash of its canonical bytes."
+      description: "The transaction hash, computed over its canonical bytes."
       schema:
         type: string
         pattern: "^[0-9a-f]{64}$"
@@ -1033,7 +1033,7 @@ components:
       name: consistency
       in: query
       required: false
-      description: "linearizable sees every write that was acknowledged before the read, anywhere, and needs a quorum; causal waits until this node has the height of atLeast; local is what this node has; speculative is what it has executed and may still undo."
+      description: "linearizable sees every write that any node acknowledged before the read, and needs a quorum. causal waits until this node reaches the height in atLeast. local reads this node's final state. speculative reads what it has executed and may still roll back."
       schema:
         type: string
         enum: [linearizable, causal, local, speculative]
@@ -1042,7 +1042,7 @@ components:
       name: atLeast
       in: query
       required: false
-      description: "Refuse with 503 below this height."
+      description: "Answer 503 if the node is below this height."
       schema:
         type: integer
         minimum: 0
@@ -1050,7 +1050,7 @@ components:
       name: timeout
       in: query
       required: false
-      description: "Seconds that a quorum, or the height of atLeast, may take, before the answer is 503; 5 at most, whatever is asked for."
+      description: "Seconds to wait for a quorum, or for the height in atLeast, before answering 503. Capped at 5."
       schema:
         type: integer
         minimum: 1
@@ -1060,14 +1060,14 @@ components:
       name: from
       in: query
       required: false
-      description: "First height; the oldest of this ledger if left out."
+      description: "First height; the oldest in this ledger if omitted."
       schema:
         type: integer
     ToHeight:
       name: to
       in: query
       required: false
-      description: "Last height; the newest stored one if left out."
+      description: "Last height; the newest stored if omitted."
       schema:
         type: integer
     EventAccount:
@@ -1082,14 +1082,14 @@ components:
       name: types
       in: query
       required: false
-      description: "Comma-separated types; all if left out."
+      description: "Comma-separated event types; all if omitted."
       schema:
         type: string
     Target:
       name: target
       in: query
       required: false
-      description: "One more deadline in milliseconds."
+      description: "An additional deadline, in milliseconds."
       schema:
         type: integer
         minimum: 1
@@ -1098,7 +1098,7 @@ components:
       name: proof
       in: query
       required: false
-      description: "Add a proof of every record behind the answer, or the certificate of a block or transaction; waits for it."
+      description: "Add a proof for every record in the response, or the certificate for a block or transaction. The request waits until it is available."
       schema:
         type: string
         enum: ["true", "false", "1", "0"]
@@ -1107,7 +1107,7 @@ components:
       name: votes
       in: query
       required: false
-      description: "Add the validators' own votes, which the genesis is enough to check."
+      description: "Add the validators' individual votes, which can be verified with only the genesis."
       schema:
         type: string
         enum: ["true", "false", "1", "0"]
@@ -1116,7 +1116,7 @@ components:
       name: action
       in: query
       required: true
-      description: "The action as it would stand in a transaction, in hexadecimal digits."
+      description: "The action as encoded in a transaction, in hexadecimal."
       schema:
         type: string
     Signer:
@@ -1130,7 +1130,7 @@ components:
       name: depth
       in: query
       required: false
-      description: "Price levels of each side."
+      description: "Number of price levels per side."
       schema:
         type: integer
         minimum: 1
@@ -1140,7 +1140,7 @@ components:
       name: topics
       in: query
       required: false
-      description: "Some of blocks, trades, books, orders, marks, settlements, margin, liquidations, certificates and greeks (of the instruments that are named), with commas between them."
+      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, certificates and greeks. greeks covers the instruments listed in instruments."
       schema:
         type: string
         default: "blocks,trades"
@@ -1148,7 +1148,7 @@ components:
       name: wait
       in: query
       required: false
-      description: "final waits for finality and execution; proven also for the certificate, which the receipt then carries; accepted does not wait."
+      description: "final waits for finality and execution. proven also waits for the certificate and includes it in the receipt. accepted does not wait."
       schema:
         type: string
         enum: [final, proven, accepted]
@@ -1157,7 +1157,7 @@ components:
       name: timeout
       in: query
       required: false
-      description: "Seconds to wait, before the answer is 503 with code unknown."
+      description: "Seconds to wait before answering 503 with the code unknown."
       schema:
         type: integer
         minimum: 1
@@ -1165,19 +1165,19 @@ components:
         default: 30
   responses:
     Malformed:
-      description: "The request cannot be understood."
+      description: "The request is malformed."
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Error"
     NotFound:
-      description: "There is no such thing in the state that the consistency asks for, or this node keeps it no more."
+      description: "The item does not exist at the requested consistency level, or this node no longer retains it."
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Error"
     Conflict:
-      description: "The nonce was drawn outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), or the node is no validator."
+      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), or the node is not a validator."
       content:
         application/json:
           schema:
@@ -1189,19 +1189,19 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
     SlowDown:
-      description: "This node holds as much unfinished work as it may; send again later."
+      description: "The node has reached its limit of pending work. Retry later."
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Error"
     Internal:
-      description: "The node could not answer; its log says why."
+      description: "An internal error. The node's log has the cause."
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Error"
     Unavailable:
-      description: "No quorum in reach (noQuorum), behind atLeast (tooOld), no certificate yet (notCertified), outcome not known in time (unknown), not a validator (noLane), not ready (notReady) or stopping."
+      description: "The node cannot reach a quorum (noQuorum), is below atLeast (tooOld), has no certificate yet (notCertified), did not learn the outcome in time (unknown), is not a validator (noLane), is not ready (notReady), or is stopping."
       content:
         application/json:
           schema:
@@ -1228,12 +1228,12 @@ components:
       properties:
         code:
           type: string
-          description: "Stable name of the reason."
+          description: "A stable identifier for the error."
         message:
           type: string
         hint:
           type: string
-          description: "What to do."
+          description: "How to fix the error."
     Error:
       type: object
       required: [error]
@@ -1264,19 +1264,19 @@ components:
       properties:
         target:
           type: integer
-          description: "Height of the network, as far as it is known here."
+          description: "The network's height, as far as this node knows."
         blocksPerSecond:
           type: [number, "null"]
-          description: "Lately; null while there is nothing to compare."
+          description: "The recent rate; null until there are two samples."
         secondsLeft:
           type: [integer, "null"]
-          description: "An estimate; null where there is none."
+          description: "An estimate; null if none is available."
         stateHeight:
           type: [integer, "null"]
-          description: "Height of the state that is fetched in the place of all blocks before it; null while blocks are executed."
+          description: "Height of the state being fetched by state sync; null while the node syncs by executing blocks."
         statePercent:
           type: [number, "null"]
-          description: "How much of that state is there."
+          description: "Percentage of that state received so far."
     Upgrade:
       type: object
       required: [version, from]
@@ -1287,7 +1287,7 @@ components:
           type: integer
     Shares:
       type: object
-      description: "Shares of the group key, as this node sees them now."
+      description: "Shares of the group key, as this node currently sees them."
       required: [own, holders, threshold, noSpare, certificateAgeSeconds, certificatesStale]
       properties:
         own:
@@ -1298,19 +1298,19 @@ components:
           description: "Validators known to hold a share, this one included; null on an observer or a node that is behind."
         threshold:
           type: [integer, "null"]
-          description: "Shares that make a signature."
+          description: "Number of shares needed for a signature."
         noSpare:
           type: boolean
-          description: "Losing one more holder would stop certificates, or they have stopped."
+          description: "Losing one more holder would stop certificates, or they have already stopped."
         certificateAgeSeconds:
           type: [integer, "null"]
-          description: "Since the newest certificate reached this node, or since its start; null without a group key."
+          description: "Time since this node received its newest certificate, or since it started; null without a group key."
         certificatesStale:
           type: boolean
           description: "Blocks have become final for 10 s without a certificate."
     LedgerForecast:
       type: object
-      description: "The size of this node's ledger, and when it will be full at the growth of about the last 15 minutes."
+      description: "The size of this node's ledger, and when it will be full at the growth rate of about the last 15 minutes."
       required: [fileBytes, liveBytes, limitBytes, limitedBy, growthBytesPerDay, daysLeft, plateauBytes]
       properties:
         fileBytes:
@@ -1320,7 +1320,7 @@ components:
           description: "The part of the file that holds data; the rest is reused before the file grows."
         limitBytes:
           type: integer
-          description: "How large the file can become."
+          description: "The maximum size of the file."
         limitedBy:
           type: string
           enum: [mapSize, disk]
@@ -1332,7 +1332,7 @@ components:
           description: "Null if the limit is never reached, or the growth is not known yet."
         plateauBytes:
           type: [integer, "null"]
-          description: "The file size that retention stays within; null without retention, or if that is beyond the limit."
+          description: "The file size at which retention stops growth; null without retention, or if that size exceeds the limit."
     SafeToStop:
       type: object
       description: "Whether the other validators keep the voting quorum and the signing threshold without this node."
@@ -1352,10 +1352,10 @@ components:
           type: string
         network:
           type: string
-          description: "test allows a market clock of its own."
+          description: "A test network may run its own market clock."
         height:
           type: integer
-          description: "Of the last final, executed block."
+          description: "Height of the last final, executed block."
         view:
           type: integer
         epoch:
@@ -1367,13 +1367,13 @@ components:
           description: "Null until the first group key exists."
         groupKeyGeneration:
           type: integer
-          description: "How often the group key has been replaced."
+          description: "Number of times the group key has been replaced."
         role:
           type: string
           description: "validator or observer"
         index:
           type: [integer, "null"]
-          description: "Of this validator; null for an observer."
+          description: "This validator's index; null for an observer."
         standby:
           oneOf:
             - $ref: "#/components/schemas/OwnStandby"
@@ -1381,16 +1381,16 @@ components:
         syncing:
           type: boolean
         sync:
-          description: "While syncing: how far the network is, and how this node comes along; null otherwise."
+          description: "The network's height and this node's progress while it is syncing; otherwise null."
           oneOf:
             - $ref: "#/components/schemas/Sync"
             - type: "null"
         peers:
           type: integer
-          description: "Validators connected."
+          description: "Number of connected validators."
         observers:
           type: integer
-          description: "Observers connected to this node."
+          description: "Number of observers connected to this node."
         validators:
           type: integer
         quorum:
@@ -1399,27 +1399,27 @@ components:
           $ref: "#/components/schemas/Finality"
         certifiedHeight:
           type: integer
-          description: "Height whose state a quorum has signed."
+          description: "The highest block whose state a quorum has signed."
         storedHeight:
           type: integer
-          description: "Height up to which the ledger on disk holds everything."
+          description: "The height up to which the ledger on disk is complete."
         totals:
           $ref: "#/components/schemas/Totals"
         marketTime:
           $ref: "#/components/schemas/Time"
         clockRate:
           type: integer
-          description: "Seconds of the market clock in a real second."
+          description: "Market clock seconds per real second."
         uptimeSeconds:
           type: integer
         version:
           type: string
         protocolVersion:
           type: integer
-          description: "Version of the protocol in force."
+          description: "The protocol version in force."
         newestProtocolVersion:
           type: integer
-          description: "The newest that this node runs."
+          description: "The newest protocol version that this node supports."
         shares:
           $ref: "#/components/schemas/Shares"
         safeToStop:
@@ -1427,7 +1427,7 @@ components:
         ledger:
           $ref: "#/components/schemas/LedgerForecast"
         upgrade:
-          description: "The version that the validators have decided on, and the first block that follows it; null for none."
+          description: "The approved upgrade and its activation height; null if there is none."
           oneOf:
             - $ref: "#/components/schemas/Upgrade"
             - type: "null"
@@ -1437,10 +1437,10 @@ components:
             type: string
         consistency:
           type: string
-          description: "local: a node says this of itself."
+          description: "Always local, because the node describes itself."
     OwnStandby:
       type: object
-      description: "This node stands by to take a validator's place; null where it does not."
+      description: "This node's standby status; null if it is not a standby validator."
       required: [state, restEpochs, rejoins]
       properties:
         state:
@@ -1448,18 +1448,18 @@ components:
           enum: [nominated, standby, resting, ready]
         restEpochs:
           type: integer
-          description: "Epochs before it may say that it is ready."
+          description: "Epochs of cooldown before it can declare itself ready."
         rejoins:
           type: boolean
-          description: "It will say so by itself."
+          description: "Whether it will declare itself ready automatically."
     Finality:
       type: object
-      description: "From submission to finality and execution, as this node measured it."
+      description: "Latency from submission to finality and execution, measured by this node."
       required: [p50Milliseconds, p99Milliseconds, samples]
       properties:
         p50Milliseconds:
           type: [number, "null"]
-          description: "Of the latest transactions submitted here; null before the first."
+          description: "Over the latest transactions submitted to this node; null before the first."
         p99Milliseconds:
           type: [number, "null"]
         samples:
@@ -1508,7 +1508,7 @@ components:
           type: integer
         underlyings:
           type: array
-          description: "In the order that instrument numbers refer to."
+          description: "In the order used by instrument numbers."
           items:
             type: string
         custodian:
@@ -1523,7 +1523,7 @@ components:
           $ref: "#/components/schemas/Custody"
         matching:
           type: object
-          description: "Of an arriving order the first one at a price gets firstSharePpm, the others the rest in proportion; 1000000 is by time alone."
+          description: "The oldest order at a price gets firstSharePpm of an incoming order, and the rest is allocated pro-rata. 1000000 is pure time priority."
           required: [firstSharePpm, leastAllocation]
           properties:
             firstSharePpm:
@@ -1532,7 +1532,7 @@ components:
               $ref: "#/components/schemas/Decimal"
         fees:
           type: object
-          description: "Parts per million of the index for each contract; of an option at most premiumCapPpm of its premium."
+          description: "Parts per million of the index per contract. An option's fee is capped at premiumCapPpm of its premium."
           required: [takerPpm, makerPpm, premiumCapPpm, turnoverDays, tiers]
           properties:
             takerPpm:
@@ -1543,7 +1543,7 @@ components:
               type: integer
             turnoverDays:
               type: integer
-              description: "Whole days before today whose turnover counts for the tiers."
+              description: "Number of whole days before today whose turnover counts for the tiers."
             tiers:
               type: array
               items:
@@ -1565,7 +1565,7 @@ components:
           $ref: "#/components/schemas/LiquidationTerms"
         height:
           type: integer
-          description: "Of the state in which the node said so; the terms hold in every one."
+          description: "Height of the state that was read. The terms are the same at every height."
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
@@ -1573,66 +1573,66 @@ components:
           description: "local"
     RiskTerms:
       type: object
-      description: "Parameters of the margin (rules 21 to 23, Z1, Z2 and Y3 of docs/spec/clearing.md), in parts per million."
+      description: "Portfolio margin parameters, in parts per million (rules 21 to 23, Z1, Z2 and Y3 of docs/spec/clearing.md)."
       required: [priceRangePpm, priceRangeMostPpm, shortOptionPpm, deltaPpm, maintenancePpm, maintenanceShortOptionPpm, basisPpm, vegaPpm, skewPpm, termPpm, haircutPpm, surfaceMovePpm]
       properties:
         priceRangePpm:
           type: integer
-          description: "How far the scenarios move the index at least."
+          description: "Minimum price range of the scenarios."
         priceRangeMostPpm:
           type: integer
-          description: "How far they move it at most, when the index has moved much."
+          description: "Maximum price range, reached after large index moves."
         shortOptionPpm:
           type: integer
-          description: "Of the index for each option contract short."
+          description: "Charge per short option contract, as a fraction of the index."
         deltaPpm:
           type: integer
-          description: "Of the index for the net delta."
+          description: "Charge on net delta, as a fraction of the index."
         maintenancePpm:
           type: integer
-          description: "Part of the worst scenario that is maintenance margin."
+          description: "Fraction of the worst scenario loss in the maintenance margin."
         maintenanceShortOptionPpm:
           type: integer
-          description: "Part of the short-option charge that is maintenance margin."
+          description: "Fraction of the short-option charge in the maintenance margin."
         basisPpm:
           type: integer
-          description: "Part of each expiry's own loss that counts."
+          description: "Weight of each expiry's own loss (basis risk)."
         vegaPpm:
           type: integer
-          description: "Part of the vega between expiries that is margin."
+          description: "Fraction of the vega offset between expiries that is charged."
         skewPpm:
           type: integer
-          description: "How much the volatility two standard deviations from the forward changes when the surface tilts."
+          description: "Skew shock to the volatility two standard deviations from the forward."
         termPpm:
           type: integer
-          description: "How far short and long expiries go towards their shocks when they move apart."
+          description: "Fraction of the volatility shock used in the term structure scenarios."
         haircutPpm:
           type: integer
-          description: "Part of a long option's value that is no collateral."
+          description: "Haircut on a long option's value."
         surfaceMovePpm:
           type: integer
-          description: "How far a fitted surface moves in a round, in volatility a year; 0: none are fitted."
+          description: "Maximum move of a fitted surface per round, in annual volatility. 0 disables SVI fitting."
     TradingTerms:
       type: object
-      description: "Price bands (B1 to B3) in parts per million of the mark, the index and volatility, and lengths of call auctions (A4); with 0 there is none."
+      description: "Price bands (B1 to B3), in parts per million of the mark, the index and volatility, and lengths of call auctions (PHASE-4). 0 disables each."
       required: [limitOfMarkPpm, limitOfIndexPpm, bandOfMarkPpm, bandOfIndexPpm, limitOfVolatilityPpm, bandOfVolatilityPpm, openingAuctionSeconds, volatilityAuctionSeconds, outageAuctionSeconds]
       properties:
         limitOfMarkPpm:
           type: integer
-          description: "How far beyond the mark an order may be priced: the larger of this and the next."
+          description: "How far beyond the mark an order may be priced. The larger of this width and limitOfIndexPpm applies."
         limitOfIndexPpm:
           type: integer
         bandOfMarkPpm:
           type: integer
-          description: "How far from the mark the book trades: the larger of this and the next."
+          description: "How far from the mark the book may trade. The larger of this width and bandOfIndexPpm applies."
         bandOfIndexPpm:
           type: integer
         limitOfVolatilityPpm:
           type: integer
-          description: "For options in the place of the other two."
+          description: "For options, replaces the widths based on the mark and the index."
         bandOfVolatilityPpm:
           type: integer
-          description: "For options in the place of the other two."
+          description: "For options, replaces the widths based on the mark and the index."
         openingAuctionSeconds:
           type: integer
         volatilityAuctionSeconds:
@@ -1641,24 +1641,24 @@ components:
           type: integer
     LiquidationTerms:
       type: object
-      description: "Rules L1 to L11."
+      description: "Liquidation parameters (LIQ-1 to LIQ-11 of docs/spec/clearing.md)."
       required: [enabled, insurance, houseCapital, graceSeconds, fundNoticeSeconds, bookTurns, auctionTurns, lastTurns]
       properties:
         enabled:
           type: boolean
-          description: "False: a margin call stops at reducing orders."
+          description: "If false, a margin call only restricts the account to reducing orders."
         insurance:
-          description: "What the insurance fund began with."
+          description: "Opening balance of the insurance fund."
           $ref: "#/components/schemas/Decimal"
         houseCapital:
-          description: "What the house's own capital began with."
+          description: "Opening balance of the house's capital."
           $ref: "#/components/schemas/Decimal"
         graceSeconds:
           type: integer
-          description: "No liquidation for so long after an outage of prices."
+          description: "Time without liquidations after a price outage."
         fundNoticeSeconds:
           type: integer
-          description: "How long a share of the default fund stays at least."
+          description: "Minimum lock-up of a default fund contribution."
         bookTurns:
           type: integer
         auctionTurns:
@@ -1686,14 +1686,14 @@ components:
             $ref: "#/components/schemas/Order"
         triggers:
           type: array
-          description: "Orders that wait for a price, and have not fired."
+          description: "Pending stop and take-profit orders."
           items:
             $ref: "#/components/schemas/Trigger"
         margin:
           $ref: "#/components/schemas/Margin"
         fees:
           type: object
-          description: "What trades cost the account today, in parts per million of the index for each contract. Turnover is counted only where the genesis has fee tiers, and is 0 elsewhere."
+          description: "The account's fees today, in parts per million of the index per contract. Turnover is 0 unless the genesis has fee tiers."
           required: [tier, takerPpm, makerPpm, turnover, turnoverToday]
           properties:
             tier:
@@ -1715,13 +1715,13 @@ components:
             $ref: "#/components/schemas/Delegation"
         owner:
           type: ["string", "null"]
-          description: "Of a sub-account: the main account of the key that commands it."
+          description: "For a sub-account, its owner's main account."
         subAccount:
           type: [integer, "null"]
-          description: "Of a sub-account: its number."
+          description: "For a sub-account, its number."
         subAccounts:
           type: array
-          description: "Of a main account."
+          description: "For a main account, its sub-accounts."
           items:
             type: object
             required: [number, account]
@@ -1732,7 +1732,7 @@ components:
                 $ref: "#/components/schemas/Hash"
         acceptances:
           type: array
-          description: "Transfers of positions that it waits for."
+          description: "Position transfers that the account has accepted and is waiting for."
           items:
             type: object
             required: [from, positions, cash, until]
@@ -1755,17 +1755,17 @@ components:
                 $ref: "#/components/schemas/Time"
         protections:
           type: array
-          description: "What the account's quotes may trade, by underlying, and what they have traded."
+          description: "Market maker protection per underlying: the limits and their usage."
           items:
             $ref: "#/components/schemas/Protection"
         lease:
           type: [object, "null"]
-          description: "All orders are cancelled when the account has been silent for so long."
+          description: "The dead man's switch. All orders are cancelled if the account sends nothing for this long."
           required: [span, until]
           properties:
             span:
               type: string
-              description: "Such as 30s."
+              description: "A duration such as 30s."
             until:
               $ref: "#/components/schemas/Time"
         height:
@@ -1779,32 +1779,32 @@ components:
           $ref: "#/components/schemas/Proof"
     Protection:
       type: object
-      description: "Limits in the words of the action protect; null for none."
+      description: "Limits in the format of the protect action; null means no limit."
       required: [underlying, window, quantity, delta, vega, trades, freeze, used, windowEnds, isFrozen, frozenUntil]
       properties:
         underlying:
           type: string
         window:
           type: string
-          description: "Span that the limits count in, such as 5s."
+          description: "The window in which the limits apply, such as 5s."
         quantity:
           type: ["string", "null"]
-          description: "Contracts."
+          description: "Number of contracts."
         delta:
           type: ["string", "null"]
-          description: "Net, in contracts."
+          description: "Net delta, in contracts."
         vega:
           type: ["string", "null"]
-          description: "Net, USD for one point of volatility."
+          description: "Net vega, in USD per volatility point."
         trades:
           type: [integer, "null"]
           description: "Number of fills."
         freeze:
           type: ["string", "null"]
-          description: "How long quotes are refused after a limit was reached; null: until the limits are set again."
+          description: "How long quotes are rejected after a limit is reached; null means until the limits are set again."
         used:
           type: object
-          description: "What quotes have traded in the window that runs."
+          description: "What quotes have traded in the current window."
           required: [quantity, delta, vega, trades]
           properties:
             quantity:
@@ -1817,13 +1817,13 @@ components:
               type: integer
         windowEnds:
           type: ["string", "null"]
-          description: "Null when no window runs: the next fill begins one."
+          description: "Null if no window is open. The next fill opens one."
         isFrozen:
           type: boolean
-          description: "Whether quotes are refused."
+          description: "Whether quotes are currently rejected."
         frozenUntil:
           type: ["string", "null"]
-          description: "Null where they are taken, and where they are refused until the limits are set again."
+          description: "Null if quotes are accepted, or are rejected until the limits are set again."
     Delegation:
       type: object
       required: [key, scope, until, underlyings, orderNotional]
@@ -1837,15 +1837,15 @@ components:
             enum: [cancel, trade, transfer, withdraw]
         until:
           type: integer
-          description: "The last height at which it counts."
+          description: "The last height at which the delegation is valid."
         underlyings:
           type: array
-          description: "What it may trade; empty for everything."
+          description: "The underlyings that the key may trade; empty for all."
           items:
             type: string
         orderNotional:
           type: ["string", "null"]
-          description: "Most that one order may be worth at the index, USD."
+          description: "Maximum notional per order, in USD at the index."
     Position:
       type: object
       required: [instrument, quantity, averagePrice, markPrice]
@@ -1866,7 +1866,7 @@ components:
       properties:
         mode:
           type: string
-          description: "standard, fullyCollateralised, or marginCall: reducing orders only."
+          description: "standard (portfolio margin), fullyCollateralised, or marginCall (reducing orders only)."
         equity:
           $ref: "#/components/schemas/Decimal"
         initial:
@@ -1896,10 +1896,10 @@ components:
           $ref: "#/components/schemas/Decimal"
         shown:
           type: ["string", "null"]
-          description: "What the book shows of an iceberg; null for other orders."
+          description: "The displayed quantity of an iceberg; null for other orders."
         volatility:
           type: ["string", "null"]
-          description: "What its price follows, a year; null for other orders."
+          description: "The annual implied volatility of a volatility order; null for other orders."
         state:
           type: string
         timeInForce:
@@ -1907,7 +1907,7 @@ components:
           description: "gtc, gtt, gth or auctionOnly"
         goodTill:
           type: ["string", "null"]
-          description: "When a gtt order ends, ISO 8601; null for other orders."
+          description: "When a gtt order expires, in ISO 8601; null for other orders."
         untilHeight:
           type: [integer, "null"]
           description: "The last height at which a gth order trades; null for other orders."
@@ -1919,14 +1919,14 @@ components:
           type: ["string", "null"]
         label:
           type: [integer, "null"]
-          description: "The trader's own number for orders that belong together."
+          description: "A number that the trader chooses to group orders."
     Trigger:
       type: object
       required: [id, instrument, side, price, quantity, timeInForce, reduceOnly, source, when, level, partner, parent, clientId, label]
       properties:
         id:
           type: string
-          description: "The number that its order will have."
+          description: "The id that its order will have."
         instrument:
           type: string
         side:
@@ -1936,7 +1936,7 @@ components:
           $ref: "#/components/schemas/Decimal"
         quantity:
           type: string
-          description: "What it would place now; 0 while it waits for the order that it guards."
+          description: "The quantity that it would place now; 0 until its parent order has a fill."
         timeInForce:
           type: string
         reduceOnly:
@@ -1951,7 +1951,7 @@ components:
           $ref: "#/components/schemas/Decimal"
         partner:
           type: ["string", "null"]
-          description: "The trigger that goes when this one fires."
+          description: "The OCO trigger that is cancelled when this one fires."
         parent:
           type: ["string", "null"]
           description: "The open order that it is linked to."
@@ -1959,10 +1959,10 @@ components:
           type: ["string", "null"]
         label:
           type: [integer, "null"]
-          description: "The trader's own number for orders that belong together."
+          description: "A number that the trader chooses to group orders."
     Custody:
       type: object
-      description: "Where money is kept, and how much may leave (rules O1 to O8); left out where the custodian alone books it."
+      description: "Custody sources and withdrawal limits (CUSTODY-1 to CUSTODY-8 of docs/spec/clearing.md); omitted if the custodian alone books funds."
       required: [sources]
       properties:
         sources:
@@ -1983,7 +1983,7 @@ components:
           type: integer
     Withdrawal:
       type: object
-      description: "height, stateRoot, consistency and proof stand with a single one."
+      description: "height, stateRoot, consistency and proof are present only when a single withdrawal is read."
       required: [withdrawal, account, amount, destination, source, sourceName, requested, payableFrom, payableUntil, authorised]
       properties:
         withdrawal:
@@ -1996,7 +1996,7 @@ components:
           $ref: "#/components/schemas/Hex"
         source:
           type: integer
-          description: "Place in the sources of the genesis."
+          description: "Index into the sources of the genesis."
         sourceName:
           type: ["string", "null"]
         requested:
@@ -2009,7 +2009,7 @@ components:
             - type: "null"
         authorised:
           type: boolean
-          description: "Nobody can take it back any more."
+          description: "Whether it is authorised, after which it cannot be cancelled."
         height:
           type: integer
         stateRoot:
@@ -2099,7 +2099,7 @@ components:
           type: string
     ListingRule:
       type: object
-      description: "Rules E1 to E4."
+      description: "An automatic listing rule (LIST-1 to LIST-4 of docs/spec/clearing.md)."
       required: [underlying, days, weeks, months, quarters, hour, strikes, stepPpm, tick, lot, futureTick, futureLot, limit]
       properties:
         underlying:
@@ -2116,10 +2116,10 @@ components:
           type: integer
         strikes:
           type: integer
-          description: "On each side of the index."
+          description: "Number of strikes on each side of the index."
         stepPpm:
           type: integer
-          description: "Largest distance of strikes, of the index."
+          description: "Maximum strike interval, in parts per million of the index."
         tick:
           $ref: "#/components/schemas/Decimal"
         lot:
@@ -2188,7 +2188,7 @@ components:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
         lastPrice:
-          description: "Of the latest trade."
+          description: "Price of the latest trade."
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
@@ -2198,12 +2198,12 @@ components:
         openInterest:
           $ref: "#/components/schemas/Decimal"
         settlementPrice:
-          description: "Of the underlying; null until it is settled."
+          description: "The underlying's settlement price; null until the instrument is settled."
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
         auction:
-          description: "A running call auction, and what it would trade if it ended now."
+          description: "The running call auction, with its indicative result."
           oneOf:
             - $ref: "#/components/schemas/Auction"
             - type: "null"
@@ -2238,7 +2238,7 @@ components:
                 type: string
               ratio:
                 type: integer
-                description: "Contracts in one contract of the combo; negative if its buyer sells them."
+                description: "Contracts of this leg per combo contract; negative if the combo's buyer sells them."
         tick:
           $ref: "#/components/schemas/Decimal"
         lot:
@@ -2258,7 +2258,7 @@ components:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
         impliedBid:
-          description: "What the best orders for its legs pay for it."
+          description: "The bid implied by the best orders in the leg books."
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
@@ -2305,7 +2305,7 @@ components:
             properties:
               maker:
                 type: string
-                description: "Account."
+                description: "The maker's account."
               price:
                 $ref: "#/components/schemas/Decimal"
               quantity:
@@ -2389,12 +2389,12 @@ components:
           type: string
         bids:
           type: array
-          description: "In the order in which they are served."
+          description: "In priority order."
           items:
             $ref: "#/components/schemas/BookOrder"
         asks:
           type: array
-          description: "In the order in which they are served."
+          description: "In priority order."
           items:
             $ref: "#/components/schemas/BookOrder"
         height:
@@ -2406,19 +2406,19 @@ components:
           description: "linearizable or local"
     BookOrder:
       type: object
-      description: "An order as everybody may see it; quantity is what the book shows of it, in a stream 0 once it is gone."
+      description: "The public view of an order. quantity is the displayed quantity; in a stream, 0 means that the order was removed."
       required: [order, price, quantity, priority]
       properties:
         order:
           type: string
-          description: "Its number."
+          description: "The order id."
         price:
           $ref: "#/components/schemas/Decimal"
         quantity:
           $ref: "#/components/schemas/Decimal"
         priority:
           type: integer
-          description: "At a price the smallest is served first."
+          description: "At one price, the lowest value fills first."
     Level:
       type: object
       required: [price, quantity, orders]
@@ -2429,7 +2429,7 @@ components:
           $ref: "#/components/schemas/Decimal"
         orders:
           type: integer
-          description: "How many."
+          description: "Number of orders."
     Trade:
       type: object
       required: [sequence, instrument, price, quantity, takerSide, height, time]
@@ -2531,13 +2531,13 @@ components:
         claims:
           $ref: "#/components/schemas/Decimal"
         required:
-          description: "What the default fund should be: the unpaid losses of the two owners who are hit hardest in one stress scenario (rule L12)."
+          description: "The required default fund: the shortfall of the two worst-hit owners in one stress scenario (cover 2, LIQ-12)."
           $ref: "#/components/schemas/Decimal"
         houseRequired:
-          description: "What the house's capital should be: a quarter of that."
+          description: "The required house capital: a quarter of the required default fund."
           $ref: "#/components/schemas/Decimal"
         coverage:
-          description: "The default fund by what it should be; null where nothing is required."
+          description: "The default fund divided by its required size; null if nothing is required."
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
@@ -2620,7 +2620,7 @@ components:
           $ref: "#/components/schemas/Decimal"
         entry:
           type: string
-          description: "What the receiver's average price is made from, signed as quantity: price times quantity, or between accounts of one owner what was paid when it was opened."
+          description: "The cost basis for the receiver's average price, with the sign of quantity: price times quantity or, between one owner's accounts, the original cost."
         height:
           type: integer
     PositionsTransferredEvent:
@@ -2633,10 +2633,10 @@ components:
           $ref: "#/components/schemas/Hash"
         positions:
           type: integer
-          description: "How many; they are the events before."
+          description: "Number of positions moved. They are in the preceding events."
         cash:
           type: string
-          description: "From `from` to `to`; negative the other way."
+          description: "Cash paid by `from` to `to`; negative for the opposite direction."
         fromFee:
           $ref: "#/components/schemas/Decimal"
         toFee:
@@ -2651,7 +2651,7 @@ components:
           $ref: "#/components/schemas/Hash"
         layer:
           type: integer
-          description: "2 to 8, see docs/spec/clearing.md"
+          description: "The waterfall layer, 2 to 8 (LIQ-9 of docs/spec/clearing.md)."
         payer:
           $ref: "#/components/schemas/Hash"
         amount:
@@ -2673,10 +2673,10 @@ components:
         confidence:
           $ref: "#/components/schemas/Decimal"
         priceRange:
-          description: "The largest move of the grid of scenarios, as a fraction of the index (rule Z4)."
+          description: "The largest spot move in the scenario grid, as a fraction of the index (rule Z4)."
           $ref: "#/components/schemas/Decimal"
         nextPriceRange:
-          description: "The same from the next hour of market time on."
+          description: "The price range from the next hour of market time."
           $ref: "#/components/schemas/Decimal"
         expiries:
           type: array
@@ -2699,7 +2699,7 @@ components:
         confidence:
           $ref: "#/components/schemas/Decimal"
         surface:
-          description: "The fitted surface; null where volatilities are interpolated."
+          description: "The fitted SVI surface; null if volatilities are interpolated."
           oneOf:
             - $ref: "#/components/schemas/OracleSurface"
             - type: "null"
@@ -2708,16 +2708,16 @@ components:
       required: [slice, fault]
       properties:
         slice:
-          description: "Null before the first that was accepted."
+          description: "Null until a slice has been accepted."
           oneOf:
             - $ref: "#/components/schemas/OracleSlice"
             - type: "null"
         fault:
           type: string
-          description: "What was wrong with the latest round: none, shape, wings, butterfly, calendar or jump. Unless it is none, the expiry is degraded."
+          description: "The check that the latest round failed: none, shape, wings, butterfly, calendar or jump. Any value but none means that the expiry is degraded."
     OracleSlice:
       type: object
-      description: "Total variance w(k) = a + b (rho (k - m) + sqrt((k - m)^2 + sigma^2)) at k = ln(strike / forward)."
+      description: "SVI total variance w(k) = a + b (rho (k - m) + sqrt((k - m)^2 + sigma^2)) at k = ln(strike / forward)."
       required: [a, b, rho, m, sigma, seconds, round]
       properties:
         a:
@@ -2732,7 +2732,7 @@ components:
           $ref: "#/components/schemas/Decimal"
         seconds:
           type: integer
-          description: "Seconds of market time to the expiry that the variance is for; it falls with them."
+          description: "The time to expiry for which the variance was fitted, in seconds of market time. The variance decays with the time left."
         round:
           type: integer
     Refusal:
@@ -2741,7 +2741,7 @@ components:
       properties:
         code:
           type: ["string", "null"]
-          description: "As in a receipt; notActive before the upgrade that a change needs; notConnected or notSynced where the node of a new validator does not follow yet; null where nothing stands in the way."
+          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if a new validator's node is not yet following the chain; null if the action would be accepted."
         message:
           type: ["string", "null"]
         height:
@@ -2762,14 +2762,14 @@ components:
           description: "Null until the first key exists."
         generation:
           type: integer
-          description: "How often the group key has been replaced."
+          description: "Number of times the group key has been replaced."
         state:
           type: string
           enum: [none, active, failing, generating, endorsing]
-          description: "While failing, resharings lack shares. While generating and endorsing, the key is being replaced."
+          description: "failing means that resharings lack shares. generating and endorsing mean that the key is being replaced."
         committee:
           type: array
-          description: "Identity keys of the present validators, in their order."
+          description: "Identity keys of the current validators, in committee order."
           items:
             $ref: "#/components/schemas/Hash"
         successions:
@@ -2824,20 +2824,20 @@ components:
             $ref: "#/components/schemas/Validator"
         standbys:
           type: array
-          description: "Those who may take a validator's place."
+          description: "The standby validators."
           items:
             $ref: "#/components/schemas/StandbyValidator"
         epoch:
           type: integer
-          description: "Number of this set: it counts changes of who decides."
+          description: "The number of this validator set, which counts committee changes."
         changes:
           type: array
-          description: "Changes of the set that are not in force yet, in the order of proposing."
+          description: "Changes that are not yet in force, in the order of their proposal."
           items:
             $ref: "#/components/schemas/ValidatorChange"
         neededProtocolVersion:
           type: integer
-          description: "Version of the protocol that every node needs: the one in force, or that of a decided upgrade."
+          description: "The protocol version that every node needs: the one in force, or that of an approved upgrade."
         view:
           type: integer
         quorum:
@@ -2846,15 +2846,15 @@ components:
           type: integer
         faulty:
           type: integer
-          description: "How many may fail in any way."
+          description: "Number of Byzantine validators tolerated (f)."
         slow:
           type: integer
-          description: "How many may be slow or down while the fast path works."
+          description: "Number of slow or offline validators that the fast path tolerates (p)."
         keys:
           $ref: "#/components/schemas/GroupKeyState"
         window:
           type: integer
-          description: "Latest final blocks behind proposed and votes, at most 500."
+          description: "Number of recent final blocks that proposed and votes cover, at most 500."
         height:
           type: integer
         stateRoot:
@@ -2876,7 +2876,7 @@ components:
           type: string
         operatorName:
           type: string
-          description: "As its operator says, like the three that follow; empty where it does not."
+          description: "Declared by the operator, like the next three fields; empty if not declared."
         network:
           type: string
         country:
@@ -2885,7 +2885,7 @@ components:
           type: string
         protocolVersion:
           type: [integer, "null"]
-          description: "The newest version of the protocol that its node runs; null where it is not connected."
+          description: "The newest protocol version that its node supports; null if it is not connected."
         state:
           type: string
         connected:
@@ -2895,23 +2895,23 @@ components:
           description: "self, good, silent (no message for three seconds) or disconnected, as this node sees it"
         silentMilliseconds:
           type: [number, "null"]
-          description: "Since its last message."
+          description: "Time since its last message."
         roundTripMilliseconds:
           type: [number, "null"]
-          description: "As the kernel measures it on the session."
+          description: "The session's round-trip time, as measured by the kernel."
         pathsMilliseconds:
           type: array
-          description: "Least round trips to each validator, in their order, as this one measures them and says; null for itself and where nothing is known here."
+          description: "The minimum round-trip times to each validator that this validator reports, in committee order; null for itself and where unknown."
           items:
             type: [number, "null"]
         leader:
           type: boolean
-          description: "Of the present view."
+          description: "Whether it leads the current view."
         proposed:
           type: integer
         votes:
           type: integer
-          description: "Certificates with its vote; only votes that came in time to be needed are in one."
+          description: "Number of certificates that contain its vote. A certificate contains only the votes that arrived before it was complete."
         share:
           type: [boolean, "null"]
           description: "Whether it holds a share of the group key; where shareState is unknown, whether it was dealt one. Null before there is a key."
@@ -2922,19 +2922,19 @@ components:
           $ref: "#/components/schemas/HealthRecord"
         bond:
           type: string
-          description: "USD that it has posted."
+          description: "Its bond, in USD."
         jailed:
           type: boolean
-          description: "Its key is barred from the validators."
+          description: "Whether its key is barred from the validator set."
         jailedThrough:
           type: [integer, "null"]
-          description: "The last block in which it is; null: not at all, or for ever."
+          description: "The last block of the ban; null if it is not jailed, or is barred permanently."
         offences:
           type: integer
-          description: "That the state remembers of its key, with lane forks."
+          description: "Offences that the state records for its key, including lane forks."
     HealthRecord:
       type: object
-      description: "What final blocks showed of a validator in the windows that are open: the same at every node, unlike health."
+      description: "A validator's record in the current measurement windows, computed from final blocks. Unlike health, it is the same on every node."
       required: [faults, counted, led, missed, foundLateBy, silentEpochs, rounds, absent, far]
       properties:
         faults:
@@ -2944,30 +2944,30 @@ components:
             enum: [leader, late, silent, absent, far]
         counted:
           type: array
-          description: "Those of them for which it loses its place."
+          description: "The faults that count towards replacement."
           items:
             type: string
             enum: [late, silent, absent, far]
         led:
           type: integer
-          description: "Views of its own that became final blocks."
+          description: "Views that it led and that produced final blocks."
         missed:
           type: integer
-          description: "Views of its own that were skipped."
+          description: "Views that it led and that were skipped."
         foundLateBy:
           type: integer
-          description: "Validators that found it late in this epoch."
+          description: "Validators that reported it late in this epoch."
         silentEpochs:
           type: integer
-          description: "Epochs in a row in which nothing of its lane was ordered."
+          description: "Consecutive epochs in which nothing from its lane was ordered."
         rounds:
           type: integer
         absent:
           type: integer
-          description: "Rounds of an index without its price."
+          description: "Index rounds without a price from it."
         far:
           type: integer
-          description: "Rounds in which its price was far from the median."
+          description: "Rounds in which its price was an outlier."
     StandbyValidator:
       type: object
       required: [name, publicKey, address, state, nominations, restEpochs, removals, failures, leavesSeat]
@@ -2985,16 +2985,16 @@ components:
           type: integer
         restEpochs:
           type: integer
-          description: "Epochs before it may say that it is ready."
+          description: "Epochs of cooldown before it can declare itself ready."
         removals:
           type: integer
-          description: "How often it was put on standby."
+          description: "Number of times it was demoted to standby."
         failures:
           type: integer
-          description: "Times that shares could not be made with it."
+          description: "Number of resharings with it that failed."
         leavesSeat:
           type: boolean
-          description: "The place that it left is empty."
+          description: "Whether the seat that it left is vacant."
     ValidatorChange:
       type: object
       required: [id, kind, summary, proposer, approvals, needed, state, waitsFor, proposedAt, approvedAt, scheduledAt, failures]
@@ -3020,7 +3020,7 @@ components:
           enum: [open, approved, scheduled, ready]
         waitsFor:
           type: string
-          description: "What has to happen before it goes on, as a sentence."
+          description: "A sentence that says what the change is waiting for."
         proposedAt:
           type: integer
         approvedAt:
@@ -3029,7 +3029,7 @@ components:
           type: [integer, "null"]
         failures:
           type: integer
-          description: "Key generations for it that failed; after the third it is dropped."
+          description: "Number of failed key generations for this change. It is dropped after the third or, with seven or more validators, after 2f + 1."
     GroupKeyState:
       type: object
       required: [epoch, groupKey, threshold, holders, generating, pending, failuresInARow, epochBlocks]
@@ -3040,15 +3040,15 @@ components:
           type: ["string", "null"]
         threshold:
           type: [integer, "null"]
-          description: "Shares that make a signature."
+          description: "Number of shares needed for a signature."
         holders:
           type: integer
         generating:
           type: [integer, "null"]
-          description: "Epoch for which new shares are being made."
+          description: "The epoch for which new shares are being generated."
         pending:
           type: boolean
-          description: "New shares are there and sign from the next epoch on."
+          description: "New shares are ready and will sign from the next epoch."
         failuresInARow:
           type: integer
         epochBlocks:
@@ -3063,7 +3063,7 @@ components:
           $ref: "#/components/schemas/Decimal"
         positions:
           type: array
-          description: "Trades; at most 512 of them and orders together."
+          description: "Hypothetical trades. Trades and orders together are limited to 512."
           items:
             $ref: "#/components/schemas/SupposedTrade"
         orders:
@@ -3083,7 +3083,7 @@ components:
         quantity:
           $ref: "#/components/schemas/Decimal"
         price:
-          description: "At the mark if left out."
+          description: "The mark if omitted."
           $ref: "#/components/schemas/Decimal"
     SupposedOrder:
       type: object
@@ -3105,7 +3105,7 @@ components:
         underlying:
           type: string
         spot:
-          description: "Of index and forwards, as a fraction, from -0.99 to 9."
+          description: "Relative move of the index and forwards, from -0.99 to 9."
           $ref: "#/components/schemas/Decimal"
         volatility:
           description: "Added to every volatility, from -5 to 5."
@@ -3144,13 +3144,13 @@ components:
           description: "linearizable or local"
     Greeks:
       type: object
-      description: "Of one contract, bought. vega is for 1.00 of volatility, theta for a year."
+      description: "Greeks of one long contract. vega is per 1.00 of volatility, and theta per year."
       required: [instrument, price, forward, volatility, days, delta, gamma, vega, theta, vegaPerPoint, thetaPerDay]
       properties:
         instrument:
           type: string
         quantity:
-          description: "Only in an account."
+          description: "Present only in an account's Greeks."
           $ref: "#/components/schemas/Decimal"
         price:
           $ref: "#/components/schemas/Decimal"
@@ -3244,7 +3244,7 @@ components:
       properties:
         line:
           type: integer
-          description: "From 1, within the request, blank lines not counted."
+          description: "Line number in the request, starting at 1 and ignoring blank lines."
         reason:
           type: string
           description: "malformed, unlisted, stale, early or wild"
@@ -3262,13 +3262,13 @@ components:
           type: integer
         to:
           type: integer
-          description: "Last height that was looked at."
+          description: "The last height scanned."
         next:
           type: [integer, "null"]
-          description: "Where to go on; null at the end of what was asked for."
+          description: "The height for the next page; null at the end of the requested range."
         first:
           type: integer
-          description: "Oldest height of this ledger."
+          description: "The oldest height in this ledger."
         head:
           type: integer
         height:
@@ -3281,7 +3281,7 @@ components:
           description: "local"
     LedgerEvent:
       type: object
-      description: "One account's side of an event; fields that say nothing for its type are left out."
+      description: "One account's side of an event. Fields that do not apply to its type are omitted."
       required: [height, time, sequence, type, account]
       properties:
         height:
@@ -3290,7 +3290,7 @@ components:
           $ref: "#/components/schemas/Time"
         sequence:
           type: integer
-          description: "Of the event in the chain; both sides of a trade have the same."
+          description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
           description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence or positionsTransferred"
@@ -3301,12 +3301,12 @@ components:
         instrument:
           type: string
         quantity:
-          description: "Bought, or with a minus sold."
+          description: "Positive if bought, negative if sold."
           $ref: "#/components/schemas/Decimal"
         price:
           $ref: "#/components/schemas/Decimal"
         amount:
-          description: "What the account received, or with a minus paid, without the fee; none for a trade of futures: what closing them pays is a gain."
+          description: "Positive if received, negative if paid, excluding the fee. Omitted for a futures trade, whose realised P&L is a gain event."
           $ref: "#/components/schemas/Decimal"
         fee:
           $ref: "#/components/schemas/Decimal"
@@ -3319,7 +3319,7 @@ components:
           description: "taker or maker"
         detail:
           type: string
-          description: "The combo whose leg it is, negotiated for a trade on a firm quote, the number of a withdrawal, the account of the house that a transfer is with (insurance, fees), the layer of the waterfall, the new share of the fund, the new bond, or what an offence was and cost."
+          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees), the waterfall layer, the new default fund contribution, the new bond, or an offence and its penalty."
     Reliability:
       type: object
       required: [deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
@@ -3338,7 +3338,7 @@ components:
           $ref: "#/components/schemas/ReliabilityBlocks"
         predicted:
           type: array
-          description: "From the measured times, moved by what the paths between validators take more or less; empty where this node measures none."
+          description: "Forecasts from the measured latencies, adjusted for the difference in network paths between validators; empty if this node measures none."
           items:
             $ref: "#/components/schemas/ReliabilityPrediction"
         structure:
@@ -3349,7 +3349,7 @@ components:
           $ref: "#/components/schemas/Hash"
         consistency:
           type: string
-          description: "local: these are this node's own samples"
+          description: "Always local, because the samples are this node's own."
     ReliabilityDeadline:
       type: object
       required: [milliseconds, samples, final, proven]
@@ -3365,7 +3365,7 @@ components:
           $ref: "#/components/schemas/ReliabilityShare"
     ReliabilityShare:
       type: object
-      description: "A share from 0 to 1, and the bounds that hold the true probability with 95 % confidence (Wilson); null without a sample."
+      description: "A share from 0 to 1 with its 95 % Wilson confidence interval; null without samples."
       required: [within, share, low, high]
       properties:
         within:
@@ -3398,14 +3398,14 @@ components:
           type: integer
         own:
           type: integer
-          description: "The validator's own price observations, one a round."
+          description: "The validator's own price observations, one per round."
         seconds:
           type: number
         unfinished:
           type: integer
         refused:
           type: integer
-          description: "Not accepted, so no sample; since start."
+          description: "Transactions rejected since the node started. They are not samples."
         confidence:
           type: string
     ReliabilityBlocks:
@@ -3418,7 +3418,7 @@ components:
           type: [number, "null"]
         final:
           type: integer
-          description: "Since start, like the numbers below."
+          description: "Counted since the node started, like the following fields."
         fast:
           type: integer
         viewsEntered:
@@ -3431,15 +3431,15 @@ components:
       properties:
         scenario:
           type: string
-          description: "now, oneDown (one more than now) or faultyDown (as many as may be faulty)"
+          description: "now, oneDown (one more validator down than now) or faultyDown (f validators down)"
         down:
           type: array
-          description: "Names of the validators that are down in it: of several choices the one that costs most."
+          description: "The validators that are down in this scenario, chosen for the worst case."
           items:
             type: string
         pathsMilliseconds:
           type: [number, "null"]
-          description: "Of the time until finality, the mean part on the paths; null where nothing becomes final."
+          description: "The mean part of the finality latency spent on network paths; null if nothing would become final."
         deadlines:
           type: array
           items:
@@ -3452,7 +3452,7 @@ components:
           type: integer
         final:
           type: ["string", "null"]
-          description: "From 0 to 1; null without a sample."
+          description: "From 0 to 1; null without samples."
     ReliabilityStructure:
       type: object
       required: [validators, hosts, faulty, quorum, fastQuorum, reached, spare, toStop, toBreak, operators, networks, countries, versions]
@@ -3461,7 +3461,7 @@ components:
           type: integer
         hosts:
           type: integer
-          description: "Different host names or addresses of the genesis."
+          description: "Number of distinct host names or addresses in the genesis."
         faulty:
           type: integer
         quorum:
@@ -3472,14 +3472,14 @@ components:
           type: integer
         spare:
           type: integer
-          description: "Of those that are reached, how many may still be lost."
+          description: "How many of the reachable validators can still be lost."
         toStop:
           $ref: "#/components/schemas/Fewest"
         toBreak:
           $ref: "#/components/schemas/Fewest"
         operators:
           type: array
-          description: "As genesis and changes of the set declare it, the largest first; so with networks, countries and versions."
+          description: "Validators grouped by the operator declared in the genesis or a validator change, largest group first. networks, countries and versions are grouped likewise."
           items:
             $ref: "#/components/schemas/ValidatorGroup"
         networks:
@@ -3500,7 +3500,7 @@ components:
       properties:
         name:
           type: string
-          description: "Empty for validators that say nothing."
+          description: "Empty for validators that declare nothing."
         validators:
           type: integer
     Fewest:
@@ -3513,7 +3513,7 @@ components:
           type: integer
         operators:
           type: [integer, "null"]
-          description: "Null unless all validators name theirs."
+          description: "Null unless every validator declares its operator."
     Block:
       type: object
       required: [height, hash, parent, stateRoot, timestamp, view, leader, transactions, consistency]
@@ -3538,12 +3538,12 @@ components:
             $ref: "#/components/schemas/Hash"
         consistency:
           type: string
-          description: "As asked for; a final block does not change"
+          description: "The requested level. A final block never changes."
         proof:
           $ref: "#/components/schemas/BlockProof"
     BlockProof:
       type: object
-      description: "The certificate that covers the block, and the headers from the block's own up to it; none where it is the block's."
+      description: "The certificate that covers the block, and the headers from the block's own up to the certified one. There are no headers if the block has its own certificate."
       required: [headers, certificate]
       properties:
         headers:
@@ -3562,7 +3562,7 @@ components:
           type: [integer, "null"]
         index:
           type: [integer, "null"]
-          description: "Place in the order of execution of its block."
+          description: "Position in its block's execution order."
         stateRoot:
           oneOf:
             - $ref: "#/components/schemas/Hash"
@@ -3580,24 +3580,24 @@ components:
             $ref: "#/components/schemas/Fill"
         withdrawals:
           type: array
-          description: "Numbers of the withdrawals that it asked for, if any."
+          description: "Numbers of the withdrawals that it requested, if any."
           items:
             type: integer
         combos:
           type: array
-          description: "Names of the combos that it made, if any."
+          description: "Names of the combos that it created, if any."
           items:
             type: string
         refused:
           type: array
-          description: "Actions of a best-effort transaction that were not done, if any."
+          description: "The rejected actions of a best-effort transaction, if any."
           items:
             type: object
             required: [action, error]
             properties:
               action:
                 type: integer
-                description: "Its place in the transaction, from 0 on."
+                description: "The action's index in the transaction, starting at 0."
               error:
                 $ref: "#/components/schemas/ErrorDetail"
         proof:
@@ -3610,19 +3610,19 @@ components:
             - type: "null"
         consistency:
           type: string
-          description: "Only in the answer to a read."
+          description: "Present only in the response to a read."
     ReceiptOrder:
       type: object
       required: [id, instrument, price, filled, remaining, state, error]
       properties:
         id:
           type: string
-          description: "0 for an order that was refused: it has none."
+          description: "0 for a rejected order, which has no id."
         instrument:
           type: string
         price:
           type: ["string", "null"]
-          description: "Where what is left of the order rests; null if nothing does."
+          description: "The price at which the remainder rests; null if nothing rests."
         filled:
           $ref: "#/components/schemas/Decimal"
         remaining:
@@ -3631,7 +3631,7 @@ components:
           type: string
         error:
           type: ["string", "null"]
-          description: "Why the order was refused, or why what was left of it is gone, where its time in force does not say so; selfTrade also of resting orders of the account that were cancelled because an order would have met them."
+          description: "Why the order was rejected, or why its remainder was cancelled, unless its time in force explains that. selfTrade also marks the account's resting orders that self-trade prevention cancelled."
     Fill:
       type: object
       required: [instrument, price, quantity, maker]
@@ -3644,10 +3644,10 @@ components:
           $ref: "#/components/schemas/Decimal"
         maker:
           type: string
-          description: "Account of the resting order that was met."
+          description: "The account of the resting order."
     Certificate:
       type: object
-      description: "docs/spec/proofs.md says how to check it."
+      description: "A group certificate. docs/spec/proofs.md explains how to verify it."
       required: [height, header, headerHash, stateRoot, message, signature, groupKey, votes, chainId, certificate, epoch, view, receipt]
       properties:
         height:
@@ -3660,7 +3660,7 @@ components:
           $ref: "#/components/schemas/Hash"
         message:
           type: string
-          description: "What was signed: Ed25519-verify(groupKey, message, signature)."
+          description: "The signed message, for Ed25519-verify(groupKey, message, signature)."
         signature:
           $ref: "#/components/schemas/Hex"
         groupKey:
@@ -3679,17 +3679,17 @@ components:
           oneOf:
             - $ref: "#/components/schemas/Hex"
             - type: "null"
-          description: "Canonical bytes of the vote list, where votes were asked for."
+          description: "Canonical bytes of the quorum certificate, if votes were requested."
         receipt:
           oneOf:
             - $ref: "#/components/schemas/ReceiptInclusion"
             - type: "null"
         consistency:
           type: string
-          description: "Only in the answer to a read, not in a proof."
+          description: "Present only in the response to a read, and not in a proof."
     ReceiptInclusion:
       type: object
-      description: "Only in the proof of a receipt: its way to the state root."
+      description: "Present only in a receipt proof: the receipt's Merkle path to the state root."
       required: [outcome, record, recordPath, path]
       properties:
         outcome:
@@ -3712,7 +3712,7 @@ components:
           $ref: "#/components/schemas/Hash"
         message:
           type: string
-          description: "What this validator signed, so that any Ed25519 library can check it."
+          description: "The message that this validator signed, which any Ed25519 library can verify."
         signature:
           $ref: "#/components/schemas/Hex"
     Proof:
@@ -3721,7 +3721,7 @@ components:
       properties:
         solvency:
           type: object
-          description: "Shows that the account's balance is in the sum of all that the house owes; left out where there is no such account."
+          description: "Proves that the account's balance is included in the house's total liabilities; omitted if the account does not exist."
           required: [owed, held, accounts, path]
           properties:
             owed:
@@ -3742,7 +3742,7 @@ components:
           $ref: "#/components/schemas/Certificate"
     ProvenRecord:
       type: object
-      description: "value is null where the proof shows that there is no such record."
+      description: "value is null in a proof of absence."
       required: [table, key, value, path]
       properties:
         table:
@@ -3813,12 +3813,12 @@ components:
           type: integer
         transactions:
           type: integer
-          description: "How many."
+          description: "Number of transactions."
         timestamp:
           $ref: "#/components/schemas/Time"
     SpeculativeEvent:
       type: object
-      description: "What a block does that is executed and not final."
+      description: "The effects of a block that is executed but not yet final."
       required: [height, hash, events]
       properties:
         height:
@@ -3827,14 +3827,14 @@ components:
           $ref: "#/components/schemas/Hash"
         events:
           type: array
-          description: "As they come one by one, if the block becomes final."
+          description: "The events that will be sent individually if the block becomes final."
           items:
             type: object
             required: [event, data]
             properties:
               event:
                 type: string
-                description: "Its name."
+                description: "The event's name."
               data:
                 oneOf:
                   - $ref: "#/components/schemas/BlockEvent"
@@ -3853,7 +3853,7 @@ components:
                   - $ref: "#/components/schemas/WaterfallEvent"
     UndoneEvent:
       type: object
-      description: "The block does not become final: nothing of what it did has happened. Of one that did nothing that the stream tells, this is all that comes."
+      description: "The block was rolled back, and none of its effects happened. If it had no events for this stream, only this event is sent."
       required: [height, hash]
       properties:
         height:
@@ -3878,7 +3878,7 @@ components:
           type: integer
         sequence:
           type: integer
-          description: "Place of the last change in the chain's sequence of events; not in a snapshot."
+          description: "The sequence number of the last change in the chain's events; omitted in a snapshot."
         bids:
           type: array
           description: "Best first."
@@ -3897,7 +3897,7 @@ components:
           type: integer
         books:
           type: array
-          description: "In a snapshot one book with every order; else those that the block changed, with the orders that it touched."
+          description: "In a snapshot, one book with all its orders. Otherwise, the books that the block changed, with the orders that it touched."
           items:
             $ref: "#/components/schemas/OrderBook"
     OrderBook:
@@ -3945,7 +3945,7 @@ components:
           $ref: "#/components/schemas/Hash"
         signature:
           type: string
-          description: "Of the group, 64 bytes in hexadecimal."
+          description: "The group signature, 64 bytes in hexadecimal."
     SettlementEvent:
       type: object
       required: [underlying, expiry, price, positions, paid, height]
@@ -3959,7 +3959,7 @@ components:
         positions:
           type: integer
         paid:
-          description: "What the accounts that gained received, together."
+          description: "The total paid to the accounts that gained."
           $ref: "#/components/schemas/Decimal"
         height:
           type: integer
