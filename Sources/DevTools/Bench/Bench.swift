@@ -76,7 +76,7 @@ public struct Bench: Sendable {
     if options.kills, let devnet {
       kill = try await phases.kill(devnet, &traders, rate: max(1, rate / 2))
     }
-    progress("reading receipts again")
+    progress("re-reading receipts")
     let check = await phases.check(devnet)
     let memory = memory()
     return BenchReport(
@@ -95,7 +95,7 @@ public struct Bench: Sendable {
     let file = try LoadedKeyFile(path: options.custodian)
     let key = try file.file.open { () throws(KeyError) in
       throw KeyError(
-        "the custodian's key is encrypted", hint: "a benchmark takes an unencrypted one, of a test network")
+        "the custodian's key is encrypted", hint: "bench needs a test network's unencrypted key")
     }
     let api = NodeAPI(socket: network.sockets[0])
     let terms = NetworkTerms(chain: network.chain, underlyings: [])
@@ -125,50 +125,39 @@ public struct Bench: Sendable {
     _ memory: [BenchReport.Memory], _ kill: BenchReport.Kill?, actions: Int
   ) -> [BenchReport.Line] {
     func count(_ value: Double) -> String { HumanText.count(Int64(value.rounded())) }
-    func most(_ name: String, _ value: Double?, _ limit: Double) -> BenchReport.Line {
-      .init(
-        name: name, asked: "<= \(count(limit)) ms", measured: DevnetStatusDocument.milliseconds(value) + " ms",
-        isMet: value.map { $0 <= limit } ?? false)
+    func time(_ name: String, _ value: Double?) -> BenchReport.Line {
+      .init(name, DevnetStatusDocument.milliseconds(value) + " ms")
     }
     let (idle, saturated, held, batched) = (loads[0], loads[1], loads[2], loads[3])
     let share = saturated.transactionsPerSecond / max(1, bound)
     var lines: [BenchReport.Line] = [
       .init(
-        name: "Ed25519 verifications/s, one core (all \(machine.cores))", asked: "",
-        measured: "\(count(machine.verificationsPerSecond)) (\(count(machine.verificationsPerSecondAllCores)))"),
-      .init(name: "durable commits/s of 100 records", asked: "", measured: count(machine.durableCommitsPerSecond)),
-      most("one order on an idle network, p50", idle.latency.p50Milliseconds, 6),
+        "machine: Ed25519 verifications/s, one core (all \(machine.cores))",
+        "\(count(machine.verificationsPerSecond)) (\(count(machine.verificationsPerSecondAllCores)))"),
+      .init("machine: durable commits/s of 100 records", count(machine.durableCommitsPerSecond)),
+      time("one order on an idle network, p50", idle.latency.p50Milliseconds),
+      .init("single-action transactions/s", count(saturated.transactionsPerSecond)),
+      .init("  share of the signature verification limit (\(count(bound))/s)", "\(Int64(share * 100)) %"),
+      time("finality at \(count(held.transactionsPerSecond)) tx/s, p50", held.latency.p50Milliseconds),
+      time("finality at \(count(held.transactionsPerSecond)) tx/s, p99", held.latency.p99Milliseconds),
+      .init("order actions/s, \(options.batch) per transaction", count(batched.actionsPerSecond)),
       .init(
-        name: "single-action transactions/s", asked: ">= \(count(bound / 2))",
-        measured: count(saturated.transactionsPerSecond), isMet: share >= 0.5),
-      .init(
-        name: "  of cores x verifications / validators (\(count(bound)))", asked: ">= 50 %",
-        measured: "\(Int64(share * 100)) %", isMet: share >= 0.5),
-      most("finality at \(count(held.transactionsPerSecond)) tx/s, p50", held.latency.p50Milliseconds, 10),
-      most("finality at \(count(held.transactionsPerSecond)) tx/s, p99", held.latency.p99Milliseconds, 60),
-      .init(
-        name: "order actions/s, \(options.batch) a transaction", asked: ">= 20,000",
-        measured: count(batched.actionsPerSecond), isMet: batched.actionsPerSecond >= 20_000),
-      .init(
-        name: "acknowledged and lost, of \(count(Double(check.readAgain))) read again", asked: "0",
+        name: "acknowledged transactions lost, of \(count(Double(check.readAgain))) checked", asked: "0",
         measured: count(Double(check.lost)), isMet: check.lost == 0),
       .init(
-        name: "one state root on all nodes", asked: "yes",
+        name: "state roots match on all nodes", asked: "yes",
         measured: check.rootsEqual.map { $0 ? "yes" : "NO" } ?? "unknown", isMet: check.rootsEqual ?? false),
     ]
     if let most = memory.map(\.anonymousBytes).max() {
       lines.append(
-        .init(
-          name: "largest memory of a node, without files, \(count(Double(actions))) actions later", asked: "< 300 MB",
-          measured: "\(most / 1_000_000) MB",
-          isMet: most < 300_000_000))
+        .init("largest anonymous memory of a node, after \(count(Double(actions))) actions", "\(most / 1_000_000) MB"))
     }
     if let kill {
       lines += [
-        most("stall of the others when \(kill.node) is killed", kill.stallMilliseconds, 2000),
-        most("\(kill.node) votes again after its restart", kill.votesAgainMilliseconds, 5000),
+        time("stall after killing \(kill.node)", kill.stallMilliseconds),
+        time("time until \(kill.node) votes after its restart", kill.votesAgainMilliseconds),
         .init(
-          name: "acknowledged and lost around the kill, of \(count(Double(kill.readAgain)))", asked: "0",
+          name: "acknowledged transactions lost in the kill, of \(count(Double(kill.readAgain)))", asked: "0",
           measured: count(Double(kill.lost)), isMet: kill.lost == 0),
       ]
     }

@@ -34,7 +34,7 @@ struct BenchPhases {
   }
 
   mutating func idle(_ traders: inout [BenchTrader]) async throws -> BenchReport.Load {
-    progress("one order at a time")
+    progress("sequential orders")
     let count = Bench.idleOrders
     var trader = traders[0]
     let script = (0..<count + 50).map { step in
@@ -43,23 +43,23 @@ struct BenchPhases {
     traders[0] = trader
     // Long enough for all of them; it ends when the script does.
     return try await load(
-      "idle, one at a time", [script], .single(pause: 10 * Duration64.millisecond), connections: 1,
+      "idle, sequential", [script], .single(pause: 10 * Duration64.millisecond), connections: 1,
       seconds: min(60, options.seconds), warmup: Duration64.second / 2, speculates: true)
   }
 
   mutating func saturate(_ traders: inout [BenchTrader], expected: Double) async throws -> BenchReport.Load {
     let seconds = options.seconds + 1
     let scripts = await prepare(&traders, perTrader: Int(expected * seconds) / traders.count + 5, batch: 1)
-    progress("saturation, one action a transaction")
+    progress("saturation, one action per transaction")
     return try await load("saturated, 1 action", scripts, .closed, connections: traders.count, warmup: Bench.warmup)
   }
 
   mutating func hold(_ traders: inout [BenchTrader], rate: Double) async throws -> BenchReport.Load {
     let scripts = await prepare(
       &traders, perTrader: Int(rate * (options.seconds + 1) * 1.5) / traders.count + 20, batch: 1)
-    progress("\(Int(rate)) transactions a second")
+    progress("\(Int(rate)) transactions per second")
     return try await load(
-      "held at \(Int(rate)) tx/s", scripts, .open(perSecond: rate), connections: traders.count, warmup: Bench.warmup,
+      "sustained \(Int(rate)) tx/s", scripts, .open(perSecond: rate), connections: traders.count, warmup: Bench.warmup,
       speculates: true)
   }
 
@@ -68,7 +68,7 @@ struct BenchPhases {
     let scripts = await prepare(
       &few, perTrader: Int(expected * (options.seconds + 1)) / few.count + 5, batch: options.batch)
     traders.replaceSubrange(0..<few.count, with: few)
-    progress("saturation, \(options.batch) actions a transaction")
+    progress("saturation, \(options.batch) actions per transaction")
     return try await load(
       "saturated, \(options.batch) actions", scripts, .closed, connections: few.count, warmup: Bench.warmup)
   }
@@ -148,7 +148,7 @@ struct BenchPhases {
     // One wait for all: a node that has pruned them will never answer.
     var retries: Int = 100
     for (place, entry) in sample.enumerated() {
-      if place % 100 == 0 { progress("reading receipts again: \(place) of \(sample.count)") }
+      if place % 100 == 0 { progress("re-reading receipts: \(place) of \(sample.count)") }
       let other = clients[(entry.node + 1) % clients.count]
       let path = RequestPath("transactions", entry.hash.hex).description
       var found = false
@@ -170,7 +170,12 @@ struct BenchPhases {
   ) async throws -> BenchReport.Kill {
     let victim = devnet.validatorCount - 1
     guard victim > 0, let pid = devnet.pid(of: victim) else {
-      throw CommandFailure(.failed, "there is no node to kill: the devnet has \(devnet.nodeCount) or it does not run")
+      throw CommandFailure(
+        .failed,
+        """
+        there is no node to kill: --kill needs at least two running validators, and the devnet has \
+        \(devnet.nodeCount) nodes
+        """)
     }
     let seconds = 16.0
     let scripts = await prepare(&traders, perTrader: Int(rate * seconds * 2) / traders.count + 20, batch: 1)

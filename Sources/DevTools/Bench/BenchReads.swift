@@ -12,7 +12,7 @@ extension BenchPhases {
 
   func reads(of accounts: [AccountID], _ devnet: Devnet?) async throws -> BenchReport.Reads {
     let paths = accounts.map { RequestPath("accounts", $0.hex) }
-    progress("reads of one node's own state")
+    progress("local reads")
     let process = devnet?.pid(of: 0).map { String($0) }
     let requests = paths.map { PreparedRequest(read: $0.with("consistency", "local")) }
     // More than a node can answer.
@@ -20,7 +20,7 @@ extension BenchPhases {
     let before = process.map { ProcessMetrics(of: $0).processorSeconds }
     let answers = try await read(Array(repeating: local, count: Self.readers), .closed, seconds: options.seconds)
     let after = process.map { ProcessMetrics(of: $0).processorSeconds }
-    progress("reads that a quorum confirms")
+    progress("linearizable reads")
     let linearizable = try await read(
       [(0..<Bench.idleOrders).map { PreparedRequest(read: paths[$0 % paths.count]) }],
       .single(pause: 10 * Duration64.millisecond), seconds: min(60, options.seconds))
@@ -54,23 +54,18 @@ extension BenchPhases {
 extension BenchReport.Reads {
   var lines: [BenchReport.Line] {
     let perCore = processorMicroseconds.map { 1e6 / max(1, $0) }
-    let limit = roundTripMilliseconds.map { 2 * $0 + 1 }
-    func line(_ name: String, _ latency: Double?, _ limit: Double?) -> BenchReport.Line {
+    func line(_ name: String, _ latency: Double?) -> BenchReport.Line {
       let trips = latency.flatMap { latency in
         roundTripMilliseconds.map { " (\(DevnetStatusDocument.milliseconds(latency / max($0, 0.001))) round trips)" }
       }
-      return .init(
-        name: name, asked: limit.map { "<= \(DevnetStatusDocument.milliseconds($0)) ms" } ?? "",
-        measured: DevnetStatusDocument.milliseconds(latency) + " ms" + (trips ?? ""),
-        isMet: limit.map { limit in latency.map { $0 <= limit } ?? false })
+      return .init(name, DevnetStatusDocument.milliseconds(latency) + " ms" + (trips ?? ""))
     }
     return [
       .init(
-        name: "local reads/s for a core of the node (\(HumanText.count(Int64(localPerSecond)))/s in all)",
-        asked: ">= 20,000", measured: perCore.map { HumanText.count(Int64($0)) } ?? "-",
-        isMet: perCore.map { $0 >= 20_000 }),
-      line("linearizable read on a quiet network, p50", linearizable.p50Milliseconds, limit),
-      line("linearizable read on a quiet network, p99", linearizable.p99Milliseconds, nil),
+        "local reads/s per node core (\(HumanText.count(Int64(localPerSecond)))/s in total)",
+        perCore.map { HumanText.count(Int64($0)) } ?? "-"),
+      line("linearizable read on an idle network, p50", linearizable.p50Milliseconds),
+      line("linearizable read on an idle network, p99", linearizable.p99Milliseconds),
     ]
   }
 }

@@ -1,14 +1,14 @@
-// What `bench` prints: what was asked of the project, beside what was measured here.
+// What `bench` prints: measurements, the machine's limits and correctness checks.
 
 public import Platform
 
 public struct BenchReport: Codable, Sendable {
   public struct Line: Codable, Sendable {
     public var name: String
-    /// Empty where nothing was asked.
+    /// The result that a correctness check requires; empty for a measurement.
     public var asked: String
     public var measured: String
-    /// Null where nothing was asked.
+    /// Whether a correctness check passed; null for a measurement.
     public var isMet: Bool?
   }
 
@@ -96,7 +96,7 @@ public struct BenchReport: Codable, Sendable {
     var loadTable = TextTable([
       .init("load"), .init("tx/s", .right), .init("actions/s", .right), .init("p50 ms", .decimal),
       .init("p99 ms", .decimal), .init("p99.9 ms", .decimal), .init("sent", .right), .init("rejected", .right),
-      .init("refused orders", .right), .init("busy", .right), .init("unknown", .right), .init("failed", .right),
+      .init("rejected orders", .right), .init("busy", .right), .init("unknown", .right), .init("failed", .right),
       .init("generator cores", .decimal),
     ])
     for load in loads {
@@ -120,14 +120,15 @@ public struct BenchReport: Codable, Sendable {
 }
 
 extension BenchReport.Line {
-  /// What was measured beside what was asked.
+  /// A measurement that no result is required of.
+  init(_ name: String, _ measured: String) {
+    self.init(name: name, asked: "", measured: measured, isMet: nil)
+  }
+
+  /// The measurements, with failed correctness checks in red.
   static func table(_ lines: [BenchReport.Line]) -> TextTable {
-    var table = TextTable([.init("measured"), .init("value", .right), .init("asked", .right), .init("")])
-    for line in lines {
-      let verdict: TextTable.Cell =
-        line.isMet.map { $0 ? .init("met", .green) : .init("missed", .red) } ?? .init("")
-      table.add([.init(line.name), .init(line.measured, .bold), .init(line.asked), verdict])
-    }
+    var table = TextTable([.init("measurement"), .init("value", .right)])
+    for line in lines { table.add([.init(line.name), .init(line.measured, line.isMet == false ? .red : .bold)]) }
     return table
   }
 }

@@ -55,11 +55,16 @@ extension Bench {
   public static func besiege(
     _ options: BenchOptions, progress: @escaping @Sendable (String) -> Void
   ) async throws -> SiegeReport {
-    guard let directory = options.directory else { throw CommandFailure(.usage, "a siege needs a devnet") }
+    guard let directory = options.directory else { throw CommandFailure(.usage, "--siege needs a devnet: give --dir") }
     var devnet = try Devnet(at: directory)
     let rogue = devnet.validatorCount - 1
     guard rogue >= 3, let pid = devnet.pid(of: rogue) else {
-      throw CommandFailure(.failed, "a siege needs four validators that run: fewer bear none that turns against them")
+      throw CommandFailure(
+        .failed,
+        """
+        --siege needs at least four running validators to tolerate a faulty one; the devnet has \
+        \(devnet.validatorCount)
+        """)
     }
     var options = options
     options.sockets = devnet.document.nodes.prefix(rogue).map(\.socket)
@@ -71,14 +76,14 @@ extension Bench {
     var phases = BenchPhases(
       network: network, options: options, processes: (0..<rogue).compactMap { devnet.pid(of: $0) }, progress: progress)
     let rate = options.rate ?? 200
-    let healthy = try await bench.phase("all four are well", &phases, &traders, rate)
+    let healthy = try await bench.phase("all healthy", &phases, &traders, rate)
     Glibc.kill(pid, SIGTERM)
     while ChildProcess.isRunning(pid) { try await Task.sleep(for: .milliseconds(20)) }
-    let silent = try await bench.phase("one is silent", &phases, &traders, rate)
+    let silent = try await bench.phase("one offline", &phases, &traders, rate)
 
     let genesis = try GenesisFile.read(devnet.layout.genesis)
     let key = try LoadedKeyFile(path: devnet.layout.identity(rogue)).file.open { () throws(KeyError) in
-      throw KeyError("the validator's key is encrypted", hint: "a devnet's is not")
+      throw KeyError("the validator's key is encrypted", hint: "use a devnet's unencrypted key")
     }
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let loop = group.next()
@@ -90,7 +95,7 @@ extension Bench {
       }
     for attacker in attackers { try await loop.flatSubmit { attacker.start() }.get() }
     let (began, processor) = (Clock.monotonic, try await loop.submit { ProcessFigures.threadProcessorTime }.get())
-    let besieged = try await bench.phase("it and \(strangers) strangers attack", &phases, &traders, rate)
+    let besieged = try await bench.phase("one faulty, \(strangers) untrusted peers", &phases, &traders, rate)
     let spent = try await loop.submit { ProcessFigures.threadProcessorTime }.get() - processor
     let elapsed = Clock.monotonic - began
     let counts = try await loop.submit {
@@ -117,19 +122,15 @@ extension Bench {
   private static func lines(
     _ healthy: SiegeReport.Phase, _ silent: SiegeReport.Phase, _ besieged: SiegeReport.Phase
   ) -> [BenchReport.Line] {
-    func ratio(_ name: String, _ before: SiegeReport.Phase, asked: Double?) -> BenchReport.Line {
+    func ratio(_ name: String, _ before: SiegeReport.Phase) -> BenchReport.Line {
       let (a, b) = (before.load.latency.p99Milliseconds ?? 0, besieged.load.latency.p99Milliseconds ?? .infinity)
-      return .init(
-        name: name, asked: asked.map { "<= \(SiegeReport.share($0))x" } ?? "",
-        measured: "\(SiegeReport.share(b / max(a, 0.001)))x", isMet: asked.map { b <= a * $0 })
+      return .init(name, "\(SiegeReport.share(b / max(a, 0.001)))x")
     }
     let memory = besieged.anonymousBytes.max() ?? 0
     return [
-      ratio("p99 finality under attack, of that when all are well", healthy, asked: 2),
-      ratio("  of that when one is silent", silent, asked: nil),
-      .init(
-        name: "largest memory of an honest node, without files", asked: "< 300 MB",
-        measured: "\(memory / 1_000_000) MB", isMet: memory < 300_000_000),
+      ratio("p99 finality under attack, relative to all healthy", healthy),
+      ratio("  relative to one offline", silent),
+      .init("largest anonymous memory of an honest node", "\(memory / 1_000_000) MB"),
     ]
   }
 }

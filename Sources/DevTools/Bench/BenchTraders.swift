@@ -115,7 +115,9 @@ struct BenchNetwork: Sendable {
 
   init(sockets: [String]) async throws(CommandFailure) {
     self.sockets = sockets
-    guard let first = sockets.first else { throw CommandFailure(.usage, "there is no node to load") }
+    guard let first = sockets.first else {
+      throw CommandFailure(.usage, "no node to benchmark: give --dir or --socket")
+    }
     let api = NodeAPI(socket: first)
     let terms = try await NetworkTerms.load(from: api, timeout: .seconds(5))
     chain = terms.chain

@@ -13,7 +13,8 @@ struct SpeculationWatch: Sendable {
     let client = UnixHTTPClient(socket: socket)
     let reply = try await client.events("/v1/stream?topics=blocks,trades&consistency=speculative")
     guard case .events(let events) = reply else {
-      throw CommandFailure(.failed, "\(socket) has no place for an event stream", hint: "close others, or raise limits")
+      throw CommandFailure(
+        .failed, "\(socket) has no free slot for an event stream", hint: "close other streams, or raise limits.streams")
     }
     reader = Task { await Self.read(events, load) }
   }
@@ -66,7 +67,7 @@ extension BenchReport.Speculation {
     guard early > 0 else { return nil }
     let (p50, p99) = (lead.p50Milliseconds, lead.p99Milliseconds)
     return .init(
-      name: "a trade is seen before it is final, \(load), p50 and p99", asked: "",
+      name: "speculative lead over finality, \(load), p50 and p99", asked: "",
       measured: "\(DevnetStatusDocument.milliseconds(p50)) and \(DevnetStatusDocument.milliseconds(p99)) ms")
   }
 }
