@@ -7,31 +7,47 @@ extension RejectionCode {
   public var hint: String {
     switch self {
     case .insufficientMargin, .marginCall:
-      "`novation query margin` shows what binds the equity; deposit, cancel orders or make positions smaller."
+      "Deposit funds, cancel orders or reduce positions; `novation query margin` shows the requirement."
     case .badPrice, .badQuantity, .instrumentNotOpen:
-      "`novation query instrument NAME` shows its tick, lot and state."
-    case .unknownInstrument, .alreadyListed: "`novation query instrument` lists what is traded."
-    case .outsideBand: "`novation query instrument NAME` shows the mark; come closer to it, or wait for the next price."
-    case .unknownOrder: "`novation order list` shows what is open; a filled order stands in its receipt."
+      "`novation query instrument NAME` shows the tick size, lot size and state."
+    case .unknownInstrument, .alreadyListed: "`novation query instrument` lists the instruments."
+    case .outsideBand:
+      "Move the price closer to the mark (`novation query instrument NAME`), or wait for the next price update."
+    case .unknownOrder:
+      "`novation order list` shows the open orders; a filled order appears in its transaction's receipt."
     case .stalePrice, .noMark, .degradedSurface:
-      "Wait for the next prices; orders that make a position smaller are taken."
-    case .tooLarge: "Make it smaller. For a delegated key the limits of its delegation count as well."
-    case .notAuthorized: "Sign with the account's own key, or one that `novation key delegate` gave this right."
-    case .duplicateClientId: "Nothing was done twice. Take another number for another command."
+      "Wait for the next price update; orders that reduce a position are still accepted."
+    case .tooLarge: "Reduce the size. For a delegated key, the delegation's notional limit also applies."
+    case .notAuthorized: "Sign with the account's own key, or with one authorised by `novation key delegate`."
+    case .duplicateClientId: "Nothing was executed twice. Use a new client ID for a new request."
     case .nonceUsed, .expired, .nonceOutOfWindow:
-      "Sign it anew, with this machine's clock right. A firm quote counts once, and until it expires."
+      "Check this machine's clock and sign again. A firm quote can be used once, before it expires."
     case .notReducing:
-      "`novation query position NAME` shows what there is to close; open orders that would close it count as well."
-    case .wouldCross: "Take a price on your side of the book, or leave out --post-only."
-    case .cannotFill: "`novation book NAME` shows what there is; ask for less, or give another price."
-    case .protected: "`novation query account NAME` shows what was used up, and until when quotes are refused."
-    case .limitReached: "docs/spec/clearing.md, 'Limits', says how many there may be."
-    case .dailyLimit: "What is left may be withdrawn after midnight UTC."
-    case .badTime: "Give a time or height that is still to come, and not too far away; `novation status` shows both."
-    case .badAmount: "`novation query account NAME` shows what there is; what is bonded or withdrawn is not in it."
-    case .unknownAccount: "It exists from its first deposit on; a sub-account is opened by `novation account sub open`."
+      "`novation query position NAME` shows the position; open orders that would close it also count."
+    case .wouldCross: "Use a price that does not cross the book, or omit --post-only."
+    case .cannotFill: "Reduce the quantity or change the price; `novation book NAME` shows the liquidity."
+    case .protected: "`novation query account NAME` shows the limits, their usage and when the freeze ends."
+    case .limitReached: "See 'Limits' in docs/spec/clearing.md."
+    case .dailyLimit: "Withdraw the remainder after midnight UTC."
+    case .badTime: "Give a future time or height within the allowed range; `novation status` shows the current ones."
+    case .badAmount: "`novation query account NAME` shows the balance, which excludes bonds and pending withdrawals."
+    case .unknownAccount: "Deposit to the account first, or open a sub-account with `novation account sub open`."
     case .wouldTrigger:
-      "A stop to sell waits for the price to fall, a take-profit for it to rise; to buy it is the other way round."
+      "A sell stop must be below the current price and a sell take-profit above it; for a buy, the reverse."
+    case .wrongChain: "Sign it again for the chain that `novation status` shows."
+    case .unknownKey: "`novation query account NAME` lists the delegated keys."
+    case .unknownWithdrawal, .notDue: "`novation query withdrawal` lists the open withdrawals and their payout windows."
+    case .notInLiquidation: "`novation query liquidations` lists the accounts in liquidation and their stages."
+    case .notAccepted: "The recipient must run `novation account accept` with the same positions and amount."
+    case .notFlat: "Cancel the orders and close the positions first, or use a new sub-account."
+    case .noCombos: "Use `novation rfq`, or trade from an account with portfolio margin."
+    case .selfTrade: "Cancel the resting order first, or choose another --self-trade mode."
+    case .bookFull: "Improve the price or increase the size."
+    case .unknownSource, .tooSmall: "The custody section of the genesis file has the sources and the withdrawal limits."
+    case .unknownValidator, .validatorConflict, .unknownChange, .changeClosed, .unknownStandby, .standbyRests,
+      .standbyDecided:
+      "`novation validator status` lists the validators, standbys and pending changes."
+    case .tooFewValidators: "Add a validator before removing this one."
     default: ""
     }
   }

@@ -82,7 +82,7 @@ extension ActionDocument {
       ])
     func small<Number: FixedWidthInteger>(_ name: String, _ standard: Number) throws(CommandFailure) -> Number {
       guard let given = try fields.optionalNumber(name) else { return standard }
-      guard let number = Number(exactly: given) else { throw fields.refusal(name, "too large") }
+      guard let number = Number(exactly: given) else { throw fields.refusal(name, "expected at most \(Number.max)") }
       return number
     }
     var rule = ListingRule(underlying: try terms.underlying(try fields.text("underlying")))
@@ -100,9 +100,12 @@ extension ActionDocument {
     rule.futureLot = try fields.optionalQuantity("futureLot")
     guard rule.isEmpty || rule.isAcceptable else {
       throw CommandFailure(
-        .failed, "\(place): the rule asks for something that cannot be listed",
+        .failed, "\(place): the rule describes instruments that cannot be listed",
         hint:
-          "ticks are multiples of 0.001 USD; strikes need stepPpm, tick and lot; see rules E1 to E4 of docs/spec/clearing.md"
+          """
+          ticks must be multiples of 0.001 USD, and strikes need stepPpm, tick and lot; see LIST-1 to LIST-4 in \
+          docs/spec/clearing.md
+          """
       )
     }
     return .setListingRule(rule)

@@ -90,7 +90,7 @@ public struct ActionDocument: Sendable {
       let fields = try JSONFields(
         entry, at: place, allowed: ["type", "underlying", "window", "quantity", "delta", "vega", "trades", "freeze"])
       guard let trades = UInt32(exactly: try fields.optionalNumber("trades") ?? 0) else {
-        throw fields.refusal("trades", "too large")
+        throw fields.refusal("trades", "expected at most \(UInt32.max)")
       }
       return .protect(
         Protection(
@@ -173,7 +173,9 @@ public struct ActionDocument: Sendable {
       }
       scope.formUnion(one)
     }
-    guard let until = try fields.optionalNumber("until") else { throw fields.refusal("until", "missing: a height") }
+    guard let until = try fields.optionalNumber("until") else {
+      throw fields.refusal("until", "missing; give a block height")
+    }
     var underlyings: Set<UnderlyingID> = []
     if entry["underlyings"] != nil {
       for symbol in try fields.texts("underlyings") { underlyings.insert(try terms.underlying(symbol)) }
@@ -246,7 +248,7 @@ public struct ActionDocument: Sendable {
       throw fields.refusal("selfTrade", "expected cancelMaker, cancelTaker, cancelBoth or decrement")
     }
     let (postOnly, slides) = (try fields.flag("postOnly"), try fields.flag("slide"))
-    guard postOnly || !slides else { throw fields.refusal("slide", "expected postOnly with it") }
+    guard postOnly || !slides else { throw fields.refusal("slide", "requires postOnly") }
     return PlaceOrder(
       instrument: try terms.instrument(try fields.text("instrument")), side: side,
       quantity: try fields.quantity("quantity"), price: try fields.money("price"), timeInForce: force,
@@ -387,12 +389,14 @@ struct JSONFields {
     self.place = place
     if let unknown = members.keys.sorted().first(where: { !allowed.contains($0) }) {
       throw CommandFailure(
-        .failed, "\(place).\(printable(unknown)): unknown key", hint: "there are \(allowed.joined(separator: ", "))")
+        .failed, "\(place).\(printable(unknown)): unknown key",
+        hint: "valid keys are \(allowed.joined(separator: ", "))")
     }
   }
 
   func refusal(_ name: String, _ message: String) -> CommandFailure {
-    CommandFailure(.failed, "\(place).\(name): \(message)")
+    let found: String = members[name]?.string.map { ", found \"\(printable(String($0.prefix(80))))\"" } ?? ""
+    return CommandFailure(.failed, "\(place).\(name): \(message)\(found)")
   }
 
   func optionalText(_ name: String) throws(CommandFailure) -> String? {
@@ -426,7 +430,7 @@ struct JSONFields {
       case .string(let text): UInt64(text)
       default: nil
       }
-    guard let number else { throw refusal(name, "expected a whole number that is not negative") }
+    guard let number else { throw refusal(name, "expected a non-negative integer") }
     return number
   }
 
@@ -463,7 +467,7 @@ struct JSONFields {
   func span(_ name: String) throws(CommandFailure) -> Timestamp? {
     guard let text = try optionalText(name) else { return nil }
     guard text != "0" else { return 0 }
-    guard let span = TimeSpan.parse(text) else { throw refusal(name, "expected a span such as 30s or 5m") }
+    guard let span = TimeSpan.parse(text) else { throw refusal(name, "expected a duration such as 30s or 5m") }
     return span
   }
 

@@ -17,10 +17,10 @@ public enum ClientError: Error, Equatable, Sendable, CustomStringConvertible {
   public var description: String {
     switch self {
     case .cannotConnect(let socket, let reason): "cannot reach a node at \(socket): \(reason)"
-    case .timedOut(let seconds): "no answer within \(seconds) s"
-    case .connectionLost: "the node closed the connection before it answered"
-    case .tooLarge(let limit): "the answer is longer than the limit of \(ByteSize.format(Int64(limit)))"
-    case .malformed(let what): "the answer is malformed: \(what)"
+    case .timedOut(let seconds): "no response within \(seconds) s"
+    case .connectionLost: "the node closed the connection before responding"
+    case .tooLarge(let limit): "the response exceeds the limit of \(ByteSize.format(Int64(limit)))"
+    case .malformed(let what): "the response is malformed: \(what)"
     }
   }
 }

@@ -41,18 +41,19 @@ public struct FirmQuoteDocument: Codable, Hashable, Sendable {
     guard let document = JSONText.parse(Self.self, text),
       let bytes = Hex.decode(document.bytes), let quote = try? WireReader.decode(FirmQuote.self, from: bytes)
     else {
-      throw CommandFailure(.failed, "\(file) is no firm quote", hint: "makers make one with `novation rfq quote`")
+      throw CommandFailure(
+        .failed, "\(file) is not a firm quote", hint: "a maker creates one with `novation rfq quote`")
     }
     guard quote.chain == terms.chain else {
-      throw CommandFailure(.failed, "the quote in \(file) was made for another network")
+      throw CommandFailure(.failed, "the quote in \(file) was signed for another network")
     }
     guard Ed25519.verify(quote.signature, quote.signingBytes, by: quote.signer) else {
-      throw CommandFailure(.failed, "the quote in \(file) has a wrong signature")
+      throw CommandFailure(.failed, "the quote in \(file) has an invalid signature")
     }
     let said = Self(quote, underlyings: terms.underlyings)
     guard said == document else {
       throw CommandFailure(
-        .failed, "\(file) says something else than what its maker signed", hint: "ask the maker for the document again")
+        .failed, "\(file) differs from what its maker signed", hint: "ask the maker for the document again")
     }
     return quote
   }

@@ -25,13 +25,13 @@ public struct KeyLocator: Sendable {
 
   /// The file of a path (anything with "/" or ending in ".key"), a credential, or a name in a keystore.
   public func load(_ text: String) throws(KeyError) -> LoadedKeyFile {
-    guard let source = SecretSource(text) else { throw KeyError("\"\(printable(text))\" is no path or name of a key") }
+    guard let source = SecretSource(text) else { throw KeyError("\"\(printable(text))\" is not a key name or path") }
     if case .path(let path) = source, !path.contains("/"), !path.hasSuffix(".key") {
       guard KeyFile.isName(path), let store = keystores.first(where: { FileAccess.exists($0.path(of: path)) }) else {
         throw KeyError(
           "there is no key named \"\(printable(path))\" in \(keystores.map(\.directory).joined(separator: " or "))",
           hint: missingSocket.map {
-            "there is no node at \(printable($0)) either: --socket names one, and finds its devnet's keys"
+            "there is no node at \(printable($0)) either; give --socket to use a devnet's keys"
           }
             ?? "see `novation key list`, or give the path of a key file",
           code: missingSocket == nil ? .failed : .unreachable)
@@ -52,7 +52,7 @@ public struct KeyLocator: Sendable {
         (1...Limits.maxSubAccounts).contains(number), main.hasSuffix(".key") || !main.contains("/")
       else {
         throw KeyError(
-          "\"\(printable(text))\" is no account",
+          "\"\(printable(text))\" is not an account",
           hint: "write a sub-account like alice/1, with a number from 1 to \(Limits.maxSubAccounts)")
       }
       return AccountID(subAccount: number, of: try account(main))
@@ -60,7 +60,7 @@ public struct KeyLocator: Sendable {
     if let id = AccountID(hex: text) { return id }
     guard isPath || KeyFile.isName(text) else {
       throw KeyError(
-        "\"\(printable(text))\" is no account",
+        "\"\(printable(text))\" is not an account",
         hint: "give 64 hexadecimal digits, the name of a key, or the path of a key file")
     }
     return AccountID(words: try load(text).file.publicKey.words)

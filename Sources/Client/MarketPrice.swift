@@ -26,8 +26,8 @@ extension NodeAPI {
     }
     guard let best = side == .buy ? offers.min() : offers.max() else {
       throw CommandFailure(
-        .failed, "nobody else \(side == .buy ? "offers" : "bids for") \(name) now",
-        hint: "place an order that waits for somebody, with --price")
+        .failed, "\(name) has no \(side == .buy ? "asks" : "bids") from other accounts",
+        hint: "place a limit order with --price instead")
     }
     return Self.marketPrice(side, best: best, protection: protection, tick: max(1, tick ?? 1))
   }
@@ -66,7 +66,7 @@ extension NodeAPI {
   private func combo(_ name: String, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
     let combos = try await read(RequestPath("combos"), timeout: timeout)["combos"]?.array ?? []
     guard let combo = combos.first(where: { $0["name"]?.string == name }) else {
-      throw CommandFailure(.failed, "there is no \(name)", hint: "see `novation combo list`")
+      throw CommandFailure(.failed, "unknown combo \(name)", hint: "see `novation combo list`")
     }
     return combo
   }

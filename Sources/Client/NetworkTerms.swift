@@ -36,8 +36,9 @@ public struct NetworkTerms: Sendable {
     guard let name else { return 0 }
     guard let place = sources.firstIndex(of: name), let id = SourceID(exactly: place) else {
       throw CommandFailure(
-        .failed, "\"\(printable(name))\" is no source of money of this network",
-        hint: sources.isEmpty ? "its custodian keeps it" : "there are \(sources.joined(separator: ", "))")
+        .failed, "\"\(printable(name))\" is not a funding source of this network",
+        hint: sources.isEmpty
+          ? "it has a single custodian, so omit the source" : "choose one of \(sources.joined(separator: ", "))")
     }
     return id
   }
@@ -65,7 +66,7 @@ public struct NetworkTerms: Sendable {
     guard let id = InstrumentName.parse(anyCase: name, underlyings: underlyings) else {
       let known = underlyings.map(\.symbol).joined(separator: ", ")
       throw CommandFailure(
-        .failed, "\"\(printable(name))\" names no instrument of this network",
+        .failed, "\"\(printable(name))\" is not an instrument of this network",
         hint:
           "write it like BTC-27MAR26-100000-C or BTC-27MAR26; the underlyings are \(known); see `novation query instrument`"
       )
@@ -78,8 +79,8 @@ public struct NetworkTerms: Sendable {
       let id = UnderlyingID(exactly: place)
     else {
       throw CommandFailure(
-        .failed, "\"\(printable(symbol))\" is no underlying of this network",
-        hint: "there are \(underlyings.map(\.symbol).joined(separator: ", "))")
+        .failed, "\"\(printable(symbol))\" is not an underlying of this network",
+        hint: "choose one of \(underlyings.map(\.symbol).joined(separator: ", "))")
     }
     return id
   }

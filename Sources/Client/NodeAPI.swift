@@ -100,7 +100,10 @@ public struct NodeAPI: Sendable {
   private static func unknown(_ hash: Digest, _ reason: String) -> Submission {
     let failure = CommandFailure(
       .unknown, "outcome unknown: \(reason)",
-      hint: "ask with `novation query transaction \(hash.hex)`; for 3 minutes repeating with its client id is safe")
+      hint: """
+        check with `novation query transaction \(hash.hex)`; for 3 minutes it is safe to retry with the same \
+        client ID
+        """)
     return Submission(receipt: receipt(hash, "unknown", code: "unknown", failure), failure: failure)
   }
 
@@ -131,9 +134,9 @@ public struct NodeAPI: Sendable {
         .unreachable, error.description,
         hint: "start a node (`novation devnet up` for a local network) or give --socket")
     case .timedOut, .connectionLost:
-      CommandFailure(.unreachable, error.description, hint: "look at the node's log, or ask another node")
+      CommandFailure(.unreachable, error.description, hint: "check the node's log, or try another node")
     case .tooLarge, .malformed:
-      CommandFailure(.failed, error.description, hint: "is this the socket of a Novation node?")
+      CommandFailure(.failed, error.description, hint: "check that the socket belongs to a Novation node")
     }
   }
 }

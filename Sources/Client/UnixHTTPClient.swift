@@ -161,8 +161,8 @@ public final class UnixHTTPClient: Sendable {
 
   private static func reason(_ code: CInt) -> String {
     switch code {
-    case 2: "there is no such socket"
-    case 111: "nobody listens on it"
+    case 2: "the socket does not exist"
+    case 111: "connection refused"
     case 13: "permission denied"
     case 91, 36: "the path is too long for a socket, whose limit is \(UnixSocketPath.bytesMax) bytes"
     default: "system error \(code)"

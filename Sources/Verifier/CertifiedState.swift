@@ -39,17 +39,20 @@ struct CertifiedState {
       Committee(chain: chain, epoch: header.epoch, keys: $0.committee.keys)
     }
     if let text = document["certificate"], text != .null, let committee {
-      let list: Certificate = try Self.decode(document, "certificate", "vote list")
+      let list: Certificate = try Self.decode(document, "certificate", "quorum certificate")
       guard header.validatorSetHash == committee.setHash else {
         throw ProofFault(
-          "the header is of another committee than the genesis names: check its 64-byte certificate, which needs no more than the group key"
+          """
+          the header belongs to another committee than the genesis's: verify its 64-byte certificate with \
+          --group-key instead
+          """
         )
       }
       guard list.kind == .state, list.block == hash, list.view == header.view, list.stateRoot == root else {
         throw ProofFault("the votes are for another block or state")
       }
       guard list.verify(committee: committee, scheme: .ed25519) else {
-        throw ProofFault("the votes do not verify: fewer than \(committee.quorum) valid signatures of the validators")
+        throw ProofFault("the votes are invalid: fewer than \(committee.quorum) valid validator signatures")
       }
       votes = list
     }
@@ -60,10 +63,10 @@ struct CertifiedState {
       throw ProofFault("the certificate is under the group key \(printedKey.hex), not under the trusted \(trusted.hex)")
     }
     guard verifier.groupKey != nil || votes != nil else {
-      throw ProofFault("there are no votes in the document and no trusted group key to check its signature with")
+      throw ProofFault("the document has no votes: give --group-key to verify its signature")
     }
     guard certificate.verify(chain: chain, groupKey: printedKey) else {
-      throw ProofFault("the signature is not the group's on this header and state root")
+      throw ProofFault("the group signature is invalid for this header and state root")
     }
     self.header = header
     stateRoot = root
@@ -99,7 +102,7 @@ struct CertifiedState {
     do throws(WireError) {
       return try WireReader.decode(Value.self, from: bytes)
     } catch {
-      throw ProofFault("\(field) is no \(name): \(error)")
+      throw ProofFault("\(field) is not a valid \(name): \(error)")
     }
   }
 }

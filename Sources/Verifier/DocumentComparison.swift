@@ -21,7 +21,7 @@ struct DocumentComparison {
       }
     case (.array(let elements), .array(let wanted)):
       guard elements.count == wanted.count else {
-        throw ProofFault("\(path) has \(elements.count) entries in print and \(wanted.count) in the proof")
+        throw ProofFault("\(path) has \(elements.count) entries in the document but \(wanted.count) in the proof")
       }
       for (place, (element, want)) in zip(elements, wanted).enumerated() {
         try compare(element, want, at: "\(path).\(place)")

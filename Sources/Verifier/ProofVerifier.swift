@@ -63,9 +63,9 @@ public struct ProofVerifier: Sendable {
   /// `chain` is the chain id that the caller trusts. At least one of the others is needed; a genesis must be the chain's.
   public init(chain: Digest, groupKey: PublicKey?, genesis: Genesis? = nil) throws(ProofFault) {
     if let genesis, genesis.chain != chain {
-      throw ProofFault("the genesis file is that of chain \(genesis.chain.hex), not of \(chain.hex)")
+      throw ProofFault("the genesis file belongs to chain \(genesis.chain.hex), not \(chain.hex)")
     }
-    guard groupKey != nil || genesis != nil else { throw ProofFault("neither a group key nor a genesis is trusted") }
+    guard groupKey != nil || genesis != nil else { throw ProofFault("a trusted group key or genesis is required") }
     self.chain = chain
     self.groupKey = groupKey
     self.genesis = genesis
@@ -76,7 +76,7 @@ public struct ProofVerifier: Sendable {
       throw ProofFault("the document is not a JSON object")
     }
     // Programs differ in which of two values they take.
-    if let name = RepeatedNames.first(in: bytes) { throw ProofFault("\"\(name)\" is there twice in one object") }
+    if let name = RepeatedNames.first(in: bytes) { throw ProofFault("\"\(name)\" appears twice in one object") }
     if members["transaction"] != nil { return try verifyReceipt(document) }
     if members["withdrawal"] != nil { return try verifyWithdrawal(document) }
     if members["order"] != nil { return try verifyOrder(document) }
@@ -85,7 +85,7 @@ public struct ProofVerifier: Sendable {
     if members["signature"] != nil { return try verifyCertificate(document) }
     if members["parent"] != nil { return try verifyBlock(document) }
     throw ProofFault(
-      "the document is neither a certificate nor a block, receipt, account, order, instrument or withdrawal")
+      "the document is not a certificate, block, receipt, account, order, instrument or withdrawal")
   }
 
   // MARK: Certificates
@@ -100,14 +100,14 @@ public struct ProofVerifier: Sendable {
       ])
   }
 
-  private static let keyReason = "no group key is trusted; votes do not say which is the right one"
-  static let votesReason = "the genesis says whose votes they are"
+  private static let keyReason = "no trusted group key was given, and votes do not identify one"
+  static let votesReason = "the voters' identities come from the genesis"
 
   // MARK: Receipts
 
   private func verifyReceipt(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     guard let proof = document["proof"], proof != .null else {
-      throw ProofFault("the receipt carries no proof; ask for it with --proof once its height is certified")
+      throw ProofFault("the receipt has no proof; request it with --proof once its height is certified")
     }
     let certified = try CertifiedState(proof, verifier: self)
     if let inclusion = proof["receipt"], inclusion != .null {
@@ -118,10 +118,13 @@ public struct ProofVerifier: Sendable {
       throw ProofFault("the receipt has no height: it is not final")
     }
     guard height <= Int64(clamping: certified.header.height) else {
-      throw ProofFault("the receipt is of height \(height), above the certified height \(certified.header.height)")
+      throw ProofFault("the receipt is for height \(height), above the certified height \(certified.header.height)")
     }
     throw ProofFault(
-      "the receipt's height \(height) has no certificate of its own; that of height \(certified.header.height) proves that its block is final, not what the transaction did"
+      """
+      height \(height) has no certificate of its own; the certificate for height \(certified.header.height) \
+      proves that the block is final, but not the transaction's outcome
+      """
     )
   }
 
@@ -132,7 +135,7 @@ public struct ProofVerifier: Sendable {
   /// The records that are a document's proof, and the certified state that they are of.
   func records(of document: JSONValue, _ noun: String) throws(ProofFault) -> (CertifiedState, ProvenRecords) {
     guard let proof = document["proof"], proof != .null else {
-      throw ProofFault("the \(noun) carries no proof; ask for it with --proof")
+      throw ProofFault("the \(noun) has no proof; request it with --proof")
     }
     guard let certificate = proof["certificate"] else { throw ProofFault("proof.certificate is missing") }
     let certified = try CertifiedState(certificate, verifier: self)
@@ -153,13 +156,13 @@ public struct ProofVerifier: Sendable {
     return try report(
       .account, certified, records, document, expected: expected, solvency: solvency,
       reasons: [
-        "": "not a record", "fees": "computed from the turnover of days, which are other records", "margin": computed,
+        "": "not a record", "fees": "computed from daily turnover, which is in other records", "margin": computed,
         "positions": computed, "orders": Self.otherRecord, "delegations": Self.otherRecord,
         "owner": Self.otherRecord, "subAccount": Self.otherRecord, "subAccounts": Self.otherRecord,
         "acceptances": Self.otherRecord,
       ],
       also: ["positions", "orders", "triggers"].filter { document[$0] != nil }.map {
-        .init(field: $0, reason: "each one is proven, that there is no other is not")
+        .init(field: $0, reason: "each entry is proven, but not that the list is complete")
       })
   }
 
@@ -212,12 +215,12 @@ extension ProofReport {
     facts.add("state root", stateRoot)
     facts.add("time", timestamp)
     if let groupKey { facts.add("signed by", "the group \(groupKey)") }
-    if let voters { facts.add("and by", "\(voters) validators, each with its own vote") }
+    if let voters { facts.add("votes", "\(voters) validators") }
     facts.add("chain id", chainId)
     facts.add("fields", printable(proven.joined(separator: " ")))
     var text = facts.render(style: style)
     if !unproven.isEmpty {
-      var table = TextTable([.init("not proven"), .init("because")])
+      var table = TextTable([.init("not proven"), .init("reason")])
       // Once for all entries of a list.
       var seen: Set<String> = []
       for entry in unproven {

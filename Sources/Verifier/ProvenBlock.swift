@@ -10,7 +10,7 @@ extension ProofVerifier {
 
   func verifyBlock(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     guard let proof = document["proof"], proof != .null else {
-      throw ProofFault("the block carries no proof; ask for it with --proof")
+      throw ProofFault("the block has no proof; request it with --proof")
     }
     guard let certificate = proof["certificate"], let headers = proof["headers"]?.array,
       headers.count <= BlockProofDocument.headersMax
@@ -38,8 +38,8 @@ extension ProofVerifier {
     var report = try report(
       .block, certified, document, expected: .object(expected),
       reasons: [
-        "transactions": "each has a proof of its own: `novation query transaction HASH --proof`",
-        "stateRoot": "no header up to the certificate names it",
+        "transactions": "each has its own proof: `novation query transaction HASH --proof`",
+        "stateRoot": "no header up to the certificate contains it",
       ])
     // Of the block, not of the certificate.
     report.height = header.height

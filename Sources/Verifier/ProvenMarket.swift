@@ -21,7 +21,7 @@ extension ProofVerifier {
     let (certified, records) = try records(of: document, "instrument")
     let (id, record) = try records.only(in: ClearingTables().instruments, "instrument")
     guard let view = InstrumentView(id, record, underlyings: try records.underlyings()) else {
-      throw ProofFault("the record of the instrument is of none that could be listed")
+      throw ProofFault("the record does not describe a valid instrument")
     }
     var expected = JSONValue.members(of: InstrumentDocument(view))
     for name in ["markPrice", "index", "bestBid", "bestAsk", "auction"] { expected[name] = nil }
@@ -38,7 +38,7 @@ extension ProofVerifier {
       .instrument, certified, records, document, expected: ["instrument": .object(expected)],
       reasons: [
         "instrument": "computed from prices and orders, which are other records",
-        "instrument.state": "the record says \(record.state), but old prices close what is open",
+        "instrument.state": "the record says \(record.state), but stale prices suspend an open instrument",
       ])
   }
 }

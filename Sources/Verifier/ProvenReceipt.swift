@@ -14,9 +14,9 @@ enum ProvenReceipt {
   static func expected(
     _ document: JSONValue, inclusion: JSONValue, certified: CertifiedState
   ) throws(ProofFault) -> JSONValue {
-    let outcome: TransactionOutcome = try CertifiedState.decode(inclusion, "outcome", "outcome of a transaction")
-    let record: BlockRecord = try CertifiedState.decode(inclusion, "record", "record of a block")
-    let recordPath: StateProof = try CertifiedState.decode(inclusion, "recordPath", "path in the state tree")
+    let outcome: TransactionOutcome = try CertifiedState.decode(inclusion, "outcome", "transaction outcome")
+    let record: BlockRecord = try CertifiedState.decode(inclusion, "record", "block record")
+    let recordPath: StateProof = try CertifiedState.decode(inclusion, "recordPath", "state tree path")
     guard
       recordPath.verify(
         root: certified.stateRoot, table: SystemTables().blocks.id, key: SystemKey().wireBytes,
@@ -24,7 +24,7 @@ enum ProvenReceipt {
     else { throw ProofFault("proof.receipt.record is not under the certified state root") }
     guard record.height == certified.header.height else {
       throw ProofFault(
-        "proof.receipt.record is of height \(record.height), the certificate of \(certified.header.height)")
+        "proof.receipt.record is for height \(record.height), but the certificate is for \(certified.header.height)")
     }
     guard let index = document["index"]?.integer, let path = inclusion["path"]?.array, path.count <= 64 else {
       throw ProofFault("the receipt has no index, or proof.receipt.path is not a list")

@@ -32,10 +32,10 @@ struct ProvenRecords {
         throw ProofFault("\(name) is not a record")
       }
       guard let number = record["table"]?.integer, let table = UInt8(exactly: number) else {
-        throw ProofFault("\(name).table is not a table's number")
+        throw ProofFault("\(name).table is not a table number")
       }
       guard let value = record["value"], value != .null else {
-        throw ProofFault("\(name) shows that there is no such record, so it proves nothing that is printed")
+        throw ProofFault("\(name) proves that a record is absent, which supports nothing in the document")
       }
       let item = Item(
         table: TableID(table), key: try Self.hex(record["key"], name + ".key"),
@@ -45,7 +45,7 @@ struct ProvenRecords {
         throw ProofFault("\(name) is not under the certified state root")
       }
       guard !items.contains(where: { $0.table == item.table && $0.key == item.key }) else {
-        throw ProofFault("\(name) is there twice")
+        throw ProofFault("\(name) appears twice")
       }
       items.append(item)
     }
@@ -118,7 +118,7 @@ struct ProvenRecords {
         let document = TriggerDocument(TriggerView(key.id, record), underlyings: underlyings)
         triggers.append((key.id, .object(JSONValue.members(of: document))))
       case SystemTables().blocks.id, tables.solvency.id: continue
-      default: throw ProofFault("\(name) is of table \(item.table.rawValue), which is not an account's")
+      default: throw ProofFault("\(name) is from table \(item.table.rawValue), which holds no account data")
       }
       guard owner == account else { throw ProofFault("\(name) belongs to another account") }
     }
@@ -141,13 +141,13 @@ struct ProvenRecords {
     let tables = ClearingTables()
     guard let sum = items.first(where: { $0.table == tables.solvency.id }),
       let own = items.first(where: { $0.table == tables.accounts.id })
-    else { throw ProofFault("the record of what is owed is not in the proof") }
-    let record: SolvencyRecord = try Self.decode(sum.value, "the record of what is owed")
+    else { throw ProofFault("the total liabilities record is not in the proof") }
+    let record: SolvencyRecord = try Self.decode(sum.value, "the total liabilities record")
     let balance: AccountRecord = try Self.decode(own.value, "the account's record")
     let path: SumPath = try Self.decode(
       try Self.hex(printed["path"], "proof.solvency.path"), "proof.solvency.path")
     guard record.includes(account, cash: balance.cash, by: path) else {
-      throw ProofFault("proof.solvency: the account's balance is not in the sum of what is owed")
+      throw ProofFault("proof.solvency: the account's balance is not included in the total liabilities")
     }
     let expected = ProofDocument.Solvency(record, path)
     return .object([

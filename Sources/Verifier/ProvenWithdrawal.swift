@@ -12,14 +12,17 @@ extension ProofVerifier {
     let (key, record) = try records.only(in: ClearingTables().withdrawals, "withdrawal")
     guard record.isAuthorised(at: certified.header.timestamp) else {
       throw ProofFault(
-        "the withdrawal was not authorised yet at \(ISO8601.format(certified.header.timestamp)): ask again after \(ISO8601.format(record.payableFrom))"
+        """
+        the withdrawal was not yet authorised at \(ISO8601.format(certified.header.timestamp)): request a new \
+        proof after \(ISO8601.format(record.payableFrom))
+        """
       )
     }
     var expected = JSONValue.members(of: WithdrawalDocument(key.number, record, at: certified.header.timestamp))
     expected["sourceName"] = nil
     return try report(
       .withdrawal, certified, records, document, expected: expected,
-      reasons: ["sourceName": "the genesis names the sources"],
-      also: [.init(field: "withdrawal", reason: "that it was not paid before is known to whoever pays")])
+      reasons: ["sourceName": "source names come from the genesis"],
+      also: [.init(field: "withdrawal", reason: "the payer must check that it has not already been paid")])
   }
 }

@@ -72,17 +72,17 @@ public struct TrustFile: Sendable {
     candidates.append(pin.committee.keys)
     if key != pin.groupKey { isKeyUnproven = true }
     guard pin.confirm(key) else {
-      throw ProofFault("the group key \(key.hex) has been replaced by \(pin.groupKey.hex): leave --group-key out")
+      throw ProofFault("the group key \(key.hex) has been replaced by \(pin.groupKey.hex): omit --group-key")
     }
   }
 
   /// Follows the successions in what `novation query keys --json` printed. Those accepted before a fault stay accepted.
   public mutating func follow(_ bytes: [UInt8], now: Timestamp) throws(ProofFault) {
     guard let document = JSONText.parse(KeysDocument.self, bytes) else {
-      throw ProofFault("the successions are not what `novation query keys --json` prints")
+      throw ProofFault("the --successions file is not the output of `novation query keys --json`")
     }
     guard Digest(hex: document.chainId) == pin.chain else {
-      throw ProofFault("the successions are of another chain than the trusted \(pin.chain.hex)")
+      throw ProofFault("the --successions file is not for the trusted chain \(pin.chain.hex)")
     }
     candidates.append(try Self.committee(document.committee, of: "the successions"))
     var successions: [KeySuccession] = []
@@ -103,8 +103,10 @@ public struct TrustFile: Sendable {
     guard let header = report.certifiedHeader else { return report }
     guard !isKeyUnproven || header.height > pin.height else {
       throw ProofFault(
-        "a new --group-key needs a proof above the pinned height \(pin.height), and this one is of \(header.height): "
-          + "check an old proof without --trust, or start a new trust file")
+        """
+        a new --group-key needs a proof above the pinned height \(pin.height), but this one is for \
+        \(header.height): verify an old proof without --trust, or start a new trust file
+        """)
     }
     isKeyUnproven = false
     let named: [PublicKey]? = ([pin.committee.keys] + candidates).first { keys in
@@ -122,12 +124,18 @@ public struct TrustFile: Sendable {
     let confirm: String = "confirm the new key out of band and pass it as --group-key"
     return switch refusal {
     case .notNext:
-      "the next succession does not replace the trusted group key \(pin.groupKey.hex): get the complete list, or \(confirm)"
+      """
+      the next key replacement does not start from the trusted group key \(pin.groupKey.hex): get the complete \
+      list, or \(confirm)
+      """
     case .stalePin:
       "the group key was replaced, but the pin is from \(ISO8601.format(pin.time)), more than a day ago: \(confirm)"
-    case .otherCommittee: "a succession is signed by other validators than the pinned ones: \(confirm)"
+    case .otherCommittee: "a key replacement is signed by validators other than the pinned ones: \(confirm)"
     case .unsigned:
-      "a succession lacks valid signatures of \(pin.committee.threshold) pinned validators: get the list from another node"
+      """
+      a key replacement lacks valid signatures from \(pin.committee.threshold) pinned validators: get the list \
+      from another node
+      """
     }
   }
 

@@ -86,9 +86,9 @@ extension NetworkTests {
         let result = devnet.ask(["rfq", "show", path])
         #expect(result.code == 1 && result.error.contains(reason), result.summary)
       }
-      try refused({ $0.replacingOccurrences(of: "\"sell\"", with: "\"buy\"") }, "says something else")
-      try refused({ _ in "{}" }, "no firm quote")
-      try refused({ $0.replacingOccurrences(of: "\"bytes\" : \"", with: "\"bytes\" : \"00") }, "no firm quote")
+      try refused({ $0.replacingOccurrences(of: "\"sell\"", with: "\"buy\"") }, "differs from what its maker signed")
+      try refused({ _ in "{}" }, "not a firm quote")
+      try refused({ $0.replacingOccurrences(of: "\"bytes\" : \"", with: "\"bytes\" : \"00") }, "not a firm quote")
       #expect(take([good], by: "bob").error.contains("not authorised"), "a quote is for its taker")
       #expect(take([good], ["--quantity", "0.2"]).error.contains("exceeds the total quoted by"))
       #expect(devnet.ask(["rfq", "take", "/no/such", "--key", devnet.keyPath("alice")]).code == 1)

@@ -79,7 +79,7 @@ extension NetworkTests {
       ("ln -sf /unmounted/k keys/identity.key", ["symbolic link to /unmounted/k, which does not exist"]),
       ("put key keys", ["@/keys is a directory"]),
       (": >keys/identity.key", ["@/keys/identity.key is empty"]),
-      ("truncate -s -9 keys/identity.key", ["secret: expected 64 hexadecimal digits", "cut short"]),
+      ("truncate -s -9 keys/identity.key", ["secret: expected 64 hexadecimal digits", "truncated"]),
       ("rewrite keys/identity.key sed /^secret/d", ["only the public part"]),
       ("rewrite keys/identity.key sed -n 's/^secret = //p'", ["only hexadecimal digits", "novation key import"]),
       (#"rewrite keys/identity.key tr '\n' ' '"#, ["lost its line breaks"]),

@@ -83,7 +83,7 @@ extension NetworkTests {
           #expect(
             result.output.contains("state root") && result.output.contains("the genesis's validators"), result.summary)
           try refuseForgeries(chain: former.status["chainId"].text)
-        case 5: #expect(result.output.contains("goes on from chain"), result.summary)
+        case 5: #expect(result.output.contains("resumes from chain"), result.summary)
         default: break
         }
       }

@@ -25,13 +25,13 @@ extension GenesisFile {
     var entry = validator
     entry.key = validator.key.lowercased()
     guard (1...64).contains(entry.name.utf8.count) else {
-      throw GenesisError("a validator's name has 1 to 64 bytes")
+      throw GenesisError("a validator name must have 1 to 64 bytes, not \(entry.name.utf8.count)")
     }
     if let other = validators.first(where: {
       $0.name == entry.name || $0.key == entry.key || $0.address == entry.address
     }) {
       let what = other.name == entry.name ? "name" : other.key == entry.key ? "key" : "address"
-      throw GenesisError("validator \(other.name) has this \(what) already")
+      throw GenesisError("validator \(other.name) already has this \(what)")
     }
     var changed = self
     changed.validators.append(entry)
@@ -43,10 +43,10 @@ extension GenesisFile {
   public mutating func fund(_ account: String, amount: String) throws(GenesisError) {
     let account = account.lowercased()
     guard !accounts.contains(where: { $0.account == account }) else {
-      throw GenesisError("account \(account) is funded already")
+      throw GenesisError("account \(account) is already funded")
     }
     guard let value = Decimal.parse(amount, scale: Decimal.moneyScale), value > 0 else {
-      throw GenesisError("amount \"\(amount)\" is not a positive decimal number of at most six decimals")
+      throw GenesisError("amount \"\(amount)\" must be a positive number with at most 6 decimals")
     }
     var changed = self
     changed.accounts.append(Funded(account: account, amount: Decimal.format(value, scale: Decimal.moneyScale)))
@@ -59,7 +59,7 @@ extension GenesisFile {
     -> GenesisFile
   {
     guard try former.genesis().chain == point.chain else {
-      throw GenesisError("the state is of chain \(point.chain.hex), and the given genesis is another chain's")
+      throw GenesisError("the state belongs to chain \(point.chain.hex); give that chain's genesis as --former")
     }
     var file = former
     file.name = name ?? former.name
@@ -96,22 +96,22 @@ extension GenesisFile {
     facts.add("network", network)
     facts.add("time", time)
     if let clockStart, clockStart != time || (clockRate ?? 1) != 1 {
-      facts.add("market clock", "from \(clockStart), \(clockRate ?? 1) times as fast")
+      facts.add("market clock", "from \(clockStart), at \(clockRate ?? 1) times real time")
     }
     facts.add("underlyings", underlyings.joined(separator: " "))
     facts.add("custodian", custodian)
-    if let custody { facts.add("money at", custody.sources.joined(separator: " ")) }
+    if let custody { facts.add("funding sources", custody.sources.joined(separator: " ")) }
     facts.add("listing authority", listingAuthority)
     facts.add("instruments", String(instruments.count))
     if resume == nil { facts.add("protocol version", String(protocolVersion ?? 1)) }
     facts.add("chain id", chainText)
     if let resume {
-      facts.add("goes on from chain", resume.chain)
+      facts.add("resumes from chain", resume.chain)
       facts.add("after block", String(resume.height))
       facts.add("with state root", resume.stateRoot)
     }
     var nodes = TextTable([
-      .init("#", .right), .init("validator"), .init("address"), .init("key"), .init("run by"),
+      .init("#", .right), .init("validator"), .init("address"), .init("key"), .init("operator"),
     ])
     for (place, validator) in validators.enumerated() {
       let told = [validator.operatorName, validator.network, validator.country].compactMap(\.self)
@@ -139,7 +139,7 @@ extension GenesisFile {
     do throws(FileError) {
       try FileAccess.write(Array((render() + "\n").utf8), to: path, mode: 0o644, isNew: !replacing)
     } catch {
-      if !replacing, FileAccess.exists(path) { throw GenesisError("\(path) exists already; --force replaces it") }
+      if !replacing, FileAccess.exists(path) { throw GenesisError("\(path) already exists; use --force to replace it") }
       throw GenesisError(error.description)
     }
   }

@@ -360,7 +360,7 @@ public struct GenesisFile: Codable, Sendable {
       let root = Digest(hex: given.stateRoot), let key = PublicKey(hex: given.groupKey ?? PublicKey.zero.hex)
     else { throw fault("resume", "chain, block, stateRoot or groupKey is not 64 hex digits") }
     guard given.height < ordinalLimit - 1, given.committee < ordinalLimit else {
-      throw fault("resume", "height or committee is too large")
+      throw fault("resume", "height and committee must be below \(ordinalLimit - 1)")
     }
     return ResumePoint(
       chain: chain, height: given.height, block: block, timestamp: given.timestamp, stateRoot: root, groupKey: key,

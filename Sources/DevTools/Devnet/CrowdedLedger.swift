@@ -91,7 +91,7 @@ struct CrowdedLedger {
     house.apply(BlockInput(height: 0, timestamp: time, transactions: inputs), into: &result)
     house.releaseBlock()
     guard result.outcomes.allSatisfy({ $0.status == .executed }) else {
-      throw DevnetError("the accounts of a crowded devnet were refused: \(result.outcomes.last.map { "\($0)" } ?? "")")
+      throw DevnetError("cannot create the devnet's accounts: \(result.outcomes.last.map { "\($0)" } ?? "")")
     }
     tree.update(result.changes)
     try store.commit(LedgerCommit(changes: result.changes))

@@ -53,7 +53,8 @@ public struct Devnet: Sendable {
   public init(at directory: String) throws {
     let place = DevnetLayout(directory: directory)
     guard let document = DevnetDocument.load(place) else {
-      throw DevnetError("there is no devnet in \(place.directory); `novation devnet up --dir \(directory)` makes one")
+      throw DevnetError(
+        "there is no devnet in \(place.directory); create one with `novation devnet up --dir \(directory)`")
     }
     layout = DevnetLayout(directory: directory, validators: document.validatorCount)
     self.document = document
@@ -66,9 +67,11 @@ public struct Devnet: Sendable {
   /// Makes keys, genesis and a home for every node; nothing is started.
   public static func create(at directory: String, options: DevnetOptions) throws -> Devnet {
     let layout = DevnetLayout(directory: directory, validators: options.validators)
-    guard (1...31).contains(options.validators) else { throw DevnetError("a devnet has 1 to 31 validators") }
+    guard (1...31).contains(options.validators) else {
+      throw DevnetError("a devnet needs 1 to 31 validators, not \(options.validators)")
+    }
     guard (0...observersMax).contains(options.observers) else {
-      throw DevnetError("a devnet has 0 to \(observersMax) observers")
+      throw DevnetError("a devnet can have 0 to \(observersMax) observers, not \(options.observers)")
     }
     let nodes = 0..<options.validators + options.observers
     guard layout.socket(nodes.upperBound - 1).utf8.count <= socketPathMax else {
@@ -78,7 +81,10 @@ public struct Devnet: Sendable {
     }
     guard FileAccess.names(in: layout.directory).isEmpty else {
       throw DevnetError(
-        "\(layout.directory) is not empty and holds no devnet; choose another directory, or remove it if an earlier attempt left it"
+        """
+        \(layout.directory) is not empty and is not a devnet; choose another directory, or remove it if a \
+        failed attempt left it
+        """
       )
     }
     try FileAccess.makeDirectory(layout.directory, mode: 0o700)
@@ -362,7 +368,7 @@ public struct Devnet: Sendable {
         }
         if first[node] == nil { first[node] = status.height }
       }
-      progress("\(ready.count) of \(nodeCount) nodes serve and advance")
+      progress("\(ready.count) of \(nodeCount) nodes ready")
       if ready.count == nodeCount, await hasMarks() { return }
       guard Clock.monotonic < deadline else {
         throw DevnetError(

@@ -108,13 +108,13 @@ extension DevnetStatusDocument {
     if let agreement {
       lines.append(
         agreement.rootsEqual
-          ? style(.green, "one state root at height \(agreement.height)")
+          ? style(.green, "state roots match at height \(agreement.height)")
             + " on \(agreement.stateRoots.count) of \(nodes.count) nodes: \(agreement.stateRoots[0])"
           : style(
             .red, "DIFFERENT state roots at height \(agreement.height): \(agreement.stateRoots.joined(separator: " "))")
       )
     } else {
-      lines.append(style(.yellow, "fewer than two nodes answer; there is nothing to compare"))
+      lines.append(style(.yellow, "fewer than two nodes respond, so state roots cannot be compared"))
     }
     return lines.joined(separator: "\n")
   }

@@ -43,7 +43,7 @@ enum Gzip {
       output += piece[..<count]
       switch status {
       case Z_OK where stream.avail_in > 0 || count == piece.count: continue
-      case Z_OK, Z_BUF_ERROR: return ReplayError("\(name): the compressed file ends too early")
+      case Z_OK, Z_BUF_ERROR: return ReplayError("\(name): the compressed file is truncated")
       case Z_STREAM_END:
         if stream.avail_in == 0 { return nil }
         guard inflateReset(&stream) == Z_OK else { return ReplayError("\(name): damaged gzip data") }

@@ -97,7 +97,7 @@ public struct OptionChainReader {
       rows += 1
       guard rows <= Self.rowsMax else { throw ReplayError("more than \(Self.rowsMax) rows") }
       guard let fields = CSVLine.fields(line), fields.count == header.count else {
-        throw .file(path, line: number + 1, "not \(header.count) fields separated by commas")
+        throw .file(path, line: number + 1, "expected \(header.count) comma-separated fields")
       }
       do throws(RowFault) {
         let row = try OptionRow(places.map { fields[$0] })
@@ -181,7 +181,7 @@ struct OptionRow {
 
   private static func number(_ text: String, _ column: String) throws(RowFault) -> Double {
     guard let value = Double(text), value.isFinite, value >= 0, value < 1e9 else {
-      throw RowFault("\(column) \"\(text.prefix(40))\" is not a number of zero or more")
+      throw RowFault("\(column) \"\(text.prefix(40))\" must be a number from 0 to below 1e9")
     }
     return value
   }

@@ -87,18 +87,20 @@ public enum Replay {
   }
 
   private static func notTest(_ network: ReplayNetwork) -> String? {
-    network.genesis.network == "test" ? nil : "it is no test network but \"\(network.genesis.network)\""
+    network.genesis.network == "test" ? nil : "it is a \"\(network.genesis.network)\" network, not a test network"
   }
 
   private static func tapeFault(_ clock: MarketClock) -> String? {
     guard !Tape.rates.contains(clock.rate) else { return nil }
     return
-      "a tape of two days is played at \(Tape.rates.lowerBound) to \(Tape.rates.upperBound) market seconds a second, "
-      + "its clock runs at \(clock.rate)"
+      """
+      a two-day tape needs a clock rate of \(Tape.rates.lowerBound) to \(Tape.rates.upperBound), but the \
+      network's is \(clock.rate)
+      """
   }
 
   private static func refusal(_ fault: String, _ advice: String) -> ReplayError {
-    ReplayError("this network does not fit: \(fault); start one with: \(advice)")
+    ReplayError("this network cannot replay the data: \(fault); start one with: \(advice)")
   }
 
   private static func advice(

@@ -112,7 +112,7 @@ extension ReplayReport {
     facts.add("market", "\(marketFrom) to \(marketTo), \(count(snapshots)) snapshots in \(realSeconds) s")
     facts.add("instruments", "\(count(instrumentsListed)) listed")
     facts.add("sent", "\(count(transactions)) transactions with \(count(actions)) actions")
-    facts.add("refused", "\(count(rejected.values.reduce(0, +))) actions")
+    facts.add("rejected", "\(count(rejected.values.reduce(0, +))) actions")
     facts.add(
       "trades", "\(count(trades)), options \(amount(volume["options"])), futures \(amount(volume["futures"])) contracts"
     )
@@ -161,7 +161,7 @@ extension ReplayReport {
 
   private func table(_ marks: Marks) -> TextTable {
     var table = TextTable([
-      .init("marks against recorded (\(HumanText.count(Int64(marks.compared))))"), .init("mean", .decimal),
+      .init("mark error against recording (\(HumanText.count(Int64(marks.compared))))"), .init("mean", .decimal),
       .init("median", .decimal), .init("p99", .decimal), .init("max", .decimal),
     ])
     for (name, values) in [("USD", marks.dollars), ("ppm of index", marks.partsPerMillionOfIndex)] {
@@ -171,7 +171,7 @@ extension ReplayReport {
   }
 
   private var rejectionTable: TextTable {
-    var table = TextTable([.init("refused because"), .init("actions", .right)])
+    var table = TextTable([.init("rejection reason"), .init("actions", .right)])
     for (reason, count) in rejected.sorted(by: { ($1.value, $0.key) < ($0.value, $1.key) }) {
       table.add([.init(reason), .init(HumanText.count(Int64(count)))])
     }

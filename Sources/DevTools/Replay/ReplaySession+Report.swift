@@ -16,10 +16,11 @@ extension ReplaySession {
     let counts = network.tally.counts
     let heard = events.heard
     if heard.interruptions > 0 {
-      warnings.append("the event stream broke \(heard.interruptions) times: settlements or margin calls may be missing")
+      warnings.append(
+        "the event stream was interrupted \(heard.interruptions) times: settlements or margin calls may be missing")
     }
-    if counts.unknown > 0 { warnings.append("nothing final was heard of \(counts.unknown) transactions") }
-    if !isEqual { warnings.append("the nodes do not have one state root") }
+    if counts.unknown > 0 { warnings.append("no final receipt for \(counts.unknown) transactions") }
+    if !isEqual { warnings.append("the nodes' state roots differ") }
     let certificate = await network.read(CertificateDocument.self, "/v1/certificates/latest", node: 0)
     let settlements = settlements(heard)
     return ReplayReport(

@@ -75,8 +75,11 @@ struct ReplaySession {
       },
       onMarginCall: { event in
         voice.narrate(
-          "  margin call: \(names[event.account] ?? HumanText.short(event.account)) has equity "
-            + "\(HumanText.decimal(event.equity)), must keep \(HumanText.decimal(event.maintenance)) USD")
+          """
+            margin call: \(names[event.account] ?? HumanText.short(event.account)) has equity \
+          \(HumanText.decimal(event.equity)) against maintenance margin of \
+          \(HumanText.decimal(event.maintenance)) USD
+          """)
       })
   }
 
@@ -103,7 +106,7 @@ struct ReplaySession {
 
   private mutating func prepare() async throws(ReplayError) {
     guard let known = await network.read(InstrumentsDocument.self, "/v1/instruments?consistency=local", node: 0) else {
-      throw ReplayError("\(network.nodes[0]) does not tell its instruments")
+      throw ReplayError("\(network.nodes[0]) did not return its instruments")
     }
     instruments.note(known)
     let deposits = takers.dropFirst(2).map { taker in
@@ -115,7 +118,7 @@ struct ReplaySession {
     let receipt = await network.submit(Array(deposits), as: custodian, node: 0)
     guard receipt?.status == "final" else {
       throw ReplayError(
-        "the deposits of the takers were not accepted: \(receipt?.error?.code ?? "nothing final heard")")
+        "the takers' deposits failed: \(receipt?.error?.code ?? "no final receipt")")
     }
     if let first = recording.snapshots.first { await list(first) }
     let wait = (network.clock.real(at: recording.snapshots.first?.time ?? 0) - Clock.wall) / Duration64.second
@@ -198,7 +201,7 @@ struct ReplaySession {
   ) async {
     guard let document = await network.read(InstrumentsDocument.self, "/v1/instruments?consistency=local", node: node)
     else {
-      warnings.append("\(network.nodes[node]) did not tell its marks at \(Self.text(snapshot.time))")
+      warnings.append("\(network.nodes[node]) did not return its marks at \(Self.text(snapshot.time))")
       return
     }
     count(document)
@@ -271,6 +274,6 @@ struct ReplaySession {
       voice.progress("waiting for \(due.subtracting(settled).count) settlements")
       try? await Task.sleep(for: .milliseconds(50))
     }
-    warnings.append("not every expiry was seen to settle")
+    warnings.append("some expiries were not seen to settle")
   }
 }

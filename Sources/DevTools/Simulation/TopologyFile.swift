@@ -49,7 +49,7 @@ private struct TopologyReader {
 
   mutating func read(_ table: TOMLTable) {
     for name in table.keys.sorted() where !Self.keys.contains(name) {
-      refuse([name], "unknown key; there are \(Self.keys.joined(separator: ", "))")
+      refuse([name], "unknown key; valid keys are \(Self.keys.joined(separator: ", "))")
     }
     if let value = span(table, ["jitter"], upTo: 1_000_000_000) { topology.jitter = value }
     if let value = span(table, ["within"], upTo: 10_000_000_000) { topology.within = value }
@@ -58,7 +58,7 @@ private struct TopologyReader {
       if let rate = value.int, (1...1_000).contains(rate) {
         topology.rate = rate
       } else {
-        refuse(["rate"], "expected transactions a second from 1 to 1000")
+        refuse(["rate"], "expected 1 to 1000 transactions per second")
       }
     }
     readValidators(table["validators"]?.table)
@@ -105,7 +105,7 @@ private struct TopologyReader {
   private mutating func span(_ table: TOMLTable, _ path: [String], upTo limit: Int64) -> Int64? {
     guard let key = path.last, let value = table[key] else { return nil }
     guard let span = value.string.flatMap(TimeSpan.parse), span <= limit else {
-      refuse(path, "expected a time such as \"7ms\", at most \"\(TimeSpan.format(limit))\"")
+      refuse(path, "expected a duration such as \"7ms\", at most \"\(TimeSpan.format(limit))\"")
       return nil
     }
     return span

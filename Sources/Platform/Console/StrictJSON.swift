@@ -15,7 +15,7 @@ extension JSONText {
     -> Value
   {
     if let name = RepeatedNames.first(in: bytes) {
-      throw JSONFault(description: "\(printable(name)) is there twice in one object", key: name)
+      throw JSONFault(description: "\(printable(name)) appears twice in one object", key: name)
     }
     let value: Value
     do {

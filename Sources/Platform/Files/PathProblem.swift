@@ -120,7 +120,7 @@ public struct PathProblem: Equatable {
       return PathProblem(
         kind: .other, culprit: path,
         cause: "\(path) is \(noun(status.st_mode & S_IFMT)), not \(noun(format(of: type)))",
-        remedy: "correct the path, or move that out of the way")
+        remedy: "correct the path, or move that file aside")
     }
     guard let code = denial(path, access: access) else { return nil }
     var volume: statvfs = statvfs()

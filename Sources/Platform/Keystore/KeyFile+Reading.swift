@@ -6,7 +6,7 @@ extension KeyFile {
   /// Reads a key file in UTF-8 or UTF-16; `path` is for messages.
   public static func read(_ bytes: [UInt8], path: String) throws(KeyError) -> KeyFile {
     guard let text = String(validating: TextEncoding.utf8(bytes), as: UTF8.self), !text.utf8.contains(0) else {
-      throw KeyError("\(path) is no key file: not UTF-8 text", hint: expectedFile + ", saved as UTF-8")
+      throw KeyError("\(path) is not a key file: not UTF-8 text", hint: expectedFile + ", saved as UTF-8")
     }
     do throws(KeyError) {
       return try parse(text, path: path)
@@ -15,9 +15,9 @@ extension KeyFile {
     }
   }
 
-  private static let expectedFile: String = "use the .key file that `novation init` or `novation key new` made"
+  private static let expectedFile: String = "use the .key file created by `novation init` or `novation key new`"
   private static let copyAgain: String =
-    "if the file was cut short or edited, copy it again from the original or a backup"
+    "if the file was truncated or edited, copy it again from the original or a backup"
 
   /// Recognizes what people commonly put in the place of a key file.
   private static func mistake(in text: String, path: String) -> KeyError? {
@@ -27,8 +27,8 @@ extension KeyFile {
     }
     if Hex.decode(compact.hasPrefix("0x") ? String(compact.dropFirst(2)) : compact) != nil {
       return KeyError(
-        "\(path) is no key file: it holds only hexadecimal digits, like a public key, a password or a bare seed",
-        hint: expectedFile + "; `novation key import` makes one from a seed")
+        "\(path) is not a key file: it contains only hexadecimal digits, like a public key, a password or a bare seed",
+        hint: expectedFile + "; `novation key import` creates one from a seed")
     }
     if compact.contains("format=\(format)") {
       guard text.split(whereSeparator: \.isNewline).count == 1, compact.contains("public=") else { return nil }
@@ -42,7 +42,7 @@ extension KeyFile {
       (compact.contains("publickey"), "a printed public key, without the secret"),
     ]
     return kinds.first(where: \.isMatch).map {
-      KeyError("\(path) is no key file of Novation: it holds \($0.name)", hint: expectedFile)
+      KeyError("\(path) is not a Novation key file: it contains \($0.name)", hint: expectedFile)
     }
   }
 }

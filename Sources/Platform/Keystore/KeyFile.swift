@@ -64,7 +64,7 @@ public struct KeyFile: Sendable {
     }
     guard let key = SigningKey(seed: seed), key.publicKey == publicKey else {
       throw KeyError(
-        "key \"\(name)\" is damaged: its secret does not belong to its public key", hint: "use a backup of the file")
+        "key \"\(name)\" is damaged: its secret does not match its public key", hint: "use a backup of the file")
     }
     return key
   }
@@ -110,7 +110,7 @@ public struct SealedSeed: Sendable, Equatable {
       }
     }
     throw KeyError(
-      "key \"\(name)\" does not open: wrong password, or the file was changed",
+      "cannot decrypt key \"\(name)\": wrong password, or the file was changed",
       hint: "try again, or use a backup of the file")
   }
 }

@@ -81,7 +81,7 @@ private struct KeyFields {
         fields[fields.count - 1].value += line
       } else if !fields.isEmpty || ![KeyFile.clearWarning, KeyFile.sealedNotice].contains(where: { $0.contains(line) })
       {
-        throw KeyError("\(path):\(index + 1): expected `name = value`; this is no key file of Novation")
+        throw KeyError("\(path):\(index + 1): expected `name = value`; this is not a Novation key file")
       }
     }
   }

@@ -27,7 +27,7 @@ public struct Keystore: Sendable {
   /// Adds a key, never replacing one. The file and the directory are for their owner only.
   public func add(_ file: KeyFile) throws(KeyError) {
     guard KeyFile.isName(file.name) else {
-      throw KeyError("\"\(file.name)\" is no name for a key", hint: "use 1 to 64 letters, digits, '.', '-', '_'")
+      throw KeyError("\"\(file.name)\" is not a valid key name", hint: "use 1 to 64 letters, digits, '.', '-', '_'")
     }
     let path = path(of: file.name)
     do {
@@ -35,7 +35,7 @@ public struct Keystore: Sendable {
       try FileAccess.write(Array(file.text().utf8), to: path, mode: 0o600, isNew: true)
     } catch {
       guard !FileAccess.exists(path) else {
-        throw KeyError("key \"\(file.name)\" exists already in \(directory)", hint: "choose another name")
+        throw KeyError("key \"\(file.name)\" already exists in \(directory)", hint: "choose another name")
       }
       throw KeyError(error.description)
     }
@@ -60,7 +60,7 @@ public struct LoadedKeyFile: Sendable {
       throw KeyError(
         error.isMissing ? "there is no key at \(path)" : error.description,
         hint: error.isMissing
-          ? error.explanation ?? "see `novation key list`, or make one with `novation key new`" : nil)
+          ? error.explanation ?? "see `novation key list`, or create one with `novation key new`" : nil)
     }
     file = try KeyFile.read(bytes, path: path)
     var warnings: [String] = []

@@ -51,7 +51,7 @@ public enum Password {
   {
     let terminal = open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC)
     guard terminal >= 0 else {
-      throw KeyError("a password is needed and there is no terminal to ask", hint: hint)
+      throw KeyError("a password is needed, but there is no terminal to prompt on", hint: hint)
     }
     defer { close(terminal) }
     say(question, to: terminal)
@@ -65,7 +65,9 @@ public enum Password {
   /// Asks twice, for a new key.
   public static func promptNew() throws(KeyError) -> SecretBytes {
     let first = try prompt("New password: ")
-    guard try prompt("Again: ").isEqual(to: first) else { throw KeyError("the two passwords differ") }
+    guard try prompt("Repeat the password: ").isEqual(to: first) else {
+      throw KeyError("the passwords do not match; run the command again")
+    }
     return first
   }
 

@@ -179,7 +179,9 @@ import Wire
     #expect(try refusal(#"{"type":"attest","withdrawal":7}"#) == "actions[0].paid: expected true or false")
     #expect(
       try refusal(#"{"type":"setListingRule","underlying":"BTC","days":2}"#)?.contains("cannot be listed") == true)
-    #expect(try refusal(#"{"type":"setListingRule","underlying":"BTC","days":256}"#) == "actions[0].days: too large")
+    #expect(
+      try refusal(#"{"type":"setListingRule","underlying":"BTC","days":256}"#)
+        == "actions[0].days: expected at most 255")
   }
 
   @Test func delegationsAreRead() throws {
@@ -199,9 +201,11 @@ import Wire
       ])
     #expect(try refusal(#"{"type":"revoke","key":"7"}"#)?.contains("64 hexadecimal") == true)
     let start = #"{"type":"delegate","key":""# + text + #"","#
-    #expect(try refusal(start + #""scope":"trade","until":1}"#) == "actions[0].scope: expected a list of strings")
+    #expect(
+      try refusal(start + #""scope":"trade","until":1}"#)
+        == "actions[0].scope: expected a list of strings, found \"trade\"")
     #expect(try refusal(start + #""scope":["all"],"until":1}"#)?.contains("cancel, trade, transfer") == true)
-    #expect(try refusal(start + #""scope":["trade"]}"#) == "actions[0].until: missing: a height")
+    #expect(try refusal(start + #""scope":["trade"]}"#) == "actions[0].until: missing; give a block height")
     #expect(try refusal(start + #""scope":["trade"],"until":1,"underlyings":["X"]}"#)?.contains("X") == true)
   }
 
@@ -247,16 +251,22 @@ import Wire
       #"{"type":"cancel"}"#,
       "actions[0]: expected one of order, clientId, label, instrument, underlying, expiry, side, quotes, triggers, all"
     ),
-    (#"{"type":"cancel","order":-1}"#, "actions[0].order: expected a whole number that is not negative"),
+    (#"{"type":"cancel","order":-1}"#, "actions[0].order: expected a non-negative integer"),
     (#"{"type":"cancel","all":false}"#, "actions[0].order: missing; give order or clientId"),
     (#"{"type":"cancel","label":0}"#, "actions[0].label: expected 1 to 4294967295"),
-    (#"{"type":"transfer","to":"x","amount":"1"}"#, "actions[0].to: expected an account of 64 hexadecimal digits"),
+    (
+      #"{"type":"transfer","to":"x","amount":"1"}"#,
+      "actions[0].to: expected an account of 64 hexadecimal digits, found \"x\""
+    ),
     (#"{"type":"withdraw","amount":1.5,"destination":"x"}"#, "actions[0].amount: expected a string"),
     (
       #"{"type":"withdraw","amount":"1.0000001","destination":"x"}"#,
-      "actions[0].amount: expected a decimal string with at most 6 decimals"
+      "actions[0].amount: expected a decimal string with at most 6 decimals, found \"1.0000001\""
     ),
-    (#"{"type":"withdraw","amount":"1","destination":""}"#, "actions[0].destination: expected 1 to 128 bytes"),
+    (
+      #"{"type":"withdraw","amount":"1","destination":""}"#,
+      "actions[0].destination: expected 1 to 128 bytes, found \"\""
+    ),
     (#"{"type":"amend","order":1,"quantity":"1","price":"1","pirce":"1"}"#, "actions[0].pirce: unknown key"),
     (
       #"{"type":"place","instrument":"BTC-27MAR26","side":"buy","quantity":"1","price":"1","untilHeight":5}"#,
@@ -264,7 +274,7 @@ import Wire
     ),
     (
       #"{"type":"place","instrument":"BTC-1","side":"buy","quantity":"1","price":"1"}"#,
-      "\"BTC-1\" names no instrument of this network"
+      "\"BTC-1\" is not an instrument of this network"
     ),
   ])
   func refusalsSayWhere(entry: String, message: String) throws {

@@ -77,7 +77,7 @@ import Testing
   @Test func missingSocketCannotBeConnected() async throws {
     let client = UnixHTTPClient(socket: "/nonexistent/s")
     let found = await error { _ = try await client.send(.get("/")) }
-    #expect(found == .cannotConnect(socket: "/nonexistent/s", reason: "there is no such socket"))
+    #expect(found == .cannotConnect(socket: "/nonexistent/s", reason: "the socket does not exist"))
   }
 
   @Test func truncatedAnswerIsALostConnection() async throws {

@@ -67,7 +67,7 @@ final class TemporaryDirectory: Sendable {
     do {
       _ = try file.open { () throws(KeyError) in secret("house") }
     } catch {
-      #expect(error.message == "key \"alice\" does not open: wrong password, or the file was changed")
+      #expect(error.message == "cannot decrypt key \"alice\": wrong password, or the file was changed")
     }
   }
 
@@ -101,7 +101,7 @@ final class TemporaryDirectory: Sendable {
 
   @Test func refusalsSayLineAndFieldAndNoSecret() throws {
     let good = try KeyFile.clear(key(), name: "bob").text()
-    #expect(refusal("nonsense") == "k:1: expected `name = value`; this is no key file of Novation")
+    #expect(refusal("nonsense") == "k:1: expected `name = value`; this is not a Novation key file")
     #expect(refusal("") == "k: format: missing")
     #expect(refusal(good + "name = x\n") == "k:6: name: given twice")
     #expect(refusal(good + "colour = x\n") == "k:6: colour: unknown key")

@@ -90,7 +90,7 @@ import Testing
     let directory = try ScratchDirectory()
     var bytes = StoredGzip.make(Array(Chain.file([Chain.row()]).utf8))
     let short = try directory.write("short.csv.gz", Array(bytes.dropLast(12)))
-    #expect(refusal([short]) == "\(short): the compressed file ends too early")
+    #expect(refusal([short]) == "\(short): the compressed file is truncated")
     bytes[40] ^= 1
     let damaged = try directory.write("damaged.csv.gz", bytes)
     #expect(refusal([damaged]) == "\(damaged): damaged gzip data")

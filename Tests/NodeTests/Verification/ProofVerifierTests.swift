@@ -35,7 +35,8 @@ import Wire
     let document = fixture.certificate()
     #expect(verifier.refuses(document.replacing("height", with: 6), "height is printed as 6"))
     #expect(verifier.refuses(document.replacing("view", with: 6), "view is printed as 6"))
-    #expect(verifier.refuses(document.replacing("stateRoot", with: .string(Digest.zero.hex)), "not the group's"))
+    #expect(
+      verifier.refuses(document.replacing("stateRoot", with: .string(Digest.zero.hex)), "group signature is invalid"))
     #expect(verifier.refuses(document.replacing("chainId", with: .string(Digest.zero.hex)), "chainId"))
     #expect(verifier.refuses(document.replacing("message", with: "00"), "message"))
     #expect(verifier.refuses(document.replacing("header", with: "zz"), "header is not hexadecimal"))
@@ -44,7 +45,7 @@ import Wire
     let other = try #require(SigningKey(seed: [UInt8](repeating: 98, count: 32)))
     #expect(verifier.refuses(fixture.certificate(by: other), "not under the trusted"))
     let forged = document.replacing("signature", with: .string(other.sign([1]).hex))
-    #expect(verifier.refuses(forged, "not the group's"))
+    #expect(verifier.refuses(forged, "group signature is invalid"))
   }
 
   @Test func aFieldThatIsNotUnderstoodIsNamed() throws {
@@ -68,9 +69,9 @@ import Wire
       (fixture.certificate(voters: [0, 1]), "fewer than 3 valid signatures"),
       (fixture.certificate(voters: [0, 1, 3], forging: true), "fewer than 3 valid signatures"),
       (whole.replacing("votes", "1", "publicKey", with: "00"), "votes.1.publicKey"),
-      (whole.replacing("votes", with: []), "votes has 0 entries in print and 3"),
-      (whole.replacing("certificate", with: "00"), "certificate is no vote list"),
-      (fixture.certificate(), "no votes in the document and no trusted group key"),
+      (whole.replacing("votes", with: []), "votes has 0 entries in the document but 3"),
+      (whole.replacing("certificate", with: "00"), "certificate is not a valid quorum certificate"),
+      (fixture.certificate(), "has no votes: give --group-key"),
     ] {
       do throws(ProofFault) {
         _ = try strict.verify(document.bytes)
@@ -115,7 +116,7 @@ import Wire
       verifier.refuses(
         document.replacing("proof", "records", "0", "value", with: "00"), "not under the certified state root"))
     #expect(verifier.refuses(document.replacing("proof", "records", with: []), "proof.records is not a list"))
-    #expect(verifier.refuses(document.replacing("proof", with: .null), "carries no proof"))
+    #expect(verifier.refuses(document.replacing("proof", with: .null), "has no proof"))
     #expect(
       verifier.refuses(
         document.replacing("proof", "certificate", with: fixture.certificate(root: .zero)),
@@ -133,7 +134,9 @@ import Wire
     var other = fixture.solvencyPath
     other.number += 1
     let path = JSONValue.string(Hex.encode(other.wireBytes))
-    #expect(verifier.refuses(document.replacing("proof", "solvency", "path", with: path), "not in the sum"))
+    #expect(
+      verifier.refuses(
+        document.replacing("proof", "solvency", "path", with: path), "not included in the total liabilities"))
     // Without it the account is proven all the same.
     #expect(try verifier.verify(document.replacing("proof", "solvency", with: .null).bytes).kind == .account)
   }
@@ -172,15 +175,15 @@ import Wire
       _ = try verifier.verify(Array(doubled.utf8))
       Issue.record("accepted")
     } catch {
-      #expect(error.description.contains("\"balances\" is there twice"), "\(error)")
+      #expect(error.description.contains("\"balances\" appears twice"), "\(error)")
     }
     let records = document["proof"]?["records"]?.array ?? []
-    #expect(verifier.refuses(document.replacing("proof", "records", with: .array(records + records)), "is there twice"))
+    #expect(verifier.refuses(document.replacing("proof", "records", with: .array(records + records)), "appears twice"))
   }
 
   @Test func anythingElseIsRefused() {
     #expect(verifier.refuses([], "not a JSON object"))
-    #expect(verifier.refuses(["height": 1], "neither a certificate"))
+    #expect(verifier.refuses(["height": 1], "is not a certificate"))
     #expect(throws: ProofFault.self) { try verifier.verify([0x7b, 0xff]) }
   }
 
@@ -208,6 +211,6 @@ import Wire
     }
     let account = try #require(fixture.accountDocument()["proof"]?["records"])
     #expect(verifier.refuses(document.replacing("proof", "records", with: account), "not the record of one withdrawal"))
-    #expect(verifier.refuses(document.replacing("proof", with: .null), "carries no proof"))
+    #expect(verifier.refuses(document.replacing("proof", with: .null), "has no proof"))
   }
 }

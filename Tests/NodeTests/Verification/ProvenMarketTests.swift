@@ -32,8 +32,8 @@ import Wire
     #expect(try verifier.verify(both.bytes).kind == .account)
     // Printed without its record, and proven without being printed.
     let (shown, all) = try (#require(one["positions"]), #require(both["positions"]))
-    #expect(verifier.refuses(one.replacing("positions", with: all), "positions has 2 entries in print and 1"))
-    #expect(verifier.refuses(both.replacing("positions", with: shown), "positions has 1 entries in print and 2"))
+    #expect(verifier.refuses(one.replacing("positions", with: all), "positions has 2 entries in the document but 1"))
+    #expect(verifier.refuses(both.replacing("positions", with: shown), "positions has 1 entries in the document but 2"))
     #expect(
       verifier.refuses(one.replacing("positions", "0", "quantity", with: "0.100"), "positions.0.quantity is printed as")
     )
@@ -52,8 +52,8 @@ import Wire
     #expect(
       verifier.refuses(
         document.replacing("triggers", "0", "level", with: "91000.000000"), "triggers.0.level is printed as"))
-    #expect(verifier.refuses(document.replacing("triggers", with: []), "triggers has 0 entries in print and 1"))
-    #expect(verifier.refuses(document.replacing("orders", with: []), "orders has 0 entries in print and 1"))
+    #expect(verifier.refuses(document.replacing("triggers", with: []), "triggers has 0 entries in the document but 1"))
+    #expect(verifier.refuses(document.replacing("orders", with: []), "orders has 0 entries in the document but 1"))
   }
 
   @Test func anOrderIsProvenAndNothingInItCanBeChanged() throws {
@@ -74,7 +74,7 @@ import Wire
     #expect(verifier.refuses(document.replacing("height", with: 6), "height is printed as"))
     let others = try #require(fixture.ordersDocument()["proof"])
     #expect(verifier.refuses(document.replacing("proof", with: others), "not the record of one order"))
-    #expect(verifier.refuses(document.replacing("proof", with: .null), "the order carries no proof"))
+    #expect(verifier.refuses(document.replacing("proof", with: .null), "the order has no proof"))
   }
 
   @Test func anInstrumentIsProvenButForWhatPricesAndOrdersMakeOfIt() throws {
@@ -131,6 +131,6 @@ import Wire
       verifier.refuses(
         document.replacing("proof", "headers", with: .array(own + [first])), "is not the parent of the block"))
     #expect(verifier.refuses(document.replacing("proof", "headers", with: .null), "proof.headers is not a list"))
-    #expect(verifier.refuses(document.replacing("proof", with: .null), "the block carries no proof"))
+    #expect(verifier.refuses(document.replacing("proof", with: .null), "the block has no proof"))
   }
 }
