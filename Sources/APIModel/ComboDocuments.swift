@@ -3,7 +3,6 @@
 public import Clearing
 public import Consensus
 public import Primitives
-import Replica
 
 public struct ComboLegDocument: Codable, Hashable, Sendable {
   public var instrument: String

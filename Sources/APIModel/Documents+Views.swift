@@ -2,6 +2,7 @@
 
 public import Clearing
 import Consensus
+public import Execution
 import FoundationEssentials
 import Platform
 import Pricing

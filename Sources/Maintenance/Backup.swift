@@ -1,13 +1,13 @@
 // Copies of a ledger. A copy holds no key and no journal: a node that starts from one has forgotten its votes and says so
 // (amnesia), so an old copy can never make it vote twice.
 
+import Execution
 import FoundationEssentials
 import Glibc
 import Ledger
 import Node
 import Platform
 public import Primitives
-import Replica
 import Storage
 
 /// What a copy holds; beside it as `backup.json`.

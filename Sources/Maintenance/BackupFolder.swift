@@ -6,12 +6,12 @@
 //
 // So a backup costs the state and what is new, and an old one can go without breaking another.
 
+import Execution
 import Glibc
 import Ledger
 import Node
 import Platform
 import Primitives
-import Replica
 import Storage
 
 public struct BackupFolder {

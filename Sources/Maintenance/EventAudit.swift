@@ -1,9 +1,9 @@
 // Whether a ledger has the events of all its blocks: each block's name those before, and the certified state the last ones.
 
 import Clearing
+import Execution
 import Ledger
 import Primitives
-import Replica
 import Storage
 import Wire
 

@@ -1,12 +1,12 @@
 // Forgets the old blocks of a stopped node's ledger. A node that runs forgets them by itself, with `history = "pruned"`, and
 // uses their room for new ones; only a stopped one can give it back to the disk.
 
+import Execution
 import Glibc
 import Ledger
 import Node
 import Platform
 public import Primitives
-import Replica
 import Storage
 
 /// What was forgotten, or would be.

@@ -1,11 +1,11 @@
 // Another ledger in the place of a stopped node's: a backup, or what its peers have.
 
+import Execution
 import Glibc
 import Ledger
 import Node
 import Platform
 import Primitives
-import Replica
 import Storage
 
 extension Backup {

@@ -1,11 +1,11 @@
 // The checks of `novation doctor` on the group key: this validator's share, spare holders, and the age of certificates.
 
 import Client
+import Execution
 import Ledger
 import Node
 import Platform
 import Primitives
-import Replica
 import Sodium
 import Storage
 import Threshold

@@ -2,12 +2,12 @@
 // place of a ledger under a genesis that goes on from it (R1 to R4).
 
 import Consensus
+public import Execution
 import Glibc
 import Ledger
 import Node
 import Platform
 public import Primitives
-public import Replica
 import Sodium
 import Storage
 import Wire

@@ -3,6 +3,7 @@
 // An observer costs what stands here and not more: a few words of memory, its allowances, and the answers on their way.
 
 import Primitives
+import StateSync
 
 /// The observers that are connected, by number: the committee's size is that of the first.
 struct Audience: Sendable {
@@ -26,7 +27,7 @@ struct Audience: Sendable {
   static let silence: Instant = Duration64.second
 
   /// Questions for parts of a state that wait.
-  static let queriesMax = 2 * StateFetch.questionsMax
+  static let queriesMax = 2 * StateQuery.openMax
 
   /// What is to be read from the disk for somebody.
   enum Load {

@@ -1,27 +1,12 @@
 // One block on its way from a proposal to the ledger.
 
-public import Clearing
+import Clearing
 public import Consensus
+public import Execution
 import Gossip
 import Ledger
 public import Primitives
 import Threshold
-
-/// What executing a block gave.
-public struct ExecutedBlock: Sendable {
-  /// E1: another committee orders what follows.
-  public var endsCommittee = false
-  /// The validators, or what is known of them, are others after it.
-  public var changesMembers = false
-  public var stateRoot: Digest
-  public var result: BlockResult
-  /// The outcomes' canonical bytes, in the order of execution.
-  public var receipts: [[UInt8]]
-  /// Canonical bytes of its `BlockEvents`.
-  public var events: [UInt8]
-  /// Path in the state tree of the record that holds the root over them.
-  public var receiptsProof: [UInt8]
-}
 
 /// Everything known of one block above the last committed one.
 struct Block {

@@ -2,10 +2,12 @@
 
 public import Clearing
 public import Consensus
+public import Execution
 public import Gossip
 public import Ledger
 public import Primitives
 public import Sodium
+public import StateSync
 public import Threshold
 
 /// What happens to a replica.

@@ -1,6 +1,7 @@
 // O9: what a validator says itself, without what it passes on of others.
 
 import Consensus
+import Execution
 import Gossip
 import Primitives
 

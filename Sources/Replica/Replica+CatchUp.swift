@@ -3,9 +3,11 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Ledger
 public import Primitives
+import StateSync
 import Threshold
 
 /// Who is how far, and which question is open.
@@ -140,7 +142,7 @@ extension Replica {
       if claimed != nil, !isObserver(peer) { chargeFalseRelay(to: peer, at: now.monotonic) }
       return refuse("blocks end without a valid certificate of finality", of: peer, at: now.monotonic, into: &effects)
     }
-    sync.lacking.remove(peer)
+    sync.noteBlocks(from: peer)
     catchUp.tookAnswer()
     var proof = finality
     for block in fresh {

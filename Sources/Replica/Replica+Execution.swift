@@ -3,9 +3,11 @@
 
 public import Clearing
 public import Consensus
+import Execution
 import Gossip
 public import Ledger
 public import Primitives
+import StateSync
 import Threshold
 import Wire
 
@@ -29,13 +31,13 @@ extension Replica {
   public var checkedBatches: Int { checked.count }
 
   /// The account's view of the present state. Brings its risk arrays up to date, which no outcome sees.
-  public mutating func account(_ id: AccountID) -> AccountView? { clearing.account(id) }
+  public mutating func account(_ id: AccountID) -> AccountView? { executor.account(id) }
 
   /// The account's way to the sum of all that is owed; makes the tree over them where there is none yet.
-  public mutating func solvencyPath(of id: AccountID) -> SumPath? { clearing.solvencyPath(of: id) }
+  public mutating func solvencyPath(of id: AccountID) -> SumPath? { executor.solvencyPath(of: id) }
 
   /// The accounts in liquidation, likewise.
-  public mutating func liquidations() -> [LiquidationView] { clearing.liquidations() }
+  public mutating func liquidations() -> [LiquidationView] { executor.liquidations() }
 
   mutating func notarized(_ hash: Digest, _ proposal: Proposal) {
     guard insert(hash, proposal), let block = blocks[hash] else { return }
@@ -118,53 +120,22 @@ extension Replica {
         at: now.monotonic, into: &laneEffects)
       return false
     }
-    var inputs: [TransactionInput] = []
-    var keyMessages: [LaneKeyMessage] = []
+    var ordered: OrderedBlock = OrderedBlock(
+      header: header, cut: block.cut, parentView: parent.header.view, parentCut: parent.cut)
     for held in batches {
       if checked[held.hash] == nil { verify(held.batch, hash: held.hash, into: &effects) }
       guard let transactions = checked[held.hash] else { return false }
-      if held.batch.transactions.contains(where: KeyMessageEnvelope.isOne) {
-        keyMessages += KeyMessageEnvelope.messages(in: held.batch, validators: committee.n)
-        for (bytes, input) in zip(held.batch.transactions, transactions) where !KeyMessageEnvelope.isOne(bytes) {
-          inputs.append(input)
-        }
-      } else {
-        inputs.append(contentsOf: transactions)
-      }
+      ordered.append(held, checked: transactions, validators: committee.n)
     }
-    let endorsements = system.keys.replacement.proposed.map {
-      SuccessionVote.endorsements(of: $0.generation, in: batches)
-    }
-    let steps = system.advance(
-      height: header.height, messages: keyMessages, endorsements: endorsements ?? [],
-      next: clearing.nextValidators?.map(\.key),
-      terms: KeyScheduleTerms(time: header.timestamp, rules: committee.protocolRules, clearing: clearing))
-    let input = BlockInput(
-      height: header.height, timestamp: header.timestamp, transactions: inputs, membership: steps,
-      conduct: conduct(of: block, after: parent))
-    var result = BlockResult()
-    clearing.apply(input, into: &result)
-    let receipts = result.outcomes.map { $0.wireBytes }
-    let events = system.seal(
-      height: header.height, timestamp: header.timestamp, receipts: receipts, events: result.events,
-      into: &result.changes)
-    tree.update(result.changes)
     block.batches = batches
-    block.executed = ExecutedBlock(
-      endsCommittee: clearing.committeeNumber > committee.epoch, changesMembers: steps.contains(.adopt),
-      stateRoot: tree.root, result: result, receipts: receipts, events: events,
-      receiptsProof: tree.proof(table: system.tables.blocks.id, key: SystemKey().wireBytes).wireBytes)
+    block.executed = executor.apply(ordered, orderedBy: committee)
     // Executed again after a rollback to the same state: the share was made, and its nonces are spent.
     if block.share?.root != tree.root { block.share = (tree.root, share(for: block, root: tree.root)) }
     if mayCut(block) { block.manifest = StateManifest(of: tree, recordsPerChunk: settings.recordsPerChunk) }
     blocks[hash] = block
     speculative.append(hash)
     // Before anything says that this node has the state. It stands among what can be undone.
-    if header.height.isMultiple(of: max(1, settings.sumsEvery)), let broken = clearing.checkSums().first {
-      effects.append(.halt("INV-\(broken.invariant) is broken at height \(header.height): \(broken.detail)"))
-      return false
-    }
-    if let fault = prematureRecords(at: header.height) {
+    if let fault = executor.fault(at: header.height, sumsEvery: settings.sumsEvery) {
       effects.append(.halt(fault))
       return false
     }
@@ -188,10 +159,7 @@ extension Replica {
   /// Undoes executed blocks above `finalTip` until `count` of them are left.
   private mutating func undo(downTo count: Int) {
     while speculative.count > count, let hash = speculative.popLast() {
-      var changes: [RecordChange] = []
-      clearing.rollbackBlock(into: &changes)
-      system.rollbackBlock(into: &changes)
-      if !Mutant.has(.rollbackKeepsTree) { tree.update(changes) }
+      executor.rollBack()
       blocks[hash]?.executed = nil
       counters.rollbacks &+= 1
     }
@@ -213,8 +181,7 @@ extension Replica {
       if block.restsOn > journalDurable { return journalWanted = block.restsOn }
       speculative.removeFirst()
       finalTip = FinalTip(block)
-      clearing.releaseBlock()
-      system.releaseBlock()
+      executor.release()
       if executed.changesMembers, !executed.endsCommittee { tellMembers(into: &effects) }
       takePart(at: block.header.height, now, into: &effects)
       reportLate(at: block.header.height, now)

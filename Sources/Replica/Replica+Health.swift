@@ -3,6 +3,7 @@
 
 public import Clearing
 import Consensus
+import Execution
 import Gossip
 public import Primitives
 import Sodium
@@ -10,20 +11,6 @@ import Threshold
 import Wire
 
 extension Replica {
-  /// H1: from the headers of a block and its parent and from their cuts, which are the same everywhere.
-  func conduct(of block: Block, after parent: Block) -> BlockConduct? {
-    let keys = system.keys.settings
-    // V8
-    guard keys.isOn else { return nil }
-    let view = block.header.view
-    let first = max(parent.header.view.saturatingAdding(1), view.subtracting(BlockConduct.viewsMax) ?? 0)
-    var skipped: [ValidatorIndex] = []
-    if first < view { skipped = (first..<view).map { committee.leader(of: $0) } }
-    let spoke = block.cut.tips.filter { $0.sequence > parent.cut.sequence(of: $0.lane) }.map(\.lane)
-    return BlockConduct(
-      leader: committee.leader(of: view), skipped: skipped, spoke: spoke,
-      endsEpoch: system.keys.blocksToNextEpoch(after: block.header.height) == 1)
-  }
 
   // MARK: Whom this node finds late
 

@@ -3,9 +3,11 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Ledger
 import Primitives
+import StateSync
 import Threshold
 import Wire
 
@@ -41,7 +43,7 @@ extension Replica {
     }
     guard let top = blocks[finalChain[last]] else { return }
     committing = top.header.height
-    sync.making = checkpoint == nil ? nil : top.manifest.map { (committing, $0) }
+    checkpoints.beginCommit(through: committing, manifest: checkpoint == nil ? nil : top.manifest)
     commitBegan = now
     var meta = [LedgerMeta.history: top.history.wireBytes]
     if top.history.count.isMultiple(of: 2) {

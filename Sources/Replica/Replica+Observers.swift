@@ -3,10 +3,12 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Ledger
 public import Primitives
 import Sodium
+import StateSync
 import Threshold
 import Wire
 

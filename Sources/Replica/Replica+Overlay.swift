@@ -2,6 +2,7 @@
 // lie above the validators'. They are served as validators serve observers, by `Audience` and `Replica+Observers`.
 
 import Clearing
+import Execution
 import Gossip
 import Primitives
 import Sodium

@@ -2,8 +2,10 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Primitives
+import StateSync
 import Threshold
 
 extension Replica {
@@ -39,7 +41,7 @@ extension Replica {
 
   /// PACE-3: somebody waits for something that takes a number of blocks.
   private var isProcedureUnderWay: Bool {
-    if sync.isWanted { return true }
+    if checkpoints.isWanted { return true }
     let keys: KeySchedule = system.finalKeys
     // T10: the windows of the first key are the time that validators have to start.
     guard keys.active != nil else { return false }

@@ -12,56 +12,18 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Ledger
-public import Primitives
+import Primitives
 import Sodium
+import StateSync
 import Threshold
 import Wire
 
-/// What a journal holds for each of the machines.
-struct JournalEntries {
-  var consensus: [JournalEntry] = []
-  var lanes: [LaneJournalEntry] = []
-
-  init() {}
-
-  /// What the journal says of one committee. What a later one left in it is kept apart: it counts when the ledger has come
-  /// that far again.
-  init(_ records: [JournalRecord], of epoch: Epoch) {
-    var current: Epoch = 0
-    for record in records {
-      switch record {
-      case .epoch(let next): current = next
-      case .consensus(let entry): if current == epoch { consensus.append(entry) }
-      case .lane(let entry): if current == epoch { lanes.append(entry) }
-      }
-    }
-  }
-
-  /// Above every view in which forgotten votes may have been cast; 0 where none were.
-  var floor: View {
-    consensus.reduce(0) { highest, entry in if case .floor(let view) = entry { max(highest, view) } else { highest } }
-  }
-
-  /// The last word on whether votes were forgotten.
-  var saysAmnesiac: Bool {
-    for case .amnesiac(let state) in consensus.reversed() { return state }
-    return false
-  }
-}
-
 extension Replica {
-  /// What batches of a committee's lanes are signed for: those of another committee are not taken for them.
-  public static func laneChain(_ chain: Digest, _ epoch: Epoch) -> Digest {
-    guard epoch > 0 else { return chain }
-    var writer = WireWriter()
-    writer.write(chain)
-    writer.write(epoch)
-    return Blake2b.hash(domain: "novation/lanes/v1", writer.bytes)
-  }
 
-  var laneChain: Digest { Self.laneChain(chain, committee.epoch) }
+  var laneChain: Digest { Committee.laneChain(chain, committee.epoch) }
 
   static func unheard(_ validators: Int, _ epoch: Epoch) -> [Epoch?] {
     [Epoch?](repeating: epoch == 0 ? 0 : nil, count: validators)
@@ -161,7 +123,8 @@ extension Replica {
     credit = Credit(validators: keys.count)
     relayCredit = credit
     audience = Audience(after: keys.count, limit: settings.observersMax)
-    sync = StateSync(made: sync.made)
+    sync = StateSynchronizer(chain: chain, committee: committee, scheme: scheme, settings: settings)
+    checkpoints.changeCommittee()
     feed = Feed()
     overlay.step(.renumbered(isValidator: index != nil), at: now.monotonic, into: &overlayEffects)
     restart(from: last, executed)

@@ -2,17 +2,9 @@
 // before it is in its ledger, and another program goes on from there.
 
 public import Clearing
-public import Consensus
+import Consensus
 import Ledger
 public import Primitives
-
-extension Committee {
-  /// The committee that orders the block after this state, with the rules that it runs (VER-3).
-  public init(of state: ClearingHouse) {
-    self.init(
-      chain: state.chain, epoch: state.committeeNumber, keys: state.validators.map(\.key), protocolRules: state.rules)
-  }
-}
 
 extension Upgrade {
   /// What the operator of a program has to know that runs `newest` at most.
@@ -28,16 +20,6 @@ extension Upgrade {
 }
 
 extension Replica {
-  /// VER-7: why the executed state must not be voted for or stored; nil if every table that holds records is active. A node
-  /// of the older version would not have these records, so this stops the node that is wrong instead of splitting the network.
-  mutating func prematureRecords(at height: Height) -> String? {
-    var finder = FindPrematureTable(under: clearing.rules)
-    clearing.visitTables(&finder)
-    system.visitTables(&finder)
-    return finder.found.map {
-      "block \(height) wrote table \($0.rawValue), which version \(clearing.protocolVersion) of the protocol does not have"
-    }
-  }
 
   /// V14: what was decided ends here for this program. A node that is behind may have missed what proves the state of the last
   /// blocks, and then has them fetched again by the other program.

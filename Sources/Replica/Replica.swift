@@ -12,133 +12,14 @@
 
 public import Clearing
 public import Consensus
+public import Execution
 public import Gossip
 public import Ledger
 public import Primitives
 public import Sodium
+import StateSync
 import Threshold
 import Wire
-
-public struct ReplicaSettings: Sendable {
-  public var consensus = ConsensusSettings()
-  public var lanes = LaneSettings()
-  /// Journal bytes after which it is rewritten.
-  public var journalBytesMax = 16 << 20
-  /// A commit begins at the earliest this many times its predecessor's duration after that began, so that what changes
-  /// in many blocks is written once; and at most `commitPauseMax` after it, since peers catch up from what is committed.
-  public var commitPause: Int64 = 2
-  public var commitPauseMax: Instant = 100 * Duration64.millisecond
-  /// The same of an observer, which passes blocks on from memory: its ledger is for its own readers.
-  public var observerCommitPause: Int64 = 10
-  public var observerCommitPauseMax: Instant = Duration64.second
-  /// Blocks above the last committed one after which the replica stops executing until the ledger has caught up.
-  public var uncommittedMax = 512
-  /// What a validator may have of the ledger and of states in a second (O10).
-  public var answerBytesPerSecond: Int64 = 64 << 20
-  /// Observers served at once (O3).
-  public var observersMax = 64
-  /// S3: how this node comes to the present when it is behind.
-  public var catchUpBy = CatchUpBy.blocks
-  /// S1: a group key confirmed out of band, for a node whose own state names none or one that has been replaced since.
-  public var groupKey: PublicKey?
-  public var overlay = OverlaySettings()
-  /// H4: measures round trips to the other validators, and tells the chain once an epoch whom it found late.
-  public var reportsLate = true
-  /// H4: no validator is late whose answers take less. Light in a cable goes half around the Earth and back in 200 ms, and
-  /// real paths seldom take twice that: distance alone costs nobody its place.
-  public var lateAfter: Instant = 400 * Duration64.millisecond
-  /// H9: says by itself that it is ready again, after it was put on standby.
-  public var rejoins = true
-  /// J8: tells the chain of misbehaviour that this node has proof of.
-  public var reportsEvidence = true
-  /// Every so many blocks the node adds up the money and the positions of all before it votes, and stops if a unit is missing.
-  public var sumsEvery: Height = 1_000
-  /// V14: the newest version of the protocol that this node runs.
-  public var newestVersion = newestProtocolVersion
-
-  /// S2: records of a chunk at most, on average; one number for a whole network.
-  public var recordsPerChunk = StateManifest.recordsPerChunk
-
-  public init() {
-    // A block's execution occupies the loop: at some 50 bytes an action this is about 20,000 of them.
-    lanes.cutBytes = 1 << 20
-  }
-}
-
-/// What a node finds when it starts: its ledger's last block and state, and its journal.
-public struct Recovery: Sendable {
-  /// Last block in the ledger; nil for a ledger that has only genesis.
-  public var head: FinalBlock?
-  /// Range over all blocks up to and including the head (or genesis).
-  public var history: HistoryTree
-  public var journal: [JournalRecord]
-  /// The journal is missing, damaged or older than the ledger: vote only when that is provably safe.
-  public var amnesiac: Bool
-  /// State roots of the ledger's last blocks, `ConsensusLimits.executionLag` of them if there are as many: headers may
-  /// still name them (C15).
-  public var recentRoots: [(height: Height, root: Digest)]
-  /// This node's last vote in a certificate of the ledger: if the journal knows nothing of it, the journal is older.
-  public var ballot: OwnBallot?
-  /// R3: the block that stands for the genesis, where that is not at height 0.
-  public var genesis: Proposal?
-  /// S5: a state that the node had begun to fetch when it stopped.
-  public var fetched: (Checkpoint, any StateArchive)?
-
-  public init(
-    head: FinalBlock?, history: HistoryTree, journal: [JournalRecord], amnesiac: Bool,
-    recentRoots: [(height: Height, root: Digest)] = [], ballot: OwnBallot? = nil
-  ) {
-    self.head = head
-    self.recentRoots = recentRoots
-    self.ballot = ballot
-    self.history = history
-    self.journal = journal
-    self.amnesiac = amnesiac
-  }
-
-  /// The last committee that the journal knows.
-  var lastEpoch: Epoch {
-    for case .epoch(let epoch) in journal.reversed() { return epoch }
-    return 0
-  }
-
-  /// E5: amnesia goes with the node. It stopped between the last block of a committee and the new one's journal.
-  func wasAmnesiac(before epoch: Epoch) -> Bool {
-    guard lastEpoch < epoch else { return false }
-    let last = JournalEntries(journal, of: lastEpoch)
-    return last.saysAmnesiac || last.floor > head?.proposal.header.view ?? 0
-  }
-
-  /// Amnesia that a clean journal does not show by itself: the ledger holds a certificate with a vote of `voter` in a view
-  /// above every one that the journal remembers. A first or fallback vote is durable before it leaves, and a Finalize
-  /// follows a first vote of its view, so this never happens to a journal that is not older. (An Attest may be in the
-  /// ledger before it is in the journal.) A journal and a ledger that are both old, but of one age, are not told apart
-  /// from fresh ones here: that is for the peers, who remember votes in their Status.
-  public func isJournalOlderThanLedger(of voter: ValidatorIndex, in epoch: Epoch = 0) -> Bool {
-    isOlderThanLedger(JournalEntries(journal, of: epoch), of: voter, in: epoch)
-  }
-
-  func isOlderThanLedger(_ entries: JournalEntries, of voter: ValidatorIndex, in epoch: Epoch) -> Bool {
-    var remembered: View = 0
-    for entry in entries.consensus {
-      switch entry {
-      case .vote(let vote): if vote.voter == voter { remembered = max(remembered, vote.view) }
-      case .floor(let view): remembered = max(remembered, view)
-      default: break
-      }
-    }
-    return lastBallot(of: voter, in: epoch).view > remembered
-  }
-
-  /// The last vote of a node, but for an Attest, that its ledger shows.
-  func lastBallot(of voter: ValidatorIndex, in epoch: Epoch) -> OwnBallot {
-    var last = OwnBallot(voter: voter, view: 0, epoch: epoch)
-    if let ballot, ballot.voter == voter, ballot.epoch == epoch { last = ballot }
-    last.note(head?.certificate)
-    last.note(head?.stateCertificate)
-    return last
-  }
-}
 
 public struct Replica {
   /// Most verdicts that may wait for data: one per open view is the honest need.
@@ -160,9 +41,7 @@ public struct Replica {
 
   public internal(set) var consensus: Consensus
   public internal(set) var lanes: Lanes
-  public internal(set) var clearing: ClearingHouse
-  public internal(set) var system: SystemState
-  public internal(set) var tree: StateTree
+  @usableFromInline var executor: BlockExecutor
 
   /// Blocks above the last committed one, and that one.
   var blocks: [Digest: Block] = [:]
@@ -217,7 +96,8 @@ public struct Replica {
   var outbox = Outbox()
   var forwarded: UInt64 = 0
   /// What it serves and fetches of whole states.
-  var sync: StateSync
+  var sync: StateSynchronizer
+  var checkpoints: CheckpointSchedule = CheckpointSchedule()
   /// What validators have asked for of the ledger and of states.
   var requests: [Requests]
   /// What the ledger tells the next start about this node's votes; nil for an observer.
@@ -315,10 +195,7 @@ public struct Replica {
     let index = place.map { ValidatorIndex(truncatingIfNeeded: $0) }
     self.committee = committee
     self.index = index
-    self.clearing = clearing
-    self.clearing.canChangeValidators = system.keys.settings.isOn
-    self.system = system
-    self.tree = tree
+    executor = BlockExecutor(clearing: clearing, system: system, tree: tree)
     certifier = Certifier(secrets: secrets, index: index, validators: keys.count, bootId: bootId)
     repair = ShareRepair(
       chain: chain, index: index, validators: keys.count, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat)
@@ -344,7 +221,7 @@ public struct Replica {
         genesisRoot: base.executed?.stateRoot ?? .zero, genesis: recovery.head == nil ? recovery.genesis : nil),
       bootId: bootId)
     lanes = Lanes(
-      chain: Self.laneChain(chain, committee.epoch), keys: keys, f: committee.f, index: index, signer: signer,
+      chain: Committee.laneChain(chain, committee.epoch), keys: keys, f: committee.f, index: index, signer: signer,
       scheme: scheme, settings: settings.lanes, recovered: records.lanes, suspended: consensus.isAmnesiac,
       rules: committee.protocolRules)
     // Also when the journal itself says so: a restart in between must not make the node forget that it forgot.
@@ -361,12 +238,12 @@ public struct Replica {
     relayCredit = credit
     audience = Audience(after: keys.count, limit: settings.observersMax)
     overlay = Self.overlay(signer, settings, isValidator: index != nil, seed: bootId)
-    sync = StateSync()
+    sync = StateSynchronizer(chain: chain, committee: committee, scheme: scheme, settings: settings)
     if let (checkpoint, archive) = recovery.fetched { resumeFetch(of: checkpoint, in: archive) }
   }
 
   private static func baseBlock(chain: Digest, root: Digest, epoch: Epoch, recovery: Recovery) -> Block {
-    let executed = ExecutedBlock(stateRoot: root, result: BlockResult(), receipts: [], events: [], receiptsProof: [])
+    let executed = ExecutedBlock(stateRoot: root)
     if let head = recovery.head {
       // E2: the lanes of a committee begin anew.
       let isOwn = head.proposal.header.epoch == epoch

@@ -2,14 +2,16 @@
 // nobody needs more than it can take in.
 
 import Consensus
+import Execution
 import Gossip
 import Ledger
 import Primitives
+import StateSync
 
 /// The questions of one validator that wait or are being answered.
 struct Requests: Sendable {
   /// Parts of a state: an honest node has half as many questions open.
-  static let queriesMax = 2 * StateFetch.questionsMax
+  static let queriesMax = 2 * StateQuery.openMax
 
   enum Load {
     case blocks(from: Height)

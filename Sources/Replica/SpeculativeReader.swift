@@ -1,6 +1,7 @@
 // What blocks do before they are final, for somebody outside who wants to know at once.
 
 public import Consensus
+public import Execution
 public import Primitives
 
 /// A block that is executed, and that a rollback may undo.

@@ -1,6 +1,7 @@
 // BOUND-1, restated from outside: a returning node can fetch every block that an honest ledger holds.
 
 import Consensus
+import Execution
 import Ledger
 import Primitives
 import Replica

@@ -1,8 +1,8 @@
 // The keys and the genesis of a simulated network.
 
 import Clearing
+import Execution
 import Primitives
-import Replica
 import Sodium
 import Threshold
 

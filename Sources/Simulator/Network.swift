@@ -1,6 +1,7 @@
 // Links between machines. Sessions carry messages while both ends are up; what a partition or a loss takes is gone.
 
 import Consensus
+import Execution
 import Primitives
 import Replica
 import Threshold

@@ -6,6 +6,7 @@ import Ledger
 import Primitives
 import Replica
 import Sodium
+import StateSync
 
 /// A machine's clocks. The monotonic one drifts, the wall clock is off and may jump.
 struct HostClock {

@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Primitives
 import Replica
 import Threshold

@@ -2,9 +2,11 @@
 
 import Clearing
 import Consensus
+import Execution
 import Ledger
 import Primitives
 import Replica
+import StateSync
 import Wire
 
 extension Simulation {

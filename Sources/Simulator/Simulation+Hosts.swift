@@ -2,10 +2,12 @@
 
 import Clearing
 import Consensus
+import Execution
 import Ledger
 import Primitives
 import Replica
 import Sodium
+import StateSync
 import Storage
 import Threshold
 import Wire

@@ -2,7 +2,7 @@
 
 import Ledger
 import Primitives
-import Replica
+import StateSync
 
 extension Simulation {
   private static let maintenancePause: Instant = 250 * Duration64.millisecond

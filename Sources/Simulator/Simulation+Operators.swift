@@ -2,6 +2,7 @@
 // others take their places.
 
 import Clearing
+import Execution
 import Primitives
 import Replica
 import Sodium

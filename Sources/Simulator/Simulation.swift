@@ -10,6 +10,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Ledger
 public import Primitives
 import Replica

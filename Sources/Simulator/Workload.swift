@@ -1,6 +1,7 @@
 // What clients and validators ask for: real commands of the clearing engine, good and bad.
 
 import Clearing
+import Execution
 import Primitives
 import Replica
 import Sodium

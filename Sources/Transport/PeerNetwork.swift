@@ -7,6 +7,7 @@
 
 import Channel
 public import Clearing
+import Execution
 import Glibc
 public import Gossip
 public import Logging

@@ -2,9 +2,9 @@
 
 import APIModel
 import Consensus
+import Execution
 import Platform
 import Primitives
-import Replica
 import Sodium
 import Threshold
 import Wire

@@ -6,11 +6,11 @@
 
 import Clearing
 import Consensus
+public import Execution
 import FoundationEssentials
 import Ledger
 public import Platform
 public import Primitives
-public import Replica
 import Wire
 
 /// Why a document proves nothing, in a sentence.

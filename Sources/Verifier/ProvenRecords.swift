@@ -2,10 +2,10 @@
 
 import APIModel
 import Clearing
+import Execution
 import Ledger
 import Platform
 import Primitives
-import Replica
 import Wire
 
 struct ProvenRecords {

@@ -2,9 +2,9 @@
 
 import APIModel
 import Consensus
+import Execution
 import Platform
 public import Primitives
-import Replica
 import Sodium
 import Threshold
 

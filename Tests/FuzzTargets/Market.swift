@@ -1,9 +1,9 @@
 // A small market with known traders and authorities, and valid things that can happen in it.
 
 import Clearing
+import Execution
 import Ledger
 import Primitives
-import Replica
 import Sodium
 import Threshold
 import Wire

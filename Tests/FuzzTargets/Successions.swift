@@ -1,5 +1,6 @@
 // The decoders of key replacement, and what a node or a light client does first with each value.
 
+import Execution
 import Primitives
 import Replica
 import Sodium

@@ -6,6 +6,7 @@ import Consensus
 import Ledger
 import Primitives
 import Replica
+import StateSync
 import Testing
 import Threshold
 

@@ -3,11 +3,13 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Ledger
 import Primitives
 import Replica
 import Sodium
+import StateSync
 import Threshold
 import Wire
 

@@ -6,6 +6,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Foundation
 import Gossip
 import Ledger

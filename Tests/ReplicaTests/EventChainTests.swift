@@ -1,9 +1,9 @@
 // The audit trail: the events of each block name those of the block before, and the certified state names the last.
 
 import Clearing
+import Execution
 import Ledger
 import Primitives
-import Replica
 import Testing
 import Wire
 

@@ -2,9 +2,9 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Primitives
-import Replica
 import Sodium
 import Testing
 import Wire

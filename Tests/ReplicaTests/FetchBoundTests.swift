@@ -2,11 +2,13 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Ledger
 import Primitives
 import Replica
 import Sodium
+import StateSync
 import Testing
 import Threshold
 import Wire

@@ -1,7 +1,7 @@
 import Clearing
+import Execution
 import Ledger
 import Primitives
-import Replica
 import Sodium
 import Testing
 

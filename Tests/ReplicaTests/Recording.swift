@@ -3,6 +3,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Foundation
 import Gossip
 import Ledger

@@ -1,5 +1,6 @@
 import Clearing
 import Consensus
+import Execution
 import Primitives
 import Replica
 import Sodium

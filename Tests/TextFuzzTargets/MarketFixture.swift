@@ -2,11 +2,11 @@
 
 import Clearing
 import Consensus
+import Execution
 import Ledger
 package import Platform
-import Replica
-import Wire
 package import Primitives
+import Wire
 
 extension ProofFixture {
   package static let future = "BTC-27MAR26"

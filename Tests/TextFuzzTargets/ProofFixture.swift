@@ -1,15 +1,16 @@
 // A small network's genesis, a state, and certificates of it with real signatures: what a proof is made of.
 
 import Clearing
+package import Consensus
+package import Execution
+package import Ledger
 package import Platform
+package import Primitives
+import Replica
+package import Sodium
 import Threshold
 package import Verifier
 import Wire
-package import Consensus
-package import Ledger
-package import Primitives
-package import Replica
-package import Sodium
 
 package struct ProofFixture: Sendable {
   package let keys: [SigningKey]

@@ -6,12 +6,12 @@ import Clearing
 import Client
 import Consensus
 import DevTools
+import Execution
 public import FuzzTargets
 import Maintenance
 import Node
 import Platform
 import Primitives
-import Replica
 import Simulator
 import Sodium
 import Verifier

@@ -4,13 +4,13 @@
 import APIModel
 import Clearing
 import Client
+import Execution
 import FoundationEssentials
 public import FuzzTargets
 import Glibc
 import Node
 import Platform
 import Primitives
-import Replica
 import Server
 import Sodium
 import Wire

@@ -1,9 +1,9 @@
 // How a genesis comes about: made with the terms of the market, then given its validators and accounts one by one.
 
 import Clearing
+public import Execution
 public import Platform
 public import Primitives
-public import Replica
 
 extension GenesisFile {
   /// A genesis without validators and accounts. Refused if an entry is not what it should be.

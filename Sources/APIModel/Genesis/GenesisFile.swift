@@ -1,11 +1,11 @@
 // The genesis as a file that people can read and edit: JSON, with every amount a decimal string.
 
 public import Clearing
+public import Execution
 import FoundationEssentials
 import Glibc
 import Platform
 import Primitives
-public import Replica
 import Threshold
 
 /// Why a genesis file was refused.

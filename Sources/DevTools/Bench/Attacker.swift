@@ -1,12 +1,14 @@
 // Attackers that speak the nodes' protocol and keep none of its budgets: strangers, and one validator with its own key.
 
 import Consensus
+import Execution
 import Gossip
 import Logging
 import NIOCore
 import Primitives
 import Replica
 import Sodium
+import StateSync
 import Transport
 import Wire
 

@@ -4,9 +4,9 @@
 // derive that from the genesis: every node of the network begins with this ledger, or with a checkpoint (S1).
 
 import Clearing
+import Execution
 import Ledger
 import Primitives
-import Replica
 import Sodium
 import Storage
 

@@ -3,11 +3,11 @@
 public import APIModel
 import Clearing
 import Client
+import Execution
 import Glibc
 import Node
 public import Platform
 public import Primitives
-import Replica
 import Sodium
 import Storage
 

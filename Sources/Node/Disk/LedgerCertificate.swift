@@ -2,9 +2,9 @@
 
 import Clearing
 public import Consensus
+public import Execution
 import Ledger
 public import Primitives
-public import Replica
 import Sodium
 public import Storage
 import Threshold

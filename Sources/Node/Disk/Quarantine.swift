@@ -1,10 +1,10 @@
 // A ledger that rotted on its disk is put aside, and the node fetches the chain from its peers, block by block with the
 // proof of each. What it votes by, the journal, stays where it is: nothing that was promised is forgotten.
 
+public import Execution
 import Ledger
 import Platform
 public import Primitives
-public import Replica
 import Storage
 
 public enum Quarantine {

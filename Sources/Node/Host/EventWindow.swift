@@ -2,6 +2,7 @@
 
 public import Clearing
 public import Consensus
+public import Execution
 public import Primitives
 public import Replica
 public import Threshold

@@ -3,10 +3,10 @@
 
 public import Clearing
 import Consensus
+import Execution
 import Ledger
 import Platform
 public import Primitives
-import Replica
 import Storage
 import Wire
 

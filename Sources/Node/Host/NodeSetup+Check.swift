@@ -1,4 +1,5 @@
 public import APIModel
+import Execution
 import Platform
 import Primitives
 import Replica

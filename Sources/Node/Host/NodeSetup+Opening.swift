@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Glibc
 import Gossip
 import Ledger
@@ -12,6 +13,7 @@ import Platform
 public import Primitives
 public import Replica
 public import Sodium
+import StateSync
 import Threshold
 
 extension NodeSetup {

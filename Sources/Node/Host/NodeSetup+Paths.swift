@@ -1,10 +1,10 @@
 // The checks of files that `start`, `start --check` and `doctor` share, so that all three say the same.
 
+import Execution
 import Glibc
 import Ledger
 public import Platform
 import Primitives
-import Replica
 import Storage
 
 extension NodeSetup {

@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+public import Execution
 import Glibc
 public import Platform
 public import Primitives

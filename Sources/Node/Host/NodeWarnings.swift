@@ -5,6 +5,7 @@ import Consensus
 import Platform
 public import Primitives
 public import Replica
+import StateSync
 
 public enum NodeWarnings {
   public static func all(_ replica: Replica, _ host: ReplicaHost, _ info: NodeInfo) -> [String] {

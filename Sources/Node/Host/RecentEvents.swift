@@ -2,6 +2,7 @@
 
 public import Clearing
 import Consensus
+import Execution
 import Platform
 public import Primitives
 import Replica

@@ -5,6 +5,7 @@
 public import Clearing
 import Consensus
 import CoreMetrics
+import Execution
 public import Gossip
 import Ledger
 import Logging
@@ -14,6 +15,7 @@ import Platform
 public import Primitives
 public import Replica
 public import Sodium
+import StateSync
 public import Storage
 import Synchronization
 public import Threshold

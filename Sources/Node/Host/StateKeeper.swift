@@ -6,6 +6,7 @@
 //   arrived/            the same when it is whole: it takes the ledger's place at the next start
 
 import Dispatch
+public import Execution
 import Glibc
 import Ledger
 import Logging
@@ -13,7 +14,7 @@ import NIOCore
 import NIOPosix
 import Platform
 import Primitives
-public import Replica
+import StateSync
 import Storage
 import Wire
 

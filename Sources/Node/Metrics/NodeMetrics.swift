@@ -3,6 +3,7 @@
 import Clearing
 import Consensus
 import CoreMetrics
+import Execution
 import NIOConcurrencyHelpers
 import Primitives
 import Replica

@@ -3,12 +3,13 @@
 
 public import APIModel
 import Clearing
+public import Execution
 import Ledger
 public import Logging
 import NIOCore
 import Platform
 import Primitives
-public import Replica
+import Replica
 public import Sodium
 import Wire
 

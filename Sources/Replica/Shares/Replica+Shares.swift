@@ -1,6 +1,7 @@
 // Connects `ShareRepair` to the replica's state and effects.
 
 import Consensus
+import Execution
 public import Primitives
 import Threshold
 

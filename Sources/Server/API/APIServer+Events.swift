@@ -1,12 +1,12 @@
 // What moved money and positions, by height, from the ledger on disk: gap-free and resumable.
 
 import Clearing
+import Execution
 import Hummingbird
 import Ledger
 import NIOCore
 import Node
 import Primitives
-import Replica
 import Storage
 import Wire
 

@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+import Execution
 import FoundationEssentials
 import Hummingbird
 import NIOCore

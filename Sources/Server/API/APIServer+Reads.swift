@@ -3,6 +3,7 @@
 import APIModel
 import Clearing
 import Consensus
+import Execution
 import Hummingbird
 import Ledger
 import NIOCore

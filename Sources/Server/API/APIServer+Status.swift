@@ -3,12 +3,14 @@
 import APIModel
 import Clearing
 import Consensus
+import Execution
 import Hummingbird
 import NIOCore
 import Node
 import Platform
 import Primitives
 import Replica
+import StateSync
 import Threshold
 
 extension APIServer {

@@ -3,6 +3,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Glibc
 import HTTPTypes
 import Hummingbird

@@ -2,6 +2,7 @@
 
 import CLinux
 import Clearing
+import Execution
 import Glibc
 import Logging
 import NIOCore
@@ -12,6 +13,7 @@ import Primitives
 import Replica
 import ServiceLifecycle
 import Sodium
+import StateSync
 import Storage
 import Transport
 

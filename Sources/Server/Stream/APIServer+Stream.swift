@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+import Execution
 import HTTPTypes
 import Hummingbird
 import Node

@@ -6,7 +6,6 @@ import HTTPTypes
 import Ledger
 import Node
 import Primitives
-import Replica
 import Storage
 import Wire
 

@@ -5,7 +5,6 @@ import Consensus
 import HTTPTypes
 import Hummingbird
 import Primitives
-import Replica
 
 struct StreamRequest: Sendable {
   let wanted: StreamTopics

@@ -2,6 +2,7 @@
 // leaves the machine. It never signs with another's key.
 
 import Consensus
+import Execution
 import Primitives
 import Replica
 import Sodium
@@ -70,7 +71,7 @@ struct AdversaryTools {
   var random: SeededRandom
 
   /// What the batches of its committee's lanes are signed for.
-  var laneChain: Digest { Replica.laneChain(committee.chain, committee.epoch) }
+  var laneChain: Digest { Committee.laneChain(committee.chain, committee.epoch) }
 
   func signed(_ vote: Vote) -> Vote { vote.signed(by: signer, committee: committee) }
 

@@ -2,6 +2,7 @@
 // that nobody has ordered, under a certificate in which every signature is its own.
 
 import Consensus
+import Execution
 import Primitives
 import Replica
 import Wire

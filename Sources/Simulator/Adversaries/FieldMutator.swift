@@ -2,6 +2,7 @@
 // least amount, signed again where the signature is its own, and the message of the same kind of the round before.
 
 import Consensus
+import Execution
 import Gossip
 import Primitives
 import Replica

@@ -2,6 +2,7 @@
 // anew. Told to everybody alike, it is no fork of the lane.
 
 import Consensus
+import Execution
 import Gossip
 import Primitives
 import Replica

@@ -5,6 +5,7 @@ import Consensus
 import Ledger
 import Primitives
 import Replica
+import StateSync
 import Wire
 
 final class StateLiar: Adversary {

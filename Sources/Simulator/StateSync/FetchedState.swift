@@ -2,7 +2,7 @@
 
 import Ledger
 import Primitives
-import Replica
+import StateSync
 import Wire
 
 struct FetchedState {

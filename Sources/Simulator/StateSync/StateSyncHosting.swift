@@ -3,9 +3,11 @@
 
 import Clearing
 import Consensus
+import Execution
 import Ledger
 import Primitives
 import Replica
+import StateSync
 import Threshold
 
 final class StateSyncHosting {

@@ -3,7 +3,6 @@
 
 import Clearing
 import Primitives
-import Replica
 import Sodium
 import Wire
 

@@ -2,10 +2,10 @@
 
 import APIModel
 import ArgumentParser
+import Execution
 import Maintenance
 import Platform
 import Primitives
-import Replica
 
 struct ExportStateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

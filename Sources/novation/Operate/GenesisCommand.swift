@@ -3,9 +3,9 @@
 import APIModel
 import ArgumentParser
 import Clearing
+import Execution
 import Platform
 import Primitives
-import Replica
 
 struct GenesisCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -2,11 +2,11 @@
 
 import APIModel
 import DevTools
+import Execution
 import Glibc
 import Node
 import Platform
 import Primitives
-import Replica
 import Testing
 
 @Suite struct DevnetTests {

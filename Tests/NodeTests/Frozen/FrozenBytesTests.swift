@@ -3,12 +3,14 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Ledger
 import Platform
 import Primitives
 import Replica
 import Sodium
+import StateSync
 import Storage
 import Testing
 import Wire

@@ -1,6 +1,7 @@
 // The files of one network that a released executable recorded, unpacked into a temporary folder (docs/spec/fixtures.md).
 
 import APIModel
+import Execution
 import Foundation
 import Ledger
 import Platform

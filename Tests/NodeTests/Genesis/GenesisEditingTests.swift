@@ -2,9 +2,9 @@
 
 import APIModel
 import Clearing
+import Execution
 import Platform
 import Primitives
-import Replica
 import Sodium
 import Testing
 import Wire

@@ -1,7 +1,7 @@
 // Proof that a block is final through a descendant that is not in the same answer (BOUND-3 of docs/spec/bounds.md).
 
 public import Consensus
-import Ledger
+public import Ledger
 public import Primitives
 public import Wire
 
@@ -13,7 +13,7 @@ public struct DescendantProof: Sendable, WireCodable {
   public var headers: [Header]
   public var certificate: Certificate
   /// What making the proof read from the ledger, which is charged to the asker. Not part of the encoding.
-  private(set) var bytesRead: Int = 0
+  public private(set) var bytesRead: Int = 0
 
   public init(headers: [Header], certificate: Certificate) {
     self.headers = headers
@@ -21,7 +21,7 @@ public struct DescendantProof: Sendable, WireCodable {
   }
 
   /// For the block at `height` of a ledger; nil if no descendant within reach has a certificate of its own.
-  init?(above height: Height, in store: any LedgerStore) {
+  public init?(above height: Height, in store: any LedgerStore) {
     var headers: [Header] = []
     var bytes: Int = 0
     while headers.count < Self.headersMax {
@@ -42,7 +42,7 @@ public struct DescendantProof: Sendable, WireCodable {
   }
 
   /// Whether the descendant that made `block` final is too far above it for a proof. Reads no block.
-  static func isBeyondReach(of block: FinalBlock, in store: any LedgerStore) -> Bool {
+  public static func isBeyondReach(of block: FinalBlock, in store: any LedgerStore) -> Bool {
     let descendant: Height? = block.certificate.block.flatMap { try? store.height(of: $0) }
     let end: Height = descendant ?? (try? store.head())?.height ?? 0
     return end > block.proposal.header.height + Height(headersMax)
@@ -72,28 +72,5 @@ public struct DescendantProof: Sendable, WireCodable {
   public init(from reader: inout WireReader) throws(WireError) {
     headers = try reader.readArray(limit: Self.headersMax)
     certificate = try Certificate(from: &reader)
-  }
-}
-
-extension PeerMessage {
-  /// The message for what `FinalBlock.answer` gave.
-  static func answer(_ blocks: [FinalBlock]) -> PeerMessage {
-    guard let proof = blocks.last?.descendantProof else { return .blocks(blocks) }
-    var blocks: [FinalBlock] = blocks
-    // A final block does not need the certificates that its leader attached, and the headers need their room.
-    for place in blocks.indices {
-      blocks[place].proposal.parentCertificate = nil
-      blocks[place].proposal.nullifications = []
-    }
-    return .ancestorBlocks(blocks, proof)
-  }
-}
-
-extension [FinalBlock] {
-  /// The blocks of `PeerMessage.ancestorBlocks` as `FinalBlock.answer` gave them.
-  func ending(with proof: DescendantProof) -> [FinalBlock] {
-    var blocks: [FinalBlock] = self
-    if let last = blocks.indices.last { blocks[last].descendantProof = proof }
-    return blocks
   }
 }

@@ -4,14 +4,14 @@
 // whether they are right is for the engine, which remembers every committee. So it runs where the transaction's
 // signature is checked, on any core, and gives every node the same verdict, at any time, also when a ledger is replayed.
 
-import Clearing
-import Consensus
-import Gossip
+public import Clearing
+public import Consensus
+public import Gossip
 import Primitives
 import Sodium
 import Wire
 
-enum EvidenceCheck {
+public enum EvidenceCheck {
   /// What a report in a transaction of its own proves; nil where nothing. Costs two signatures for each version up to
   /// that of `rules`: which one the reported committee ran is for the engine to say (VER-6).
   static func verdict(on transaction: Transaction, chain: Digest, scheme: SignatureScheme, rules: ProtocolRules)
@@ -35,7 +35,7 @@ enum EvidenceCheck {
       return EvidenceVerdict(offender: report.keys[Int(evidence.culprit)], place: evidence.view, versions: versions)
     case .laneFork:
       guard let evidence = try? WireReader.decode(LaneEvidence.self, from: report.proof),
-        evidence.isProof(chain: Replica.laneChain(chain, report.committee), keys: report.keys, scheme: scheme),
+        evidence.isProof(chain: Committee.laneChain(chain, report.committee), keys: report.keys, scheme: scheme),
         Int(evidence.first.lane) < report.keys.count
       else { return nil }
       return EvidenceVerdict(
@@ -45,12 +45,12 @@ enum EvidenceCheck {
     }
   }
 
-  static func report(of evidence: Evidence, in committee: Committee) -> EvidenceReport {
+  public static func report(of evidence: Evidence, in committee: Committee) -> EvidenceReport {
     EvidenceReport(
       kind: evidence.kind, committee: committee.epoch, keys: committee.keys, proof: evidence.withoutShares.wireBytes)
   }
 
-  static func report(of evidence: LaneEvidence, in committee: Committee) -> EvidenceReport {
+  public static func report(of evidence: LaneEvidence, in committee: Committee) -> EvidenceReport {
     EvidenceReport(kind: .laneFork, committee: committee.epoch, keys: committee.keys, proof: evidence.wireBytes)
   }
 }

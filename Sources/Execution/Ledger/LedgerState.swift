@@ -69,13 +69,6 @@ public struct LedgerState: Sendable {
     clearing.validators.firstIndex { $0.key == key }.map { ValidatorIndex(truncatingIfNeeded: $0) }
   }
 
-  /// With the journal, what a replica is made from.
-  public func recovery(journal: [JournalRecord], amnesiac: Bool) -> Recovery {
-    var recovery = Recovery(
-      head: head, history: history, journal: journal, amnesiac: amnesiac, recentRoots: recentRoots, ballot: ballot)
-    recovery.genesis = genesis
-    return recovery
-  }
 
   private static func inconsistent(_ message: String) -> StoreError {
     StoreError(.inconsistent, message, advice: "Run novation doctor, or restore a backup.")
@@ -160,56 +153,5 @@ public struct LedgerState: Sendable {
       if let block = try store.block(at: height) { roots.append((height, block.stateRoot)) }
     }
     return roots
-  }
-}
-
-extension FinalBlock {
-  /// What goes into one answer. The same from memory and from any ledger: whoever takes an answer may keep one proof for
-  /// all of it, which its own answers then have to reach.
-  struct Room {
-    /// Bytes with which an answer is full.
-    private static let enough = 4 << 20
-    /// An answer has more only where it is a single block.
-    private static let most = 6 << 20
-
-    private var blocks = 0
-    private var bytes = 0
-
-    var isFull: Bool { blocks >= PeerMessage.blocksMax || bytes >= Self.enough }
-
-    /// Whether there is room for the next block, whose proposal and batches have so many bytes.
-    mutating func take(_ count: Int) -> Bool {
-      guard !isFull, blocks == 0 || bytes + count <= Self.most else { return false }
-      blocks += 1
-      bytes += count
-      return true
-    }
-  }
-
-  /// Consecutive blocks of `store` from `height` on, as many as one answer holds; empty when there is none. The oldest one is
-  /// not given: a ledger that began with a state has no batches of it (S5).
-  public static func answer(from height: Height, store: any LedgerStore, blocksMax: Int = .max) -> [FinalBlock] {
-    var blocks: [FinalBlock] = []
-    var hasOwnProof: Bool = false
-    var room = Room()
-    var next = height
-    guard let first = try? store.firstHeight(), height > first else { return [] }
-    while !room.isFull, blocks.count < blocksMax, let stored = try? store.block(at: next),
-      room.take(stored.batches.reduce(stored.proposal.count) { $0 + $1.count }), var block = FinalBlock(stored)
-    {
-      if let certificate = try? store.certificate(at: next) {
-        block.groupCertificate = try? WireReader.decode(GroupCertificate.self, from: certificate.bytes)
-      }
-      hasOwnProof = hasOwnProof || block.certificate.block == stored.hash || block.stateCertificate != nil
-      blocks.append(block)
-      next += 1
-    }
-    // BOUND-3
-    if !hasOwnProof, let last = blocks.indices.last {
-      // A node that is given no blocks turns to state sync (S3).
-      if DescendantProof.isBeyondReach(of: blocks[last], in: store) { return [] }
-      blocks[last].descendantProof = DescendantProof(above: next - 1, in: store)
-    }
-    return blocks
   }
 }

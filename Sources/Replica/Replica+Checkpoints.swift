@@ -2,20 +2,19 @@
 
 import Clearing
 import Consensus
+import Execution
 import Ledger
 import Primitives
+import StateSync
 import Threshold
 
 extension Replica {
   /// S2: somebody wants a checkpoint.
-  mutating func wantCheckpoint(at now: Instant) {
-    sync.isWanted =
-      sync.made.map { committed > $0.height + Checkpoint.renewal && now - $0.at >= Checkpoint.pause } ?? true
-  }
+  mutating func wantCheckpoint(at now: Instant) { checkpoints.request(committed: committed, at: now) }
 
   /// S2: the place in `finalChain` at which the next commit is to end so that a checkpoint can be made; nil for none.
   func checkpointPlace(through last: Int) -> Int? {
-    guard sync.isWanted else { return nil }
+    guard checkpoints.isWanted else { return nil }
     let needsSignature: Bool = isCuttingAtSignedBlock
     return finalChain[...last].firstIndex { hash in
       guard let block = blocks[hash], block.stateCertificate != nil, block.manifest != nil else { return false }
@@ -26,36 +25,31 @@ extension Replica {
   /// S2: whether a checkpoint is wanted of the state after this block. Its manifest is taken from the state tree when that is
   /// in this state: to hash all records of the ledger anew takes as long as to read them.
   func mayCut(_ block: Block) -> Bool {
-    sync.isWanted && (isCuttingAtSignedBlock || block.history.count % Checkpoint.interval == 1)
+    checkpoints.isWanted && (isCuttingAtSignedBlock || CheckpointSchedule.isScheduled(block.history))
   }
 
-  /// SYNC-3: every block is a candidate, for one faulty leader can arrange to lead all those of a schedule. Only as long as the
-  /// group signs at all.
+  /// SYNC-3
   private var isCuttingAtSignedBlock: Bool {
-    sync.renewal.needsSignature && certifier.highestCertified + 4 * Checkpoint.interval > finalHeight
+    checkpoints.needsSignedBlock(highestCertified: certifier.highestCertified, finalHeight: finalHeight)
   }
 
   /// S2: the ledger ends where a checkpoint is to be made.
   mutating func makeCheckpoint(at height: Height, now: Instant, into effects: inout [Effect]) {
-    guard let making = sync.making, making.height == height else { return }
-    (sync.making, sync.made, sync.isWanted) = (nil, (height, now), false)
-    sync.renewal = CheckpointRenewal()
-    effects.append(.makeCheckpoint(making.manifest))
+    guard let manifest = checkpoints.finishCommit(through: height, at: now) else { return }
+    effects.append(.makeCheckpoint(manifest))
   }
 
   /// Somebody has asked for the newest checkpoint, and the host has answered with `offer`. Cuts or requests another one where
   /// the schedule of S2 would leave that node without a usable state.
   private mutating func renewCheckpoint(after offer: [UInt8]?, at now: Instant, into effects: inout [Effect]) {
     let signed: Height = certifier.highestCertified
-    if let made = sync.made, sync.renewal.replaces(made, offering: offer, highestCertified: signed, at: now) {
-      (sync.made, sync.isWanted) = (nil, true)
-    }
     // SYNC-2. The genesis has no state certificate, so no checkpoint either.
-    guard sync.isWanted, sync.renewal.isStalled(at: committed, now: now), committing == committed, !isBehind,
+    guard checkpoints.isStalled(offering: offer, committed: committed, highestCertified: signed, at: now),
+      committing == committed, !isBehind,
       blocks.values.contains(where: { $0.header.height == committed && $0.stateCertificate != nil }),
       !Mutant.has(.stalledChainNotCut)
     else { return }
-    (sync.made, sync.isWanted, sync.renewal) = ((committed, now), false, CheckpointRenewal())
+    checkpoints.beginCut(at: committed, now: now)
     // The state tree may be ahead of the ledger, and final blocks cannot be undone.
     effects.append(.makeCheckpoint(nil))
   }

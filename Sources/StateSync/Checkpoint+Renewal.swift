@@ -1,5 +1,6 @@
 // A checkpoint of a ledger that ends at any block, outside the schedule of S2 (SYNC-2 and SYNC-3 of docs/spec/state-sync.md).
 
+import Execution
 public import Ledger
 import Wire
 

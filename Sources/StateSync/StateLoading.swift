@@ -1,5 +1,6 @@
 // From the chunks of a state to a ledger (rule S5 of docs/spec/protocol.md).
 
+import Execution
 public import Ledger
 public import Primitives
 import Wire

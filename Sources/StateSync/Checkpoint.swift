@@ -6,6 +6,7 @@
 
 import Clearing
 public import Consensus
+import Execution
 public import Ledger
 public import Primitives
 public import Sodium
@@ -23,7 +24,7 @@ public struct Checkpoint: Sendable, WireCodable {
   /// Under which number an archive keeps the checkpoint itself.
   public static let place = UInt32.max
   /// BOUND-2: a larger chunk does not fit into a message, and is split.
-  public static let chunkBytesMax: Int = PeerMessage.stateBytesMax
+  public static let chunkBytesMax: Int = 7 << 20
 
   public var proposal: Proposal
   /// Of a quorum, for the state after the block.
@@ -106,7 +107,7 @@ public struct Checkpoint: Sendable, WireCodable {
   }
 
   /// BOUND-2: whether an encoded checkpoint has split chunks, which nodes of protocol version 1 cannot decode.
-  static func hasSplits(_ bytes: [UInt8]) -> Bool {
+  public static func hasSplits(_ bytes: [UInt8]) -> Bool {
     var reader: WireReader = WireReader(bytes)
     do throws(WireError) {
       _ = try Proposal(from: &reader)

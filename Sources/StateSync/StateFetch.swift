@@ -16,6 +16,8 @@ public struct StateQuery: Hashable, Sendable, WireCodable {
     self.chunk = chunk
   }
 
+  /// Queries that an honest node has open at one peer.
+  public static let openMax: Int = 4
   public static let newest = StateQuery(manifest: .zero, chunk: Checkpoint.place)
 
   public func encode(to writer: inout WireWriter) {
@@ -31,8 +33,6 @@ public struct StateQuery: Hashable, Sendable, WireCodable {
 
 /// S4: what of a checkpoint is here, what is asked of whom, and who is not asked.
 struct StateFetch {
-  /// Questions open at one peer.
-  static let questionsMax = 4
   /// Without an answer for this long the question goes to somebody else.
   static let patience: Instant = 5 * Duration64.second
   /// Who does not have a chunk is asked again after this: it may still be cutting the same state.
@@ -129,7 +129,7 @@ struct StateFetch {
     open.removeAll { now - $0.at >= Self.patience }
     var asked: [Question] = []
     for peer in peers where restsUntil.indices.contains(Int(peer)) && restsUntil[Int(peer)] <= now {
-      while open.count(where: { $0.peer == peer }) < Self.questionsMax, open.count + writing < Self.underWayMax {
+      while open.count(where: { $0.peer == peer }) < StateQuery.openMax, open.count + writing < Self.underWayMax {
         guard let chunk = missing.popLast() else { return asked }
         asked.append(Question(chunk: chunk, peer: peer, at: now))
         open.append(Question(chunk: chunk, peer: peer, at: now))
@@ -186,5 +186,6 @@ struct StateFetch {
     guard writing > 0 else { return }
     writing -= 1
     kept += 1
+    invariant(kept + writing + open.count + missing.count <= total, "a chunk is counted twice")
   }
 }

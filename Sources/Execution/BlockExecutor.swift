@@ -1,0 +1,115 @@
+// Applies blocks to the replicated state, and takes them back until they are final.
+
+public import Clearing
+public import Consensus
+import Gossip
+public import Ledger
+public import Primitives
+import Threshold
+import Wire
+
+/// Owns the replicated state: the clearing house, the system records and the authenticated tree over both.
+///
+/// Applied blocks form a queue. `rollBack` removes the newest, and `release` makes the oldest permanent.
+public struct BlockExecutor {
+  public private(set) var clearing: ClearingHouse
+  public private(set) var system: SystemState
+  public private(set) var tree: StateTree
+  /// Blocks that are applied and can still be rolled back.
+  public private(set) var undoableBlocks: Int = 0
+
+  /// Takes the state after a final block, with its indices rebuilt.
+  public init(clearing: ClearingHouse, system: SystemState, tree: StateTree) {
+    self.clearing = clearing
+    self.clearing.canChangeValidators = system.keys.settings.isOn
+    self.system = system
+    self.tree = tree
+  }
+
+  /// Applies the child of the last applied block. `committee` ordered it.
+  public mutating func apply(_ block: OrderedBlock, orderedBy committee: Committee) -> ExecutedBlock {
+    let (height, timestamp): (Height, Timestamp) = (block.header.height, block.header.timestamp)
+    let endorsements: [KeySuccession.Endorsement]? = system.keys.replacement.proposed.map {
+      SuccessionVote.endorsements(of: $0.generation, in: block.batches)
+    }
+    let steps = system.advance(
+      height: height, messages: block.keyMessages, endorsements: endorsements ?? [],
+      next: clearing.nextValidators?.map(\.key),
+      terms: KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing))
+    let input: BlockInput = BlockInput(
+      height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
+      conduct: conduct(of: block, in: committee))
+    var result: BlockResult = BlockResult()
+    clearing.apply(input, into: &result)
+    let receipts: [[UInt8]] = result.outcomes.map { $0.wireBytes }
+    let events: [UInt8] = system.seal(
+      height: height, timestamp: timestamp, receipts: receipts, events: result.events, into: &result.changes)
+    tree.update(result.changes)
+    undoableBlocks += 1
+    return ExecutedBlock(
+      endsCommittee: clearing.committeeNumber > committee.epoch, changesMembers: steps.contains(.adopt),
+      stateRoot: tree.root, result: result, receipts: receipts, events: events,
+      receiptsProof: tree.proof(table: system.tables.blocks.id, key: SystemKey().wireBytes).wireBytes)
+  }
+
+  /// Takes back the newest applied block.
+  public mutating func rollBack() {
+    invariant(undoableBlocks > 0, "a rollback needs an applied block that is not final")
+    var changes: [RecordChange] = []
+    clearing.rollbackBlock(into: &changes)
+    system.rollbackBlock(into: &changes)
+    if !Mutant.has(.rollbackKeepsTree) { tree.update(changes) }
+    undoableBlocks -= 1
+  }
+
+  /// The oldest applied block is final: frees its undo log.
+  public mutating func release() {
+    invariant(undoableBlocks > 0, "only an applied block can be released")
+    clearing.releaseBlock()
+    system.releaseBlock()
+    undoableBlocks -= 1
+  }
+
+  /// Why the node must stop instead of voting for the state after the block at `height`; nil if that state is sound.
+  /// Balances and positions are added up at every multiple of `sumsEvery`.
+  public mutating func fault(at height: Height, sumsEvery: Height) -> String? {
+    if height.isMultiple(of: max(1, sumsEvery)), let broken = clearing.checkSums().first {
+      return "INV-\(broken.invariant) is broken at height \(height): \(broken.detail)"
+    }
+    return prematureRecords(at: height)
+  }
+
+  /// VER-7: why the executed state must not be voted for or stored; nil if every table that holds records is active. A node
+  /// of the older version would not have these records, so this stops the node that is wrong instead of splitting the network.
+  private mutating func prematureRecords(at height: Height) -> String? {
+    var finder = FindPrematureTable(under: clearing.rules)
+    clearing.visitTables(&finder)
+    system.visitTables(&finder)
+    return finder.found.map {
+      "block \(height) wrote table \($0.rawValue), which version \(clearing.protocolVersion) of the protocol does not have"
+    }
+  }
+
+  /// H1: from the headers of a block and its parent and from their cuts, which are the same everywhere.
+  private func conduct(of block: OrderedBlock, in committee: Committee) -> BlockConduct? {
+    let keys = system.keys.settings
+    // V8
+    guard keys.isOn else { return nil }
+    let view = block.header.view
+    let first = max(block.parentView.saturatingAdding(1), view.subtracting(BlockConduct.viewsMax) ?? 0)
+    var skipped: [ValidatorIndex] = []
+    if first < view { skipped = (first..<view).map { committee.leader(of: $0) } }
+    let spoke = block.cut.tips.filter { $0.sequence > block.parentCut.sequence(of: $0.lane) }.map(\.lane)
+    return BlockConduct(
+      leader: committee.leader(of: view), skipped: skipped, spoke: spoke,
+      endsEpoch: system.keys.blocksToNextEpoch(after: block.header.height) == 1)
+  }
+
+  // MARK: Queries that refresh a cache of the clearing house
+
+  public mutating func account(_ id: AccountID) -> AccountView? { clearing.account(id) }
+
+  public mutating func solvencyPath(of id: AccountID) -> SumPath? { clearing.solvencyPath(of: id) }
+
+  public mutating func liquidations() -> [LiquidationView] { clearing.liquidations() }
+}

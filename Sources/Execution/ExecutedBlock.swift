@@ -1,0 +1,28 @@
+// The output of `BlockExecutor` for one block.
+
+public import Clearing
+public import Primitives
+
+/// What executing a block gave.
+public struct ExecutedBlock: Sendable {
+  /// E1: another committee orders what follows.
+  public var endsCommittee = false
+  /// The validators, or what is known of them, are others after it.
+  public var changesMembers = false
+  public var stateRoot: Digest
+  public var result: BlockResult
+  /// The outcomes' canonical bytes, in the order of execution.
+  public var receipts: [[UInt8]]
+  /// Canonical bytes of its `BlockEvents`.
+  public var events: [UInt8]
+  /// Path in the state tree of the record that holds the root over them.
+  public var receiptsProof: [UInt8]
+}
+
+
+extension ExecutedBlock {
+  /// For a block that was executed before this node started, of which only the state root is known.
+  public init(stateRoot: Digest) {
+    self.init(stateRoot: stateRoot, result: BlockResult(), receipts: [], events: [], receiptsProof: [])
+  }
+}

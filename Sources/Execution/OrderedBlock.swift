@@ -1,0 +1,36 @@
+// The input of `BlockExecutor` for one block.
+
+public import Clearing
+public import Consensus
+public import Gossip
+public import Primitives
+
+/// A block whose batches are available and whose transactions have been checked.
+public struct OrderedBlock {
+  let header: Header
+  let cut: LaneCut
+  let parentView: View
+  let parentCut: LaneCut
+  private(set) var batches: [HeldBatch] = []
+  private(set) var transactions: [TransactionInput] = []
+  private(set) var keyMessages: [LaneKeyMessage] = []
+
+  public init(header: Header, cut: LaneCut, parentView: View, parentCut: LaneCut) {
+    self.header = header
+    self.cut = cut
+    self.parentView = parentView
+    self.parentCut = parentCut
+  }
+
+  /// Adds the next batch in execution order. `checked` has the result of `TransactionCheck` for each of its entries.
+  public mutating func append(_ held: HeldBatch, checked: [TransactionInput], validators: Int) {
+    batches.append(held)
+    guard held.batch.transactions.contains(where: KeyMessageEnvelope.isOne) else {
+      return transactions.append(contentsOf: checked)
+    }
+    keyMessages += KeyMessageEnvelope.messages(in: held.batch, validators: validators)
+    for (bytes, input) in zip(held.batch.transactions, checked) where !KeyMessageEnvelope.isOne(bytes) {
+      transactions.append(input)
+    }
+  }
+}

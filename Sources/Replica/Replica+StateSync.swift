@@ -1,0 +1,98 @@
+// Connects `StateSynchronizer` to the replica's state and effects.
+
+import Consensus
+import Execution
+import Gossip
+import Ledger
+import Primitives
+import Sodium
+public import StateSync
+import Threshold
+
+extension Replica {
+  /// Nil for a node that goes on by blocks.
+  public var stateProgress: StateProgress? { sync.progress(givers: givers) }
+
+  /// A peer has the next block no more.
+  mutating func noteMissingBlocks(at peer: ValidatorIndex) {
+    if feed.peer == peer { feed.leave() }
+    sync.noteMissingBlocks(at: peer)
+    catchUp.answered(by: Int(peer))
+  }
+
+  mutating func resumeFetch(of checkpoint: Checkpoint, in archive: any StateArchive) {
+    sync.resume(checkpoint, in: archive, committed: committed, pin: ownPin)
+  }
+
+  mutating func take(_ successions: [KeySuccession], from peer: ValidatorIndex, at now: Moment) {
+    sync.take(successions, from: peer, pin: ownPin, now: now.wall)
+  }
+
+  /// At each tick.
+  mutating func syncState(at now: Instant, into effects: inout [Effect]) {
+    guard sync.isActive else { return }
+    var due: [SyncEffect] = []
+    sync.tick(syncContext, at: now, into: &due)
+    perform(&due, at: now, into: &effects)
+  }
+
+  /// An answer of whoever was asked.
+  mutating func take(
+    _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
+  ) {
+    var due: [SyncEffect] = []
+    if query == .newest {
+      sync.consider(bytes, from: peer, syncContext, pin: ownPin, at: now, into: &due)
+    } else {
+      sync.take(bytes, for: query, from: peer, at: now, into: &due)
+      perform(&due, at: now, into: &effects)
+      sync.askForChunks(of: givers, at: now, into: &due)
+    }
+    perform(&due, at: now, into: &effects)
+  }
+
+  mutating func kept(_ part: StateQuery, at now: Instant, into effects: inout [Effect]) {
+    var due: [SyncEffect] = []
+    sync.kept(part, givers: givers, at: now, into: &due)
+    perform(&due, at: now, into: &effects)
+  }
+
+  /// Performs and empties `due`.
+  private mutating func perform(_ due: inout [SyncEffect], at now: Instant, into effects: inout [Effect]) {
+    for effect in due {
+      switch effect {
+      case .ask(let peer, let query): effects.append(.send(to: peer, .getState(query)))
+      case .keep(let part, let bytes): effects.append(.keepState(part, bytes))
+      case .adopt(let checkpoint): effects.append(.adoptState(checkpoint))
+      case .refuse(let peer, let fault): refuse(fault, of: peer, at: now, into: &effects)
+      }
+    }
+    due.removeAll()
+  }
+
+  private var syncContext: SyncContext {
+    SyncContext(finalHeight: finalHeight, networkHeight: networkHeight, givers: givers)
+  }
+
+  /// REKEY-3: what this node's last final block says of the group key and the committee.
+  private var ownPin: KeyPin? {
+    guard let key = groupKey ?? settings.groupKey else { return nil }
+    return KeyPin(
+      chain: chain, groupKey: key, retiredKeys: system.finalKeys.successions.map(\.succession.oldKey),
+      committee: KeyCommittee(committee.keys), height: finalHeight, time: finalBlock.header.timestamp)
+  }
+
+  /// Who is asked for a state: the validators, or where none is connected the neighbours from whom blocks are taken.
+  private var givers: [ValidatorIndex] {
+    let validators = certifier.connected.indices.filter { certifier.connected[$0] }
+    return validators.isEmpty ? overlay.givers : validators.map { ValidatorIndex(truncatingIfNeeded: $0) }
+  }
+}
+
+extension StateSynchronizer {
+  init(chain: Digest, committee: Committee, scheme: SignatureScheme, settings: ReplicaSettings) {
+    self.init(
+      chain: chain, committee: committee, scheme: scheme, catchUpBy: settings.catchUpBy,
+      configuredKey: settings.groupKey, observersMax: settings.observersMax)
+  }
+}

@@ -1,0 +1,313 @@
+// Decides when a lagging node fetches a state instead of executing blocks, which one, and from whom (rules S1 and S3 to S6
+// of docs/spec/protocol.md). The node keeps executing blocks meanwhile, and whichever finishes first counts.
+
+public import Consensus
+public import Ledger
+public import Primitives
+public import Sodium
+public import Threshold
+import Wire
+
+/// The state sync of one node in one committee. Peers are numbered by that committee, so each new one gets a new synchronizer.
+public struct StateSynchronizer {
+  /// Whoever has not offered a checkpoint is asked for one this often.
+  private static let pause: Instant = Duration64.second
+  /// S3: whoever executes blocks is watched for so long before it is told that a state is the sooner.
+  private static let trial: Instant = 5 * Duration64.second
+  /// Fewer missing blocks are executed where somebody has them, and whoever is not even so far behind is not told by a liar
+  /// that they are gone.
+  private static let missingMin: Height = 1024
+  private static let goneMin: Height = 16
+  /// Rough times of a state: to have one cut and begin with it, and for each chunk.
+  private static let longestStart: Instant = 20 * Duration64.second
+  private static let chunkTime: Instant = 10 * Duration64.millisecond
+
+  /// Looking for a checkpoint.
+  private struct Search {
+    var since: Instant
+    /// Who has not answered the last question.
+    var asked: Set<ValidatorIndex> = []
+    /// Who may still send successions with its answer to the last question.
+    var askedForSuccessions: Set<ValidatorIndex> = []
+    /// The name of the manifest that each one has offered.
+    var offered: [ValidatorIndex: Digest] = [:]
+    /// Who has offered one of a committee that this node cannot hold it against.
+    var ofOthers: Set<ValidatorIndex> = []
+    var best: Offer?
+  }
+
+  /// A checkpoint that proves itself.
+  private struct Offer {
+    var checkpoint: Checkpoint
+    var peer: ValidatorIndex
+    /// More than f offer the same, so an honest one does.
+    var isShared: Bool
+  }
+
+  private let chain: Digest
+  private let committee: Committee
+  private let scheme: SignatureScheme
+  private let catchUpBy: CatchUpBy
+  /// A group key that the operator has confirmed.
+  private let configuredKey: PublicKey?
+  /// Every peer's number is below this.
+  private let peerNumbers: Int
+
+  /// Who has said that it has the next block no more, and given none since.
+  private var lacking: Set<ValidatorIndex> = []
+  /// Since when this node is far behind, and where it was then.
+  private var behindSince: (at: Instant, height: Height)?
+  private var search: Search?
+  private var searchedAt: Instant?
+  /// Whose checkpoints were false or led nowhere.
+  private var distrusted: Set<ValidatorIndex> = []
+  private var fetch: StateFetch?
+  private var trust: SyncTrust = SyncTrust()
+  /// How often the time for a state was too short though nobody alone is to blame: it is doubled each time.
+  private var extensions: Int = 0
+  /// S5: the host has everything, and will start this node again from it.
+  private var isOver: Bool = false
+
+  public init(
+    chain: Digest, committee: Committee, scheme: SignatureScheme, catchUpBy: CatchUpBy, configuredKey: PublicKey?,
+    observersMax: Int
+  ) {
+    self.chain = chain
+    self.committee = committee
+    self.scheme = scheme
+    self.catchUpBy = catchUpBy
+    self.configuredKey = configuredKey
+    peerNumbers = committee.n + max(0, observersMax)
+  }
+
+  /// False if `tick` would do nothing.
+  public var isActive: Bool { catchUpBy != .blocks && !isOver }
+
+  /// Nil while the node catches up by blocks.
+  public func progress(givers: @autoclosure () -> [ValidatorIndex]) -> StateProgress? {
+    if let fetch { return StateProgress(height: fetch.checkpoint.height, kept: fetch.kept, total: fetch.total) }
+    guard let search else { return nil }
+    return StateProgress(needsGroupKey: search.ofOthers.count > liarsMax(among: givers()))
+  }
+
+  /// A peer answered that it no longer has the next block.
+  public mutating func noteMissingBlocks(at peer: ValidatorIndex) { lacking.insert(peer) }
+
+  /// A peer delivered blocks with a valid proof.
+  public mutating func noteBlocks(from peer: ValidatorIndex) { lacking.remove(peer) }
+
+  /// Its number is somebody else's from now on.
+  public mutating func forget(_ neighbour: ValidatorIndex) {
+    lacking.remove(neighbour)
+    distrusted.remove(neighbour)
+    search?.asked.remove(neighbour)
+    search?.offered[neighbour] = nil
+    search?.ofOthers.remove(neighbour)
+    fetch?.forget(neighbour)
+  }
+
+  /// S5: goes on with what an earlier start of this node had fetched.
+  public mutating func resume(_ checkpoint: Checkpoint, in archive: any StateArchive, committed: Height, pin: KeyPin?) {
+    guard catchUpBy != .blocks, checkpoint.height > committed,
+      checkpoint.fault(committee: committee, groupKey: trustedSigner(of: checkpoint, pin: pin), scheme: scheme) == nil
+    else { return }
+    fetch = StateFetch(
+      checkpoint, from: nil, isShared: true, isVoted: checkpoint.votes.epoch == committee.epoch, peers: peerNumbers,
+      has: archive.has)
+  }
+
+  // MARK: - Trust
+
+  /// REKEY-3: once for each question about a checkpoint. `pin` comes from the node's last final block.
+  public mutating func take(_ successions: [KeySuccession], from peer: ValidatorIndex, pin: KeyPin?, now: Timestamp) {
+    guard search?.askedForSuccessions.remove(peer) != nil, let pin else { return }
+    trust.follow(successions, from: pin, now: now, scheme: scheme)
+  }
+
+  /// S1: the trusted group key, if it signed the checkpoint.
+  private func trustedSigner(of checkpoint: Checkpoint, pin: KeyPin?) -> PublicKey? {
+    guard let pin else { return nil }
+    let key: PublicKey = trust.key(own: pin, configured: configuredKey)
+    return checkpoint.isSigned(by: key, chain: chain) ? key : nil
+  }
+
+  /// So many of them may lie. Where so few are there that all might, one has to be believed.
+  private func liarsMax(among givers: [ValidatorIndex]) -> Int { min(committee.f, max(1, givers.count) - 1) }
+
+  // MARK: - When
+
+  /// S3, S4: looks whether a state is wanted, and goes on with it; at each tick.
+  public mutating func tick(_ node: SyncContext, at now: Instant, into effects: inout [SyncEffect]) {
+    guard isActive else { return }
+    if let fetch {
+      if fetch.checkpoint.height <= node.finalHeight {
+        (self.fetch, search) = (nil, nil)
+      } else if search == nil, fetch.isSlow(at: now, extensions: extensions) {
+        if let source = fetch.source, !fetch.isShared {
+          distrusted.insert(source)
+        } else {
+          extensions += 1
+        }
+        search = Search(since: now)
+      }
+    }
+    if fetch != nil {
+      askForChunks(of: node.givers, at: now, into: &effects)
+    } else if isStateWanted(node, at: now) {
+      search = search ?? Search(since: now)
+    } else {
+      search = nil
+    }
+    beginWithBest(node, at: now, into: &effects)
+    askForCheckpoints(of: node.givers, at: now, into: &effects)
+  }
+
+  /// S3: at most f of those who could give the next block have not said that they lack it. So whoever gives blocks may be a
+  /// liar who gives them little by little.
+  private func areBlocksGone(at givers: [ValidatorIndex]) -> Bool {
+    givers.count { !lacking.contains($0) } <= liarsMax(among: givers) && givers.contains(where: lacking.contains)
+  }
+
+  /// S3
+  private mutating func isStateWanted(_ node: SyncContext, at now: Instant) -> Bool {
+    let missing = node.networkHeight.subtracting(node.finalHeight) ?? 0
+    if missing <= Self.goneMin { lacking = [] }
+    let areBlocksGone: Bool = areBlocksGone(at: node.givers)
+    guard missing > (areBlocksGone ? Self.goneMin : Self.missingMin) else {
+      behindSince = nil
+      return false
+    }
+    behindSince = behindSince ?? (now, node.finalHeight)
+    if areBlocksGone, lacking.isSuperset(of: node.givers) { return true }
+    guard areBlocksGone || catchUpBy == .whicheverIsFaster else { return false }
+    return blocksTime(node, at: now).map { $0 > 2 * Self.longestStart } ?? false
+  }
+
+  /// How long all the blocks take that this node was behind, at the pace so far; nil where that is not known yet. What is
+  /// over counts as well: a pace that falls as the end comes near does not keep a node waiting.
+  private func blocksTime(_ node: SyncContext, at now: Instant) -> Instant? {
+    guard let since = behindSince, now - since.at >= Self.trial else { return nil }
+    let done = Int64(clamping: max(1, node.finalHeight.subtracting(since.height) ?? 0))
+    let all = Int64(clamping: node.networkHeight.subtracting(since.height) ?? 0)
+    return ((now - since.at) / done).multiplied(by: all) ?? .max
+  }
+
+  // MARK: - Which
+
+  private mutating func askForCheckpoints(of givers: [ValidatorIndex], at now: Instant, into effects: inout [SyncEffect]) {
+    guard let search, searchedAt.map({ now - $0 >= Self.pause }) ?? true else { return }
+    searchedAt = now
+    // Who was in error may be the only one.
+    if !givers.isEmpty, distrusted.isSuperset(of: givers) {
+      distrusted = []
+      extensions += 1
+    }
+    let asked = givers.filter { search.offered[$0] == nil && !distrusted.contains($0) }
+    self.search?.asked = Set(asked)
+    self.search?.askedForSuccessions = Set(asked)
+    for peer in asked { effects.append(.ask(peer, .newest)) }
+  }
+
+  /// S3: takes note of a checkpoint that proves itself and is of use. What is not better than the best one known is not
+  /// looked at.
+  public mutating func consider(
+    _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, pin: KeyPin?, at now: Instant, into effects: inout [SyncEffect]
+  ) {
+    guard search?.asked.remove(peer) != nil, let bytes else { return }
+    guard var checkpoint = try? WireReader.decode(Checkpoint.self, from: bytes) else {
+      return accuse(peer, of: "a checkpoint that does not decode", into: &effects)
+    }
+    let name = checkpoint.manifest.name
+    let isShared = (search?.offered.values.count { $0 == name } ?? 0) >= liarsMax(among: node.givers)
+    let isBetter = search?.best.map { best in
+      best.isShared == isShared ? checkpoint.height > best.checkpoint.height : isShared
+    }
+    if isBetter ?? true, checkpoint.height > node.finalHeight, checkpoint.height + Checkpoint.age > node.networkHeight {
+      let trustedKey = trustedSigner(of: checkpoint, pin: pin)
+      if checkpoint.voters(knowing: committee) == nil, trustedKey == nil {
+        // No fault of the peer: the group may not have signed it yet, or with a key that this node does not know.
+        if pin == nil || checkpoint.group != nil { search?.ofOthers.insert(peer) }
+        return
+      }
+      search?.ofOthers.remove(peer)
+      if let fault = checkpoint.fault(committee: committee, groupKey: trustedKey, scheme: scheme) {
+        return accuse(peer, of: fault, into: &effects)
+      }
+      // What this node cannot check it does not keep for others.
+      if trustedKey == nil { checkpoint.group = nil }
+      search?.best = Offer(checkpoint: checkpoint, peer: peer, isShared: isShared)
+    }
+    search?.offered[peer] = name
+    beginWithBest(node, at: now, into: &effects)
+  }
+
+  private mutating func accuse(_ peer: ValidatorIndex, of fault: String, into effects: inout [SyncEffect]) {
+    distrusted.insert(peer)
+    effects.append(.refuse(peer, "offered \(fault)"))
+  }
+
+  /// S3: what more than f offer alike is honest: not an old state, and not one whose chunks nobody else has. Only where there
+  /// is none for a while the highest has to do.
+  private mutating func beginWithBest(_ node: SyncContext, at now: Instant, into effects: inout [SyncEffect]) {
+    guard let search, let offer = search.best,
+      offer.isShared || now - search.since >= Self.longestStart
+    else { return }
+    let checkpoint = offer.checkpoint
+    if self.fetch?.isOf(checkpoint) == true {
+      self.search = nil
+      self.fetch?.goOn(with: offer.peer, isShared: offer.isShared, at: now)
+      return
+    }
+    // Not as long as the blocks are there the sooner.
+    let chunks = Int64(clamping: checkpoint.manifest.subtrees.count)
+    if !areBlocksGone(at: node.givers), let time = blocksTime(node, at: now), time < Self.longestStart + Self.chunkTime * chunks {
+      return
+    }
+    self.search = nil
+    let fetch = StateFetch(
+      checkpoint, from: offer.peer, isShared: offer.isShared, isVoted: checkpoint.votes.epoch == committee.epoch,
+      peers: peerNumbers)
+    effects.append(.keep(StateQuery(manifest: fetch.name, chunk: Checkpoint.place), checkpoint.wireBytes))
+    self.fetch = fetch
+    askForChunks(of: node.givers, at: now, into: &effects)
+  }
+
+  // MARK: - Chunks
+
+  /// Fills the free query slots, or hands over the state when it is complete.
+  public mutating func askForChunks(of givers: [ValidatorIndex], at now: Instant, into effects: inout [SyncEffect]) {
+    guard let name = fetch?.name, !isOver else { return }
+    if let fetch, fetch.isComplete {
+      isOver = true
+      return effects.append(.adopt(fetch.checkpoint))
+    }
+    for question in fetch?.questions(to: givers, at: now) ?? [] {
+      effects.append(.ask(question.peer, StateQuery(manifest: name, chunk: question.chunk)))
+    }
+  }
+
+  /// Checks an answer to a chunk query. Perform the effects, then call `askForChunks`: a refusal can change who may be asked.
+  public mutating func take(
+    _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, at now: Instant,
+    into effects: inout [SyncEffect]
+  ) {
+    switch fetch?.take(bytes, for: query, from: peer, chain: chain, scheme: scheme, at: now) {
+    case nil, .nothing: break
+    case .chunk: effects.append(.keep(query, bytes ?? []))
+    case .lie: effects.append(.refuse(peer, "sent a chunk that is not of its manifest"))
+    case .forgery:
+      let source: ValidatorIndex? = fetch?.source
+      fetch = nil
+      if let source { accuse(source, of: "a checkpoint without the votes of its committee", into: &effects) }
+    }
+  }
+
+  /// The host has written it.
+  public mutating func kept(
+    _ part: StateQuery, givers: [ValidatorIndex], at now: Instant, into effects: inout [SyncEffect]
+  ) {
+    guard part.manifest == fetch?.name, part.chunk != Checkpoint.place else { return }
+    fetch?.keep()
+    askForChunks(of: givers, at: now, into: &effects)
+  }
+}

@@ -1,0 +1,30 @@
+// The interface between `StateSynchronizer` and the node that drives it.
+
+public import Primitives
+
+/// What the synchronizer needs to know about its node at the moment of a call.
+public struct SyncContext: Sendable {
+  /// The last block that is final and executed here.
+  let finalHeight: Height
+  let networkHeight: Height
+  /// The peers that can be asked for a state.
+  let givers: [ValidatorIndex]
+
+  public init(finalHeight: Height, networkHeight: Height, givers: [ValidatorIndex]) {
+    self.finalHeight = finalHeight
+    self.networkHeight = networkHeight
+    self.givers = givers
+  }
+}
+
+/// What the synchronizer asks of its node, in order.
+public enum SyncEffect: Sendable {
+  /// Send this query to a peer.
+  case ask(ValidatorIndex, StateQuery)
+  /// Write this part to disk, then call `kept`.
+  case keep(StateQuery, [UInt8])
+  /// Every chunk is on disk: restart from this checkpoint.
+  indirect case adopt(Checkpoint)
+  /// This peer sent something false.
+  case refuse(ValidatorIndex, String)
+}
