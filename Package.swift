@@ -69,13 +69,20 @@ let cores: [Target] = [
   module("Reference", ["Clearing", "Ledger", "Primitives", "Wire"]),
   module("Consensus", ["Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
-  module("Replica", ["Clearing", "Consensus", "Gossip", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+  module("Execution", ["Clearing", "Consensus", "Gossip", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+  module("StateSync", ["Clearing", "Consensus", "Execution", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+  module(
+    "Replica",
+    [
+      "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Sodium", "StateSync", "Threshold",
+      "Wire",
+    ]),
   module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
     "Simulator",
     [
-      "Clearing", "Consensus", "Curve", "Gossip", "Ledger", "Primitives", "Reference", "Replica", "Sodium", "Storage",
-      "Threshold", "Wire",
+      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Ledger", "Primitives", "Reference", "Replica", "Sodium",
+      "StateSync", "Storage", "Threshold", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
 ]
 
@@ -92,8 +99,8 @@ let tested: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Channel", "Clearing", "Consensus", "Gossip", "Ledger", "Primitives", "Replica", "Sodium", "Storage", "Threshold",
-      "Wire",
+      "Channel", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Replica", "Sodium",
+      "StateSync", "Storage", "Threshold", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
@@ -115,12 +122,12 @@ let tested: [Target] = [
   tests(
     of: "Replica",
     [
-      "Clearing", "Consensus", "Curve", "Gossip", "Ledger", "Sodium", "Storage", "TestSupport", "Threshold", "Wire",
-      "Primitives",
+      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Ledger", "Sodium", "StateSync", "Storage",
+      "TestSupport", "Threshold", "Wire", "Primitives",
     ]),
   tests(
     of: "Simulator",
-    ["Clearing", "Consensus", "Gossip", "Ledger", "Replica", "Sodium", "Storage", "TestSupport", "Wire", "Primitives"]),
+    ["Clearing", "Consensus", "Gossip", "Ledger", "Sodium", "Storage", "TestSupport", "Wire", "Primitives"]),
 ]
 
 let mutants: Target = .testTarget(
@@ -142,10 +149,16 @@ let shell: [Target] = [
     ]),
   module(
     "APIModel",
-    ["Clearing", "Consensus", "Ledger", "Platform", "Pricing", "Primitives", "Replica", "Threshold", "Wire"]),
+    [
+      "Clearing", "Consensus", "Execution", "Ledger", "Platform", "Pricing", "Primitives", "Replica", "Threshold",
+      "Wire",
+    ]),
   module(
     "Verifier",
-    ["APIModel", "Clearing", "Consensus", "Ledger", "Platform", "Primitives", "Replica", "Sodium", "Threshold", "Wire"]),
+    [
+      "APIModel", "Clearing", "Consensus", "Execution", "Ledger", "Platform", "Primitives", "Replica", "Sodium",
+      "Threshold", "Wire",
+    ]),
   module(
     "Client", ["APIModel", "Clearing", "Platform", "Primitives", "Sodium", "Wire"],
     [
@@ -153,7 +166,7 @@ let shell: [Target] = [
       .product(name: "NIOPosix", package: nio),
     ]),
   module(
-    "Transport", ["Channel", "Clearing", "Gossip", "Platform", "Primitives", "Replica", "Sodium", "Wire"],
+    "Transport", ["Channel", "Clearing", "Execution", "Gossip", "Platform", "Primitives", "Replica", "Sodium", "Wire"],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOConcurrencyHelpers", package: nio),
       .product(name: "NIOCore", package: nio), .product(name: "NIOPosix", package: nio),
@@ -161,8 +174,8 @@ let shell: [Target] = [
   module(
     "Node",
     [
-      "APIModel", "Clearing", "Consensus", "Gossip", "Ledger", "Platform", "Primitives", "Replica", "Sodium", "Storage",
-      "Threshold", "Transport", "Wire",
+      "APIModel", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Platform", "Primitives", "Replica",
+      "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
     ],
     [
       .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),
@@ -172,8 +185,8 @@ let shell: [Target] = [
   module(
     "Server",
     [
-      "APIModel", "CLinux", "Clearing", "Consensus", "Gossip", "Ledger", "Node", "Platform", "Primitives", "Replica",
-      "Sodium", "Storage", "Threshold", "Transport", "Wire",
+      "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Node", "Platform", "Primitives",
+      "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
@@ -185,14 +198,15 @@ let shell: [Target] = [
   module(
     "Maintenance",
     [
-      "APIModel", "Clearing", "Client", "Consensus", "Ledger", "Node", "Platform", "Primitives", "Replica", "Sodium",
-      "Storage", "Threshold", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "Execution", "Ledger", "Node", "Platform", "Primitives", "Replica",
+      "Sodium", "Storage", "Threshold", "Wire",
     ]),
   module(
     "DevTools",
     [
-      "APIModel", "CLinux", "CZlib", "Clearing", "Client", "Consensus", "Gossip", "Ledger", "Node", "Platform",
-      "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "Storage", "Transport", "Wire",
+      "APIModel", "CLinux", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Ledger", "Node",
+      "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync", "Storage", "Transport",
+      "Wire",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
@@ -202,8 +216,8 @@ let shell: [Target] = [
   .executableTarget(
     name: "novation",
     dependencies: [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Maintenance", "Node", "Platform", "Pricing",
-      "Primitives", "Replica", "Server", "Simulator", "Sodium", "Verifier", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Maintenance", "Node", "Platform",
+      "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Verifier", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,
@@ -218,18 +232,18 @@ let shell: [Target] = [
   .target(
     name: "TextFuzzTargets",
     dependencies: [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "FuzzTargets", "Ledger", "Maintenance", "Node",
-      "Platform", "Primitives", "Replica", "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Ledger", "Maintenance",
+      "Node", "Platform", "Primitives", "Replica", "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
     ],
     path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
   tests(
     of: "Node",
     [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "FuzzTargets", "Gossip", "Ledger", "Platform",
-      "Pricing", "Primitives", "Reference", "Replica", "Server", "Simulator", "Sodium", "Storage", "TestSupport",
-      "TextFuzzTargets", "Transport", "Verifier", "Wire", .product(name: "Logging", package: "swift-log"),
-      .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
-      .product(name: "NIOPosix", package: nio),
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip", "Ledger",
+      "Platform", "Pricing", "Primitives", "Reference", "Replica", "Server", "Simulator", "Sodium", "StateSync",
+      "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Wire",
+      .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
+      .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),
   .testTarget(name: "ArchitectureTests", swiftSettings: unoptimised),
   // Drives the real executable as a black box. The modules sign what no executable of ours would.

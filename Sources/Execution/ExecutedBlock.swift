@@ -19,7 +19,6 @@ public struct ExecutedBlock: Sendable {
   public var receiptsProof: [UInt8]
 }
 
-
 extension ExecutedBlock {
   /// For a block that was executed before this node started, of which only the state root is known.
   public init(stateRoot: Digest) {

@@ -17,6 +17,8 @@ struct ReadIndex {
   private var next: [UInt64] = []
   private var waiting: [(view: View, ticket: UInt64)] = []
   private(set) var askedAt: Instant = 0
+  /// Set by the host through `Replica.hasReaders`.
+  var hasParkedReaders: Bool = false
 
   /// `bootId` makes the nonces of two lives of a node differ.
   init(validators: Int, bootId: UInt64) {

@@ -10,87 +10,6 @@ public import Primitives
 import StateSync
 import Threshold
 
-/// Who is how far, and which question is open.
-struct CatchUp {
-  static let tipInterval: Instant = 250 * Duration64.millisecond
-  /// Without an answer for this long another peer is asked.
-  static let patience: Instant = Duration64.second
-  /// Blocks may be in flight for this long before a node asks for what it has not finalised by itself.
-  static let grace: Instant = 400 * Duration64.millisecond
-
-  private(set) var tips: [Height]
-  /// Validators that have said how far they are.
-  private(set) var told = 0
-  private var hasTold: [Bool]
-  private var asked: (peer: Int, at: Instant)?
-  /// Who was asked last: the next question goes to the next one, so that nobody can keep a node behind.
-  private var lastAsked = -1
-  private var heightSeen: Height = 0
-  private var movedAt: Instant = 0
-  /// Questions since the height grew, and when the last one was asked.
-  private var questions = 0
-  private var askedAt: Instant = 0
-
-  init(validators: Int) {
-    tips = [Height](repeating: 0, count: validators)
-    hasTold = [Bool](repeating: false, count: validators)
-  }
-
-  var isTold: Bool { told > 0 }
-
-  /// Highest committed height any validator claims. A claim only causes a question.
-  var highest: Height { tips.max() ?? 0 }
-
-  mutating func note(tip: Height, of peer: Int) {
-    guard tips.indices.contains(peer) else { return }
-    tips[peer] = max(tips[peer], tip)
-    if !hasTold[peer] {
-      hasTold[peer] = true
-      told += 1
-    }
-  }
-
-  /// The height that at least one honest validator of those who tell has reached, with `f` liars among them.
-  func honest(f: Int) -> Height { f < tips.count ? tips.sorted(by: >)[f] : 0 }
-
-  mutating func answered(by peer: Int) {
-    if asked?.peer == peer { asked = nil }
-  }
-
-  /// An answer was of use: executing it brings the height on, and takes its time.
-  mutating func tookAnswer() { questions = max(questions, tips.count) }
-
-  /// The peer to ask for blocks above `height`, if it is time to ask one. `isFar`: honest validators are so far ahead
-  /// that waiting for blocks in flight would only lose time.
-  mutating func peerToAsk(above height: Height, isFar: Bool, at now: Instant) -> Int? {
-    if height > heightSeen || movedAt == 0 {
-      heightSeen = max(height, heightSeen)
-      movedAt = now
-      questions = 0
-    }
-    guard highest > height else { return nil }
-    if let asked {
-      guard now - asked.at >= Self.patience else { return nil }
-    } else if !isFar, now - movedAt < Self.grace {
-      return nil
-    } else if questions >= tips.count, now - askedAt < Self.grace {
-      // Everybody was asked, or the answer is being executed: it would come again and again.
-      return nil
-    }
-    let first = lastAsked + 1
-    for step in 0..<tips.count {
-      let peer = (first + step) % tips.count
-      if tips[peer] > height {
-        asked = (peer, now)
-        (lastAsked, askedAt) = (peer, now)
-        questions += 1
-        return peer
-      }
-    }
-    return nil
-  }
-}
-
 extension Replica {
   /// How far behind a node asks for blocks as fast as it executes them.
   private static let far: Height = 16
@@ -98,7 +17,7 @@ extension Replica {
   /// Everything known to be final is executed, and still more than f validators are far ahead.
   private var isFarBehind: Bool {
     guard catchUp.highest > finalHeight + Self.far else { return false }
-    let top = finalChain.last.flatMap { blocks[$0]?.header.height } ?? committed
+    let top = blocks.orderedHeight ?? committed
     return top <= finalHeight && catchUp.honest(f: committee.f) > finalHeight + Self.far
   }
 
@@ -108,7 +27,7 @@ extension Replica {
 
   mutating func askForBlocks(at now: Instant, into effects: inout [Effect]) {
     // What the journal keeps from being final is here already.
-    if journalWanted != nil { return }
+    if journal.wanted != nil { return }
     guard let peer = catchUp.peerToAsk(above: takenHeight, isFar: isFarBehind, at: now) else { return }
     effects.append(.send(to: ValidatorIndex(truncatingIfNeeded: peer), .getBlocks(from: takenHeight + 1)))
   }
@@ -123,8 +42,8 @@ extension Replica {
     guard let last = fresh.last else { return }
     // What a former feed still had on its way may begin above what has come since: no fault, and of no use. Of the present
     // one an answer was lost, which it believes to be on its way.
-    if index == nil, let first = fresh.first, first.proposal.header.height > orderedHeight + 1 {
-      if isObserver(peer) || feed.peer == peer {
+    if role.isObserver, let first = fresh.first, first.proposal.header.height > orderedHeight + 1 {
+      if isObserver(peer) || follower.source == peer {
         effects.append(.send(to: peer, .getBlocks(from: orderedHeight + 1)))
       }
       return
@@ -139,7 +58,7 @@ extension Replica {
       finality.verify(committee: committee, scheme: scheme) || Mutant.has(.blocksUnproven)
     else {
       // Where there is none the answer may be honest: a ledger can end with a block that is final through the next one.
-      if claimed != nil, !isObserver(peer) { chargeFalseRelay(to: peer, at: now.monotonic) }
+      if claimed != nil, !isObserver(peer) { peers.chargeFalseRelay(to: peer, at: now.monotonic) }
       return refuse("blocks end without a valid certificate of finality", of: peer, at: now.monotonic, into: &effects)
     }
     sync.noteBlocks(from: peer)
@@ -149,20 +68,19 @@ extension Replica {
       let hash = block.proposal.header.hash(chain: chain)
       _ = insert(hash, block.proposal)
       let batches = block.batches.map { HeldBatch($0, chain: laneChain) }
-      if blocks[hash]?.executed == nil {
-        blocks[hash]?.batches = batches
+      if blocks.attach(batches, to: hash) {
         for held in batches { verify(held.batch, hash: held.hash, into: &effects) }
       }
       if let state = block.stateCertificate, state.kind == .state, state.block == hash {
         if state == finality || state.verify(committee: committee, scheme: scheme) {
-          blocks[hash]?.stateCertificate = state
+          blocks.attach(stateCertificate: state, to: hash)
           if hash == lastHash { proof = state }
         } else {
           blameForForgery(peer, at: now.monotonic, into: &effects)
         }
       }
       if let certificate = block.groupCertificate, certificate.headerHash == hash {
-        audience.certified(peer, certificate.height)
+        observerService.noteCertificate(at: certificate.height, heldBy: peer)
         if !take(certificate, inBlockAt: block.proposal.header.height, into: &effects) {
           blameForForgery(peer, at: now.monotonic, into: &effects)
         }
@@ -172,15 +90,15 @@ extension Replica {
       orderFinal(hash, finality, restsOn: 0)
     }
     // An observer hears of certified states nowhere else; what lies below one is the ledger's.
-    stepConsensus(.caughtUp(last.proposal, index == nil ? proof : finality), at: now)
+    ordering.stepConsensus(.caughtUp(last.proposal, role.isObserver ? proof : finality), at: now)
   }
 
   /// A certificate beside blocks that are proven without it: an honest node would have left it out (O9, N6).
   private mutating func blameForForgery(_ peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]) {
     if isObserver(peer) {
-      stepOverlay(.forged(peer), at: now, into: &effects)
+      observerService.stepOverlay(.forged(peer), at: now, into: &effects)
     } else {
-      chargeFalseRelay(to: peer, at: now)
+      peers.chargeFalseRelay(to: peer, at: now)
     }
   }
 
@@ -190,22 +108,22 @@ extension Replica {
   private func ownProof(of block: FinalBlock) -> Certificate? {
     let hash = block.proposal.header.hash(chain: chain)
     let state = block.stateCertificate.flatMap { $0.kind == .state && $0.block == hash ? $0 : nil }
-    if index == nil, let state { return state }
+    if role.isObserver, let state { return state }
     return block.certificate.block == hash ? block.certificate : state
   }
 
   mutating func refuse(
     _ fault: String, of peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
   ) {
-    if feed.peer == peer { feed.leave() }
-    if isObserver(peer) { stepOverlay(.unproven(peer), at: now, into: &effects) }
+    follower.leave(peer)
+    if isObserver(peer) { observerService.stepOverlay(.unproven(peer), at: now, into: &effects) }
     effects.append(.report(peer, fault))
   }
 
   /// Why these blocks do not extend a block that is known to be final with intact hash chains; nil when they do.
   private func faultInChain(_ sent: [FinalBlock]) -> String? {
     guard let base = sent.first.flatMap({ blocks[$0.proposal.header.parentHash] }),
-      base.hash == finalTip.hash || base.certificate != nil
+      base.hash == blocks.finalTip.hash || base.certificate != nil
     else { return "not a chain" }
     var parent = (hash: base.hash, height: base.header.height, cut: base.cut)
     for block in sent {
@@ -230,20 +148,20 @@ extension Replica {
   /// The height that validators have reached, as far as those say so that are honest by their number; an observer that
   /// hears fewer believes those.
   var validatorHeight: Height {
-    max(finalHeight, catchUp.honest(f: index == nil ? min(committee.f, max(0, catchUp.told - 1)) : committee.f))
+    max(finalHeight, catchUp.honest(f: role.isObserver ? min(committee.f, max(0, catchUp.told - 1)) : committee.f))
   }
 
   /// The height that the network has reached. Where no validator has room for this node, it knows that by its neighbours
   /// alone (N2).
   public var networkHeight: Height {
-    guard index == nil else { return validatorHeight }
-    return max(validatorHeight, catchUp.isTold ? certifier.highestCertified : overlay.provenHeight)
+    guard role.isObserver else { return validatorHeight }
+    return max(validatorHeight, catchUp.isTold ? certifier.highestCertified : observerService.overlay.provenHeight)
   }
 
   /// Whether an honest validator has blocks that this node has not executed for a while.
   public var isBehind: Bool {
-    guard index != nil else {
-      return !(catchUp.isTold || overlay.hasSource) || networkHeight > finalHeight + 8
+    guard role.isValidator else {
+      return !(catchUp.isTold || observerService.overlay.hasSource) || networkHeight > finalHeight + 8
     }
     return catchUp.highest > finalHeight + 8 && catchUp.honest(f: committee.f) > finalHeight + 8
   }

@@ -1,4 +1,4 @@
-// Threshold signatures on final states: plans, shares, certificates, and this node's part in key generation.
+// Threshold signatures on final states: plans, shares and certificates.
 
 import Clearing
 import Consensus
@@ -25,11 +25,7 @@ extension Replica {
 
   /// A new step: T4 asks for new nonces where the machine may have been restored from a snapshot of its memory.
   mutating func watchClock(_ now: Moment, into effects: inout [Effect]) {
-    let offset = now.wall.subtracting(now.monotonic) ?? 0
-    if let last = certifier.clockOffset, (offset.subtracting(last) ?? .max).magnitude > UInt64(Self.clockJump) {
-      discardNonces(into: &effects)
-    }
-    certifier.clockOffset = offset
+    if certifier.hasClockJumped(at: now) { discardNonces(into: &effects) }
   }
 
   private mutating func discardNonces(into effects: inout [Effect]) {
@@ -37,11 +33,8 @@ extension Replica {
     effects.append(.needSeed)
   }
 
-  /// A jump of the clocks against each other that is no correction of a drift.
-  private static let clockJump: Int64 = 2 * Duration64.second
-
   mutating func greet(_ peer: ValidatorIndex, into effects: inout [Effect]) {
-    if certifier.connected.indices.contains(Int(peer)) { certifier.connected[Int(peer)] = true }
+    peers.noteConnected(peer)
     repair.repeatStatus()
     for batch in certifier.announcements(after: consensus.view) {
       effects.append(.send(to: peer, bound(.nonces(batch))))
@@ -49,16 +42,11 @@ extension Replica {
   }
 
   mutating func dismiss(_ peer: ValidatorIndex, into effects: inout [Effect]) {
-    guard certifier.connected.indices.contains(Int(peer)) else { return }
-    certifier.connected[Int(peer)] = false
-    certifier.choice.forget(Participant(peer) + 1)
-    repair.roster.reset(peer)
+    guard peers.endSession(with: peer) else { return }
+    certifier.forgetNonces(of: peer)
+    repair.resetSession(with: peer)
     // T4: a machine that comes back from a snapshot finds all its sessions dead.
-    if committee.n > 1, !certifier.connected.contains(true) { discardNonces(into: &effects) }
-  }
-
-  mutating func take(_ batch: NonceBatch, from peer: ValidatorIndex) {
-    certifier.choice.take(batch, of: Participant(peer) + 1)
+    if committee.n > 1, !peers.isAnyConnected { discardNonces(into: &effects) }
   }
 
   // MARK: Plans and shares
@@ -66,7 +54,7 @@ extension Replica {
   /// T2: the plan for a block that this node proposes.
   mutating func signingPlan(for view: View) -> [UInt8] {
     guard let active = system.finalKeys.active else { return [] }
-    return certifier.choice.plan(for: view, keys: active)?.wireBytes ?? []
+    return certifier.plan(for: view, keys: active)?.wireBytes ?? []
   }
 
   /// T1, T3: this node's share for the block it has executed, if its plan names the node. Empty otherwise.
@@ -82,17 +70,7 @@ extension Replica {
     let statement = CertificateStatement(
       chain: chain, epoch: header.epoch, view: header.view, height: header.height, headerHash: block.hash,
       stateRoot: root)
-    var share: [UInt8] = []
-    var session: SigningSession?
-    if !consensus.isAmnesiac, let signer = certifier.signer(of: plan.keyEpoch),
-      case .success(let signed) = signer.sign(statement, plan: plan, isInHeader: true, headerView: header.view)
-    {
-      share = signed.share.bytes.bytes
-      session = signed.session
-    }
-    certifier.collector.prepare(
-      statement, plan: plan, isFair: certifier.choice.isFair(plan), keys: keys, session: session)
-    return share
+    return certifier.beginRound(statement, in: header.view, plan: plan, keys: keys, maySign: !consensus.isAmnesiac)
   }
 
   /// Q others settled the state before this node had executed the block, so it casts no vote (C10): its share goes alone.
@@ -107,7 +85,7 @@ extension Replica {
 
   mutating func take(_ late: LateShare, from peer: ValidatorIndex, into effects: inout [Effect]) {
     // Nothing but the share proves itself, so it is taken only for what was executed here.
-    guard certifier.collector.isPrepared(late.block) else { return }
+    guard certifier.hasRound(for: late.block) else { return }
     take(
       share: late.share, of: peer, root: late.stateRoot, block: late.block, view: late.view, into: &effects)
   }
@@ -115,12 +93,9 @@ extension Replica {
   /// A Finalize or Attest: its place among the others of its block says how fast its voter is, its share counts.
   mutating func take(stateVote vote: Vote, isCounted: Bool, into effects: inout [Effect]) {
     guard system.keys.settings.isOn, let block = vote.block, vote.view.saturatingAdding(Certifier.patience) > finalView,
-      isCounted || certifier.collector.isPrepared(block)
+      isCounted || certifier.hasRound(for: block)
     else { return }
-    let participant = Participant(vote.voter) + 1
-    if let order = certifier.collector.note(voter: participant, block: block, view: vote.view) {
-      certifier.choice.voted(participant, order: order)
-    }
+    certifier.noteVote(of: vote.voter, on: block, in: vote.view)
     guard !vote.frostShare.isEmpty else { return }
     take(share: vote.frostShare, of: vote.voter, root: vote.stateRoot, block: block, view: vote.view, into: &effects)
   }
@@ -128,7 +103,7 @@ extension Replica {
   private mutating func take(
     share: [UInt8], of voter: ValidatorIndex, root: Digest, block: Digest, view: View, into effects: inout [Effect]
   ) {
-    guard certifier.collector.take(share, of: Participant(voter) + 1, root: root, block: block, view: view) else {
+    guard certifier.take(share: share, of: voter, root: root, block: block, view: view) else {
       return effects.append(.report(voter, "a signature share that is no number"))
     }
     certify(block, into: &effects)
@@ -136,31 +111,13 @@ extension Replica {
 
   /// T6: the certificate of a block whose shares are all there, or who spoiled it.
   mutating func certify(_ block: Digest, into effects: inout [Effect]) {
-    switch certifier.collector.certify(block) {
-    case .certificate(let certificate, let plan):
-      for entry in plan.entries { certifier.choice.signed(entry.participant) }
-      // A leader may name new shares before their epoch: those of the present one sign until then.
-      if let active = keyEpoch, plan.keyEpoch <= active {
-        certifier.retire(before: plan.keyEpoch)
-        if certifier.keeper.certified(epoch: plan.keyEpoch) {
-          effects.append(.keepSecrets(certifier.keeper.contents))
-        }
-      }
-      keep(certificate, into: &effects)
-    case .spoiled(let culprits, let keyEpoch):
-      for culprit in culprits {
-        certifier.choice.exclude(culprit, keyEpoch: keyEpoch)
-        effects.append(.report(ValidatorIndex(culprit - 1), "a wrong signature share"))
-      }
-    case nil: return
-    }
+    guard let certificate = certifier.finishRound(for: block, activeEpoch: keyEpoch, into: &effects) else { return }
+    keep(certificate, into: &effects)
   }
 
   /// The newest certificate to everybody now and then: whoever was left out by a signer still has proofs.
   mutating func tellCertificate(into effects: inout [Effect]) {
-    guard let newest = certifier.newest, newest.height > certifier.toldHeight else { return }
-    certifier.toldHeight = newest.height
-    effects.append(.broadcast(.certificate(newest)))
+    if let newest = certifier.takeUntold() { effects.append(.broadcast(.certificate(newest))) }
   }
 
   /// A certificate that a validator sent alone. False if it is forged.
@@ -169,7 +126,7 @@ extension Replica {
   ) -> Bool {
     guard !certifier.pending.contains(certificate) else { return true }
     let (schedule, height) = (system.finalKeys, finalHeight)
-    let verdict = certifier.screen.verdict(on: certificate, from: peer, by: schedule, finalHeight: height, at: now)
+    let verdict = certifier.verdict(on: certificate, from: peer, by: schedule, finalHeight: height, at: now)
     if verdict == .valid { keep(certificate, into: &effects) }
     return verdict != .forged
   }
@@ -182,7 +139,7 @@ extension Replica {
     guard !certifier.pending.contains(certificate) else { return true }
     switch CertificateScreen.verdict(on: certificate, by: system.finalKeys, finalHeight: finalHeight) {
     case .valid: keep(certificate, into: &effects)
-    case .unknownKey: if height > finalHeight { certifier.screen.hold(certificate) }
+    case .unknownKey: if height > finalHeight { certifier.hold(certificate) }
     case .forged: return false
     }
     return true
@@ -192,20 +149,15 @@ extension Replica {
     _ certificate: GroupCertificate, from peer: ValidatorIndex? = nil, into effects: inout [Effect]
   ) {
     guard certifier.keep(certificate) else { return }
-    attach(certificate)
+    blocks.attach(certificate)
     // Of a committee without this node: the shares that it had in a former one are of no more use, to anybody.
-    if index == nil, committee.epoch > 0, certificate.epoch == committee.epoch, let active = system.finalKeys.active,
+    if role.isObserver, committee.epoch > 0, certificate.epoch == committee.epoch, let active = system.finalKeys.active,
       certifier.keeper.certified(epoch: active.epoch)
     {
       effects.append(.keepSecrets(certifier.keeper.contents))
     }
     effects.append(.certified(certificate))
-    tellFollowers(certificate, except: peer, into: &effects)
-  }
-
-  private mutating func attach(_ certificate: GroupCertificate) {
-    guard blocks[certificate.headerHash]?.header.height == certificate.height else { return }
-    blocks[certificate.headerHash]?.groupCertificate = certificate
+    observerService.tellFollowers(certificate, except: peer, into: &effects)
   }
 
   // MARK: Duties
@@ -215,16 +167,13 @@ extension Replica {
     guard system.keys.settings.isOn else { return }
     let (height, view) = (finalHeight, consensus.view)
     // Asked after every step, and mostly nothing has moved.
-    if let last = certifier.attendedTo, last == (height, view) { return }
-    if certifier.attendedTo?.height != height {
+    if certifier.hasAttended(to: height, view: view) { return }
+    if certifier.attendedHeight != height {
       adoptKeys()
       followSharings(at: now.monotonic, into: &effects)
-      for late in certifier.collector.missing(through: finalView.subtracting(Certifier.missedAfter) ?? 0) {
-        certifier.choice.missed(late)
-      }
-      certifier.collector.forget(through: finalView.subtracting(Certifier.patience) ?? 0)
+      certifier.expireRounds(finalView: finalView)
     }
-    certifier.attendedTo = (height, view)
+    certifier.noteAttended(to: height, view: view)
     prepareNonces(height, into: &effects)
   }
 
@@ -237,121 +186,16 @@ extension Replica {
 
   private mutating func prepareNonces(_ height: Height, into effects: inout [Effect]) {
     let schedule = system.finalKeys
-    guard let own = certifier.own, let active = schedule.active else { return }
+    guard certifier.own != nil, let active = schedule.active else { return }
     var epochs = [active.epoch]
     if let pending = schedule.pending, schedule.successors == nil,
       schedule.blocksToNextEpoch(after: height) ?? .max <= Certifier.preparationBlocks
     {
       epochs.append(pending.epoch)
     }
-    for batch in certifier.prepare(after: consensus.view, epochs: epochs) {
-      certifier.choice.take(batch, of: own)
+    for batch in certifier.prepareNonces(after: consensus.view, epochs: epochs) {
       effects.append(.broadcast(bound(.nonces(batch))))
     }
-  }
-
-  /// This node's part in the key generation under way, after each final block, for a phase may last only one: seeds and
-  /// shares are durable before anything that follows from them leaves.
-  mutating func takePart(at height: Height, _ now: Moment, into effects: inout [Effect]) {
-    let schedule = system.finalKeys
-    guard schedule.settings.isOn else { return }
-    followReplacement(in: schedule, at: height, now, into: &effects)
-    guard let running = schedule.running else {
-      certifier.party = nil
-      certifier.said = nil
-      if certifier.keeper.forgetSeeds(except: nil) { effects.append(.keepSecrets(certifier.keeper.contents)) }
-      return
-    }
-    // What a node that catches up says in a phase that is over nobody hears. Who is to become a validator is always some
-    // blocks behind.
-    guard networkHeight < running.deadline else { return }
-    let identity = signer.publicKey
-    guard running.ceremony.dealers.contains(identity) || running.ceremony.recipients.contains(identity),
-      let party = party(in: running, schedule, into: &effects)
-    else { return }
-    if case .life = running.phase, !running.isAlive(party.recipient ?? 0), let share = party.share(running) {
-      let needed = [schedule.active?.epoch, schedule.pending?.epoch].compactMap { $0 }
-      if certifier.keeper.adopt(share, epoch: running.ceremony.epoch, needed: needed) {
-        effects.append(.keepSecrets(certifier.keeper.contents))
-      }
-    }
-    guard !isLaneSuspended else { return }
-    // What was said is not worked out again while it is on its way.
-    if let said = certifier.said, said.phase == running.phaseNumber, height < said.at + Certifier.resendBlocks {
-      return
-    }
-    for message in party.messages(running) {
-      let bytes = KeyMessageEnvelope.encode(message)
-      guard index != nil else {
-        // E4: who is to become a validator speaks through those who are.
-        certifier.said = (running.phaseNumber, height)
-        sendThroughValidators(bytes, into: &effects)
-        continue
-      }
-      guard lanes.canAccept(bytes: bytes.count) else { break }
-      certifier.said = (running.phaseNumber, height)
-      stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
-    }
-  }
-
-  /// REKEY-2, after each final block: signs a proposed succession, wipes the shares of a key that was just replaced, and takes a
-  /// certificate that could not be checked before this block was executed.
-  private mutating func followReplacement(
-    in schedule: KeySchedule, at height: Height, _ now: Moment, into effects: inout [Effect]
-  ) {
-    if schedule.successions.last?.activatedAt == height, let epoch = schedule.active?.epoch {
-      certifier.forgetCertificates(from: height)
-      for hash in blocks.filter({ $0.value.header.height >= height }).keys { blocks[hash]?.groupCertificate = nil }
-      certifier.retire(before: epoch)
-      if certifier.keeper.certified(epoch: epoch) { effects.append(.keepSecrets(certifier.keeper.contents)) }
-    }
-    if let certificate = certifier.screen.release(at: height, by: schedule) { keep(certificate, into: &effects) }
-    guard schedule.replacement.isUnderWay, let index, !isLaneSuspended, !isBehind,
-      let entry = certifier.successionVoter.vote(in: schedule, as: index, signer: signer, at: height)?.entry,
-      lanes.canAccept(bytes: entry.count)
-    else { return }
-    stepLanes(.submit(transaction: entry, isMoreComing: false), at: now)
-  }
-
-  /// To two validators, others each time: one may be Byzantine.
-  private mutating func sendThroughValidators(_ bytes: [UInt8], into effects: inout [Effect]) {
-    let validators = certifier.connected.indices.filter { certifier.connected[$0] }
-    guard !validators.isEmpty else { return }
-    for _ in 0..<min(2, validators.count) {
-      forwarded &+= 1
-      let peer = ValidatorIndex(truncatingIfNeeded: validators[Int(forwarded % UInt64(validators.count))])
-      effects.append(.send(to: peer, .transaction(bytes)))
-    }
-  }
-
-  /// A key generation message of somebody who is to become a validator; nil for what has no place in a lane.
-  func isOfSuccessor(_ bytes: [UInt8]) -> Bool {
-    guard let message = KeyMessageEnvelope.decode(bytes), let running = system.finalKeys.running,
-      message.ceremony == running.ceremony.id, case .resharing = running.ceremony.source,
-      running.ceremony.recipients.indices.contains(Int(message.sender) - 1)
-    else { return false }
-    if case .dealing = message.body { return false }
-    let identity = running.ceremony.recipients[Int(message.sender) - 1]
-    return !running.ceremony.dealers.contains(identity)
-      && scheme.verify(message.signature, message.signingBytes, by: identity)
-  }
-
-  private mutating func party(
-    in running: KeyGeneration, _ schedule: KeySchedule, into effects: inout [Effect]
-  ) -> KeyGenerationParty? {
-    let ceremony = running.ceremony
-    if let known = certifier.party, known.ceremony == ceremony.id { return known.party }
-    if certifier.keeper.seed(of: ceremony.id) == nil {
-      guard let seed = certifier.source?.draw() else { return nil }
-      certifier.keeper.keep(seed: seed, of: ceremony.id)
-      effects.append(.keepSecrets(certifier.keeper.contents))
-    }
-    guard let seed = certifier.keeper.seed(of: ceremony.id) else { return nil }
-    let oldShare = schedule.active.flatMap { certifier.keeper.share(of: $0.epoch) }
-    let party = KeyGenerationParty(ceremony, signer: signer, seed: seed, oldShare: oldShare)
-    certifier.party = (ceremony.id, party)
-    certifier.said = nil
-    return party
   }
 
   /// Blocks of a peer without the vote lists on states that need no checking: the group has signed the same, which takes one
@@ -384,10 +228,9 @@ extension Replica {
 
   /// Certificates of blocks that the ledger holds, or will hold with this commit.
   mutating func certificates(through height: Height) -> [StoredCertificate] {
-    let ready = certifier.pending.filter { $0.height <= height }
-    certifier.pending.removeAll { $0.height <= height }
+    let ready = certifier.takePending(through: height)
     // One that came before its block: that may be passed on from memory until the commit is done.
-    for certificate in ready { attach(certificate) }
+    for certificate in ready { blocks.attach(certificate) }
     return ready.map { StoredCertificate(height: $0.height, bytes: $0.wireBytes) }
   }
 }

@@ -16,7 +16,7 @@ extension Replica {
   func checkpointPlace(through last: Int) -> Int? {
     guard checkpoints.isWanted else { return nil }
     let needsSignature: Bool = isCuttingAtSignedBlock
-    return finalChain[...last].firstIndex { hash in
+    return blocks.finalChain[...last].firstIndex { hash in
       guard let block = blocks[hash], block.stateCertificate != nil, block.manifest != nil else { return false }
       return !needsSignature || block.groupCertificate != nil
     }
@@ -45,8 +45,7 @@ extension Replica {
     let signed: Height = certifier.highestCertified
     // SYNC-2. The genesis has no state certificate, so no checkpoint either.
     guard checkpoints.isStalled(offering: offer, committed: committed, highestCertified: signed, at: now),
-      committing == committed, !isBehind,
-      blocks.values.contains(where: { $0.header.height == committed && $0.stateCertificate != nil }),
+      !commits.isCommittingBlocks, !isBehind, blocks.hasCertifiedState(at: committed),
       !Mutant.has(.stalledChainNotCut)
     else { return }
     checkpoints.beginCut(at: committed, now: now)
@@ -59,10 +58,9 @@ extension Replica {
   ) {
     if query == .newest { renewCheckpoint(after: bytes, at: now, into: &effects) }
     if isObserver(peer) {
-      guard audience.loadedState(peer, bytes: bytes?.count ?? 0) else { return }
-    } else if requests.indices.contains(Int(peer)) {
-      requests[Int(peer)].loadedState(bytes: bytes?.count ?? 0)
-      serve(peer, at: now, into: &effects)
+      guard observerService.loadedState(bytes: bytes?.count ?? 0, for: peer) else { return }
+    } else {
+      peers.loadedState(bytes: bytes?.count ?? 0, for: peer, at: now, into: &effects)
     }
     let successions = system.finalKeys.successions.suffix(PeerMessage.successionsMax)
     if query == .newest, bytes != nil, !successions.isEmpty {

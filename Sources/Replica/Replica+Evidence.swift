@@ -11,44 +11,6 @@ import Primitives
 import Sodium
 import Wire
 
-/// Offences that this node has seen proof of and the state does not know yet.
-struct Docket: Sendable {
-  struct Case: Sendable {
-    var offence: OffenceKey
-    var report: EvidenceReport
-    /// Reported when the block of this height is final, if it is still unknown.
-    var dueAt: Height
-    var attempts: UInt64 = 0
-  }
-
-  static let casesMax = 64
-  /// Of one kind, offender and committee: the state punishes no more (J4).
-  static let casesOfOneMax = Limits.maxOffences
-  static let attemptsMax: UInt64 = 8
-  /// Blocks between the turns of two validators, and between two attempts of one.
-  static let turn: UInt64 = 4
-  static let pause: UInt64 = 32
-
-  var cases: [Case] = []
-  /// J8: those that were entered here, so that none is entered again; of the present committee.
-  private(set) var known: Set<OffenceKey> = []
-  private(set) var committee: Epoch = 0
-
-  /// False for what is known, or beyond the bounds.
-  mutating func enter(_ new: Case) -> Bool {
-    if new.offence.committee != committee {
-      committee = new.offence.committee
-      known = []
-    }
-    guard cases.count < Self.casesMax, !known.contains(new.offence),
-      known.count(where: { $0.offender == new.offence.offender && $0.kind == new.offence.kind }) < Self.casesOfOneMax
-    else { return false }
-    known.insert(new.offence)
-    cases.append(new)
-    return true
-  }
-}
-
 extension Replica {
   /// J8: never of this node itself.
   mutating func notice(_ evidence: Evidence) {
@@ -74,34 +36,16 @@ extension Replica {
 
   /// The block of this height is final.
   mutating func prosecute(at height: Height, _ now: Moment) {
-    guard index != nil, !docket.cases.isEmpty, !isLaneSuspended, !isBehind else { return }
-    var open: [Docket.Case] = []
-    for var entry in docket.cases {
-      if let record = clearing.offence(entry.offence) {
-        // In a block that may still be undone it is not over yet.
-        if record.height > height { open.append(entry) }
-        continue
-      }
-      if entry.dueAt <= height {
-        guard entry.attempts < Docket.attemptsMax else { continue }
-        file(entry, now)
-        entry.attempts += 1
-        entry.dueAt = height.saturatingAdding(Docket.pause)
-      }
-      open.append(entry)
-    }
-    docket.cases = open
+    guard role.isValidator, !docket.isEmpty, !ordering.isLaneSuspended, !isBehind else { return }
+    let due: [Docket.Case] = docket.takeDue(at: height) { executor.clearing.offence($0)?.height }
+    for entry in due { file(entry, now) }
   }
 
   private mutating func file(_ entry: Docket.Case, _ now: Moment) {
     let random = Blake2b.hash(entry.report.proof).words.0 &+ entry.attempts
-    var transaction = Transaction(
-      chain: chain, signer: signer.publicKey, nonce: Nonce.make(time: now.wall, random: random),
-      expiry: now.wall.saturatingAdding(Duration64.minute), actions: [.reportEvidence(entry.report)])
-    transaction.signature = signer.sign(transaction.signingBytes)
-    let bytes = transaction.wireBytes
+    let bytes = identity.transaction(.reportEvidence(entry.report), random: random, at: now.wall)
     guard lanes.canAccept(bytes: bytes.count) else { return }
     counters.evidenceReported &+= 1
-    stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
+    ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
   }
 }

@@ -13,22 +13,22 @@ import Wire
 
 extension Replica {
   /// View of the last block that is final and executed here.
-  public var finalView: View { finalTip.view }
-  public var finalHeight: Height { finalTip.height }
+  public var finalView: View { blocks.finalTip.view }
+  public var finalHeight: Height { blocks.finalTip.height }
   /// State root after the last final, executed block.
-  public var finalRoot: Digest { blocks[finalTip.hash]?.executed?.stateRoot ?? .zero }
+  public var finalRoot: Digest { blocks[blocks.finalTip.hash]?.executed?.stateRoot ?? .zero }
   public var finalBlock: (hash: Digest, header: Header) {
-    (finalTip.hash, blocks[finalTip.hash]?.header ?? Proposal.genesis(chain: chain).header)
+    (blocks.finalTip.hash, blocks[blocks.finalTip.hash]?.header ?? Proposal.genesis(chain: chain).header)
   }
   /// The last executed block, which may still be undone.
   public var executedTip: (height: Height, root: Digest) {
-    (blocks[speculative.last ?? finalTip.hash]?.header.height ?? 0, tree.root)
+    (blocks[blocks.executedTip]?.header.height ?? 0, tree.root)
   }
   public var committedHeight: Height { committed }
   /// Blocks held in memory above the ledger, with abandoned ones.
   public var heldBlocks: Int { blocks.count }
   /// Batches whose transactions are checked and not ordered yet.
-  public var checkedBatches: Int { checked.count }
+  public var checkedBatches: Int { mempool.checkedBatches }
 
   /// The account's view of the present state. Brings its risk arrays up to date, which no outcome sees.
   public mutating func account(_ id: AccountID) -> AccountView? { executor.account(id) }
@@ -40,68 +40,43 @@ extension Replica {
   public mutating func liquidations() -> [LiquidationView] { executor.liquidations() }
 
   mutating func notarized(_ hash: Digest, _ proposal: Proposal) {
-    guard insert(hash, proposal), let block = blocks[hash] else { return }
-    // Only one notarised block a view can have notarised descendants; the highest view is the one that is built on.
-    if block.header.view > (blocks[target]?.header.view ?? 0) { target = hash }
+    if insert(hash, proposal) { blocks.noteNotarized(hash) }
   }
 
   /// The committee or an address of it is another one; the host's sessions follow.
   mutating func tellMembers(into effects: inout [Effect]) {
-    members = clearing.validators
+    peers.update(clearing.validators)
     effects.append(.committee(index: index, members))
   }
 
   /// `records`: how many the journal has to hold before this may be shown to anybody.
   mutating func orderFinal(_ hash: Digest, _ certificate: Certificate, restsOn records: UInt64) {
-    if blocks[hash] == nil, let proposal = consensus.proposal(hash) { _ = insert(hash, proposal) }
-    guard var block = blocks[hash], block.certificate == nil, block.header.view > 0 else { return }
-    let below = finalChain.last.flatMap { blocks[$0]?.header.height } ?? committed
-    guard block.header.height == below + 1 else { return }
-    block.certificate = certificate
-    block.restsOn = records
-    blocks[hash] = block
-    finalChain.append(hash)
-    if !isAncestor(hash, of: target) { target = hash }
-  }
-
-  private func isAncestor(_ hash: Digest, of descendant: Digest) -> Bool {
-    guard let height = blocks[hash]?.header.height else { return false }
-    var current = descendant
-    while let block = blocks[current], block.header.height >= height {
-      if current == hash { return true }
-      current = block.header.parentHash
-    }
-    return false
+    if !blocks.contains(hash), let proposal = consensus.proposal(hash) { _ = insert(hash, proposal) }
+    blocks.orderFinal(hash, certificate, restsOn: records, committed: committed)
   }
 
   /// Executes towards `target` as far as data and signatures are there, after undoing what is not on its chain.
   mutating func execute(at now: Moment, into effects: inout [Effect]) {
-    let goal: Digest = branchAwaited ?? target
-    if goal == speculative.last ?? finalTip.hash { return }
-    if hasReaders, speculative.isEmpty || journalWanted != nil { return }
-    var path: [Digest] = []
-    var current = goal
-    while current != finalTip.hash {
-      guard let block = blocks[current] else { return }
-      path.append(current)
-      current = block.header.parentHash
-    }
-    path.reverse()
-    let shared = zip(speculative, path).prefix { $0 == $1 }.count
-    if shared < speculative.count { undo(downTo: shared) }
+    let goal: Digest = branchAwaited ?? blocks.target
+    if goal == blocks.executedTip { return }
+    if reads.hasParkedReaders, blocks.speculative.isEmpty || journal.wanted != nil { return }
+    guard let path = blocks.path(to: goal) else { return }
+    let shared = zip(blocks.speculative, path).prefix { $0 == $1 }.count
+    if shared < blocks.speculative.count { undo(downTo: shared) }
     for hash in path.dropFirst(shared) {
       // ASYNC-10: it pauses only for final blocks that are about to be released. Without execution there is no Finalize.
       let isFull: Bool =
-        speculative.count >= settings.uncommittedMax && speculative.first.flatMap { blocks[$0]?.certificate } != nil
+        blocks.speculative.count >= settings.uncommittedMax
+        && blocks.speculative.first.flatMap { blocks[$0]?.certificate } != nil
       guard !isFull, executeOne(hash, at: now, into: &effects) else { return }
     }
   }
 
   /// ASYNC-10: a block beside `target` without whose execution this node cannot vote or propose in the current view.
   private var branchAwaited: Digest? {
-    let own: Digest? = proposalWanted.flatMap { $0.view == consensus.view ? $0.parent : nil }
-    guard let hash = consensus.branchAwaited ?? own, hash != target, !isAncestor(hash, of: target),
-      isAncestor(finalChain.last ?? finalTip.hash, of: hash)
+    let own: Digest? = proposals.wanted.flatMap { $0.view == consensus.view ? $0.parent : nil }
+    guard let hash = consensus.branchAwaited ?? own, hash != blocks.target, !blocks.isAncestor(hash, of: blocks.target),
+      blocks.isAncestor(blocks.finalChain.last ?? blocks.finalTip.hash, of: hash)
     else { return nil }
     return hash
   }
@@ -114,17 +89,14 @@ extension Replica {
     // V14
     if clearing.nextProtocolVersion > settings.newestVersion { return false }
     guard let batches = block.batches ?? lanes.batches(after: parent.cut, upTo: block.cut, view: header.view) else {
-      // D4: a proven tip is voted on without its data, which execution needs.
-      lanes.fetch(
-        lanes.missing(after: parent.cut, upTo: block.cut), from: header.leader, isVoteWaiting: false,
-        at: now.monotonic, into: &laneEffects)
+      ordering.fetchBatches(of: block, over: parent, at: now.monotonic)
       return false
     }
     var ordered: OrderedBlock = OrderedBlock(
       header: header, cut: block.cut, parentView: parent.header.view, parentCut: parent.cut)
     for held in batches {
-      if checked[held.hash] == nil { verify(held.batch, hash: held.hash, into: &effects) }
-      guard let transactions = checked[held.hash] else { return false }
+      verify(held.batch, hash: held.hash, into: &effects)
+      guard let transactions = mempool.checkedTransactions(of: held.hash) else { return false }
       ordered.append(held, checked: transactions, validators: committee.n)
     }
     block.batches = batches
@@ -132,35 +104,37 @@ extension Replica {
     // Executed again after a rollback to the same state: the share was made, and its nonces are spent.
     if block.share?.root != tree.root { block.share = (tree.root, share(for: block, root: tree.root)) }
     if mayCut(block) { block.manifest = StateManifest(of: tree, recordsPerChunk: settings.recordsPerChunk) }
-    blocks[hash] = block
-    speculative.append(hash)
+    blocks.noteExecuted(block)
     // Before anything says that this node has the state. It stands among what can be undone.
     if let fault = executor.fault(at: header.height, sumsEvery: settings.sumsEvery) {
       effects.append(.halt(fault))
       return false
     }
-    stepConsensus(
+    ordering.stepConsensus(
       .executed(block: hash, stateRoot: tree.root, frostShare: block.share?.bytes ?? []), at: now)
     tellIfLast(block, isFinal: false, at: now)
     sendLateShare(of: block, into: &effects)
     certify(hash, into: &effects)
-    if proposalWanted != nil { answerProposal(at: now) }
+    if proposals.wanted != nil { answerProposal(at: now) }
     return true
   }
 
   /// ASYNC-10. Nothing is executed above a last block, so the engine's rules are those in force after it.
   private mutating func tellIfLast(_ block: Block, isFinal: Bool, at now: Moment) {
     guard block.$executed?.value.endsCommittee == true, let root = block.executed?.stateRoot else { return }
-    stepConsensus(.lastBlock(block.proposal, stateRoot: root, isFinal: isFinal, rulesAfter: clearing.rules), at: now)
+    ordering.stepConsensus(
+      .lastBlock(block.proposal, stateRoot: root, isFinal: isFinal, rulesAfter: clearing.rules), at: now)
   }
 
-  public var hasSpeculation: Bool { !speculative.isEmpty }
+  public var hasSpeculation: Bool { !blocks.speculative.isEmpty }
 
   /// Undoes executed blocks above `finalTip` until `count` of them are left.
   private mutating func undo(downTo count: Int) {
-    while speculative.count > count, let hash = speculative.popLast() {
+    invariant(
+      executor.undoableBlocks == blocks.speculative.count, "the executor can undo exactly the speculative blocks")
+    while blocks.speculative.count > count {
       executor.rollBack()
-      blocks[hash]?.executed = nil
+      blocks.noteRollback()
       counters.rollbacks &+= 1
     }
   }
@@ -174,25 +148,24 @@ extension Replica {
   /// Not before this node's own votes for them are durable. After a loss of power it would vote again, and with f others that
   /// are wrong or forget, the network could decide on another block than the one that clients had been shown.
   mutating func advanceFinal(at now: Moment, into effects: inout [Effect]) {
-    journalWanted = nil
-    while let hash = speculative.first, let block = blocks[hash], let certificate = block.certificate,
+    journal.stopWaiting()
+    while let hash = blocks.speculative.first, let block = blocks[hash], let certificate = block.certificate,
       let executed = block.executed
     {
-      if block.restsOn > journalDurable { return journalWanted = block.restsOn }
-      speculative.removeFirst()
-      finalTip = FinalTip(block)
+      guard journal.isDurable(orWaitFor: block.restsOn) else { return }
+      blocks.release(block)
       executor.release()
       if executed.changesMembers, !executed.endsCommittee { tellMembers(into: &effects) }
       takePart(at: block.header.height, now, into: &effects)
       reportLate(at: block.header.height, now)
       rejoin(at: block.header.height, now, into: &effects)
       prosecute(at: block.header.height, now)
-      stepConsensus(.finalRoot(height: block.header.height, stateRoot: executed.stateRoot), at: now)
+      ordering.stepConsensus(.finalRoot(height: block.header.height, stateRoot: executed.stateRoot), at: now)
       tellIfLast(block, isFinal: true, at: now)
-      stepLanes(.ordered(block.cut), at: now)
+      ordering.stepLanes(.ordered(block.cut), at: now)
       var bytes = 0
       for held in block.batches ?? [] {
-        checked[held.hash] = nil
+        mempool.forgetBatch(held.hash)
         for transaction in held.batch.transactions { bytes += transaction.count }
       }
       deliver(
@@ -209,10 +182,10 @@ extension Replica {
   ) {
     for (index, outcome) in executed.result.outcomes.enumerated() {
       counters.transactions &+= 1
-      if self.index == nil { outbox.uncommitted.insert(outcome.hash) }
-      guard let waiting = tickets.removeValue(forKey: outcome.hash) else { continue }
+      if role.isObserver { follower.noteFinal(outcome.hash) }
+      guard let waiting = mempool.takeTickets(of: outcome.hash) else { continue }
       // ANSWER-1: an observer has no lane that remembers it.
-      if self.index == nil { released.insert(outcome.hash) }
+      if role.isObserver { mempool.release(outcome.hash) }
       let receipt = Receipt(
         transaction: outcome.hash, height: height,
         index: UInt32(truncatingIfNeeded: Mutant.has(.receiptOfNeighbour) ? index ^ 1 : index),

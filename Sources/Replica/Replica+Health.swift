@@ -16,14 +16,14 @@ extension Replica {
 
   /// H4: every node of a committee that can change asks every other one, once a second.
   mutating func askRoundTrips(at now: Instant, into effects: inout [Effect]) {
-    guard system.keys.settings.isOn, settings.reportsLate, let echo = roundTrips.ask(at: now) else { return }
+    guard system.keys.settings.isOn, settings.reportsLate, let echo = peers.nextEcho(at: now) else { return }
     effects.append(.broadcast(bound(.echo(echo))))
   }
 
   /// Least round trips from a member of the committee to each one, in its order, as that member measured them; nil for itself
   /// and where nothing is known here.
   public func roundTrips(of place: Int) -> [Instant?] {
-    let measured = index.map { Int($0) } == place ? roundTrips.measured : roundTrips.measured(by: place)
+    let measured = index.map { Int($0) } == place ? peers.roundTrips.measured : peers.roundTrips.measured(by: place)
     return committee.keys.indices.map { peer in
       guard measured.indices.contains(peer), measured[peer] > 0 else { return nil }
       return Instant(measured[peer]) * Duration64.microsecond
@@ -32,50 +32,47 @@ extension Replica {
 
   /// Who is behind does not answer: after a restart nobody is late for catching up, and who never does falls silent (H5).
   mutating func answer(_ echo: Echo, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]) {
-    guard roundTrips.hear(echo, from: peer, at: now), !isBehind else { return }
+    guard peers.hear(echo, from: peer, at: now), !isBehind else { return }
     effects.append(.send(to: peer, .echoed(echo.sent)))
   }
 
   /// H4: after three quarters of an epoch this node tells whom it found late, if anybody.
   mutating func reportLate(at height: Height, _ now: Moment) {
-    guard settings.reportsLate, index != nil, !isLaneSuspended, !isBehind, isTimeToSpeak(at: height) else { return }
-    let late = roundTrips.late(above: settings.lateAfter)
+    guard settings.reportsLate, role.isValidator, !ordering.isLaneSuspended, !isBehind, isTimeToSpeak(at: height) else {
+      return
+    }
+    let late = peers.roundTrips.late(above: settings.lateAfter)
     guard !late.isEmpty else { return }
-    let bytes = word(.report(LatenessReport(committee: committee.epoch, late: late)), at: height, now)
-    if lanes.canAccept(bytes: bytes.count) { stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now) }
+    let bytes = identity.transaction(
+      .report(LatenessReport(committee: committee.epoch, late: late)), random: height, at: now.wall)
+    if lanes.canAccept(bytes: bytes.count) {
+      ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
+    }
   }
 
   // MARK: Coming back
 
   /// This node's own entry among those who stand by.
-  public var standby: StandbyRecord? { clearing.standby(signer.publicKey) }
+  public var standby: StandbyRecord? { clearing.standby(identity.key) }
 
   /// Whether this node will say by itself that it is ready to be a validator again (H9): a rule put it on standby for its
   /// health, not for an offence.
   public var rejoinsByItself: Bool {
-    guard settings.rejoins, index == nil, let standby else { return false }
-    return standby.removals > 0 && standby.readySince == nil && clearing.standing(of: signer.publicKey).offences == 0
+    guard settings.rejoins, role.isObserver, let standby else { return false }
+    return standby.removals > 0 && standby.readySince == nil && clearing.standing(of: identity.key).offences == 0
   }
 
   /// H9: once an epoch, when its rest is over and it follows the chain without being behind.
   mutating func rejoin(at height: Height, _ now: Moment, into effects: inout [Effect]) {
-    guard index == nil, isTimeToSpeak(at: height), !isBehind, rejoinsByItself, standby?.restEpochs == 0 else { return }
-    let bytes = word(.standby(.rejoin), at: height, now)
+    guard role.isObserver, isTimeToSpeak(at: height), !isBehind, rejoinsByItself, standby?.restEpochs == 0 else {
+      return
+    }
+    let bytes = identity.transaction(.standby(.rejoin), random: height, at: now.wall)
     // To as many that an honest one is among them; it is executed once (D8), and said again in the next epoch if not at all.
-    let connected = certifier.connected.indices.filter { certifier.connected[$0] }
-    for peer in connected.prefix(committee.f + 1) {
-      effects.append(.send(to: ValidatorIndex(truncatingIfNeeded: peer), .transaction(bytes)))
+    for peer in peers.connectedValidators.prefix(committee.f + 1) {
+      effects.append(.send(to: peer, .transaction(bytes)))
     }
   }
 
   private func isTimeToSpeak(at height: Height) -> Bool { system.finalKeys.opensLastQuarter(height) }
-
-  /// A transaction of this node's own.
-  private func word(_ action: Action, at height: Height, _ now: Moment) -> [UInt8] {
-    var transaction = Transaction(
-      chain: chain, signer: signer.publicKey, nonce: Nonce.make(time: now.wall, random: height),
-      expiry: now.wall.saturatingAdding(Duration64.minute), actions: [action])
-    transaction.signature = signer.sign(transaction.signingBytes)
-    return transaction.wireBytes
-  }
 }

@@ -11,26 +11,20 @@ import Threshold
 extension Replica {
   mutating func tellWork(at now: Moment) {
     let waiting: BlockPacer.Work = waitingWork(at: now.monotonic)
-    let isDue: Bool = pacer.isDue(waiting, in: consensus.view, under: committee.protocolRules, at: now.monotonic)
-    if isDue != workTold {
-      workTold = isDue
-      stepConsensus(.work(isDue), at: now)
-    }
-    if pacer.releasesProposal(isDue: isDue || now.monotonic >= consensus.heartbeatTime) { answerProposal(at: now) }
+    let (isDue, hasChanged): (Bool, Bool) = proposals.pace(
+      waiting, in: consensus.view, under: committee.protocolRules, at: now.monotonic)
+    if hasChanged { ordering.stepConsensus(.work(isDue), at: now) }
+    if proposals.releasesRequest(isDue: isDue || now.monotonic >= consensus.heartbeatTime) { answerProposal(at: now) }
   }
 
   /// What the next parent's cut lacks, or else what needs a later block.
   private mutating func waitingWork(at now: Instant) -> BlockPacer.Work {
-    // Asked after every step, and mostly of the same block.
-    let parent: Digest = consensus.parentCandidate.flatMap { blocks.index(forKey: $0) == nil ? nil : $0 } ?? target
-    if parentCut?.hash != parent || blocks.index(forKey: parent) == nil {
-      parentCut = blocks[parent].map { ($0.hash, $0.cut) }
-    }
+    let parent: Digest = consensus.parentCandidate.flatMap { blocks.contains($0) ? $0 : nil } ?? blocks.target
     if let isDue = consensus.isHandOverBlockDue(over: parent) { return isDue ? .urgent : .none }
     // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
     let reached: View = committee.quorum == 1 ? consensus.lastFinalView : finalView
     if let wanted = reads.viewWanted, wanted > reached { return .urgent }
-    if let cut = parentCut?.cut, lanes.hasWork(beyond: cut) {
+    if let cut = blocks.cut(of: parent), lanes.hasWork(beyond: cut) {
       guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else { return .urgent }
       return .prices(isComplete: count == committee.n && consensus.leader == index)
     }

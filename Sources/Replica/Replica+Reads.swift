@@ -14,7 +14,7 @@ extension Replica {
   /// Answers from what the journal holds: `highestVotedView` is only raised by a vote whose `persist` comes before this
   /// message leaves. A node that may have forgotten votes does not answer.
   mutating func answerProbe(_ nonce: UInt64, from peer: ValidatorIndex, into effects: inout [Effect]) {
-    guard index != nil, !consensus.isAmnesiac else { return }
+    guard role.isValidator, !consensus.isAmnesiac else { return }
     let view = highestVotedView
     let entry = consensus.entryCertificate(of: view)
     effects.append(.send(to: peer, .readAnswer(nonce: nonce, view: view, entry: entry)))
@@ -27,14 +27,14 @@ extension Replica {
     if view > consensus.view, !Mutant.has(.readViewUnproven) {
       // Only a certificate can make this node believe that a later view exists.
       guard let entry, entry.epoch == committee.epoch, entry.view + 1 >= view else { return }
-      stepConsensus(.message(from: peer, .certificate(entry)), at: now)
+      ordering.stepConsensus(.message(from: peer, .certificate(entry)), at: now)
       guard view <= consensus.view else { return }
     }
     _ = reads.answer(nonce, from: Int(peer), view: view, quorum: committee.quorum)
   }
 
   /// An observer's rounds keep within what validators allow it (O3).
-  var readPause: Instant { index == nil ? 10 * Duration64.millisecond : 0 }
+  var readPause: Instant { role.isObserver ? 10 * Duration64.millisecond : 0 }
 
   /// Asks everybody, and itself: it may have been amnesiac when the round began.
   mutating func ask(_ nonce: UInt64, into effects: inout [Effect]) {

@@ -1,11 +1,38 @@
-// Read access to what the parts of a replica own. The accessors lend the values, because a copy would be large.
+// Access to what the parts of a replica own. Large values are lent with `_read`, so that reading one field copies nothing.
 
 public import Clearing
+public import Consensus
 public import Execution
+public import Gossip
 public import Ledger
+public import Primitives
+import Sodium
 
 extension Replica {
+  public var chain: Digest { identity.chain }
+  /// This node's place in the committee; nil for an observer.
+  public var index: ValidatorIndex? { role.index }
+  /// Names and addresses of the committee, in its order.
+  public var members: [Validator] { peers.members }
+
+  @inlinable public var consensus: Consensus { @inline(__always) _read { yield ordering.consensus } }
+  @inlinable public var lanes: Lanes { @inline(__always) _read { yield ordering.lanes } }
   @inlinable public var clearing: ClearingHouse { @inline(__always) _read { yield executor.clearing } }
   @inlinable public var system: SystemState { @inline(__always) _read { yield executor.system } }
   @inlinable public var tree: StateTree { @inline(__always) _read { yield executor.tree } }
+
+  /// How many records have to be durable before the next block can be final here; nil where none waits for the journal. The
+  /// host begins a write, and steps again when it is done.
+  public var journalWanted: UInt64? { journal.wanted }
+
+  /// The host has readers that wait until everything executed is final. Nothing is executed meanwhile that would keep them
+  /// waiting for another write of the journal.
+  public var hasReaders: Bool {
+    get { reads.hasParkedReaders }
+    set { reads.hasParkedReaders = newValue }
+  }
+
+  var scheme: SignatureScheme { identity.scheme }
+  /// Height of the ledger's last block.
+  var committed: Height { commits.committed }
 }

@@ -15,7 +15,7 @@ extension Replica {
 
   /// A peer has the next block no more.
   mutating func noteMissingBlocks(at peer: ValidatorIndex) {
-    if feed.peer == peer { feed.leave() }
+    follower.leave(peer)
     sync.noteMissingBlocks(at: peer)
     catchUp.answered(by: Int(peer))
   }
@@ -84,8 +84,8 @@ extension Replica {
 
   /// Who is asked for a state: the validators, or where none is connected the neighbours from whom blocks are taken.
   private var givers: [ValidatorIndex] {
-    let validators = certifier.connected.indices.filter { certifier.connected[$0] }
-    return validators.isEmpty ? overlay.givers : validators.map { ValidatorIndex(truncatingIfNeeded: $0) }
+    let validators: [ValidatorIndex] = peers.connectedValidators
+    return validators.isEmpty ? observerService.overlay.givers : validators
   }
 }
 

@@ -22,15 +22,10 @@ import Threshold
 import Wire
 
 extension Replica {
-
   var laneChain: Digest { Committee.laneChain(chain, committee.epoch) }
 
-  static func unheard(_ validators: Int, _ epoch: Epoch) -> [Epoch?] {
-    [Epoch?](repeating: epoch == 0 ? 0 : nil, count: validators)
-  }
-
   /// E1: another committee orders what follows the last final block.
-  var isCommitteeOver: Bool { finalTip.endsCommittee }
+  var isCommitteeOver: Bool { blocks.finalTip.endsCommittee }
 
   /// E3: for this committee's eyes.
   func bound(_ message: PeerMessage) -> PeerMessage {
@@ -47,125 +42,89 @@ extension Replica {
     case _ where message.isOfCommittee: (epoch, content) = (0, message)
     default: return message
     }
-    guard heardIn.indices.contains(Int(peer)) else { return nil }
-    // A session only goes from one committee to the next: nobody is greeted again and again.
-    let before = heardIn[Int(peer)]
-    if let before, epoch < before { return nil }
-    heardIn[Int(peer)] = epoch
-    guard epoch == committee.epoch else { return nil }
+    let hearing: ValidatorPeers.Hearing = peers.hear(peer, in: epoch)
+    guard hearing != .foreign else { return nil }
     // What was said to it before it came over is lost.
-    if before != epoch { meet(peer, at: now, into: &effects) }
+    if hearing == .arrived { meet(peer, at: now, into: &effects) }
     return content
   }
 
-  /// A new session: the other side may have restarted from a former committee.
+  /// A new session with a validator.
   mutating func connected(_ peer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
-    if heardIn.indices.contains(Int(peer)) { heardIn[Int(peer)] = committee.epoch == 0 ? 0 : nil }
+    repair.resetSession(with: peer)
+    peers.beginSession(with: peer)
     meet(peer, at: now, into: &effects)
   }
 
   mutating func meet(_ peer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
-    stepConsensus(.connected(peer), at: now)
+    ordering.stepConsensus(.connected(peer), at: now)
     greet(peer, into: &effects)
   }
 
   /// E2: becomes a node of the committee that the state names, where the ledger has come to the last block of the former.
   mutating func succeedIfDue(at now: Moment, into effects: inout [Effect]) {
-    guard isCommitteeOver, committed == finalHeight, committing == committed, let last = blocks[finalTip.hash],
+    guard isCommitteeOver, committed == finalHeight, !commits.isCommittingBlocks,
+      let last = blocks[blocks.finalTip.hash],
       let executed = last.executed
     else { return }
-    var left = lanes.unordered(after: last.cut).filter { !KeyMessageEnvelope.isOne($0) } + stranded
-    stranded = []
-    // What it may have forgotten it may have said in views that the former committee has not come to.
-    var mayForget = index == nil ? isForgetful : consensus.isAmnesiac || consensus.voteFloor > last.header.view
-    let roots = consensus.recentRoots
-    members = clearing.validators
-    let keys = members.map(\.key)
-    roundTrips.succeed(committee.keys, by: keys)
+    invariant(executor.undoableBlocks == 0, "nothing is executed above the last block of a committee")
+    var left: [[UInt8]] = lanes.unordered(after: last.cut).filter { !KeyMessageEnvelope.isOne($0) }
+    left += mempool.changeCommittee()
+    let formerKeys: [PublicKey] = committee.keys
     committee = Committee(of: clearing)
-    // E5
-    var remembered = JournalEntries()
-    let isEarlier = laterJournal.map { $0.lastEpoch > committee.epoch } ?? false
-    if let journal = laterJournal, !isEarlier {
-      if journal.lastEpoch == committee.epoch { remembered = JournalEntries(journal.journal, of: committee.epoch) }
-      mayForget = journal.amnesiac
-      laterJournal = nil
-    } else if !isEarlier {
-      journalBytes = 0
-      journalBytesLive = 0
-      rewriteJournal(
-        [.epoch(committee.epoch)] + (mayForget ? [.consensus(.amnesiac(true))] : []), into: &effects)
-    }
-    let place = isEarlier ? nil : keys.firstIndex(of: signer.publicKey)
-    index = place.map { ValidatorIndex(truncatingIfNeeded: $0) }
-    isForgetful = index == nil && (mayForget || remembered.saysAmnesiac)
-    // TUNE-5: the network is much the same as before.
-    var timers: ConsensusSettings = settings.consensus
-    timers.delayInitial = consensus.measuredDelay
-    consensus = Consensus(
-      committee: committee, index: index, signer: signer, scheme: scheme, settings: timers,
-      recovered: Recovered(
-        entries: remembered.consensus, amnesiac: mayForget,
-        head: RecoveredHead(proposal: last.proposal, certificate: nil), genesisRoot: executed.stateRoot),
-      bootId: consensus.bootNumber)
-    lanes = Lanes(
-      chain: laneChain, keys: keys, f: committee.f, index: index, signer: signer, scheme: scheme,
-      settings: settings.lanes, recovered: remembered.lanes, suspended: consensus.isAmnesiac,
-      rules: committee.protocolRules)
-    isLaneSuspended = consensus.isAmnesiac
-    recentRoots = roots
-    certifier.succeed(index: index, validators: keys.count)
-    ballot = index.map { OwnBallot(voter: $0, view: 0, epoch: committee.epoch) }
-    heardIn = Self.unheard(keys.count, committee.epoch)
-    requests = Requests.none(validators: keys.count, settings)
-    reads.succeed(validators: keys.count)
-    catchUp = CatchUp(validators: keys.count)
-    credit = Credit(validators: keys.count)
-    relayCredit = credit
-    audience = Audience(after: keys.count, limit: settings.observersMax)
-    sync = StateSynchronizer(chain: chain, committee: committee, scheme: scheme, settings: settings)
-    checkpoints.changeCommittee()
-    feed = Feed()
-    overlay.step(.renumbered(isValidator: index != nil), at: now.monotonic, into: &overlayEffects)
-    restart(from: last, executed)
+    takeRole(after: last, stateRoot: executed.stateRoot, into: &effects)
+    // Nothing but the last block of the former committee is left of what was under way.
+    blocks = BlockTree(base: last.baseOfNextCommittee)
+    proposals = ProposalQueue()
+    renumberPeers(formerKeys: formerKeys, at: now.monotonic)
     counters.committees &+= 1
     effects.append(.committee(index: index, members))
-    start(at: now, into: &effects)
-    if index != nil {
-      let waiting = tickets
-      left += outbox.takeAll { waiting[$0] == nil }
-    }
+    start(at: now)
+    if role.isValidator { left += follower.takeQueued { !mempool.isAwaited($0) } }
     resubmit(left, at: now, into: &effects)
   }
 
-  /// Nothing but the last block of the former committee is left of what was under way.
-  private mutating func restart(from last: Block, _ executed: ExecutedBlock) {
-    var base = executed
-    base.endsCommittee = false
-    base.changesMembers = false
-    let block = Block(
-      hash: last.hash, proposal: last.proposal, cut: LaneCut(), history: last.history, batches: nil, executed: base,
-      certificate: last.certificate, stateCertificate: last.stateCertificate)
-    blocks = [last.hash: block]
-    finalTip = FinalTip(block)
-    (target, finalChain, speculative, parentCut) = (last.hash, [], [], nil)
-    (verdictsWaiting, proposalWanted, workTold, nullifiedInARow) = ([], nil, false, 0)
-    pacer = BlockPacer()
-    (consensusWake, lanesWake) = (nil, nil)
-    (checked, verifying, submitted) = ([:], [], [:])
-    (consensusEffects, laneEffects) = ([], [])
+  /// E2, E5: chooses the role in the new committee, and begins its journal, consensus and lanes after the block `last`.
+  private mutating func takeRole(after last: Block, stateRoot: Digest, into effects: inout [Effect]) {
+    // What it may have forgotten it may have said in views that the former committee has not come to.
+    let mayForget: Bool = consensus.isAmnesiac || consensus.voteFloor > last.header.view
+    let next: Role.Assignment = role.next(in: committee, key: identity.key, validatorMayForget: mayForget)
+    // A replaying node keeps the journal that it found.
+    if !role.isReplaying { journal.handOver(to: committee.epoch, isAmnesiac: next.isAmnesiac, into: &effects) }
+    role = next.role
+    // TUNE-5: the network is much the same as before.
+    var timers: ConsensusSettings = settings.consensus
+    timers.delayInitial = consensus.measuredDelay
+    ordering = Ordering(
+      committee: committee, index: index, identity: identity, consensusSettings: timers, laneSettings: settings.lanes,
+      recovered: Recovered(
+        entries: next.remembered.consensus, amnesiac: next.isAmnesiac,
+        head: RecoveredHead(proposal: last.proposal, certificate: nil), genesisRoot: stateRoot),
+      recoveredLanes: next.remembered.lanes, recentRoots: consensus.recentRoots, bootId: consensus.bootNumber)
+  }
+
+  /// E3: resets everything that is kept by peer number.
+  private mutating func renumberPeers(formerKeys: [PublicKey], at now: Instant) {
+    peers.changeCommittee(from: formerKeys, to: clearing.validators, epoch: committee.epoch)
+    certifier.succeed(index: index, validators: committee.n)
+    reads.succeed(validators: committee.n)
+    catchUp = CatchUp(validators: committee.n)
+    sync = StateSynchronizer(chain: chain, committee: committee, scheme: scheme, settings: settings)
+    checkpoints.changeCommittee()
+    follower.changeCommittee()
+    observerService.changeCommittee(validators: committee.n, isValidator: role.isValidator, at: now)
   }
 
   /// E4
   private mutating func resubmit(_ transactions: [[UInt8]], at now: Moment, into effects: inout [Effect]) {
-    for bytes in transactions { released.insert(TransactionCheck.hash(of: bytes)) }  // ANSWER-1
-    guard index == nil else {
-      stranded = transactions[...]
+    for bytes in transactions { mempool.release(TransactionCheck.hash(of: bytes)) }  // ANSWER-1
+    guard role.isObserver else {
+      mempool.strand(leftOver: transactions)
       return sealStranded(at: now, into: &effects)
     }
     for bytes in transactions {
       let hash = TransactionCheck.hash(of: bytes)
-      if !outbox.add(hash, bytes, at: now.monotonic) { refuse(hash, into: &effects) }
+      if !follower.enqueue(hash, bytes, at: now.monotonic) { refuse(hash, into: &effects) }
     }
   }
 }

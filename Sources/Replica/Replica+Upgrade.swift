@@ -20,12 +20,11 @@ extension Upgrade {
 }
 
 extension Replica {
-
   /// V14: what was decided ends here for this program. A node that is behind may have missed what proves the state of the last
   /// blocks, and then has them fetched again by the other program.
   mutating func stopIfOutdated(into effects: inout [Effect]) {
-    guard clearing.nextProtocolVersion > settings.newestVersion, speculative.isEmpty,
-      committed == finalHeight || (committing == committed && isBehind),
+    guard clearing.nextProtocolVersion > settings.newestVersion, blocks.speculative.isEmpty,
+      committed == finalHeight || (!commits.isCommittingBlocks && isBehind),
       let upgrade = clearing.upgrade(beyond: settings.newestVersion)
     else { return }
     effects.append(.halt(upgrade.haltReason(on: settings.newestVersion)))

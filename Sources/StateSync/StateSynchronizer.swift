@@ -194,7 +194,9 @@ public struct StateSynchronizer {
 
   // MARK: - Which
 
-  private mutating func askForCheckpoints(of givers: [ValidatorIndex], at now: Instant, into effects: inout [SyncEffect]) {
+  private mutating func askForCheckpoints(
+    of givers: [ValidatorIndex], at now: Instant, into effects: inout [SyncEffect]
+  ) {
     guard let search, searchedAt.map({ now - $0 >= Self.pause }) ?? true else { return }
     searchedAt = now
     // Who was in error may be the only one.
@@ -211,7 +213,8 @@ public struct StateSynchronizer {
   /// S3: takes note of a checkpoint that proves itself and is of use. What is not better than the best one known is not
   /// looked at.
   public mutating func consider(
-    _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, pin: KeyPin?, at now: Instant, into effects: inout [SyncEffect]
+    _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, pin: KeyPin?, at now: Instant,
+    into effects: inout [SyncEffect]
   ) {
     guard search?.asked.remove(peer) != nil, let bytes else { return }
     guard var checkpoint = try? WireReader.decode(Checkpoint.self, from: bytes) else {
@@ -260,7 +263,9 @@ public struct StateSynchronizer {
     }
     // Not as long as the blocks are there the sooner.
     let chunks = Int64(clamping: checkpoint.manifest.subtrees.count)
-    if !areBlocksGone(at: node.givers), let time = blocksTime(node, at: now), time < Self.longestStart + Self.chunkTime * chunks {
+    if !areBlocksGone(at: node.givers), let time = blocksTime(node, at: now),
+      time < Self.longestStart + Self.chunkTime * chunks
+    {
       return
     }
     self.search = nil

@@ -69,7 +69,6 @@ public struct LedgerState: Sendable {
     clearing.validators.firstIndex { $0.key == key }.map { ValidatorIndex(truncatingIfNeeded: $0) }
   }
 
-
   private static func inconsistent(_ message: String) -> StoreError {
     StoreError(.inconsistent, message, advice: "Run novation doctor, or restore a backup.")
   }

@@ -1,6 +1,7 @@
 // What a replica holds for its part in threshold signatures: secrets by reference, and what it knows of the others.
 
 import Consensus
+import Execution
 import Primitives
 public import Sodium
 public import Threshold
@@ -33,38 +34,39 @@ struct Certifier {
   static let pendingMax = 1024
   /// N7: certificates that come without their blocks are taken for so many heights below the ledger's end, each once.
   static let lateMax = 1024
+  /// A jump of the clocks against each other that is no correction of a drift.
+  private static let clockJump: Int64 = 2 * Duration64.second
 
   private(set) var own: Participant?
   /// Nil between `discardNonces` and the host's new seed.
   private(set) var source: SeedSource?
   let keeper: ShareKeeper
-  private(set) var bootId: UInt64
+  private var bootId: UInt64
   /// This node's signers, by ascending epoch: of the shares that sign, and of the next ones.
-  private(set) var signers: [ThresholdSigner] = []
+  private var signers: [ThresholdSigner] = []
   /// View up to which each signer has made nonces.
   private var preparedThrough: [View] = []
   /// Public keys of the epochs of late, ascending.
-  private(set) var keys: [GroupKeys] = []
-  var choice: SignerChoice
-  var collector: ShareCollector
+  private var keys: [GroupKeys] = []
+  private var choice: SignerChoice
+  private var collector: ShareCollector
   /// For the ledger.
-  var pending: [GroupCertificate] = []
+  private(set) var pending: [GroupCertificate] = []
   /// The highest ones that were kept since the start, ascending.
   private var kept: [GroupCertificate] = []
   @Boxed private(set) var newest: GroupCertificate?
   var highestCertified: Height { $newest?.value.height ?? 0 }
   /// Height of the certificate that peers were told of.
-  var toldHeight: Height = 0
-  var party: (ceremony: Digest, party: KeyGenerationParty)?
+  private var toldHeight: Height = 0
+  private var party: (ceremony: Digest, party: KeyGenerationParty)?
   /// The phase for which messages were given to the lane, and when.
-  var said: (phase: Int, at: Height)?
+  private var said: (phase: Int, at: Height)?
   /// The final height and the view that the duties were last done for.
-  var attendedTo: (height: Height, view: View)?
+  private var attendedTo: (height: Height, view: View)?
   /// Difference of the clocks at the last step: a jump may be a restored machine (T4).
-  var clockOffset: Int64?
-  var connected: [Bool]
-  var screen: CertificateScreen = CertificateScreen()
-  var successionVoter: SuccessionVoter = SuccessionVoter()
+  private var clockOffset: Int64?
+  private var screen: CertificateScreen = CertificateScreen()
+  private var successionVoter: SuccessionVoter = SuccessionVoter()
 
   init(secrets: ReplicaSecrets, index: ValidatorIndex?, validators: Int, bootId: UInt64) {
     own = index.map { Participant($0) + 1 }
@@ -73,7 +75,6 @@ struct Certifier {
     self.bootId = bootId
     choice = SignerChoice(validators: validators)
     collector = ShareCollector(validators: validators)
-    connected = Array(repeating: false, count: validators)
   }
 
   /// Another committee, with other places in it: what was prepared and said in the former one is of no use.
@@ -83,7 +84,6 @@ struct Certifier {
     own = index.map { Participant($0) + 1 }
     choice = SignerChoice(validators: validators)
     collector = ShareCollector(validators: validators)
-    connected = Array(repeating: false, count: validators)
     (party, said, attendedTo) = (nil, nil, nil)
   }
 
@@ -145,7 +145,8 @@ struct Certifier {
   }
 
   /// Nonces for the views to come, where there are too few: what to announce. `epochs`: those whose shares may sign soon.
-  mutating func prepare(after view: View, epochs: [Epoch]) -> [NonceBatch] {
+  private mutating func prepare(after view: View, epochs: [Epoch]) -> [NonceBatch] {
+    invariant(signers.count == preparedThrough.count, "each signer has one nonce horizon")
     var batches: [NonceBatch] = []
     for place in signers.indices where epochs.contains(signers[place].keyEpoch) {
       guard preparedThrough[place] < view + Self.noncesAhead else { continue }
@@ -207,6 +208,179 @@ struct Certifier {
       if kept.count > Self.lateMax { kept.removeFirst() }
     }
     if certificate.height > highestCertified { newest = certificate }
+    invariant(pending.count <= Self.pendingMax && kept.count <= Self.lateMax, "kept certificates are bounded")
     return true
+  }
+}
+
+// MARK: - Signing rounds
+
+extension Certifier {
+  /// T4: whether the wall clock has jumped against the monotonic one since the last step.
+  mutating func hasClockJumped(at now: Moment) -> Bool {
+    let offset: Int64 = now.wall.subtracting(now.monotonic) ?? 0
+    defer { clockOffset = offset }
+    return clockOffset.map { (offset.subtracting($0) ?? .max).magnitude > UInt64(Self.clockJump) } ?? false
+  }
+
+  mutating func take(_ batch: NonceBatch, from peer: ValidatorIndex) { choice.take(batch, of: Participant(peer) + 1) }
+
+  /// The session with this validator ended, so plans must not use its nonces.
+  mutating func forgetNonces(of peer: ValidatorIndex) { choice.forget(Participant(peer) + 1) }
+
+  /// Makes this node's nonces for the coming views, and returns what to announce.
+  mutating func prepareNonces(after view: View, epochs: [Epoch]) -> [NonceBatch] {
+    guard let own else { return [] }
+    let batches: [NonceBatch] = prepare(after: view, epochs: epochs)
+    for batch in batches { choice.take(batch, of: own) }
+    return batches
+  }
+
+  /// T2: who is to sign the block that this node proposes in `view`.
+  mutating func plan(for view: View, keys: GroupKeys) -> SigningPlan? { choice.plan(for: view, keys: keys) }
+
+  /// Begins to collect shares for an executed block. Returns this node's own share, which is empty if it does not sign.
+  mutating func beginRound(
+    _ statement: CertificateStatement, in view: View, plan: SigningPlan, keys: GroupKeys, maySign: Bool
+  ) -> [UInt8] {
+    var share: [UInt8] = []
+    var session: SigningSession?
+    if maySign, let signer = signer(of: plan.keyEpoch),
+      case .success(let signed) = signer.sign(statement, plan: plan, isInHeader: true, headerView: view)
+    {
+      share = signed.share.bytes.bytes
+      session = signed.session
+    }
+    collector.prepare(statement, plan: plan, isFair: choice.isFair(plan), keys: keys, session: session)
+    return share
+  }
+
+  func hasRound(for block: Digest) -> Bool { collector.isPrepared(block) }
+
+  /// Notes the order in which state votes arrive, so that plans prefer fast signers.
+  mutating func noteVote(of voter: ValidatorIndex, on block: Digest, in view: View) {
+    let participant: Participant = Participant(voter) + 1
+    if let order = collector.note(voter: participant, block: block, view: view) {
+      choice.voted(participant, order: order)
+    }
+  }
+
+  /// False if the share is malformed.
+  mutating func take(share: [UInt8], of voter: ValidatorIndex, root: Digest, block: Digest, view: View) -> Bool {
+    collector.take(share, of: Participant(voter) + 1, root: root, block: block, view: view)
+  }
+
+  /// T6: the certificate of a block once all its shares are there. Reports those who spoiled it. `activeEpoch` is that of the
+  /// shares that sign in the final state.
+  mutating func finishRound(for block: Digest, activeEpoch: Epoch?, into effects: inout [Effect]) -> GroupCertificate? {
+    switch collector.certify(block) {
+    case .certificate(let certificate, let plan):
+      for entry in plan.entries { choice.signed(entry.participant) }
+      // A leader may name new shares before their epoch: those of the present one sign until then.
+      if let activeEpoch, plan.keyEpoch <= activeEpoch {
+        retire(before: plan.keyEpoch)
+        if keeper.certified(epoch: plan.keyEpoch) { effects.append(.keepSecrets(keeper.contents)) }
+      }
+      return certificate
+    case .spoiled(let culprits, let keyEpoch):
+      for culprit in culprits {
+        choice.exclude(culprit, keyEpoch: keyEpoch)
+        effects.append(.report(ValidatorIndex(culprit - 1), "a wrong signature share"))
+      }
+      return nil
+    case nil: return nil
+    }
+  }
+
+  /// Marks down the signers whose shares are overdue, and drops old rounds.
+  mutating func expireRounds(finalView: View) {
+    for late in collector.missing(through: finalView.subtracting(Self.missedAfter) ?? 0) { choice.missed(late) }
+    collector.forget(through: finalView.subtracting(Self.patience) ?? 0)
+  }
+
+  /// The final height for which the duties were last done; nil if they are to be done again.
+  var attendedHeight: Height? { attendedTo?.height }
+
+  func hasAttended(to height: Height, view: View) -> Bool { attendedTo.map { $0 == (height, view) } ?? false }
+
+  mutating func noteAttended(to height: Height, view: View) { attendedTo = (height, view) }
+
+  /// The signer and this node's part in a resharing under way are made again, with the share.
+  mutating func noteShareRestored() { (attendedTo, party) = (nil, nil) }
+}
+
+// MARK: - Certificates of peers and for the ledger
+
+extension Certifier {
+  /// Judges a certificate that a validator sent without its block.
+  mutating func verdict(
+    on certificate: GroupCertificate, from peer: ValidatorIndex, by schedule: KeySchedule, finalHeight: Height,
+    at now: Instant
+  ) -> CertificateScreen.Verdict {
+    screen.verdict(on: certificate, from: peer, by: schedule, finalHeight: finalHeight, at: now)
+  }
+
+  /// Keeps a certificate whose key is unknown until its block has been executed.
+  mutating func hold(_ certificate: GroupCertificate) { screen.hold(certificate) }
+
+  /// The certificate that was held for the block just executed, if it is valid.
+  mutating func releaseHeld(at height: Height, by schedule: KeySchedule) -> GroupCertificate? {
+    screen.release(at: height, by: schedule)
+  }
+
+  /// The newest certificate, unless the validators have been sent it already.
+  mutating func takeUntold() -> GroupCertificate? {
+    guard let newest, newest.height > toldHeight else { return nil }
+    toldHeight = newest.height
+    return newest
+  }
+
+  /// Removes and returns the certificates that a commit up to `height` stores.
+  mutating func takePending(through height: Height) -> [GroupCertificate] {
+    defer { pending.removeAll { $0.height <= height } }
+    return pending.filter { $0.height <= height }
+  }
+}
+
+// MARK: - Key generation
+
+extension Certifier {
+  /// This node's part in a ceremony. Its seed is made durable first. Nil while the node waits for fresh randomness.
+  mutating func party(
+    in running: KeyGeneration, _ schedule: KeySchedule, signer: Signer, into effects: inout [Effect]
+  ) -> KeyGenerationParty? {
+    let ceremony = running.ceremony
+    if let known = self.party, known.ceremony == ceremony.id { return known.party }
+    if keeper.seed(of: ceremony.id) == nil {
+      guard let seed = source?.draw() else { return nil }
+      keeper.keep(seed: seed, of: ceremony.id)
+      effects.append(.keepSecrets(keeper.contents))
+    }
+    guard let seed = keeper.seed(of: ceremony.id) else { return nil }
+    let oldShare = schedule.active.flatMap { keeper.share(of: $0.epoch) }
+    let party = KeyGenerationParty(ceremony, signer: signer, seed: seed, oldShare: oldShare)
+    self.party = (ceremony.id, party)
+    said = nil
+    return party
+  }
+
+  /// No ceremony is under way: wipes what is left of the last one.
+  mutating func leaveCeremony(into effects: inout [Effect]) {
+    (party, said) = (nil, nil)
+    if keeper.forgetSeeds(except: nil) { effects.append(.keepSecrets(keeper.contents)) }
+  }
+
+  /// Whether this node's messages for `phase` were sent too recently to be sent again.
+  func hasJustSpoken(in phase: Int, at height: Height) -> Bool {
+    said.map { $0.phase == phase && height < $0.at + Self.resendBlocks } ?? false
+  }
+
+  mutating func noteSpoken(in phase: Int, at height: Height) { said = (phase, height) }
+
+  /// REKEY-2: this validator's signature on the proposed succession, if it is due.
+  mutating func successionVote(
+    in schedule: KeySchedule, as index: ValidatorIndex, signer: Signer, at height: Height
+  ) -> SuccessionVote? {
+    successionVoter.vote(in: schedule, as: index, signer: signer, at: height)
   }
 }

@@ -1,6 +1,7 @@
 // The share repair state machine of one validator in one committee: tracks which shares it lacks, asks for them, and
 // helps others (SHARE-1 to SHARE-4 of docs/spec/share-repair.md). The arithmetic is in `Threshold/Repair`.
 
+import Consensus
 import Primitives
 import Sodium
 import Threshold
@@ -30,7 +31,7 @@ struct ShareRepair {
   /// The sharing that signs, and the one that will.
   private(set) var active: Sharing?
   private(set) var next: Sharing?
-  var roster: PeerRoster
+  private(set) var roster: PeerRoster
 
   private let chain: Digest
   private let own: Participant?
@@ -77,6 +78,23 @@ struct ShareRepair {
       sharing.isHeld = sharing.group.verify(share, of: own)
     }
     return sharing
+  }
+
+  /// A session with this peer began or ended.
+  mutating func resetSession(with peer: ValidatorIndex) { roster.reset(peer) }
+
+  mutating func take(_ status: ShareStatus, from peer: ValidatorIndex, at now: Instant) {
+    roster.note(status, from: peer, at: now)
+  }
+
+  /// SHARE-6: the evidence that a peer votes and signs, in messages of every version.
+  mutating func noteActivity(_ message: PeerMessage, from peer: ValidatorIndex, ownView: View, at now: Instant) {
+    switch message {
+    case .consensus(.vote(let vote)) where vote.voter == peer && vote.kind != .attest:
+      roster.note(voteIn: vote.view, from: peer, ownView: ownView, at: now)
+    case .nonces(let batch): roster.note(noncesOf: batch.keyEpoch, from: peer)
+    default: break
+    }
   }
 
   /// A peer has not heard this node's status yet.

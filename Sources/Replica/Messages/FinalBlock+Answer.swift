@@ -2,6 +2,7 @@
 
 import Consensus
 public import Execution
+import Gossip
 public import Ledger
 public import Primitives
 import Threshold
@@ -73,6 +74,13 @@ extension PeerMessage {
 }
 
 extension [FinalBlock] {
+  /// Roughly what reading these from the ledger cost, which is charged to whoever asked.
+  var bytesRead: Int {
+    reduce(last?.descendantProof?.bytesRead ?? 0) { sum, block in
+      block.batches.reduce(sum + 4096) { $1.transactions.reduce($0 + 256) { $0 + $1.count } }
+    }
+  }
+
   /// The blocks of `PeerMessage.ancestorBlocks` as `FinalBlock.answer` gave them.
   func ending(with proof: DescendantProof) -> [FinalBlock] {
     var blocks: [FinalBlock] = self

@@ -33,9 +33,9 @@ public struct SpeculativeReader: Sendable {
 
   /// What is executed and undone since the last time; after `settle` for all that has become final since.
   public mutating func follow(_ replica: Replica) -> [Change] {
-    let shared = zip(blocks, replica.speculative).prefix { $0.hash == $1 }.count
+    let shared = zip(blocks, replica.blocks.speculative).prefix { $0.hash == $1 }.count
     var changes = undo(downTo: shared)
-    for hash in replica.speculative.dropFirst(shared) {
+    for hash in replica.blocks.speculative.dropFirst(shared) {
       guard let block = replica.blocks[hash], let executed = block.executed else { break }
       blocks.append(SpeculativeBlock(hash: hash, header: block.header, executed: executed))
       changes.append(.executed(blocks[blocks.count - 1]))

@@ -85,8 +85,6 @@ struct Audience: Sendable {
   let first: Int
   private(set) var listeners: [Listener?]
   private(set) var loads = 0
-  /// What everybody was told last, and when.
-  var told: (height: Height, heightAt: Instant, certified: Height, certifiedAt: Instant) = (0, 0, 0, 0)
   private var history: Allowance
   /// Whose turn it is to be read for: nobody is always the first.
   private var turn = 0
@@ -123,6 +121,7 @@ struct Audience: Sendable {
   mutating func admit(_ number: ValidatorIndex, at now: Instant) {
     leave(number)
     self[number] = Listener(at: now)
+    invariant(count == listeners.count { $0 != nil }, "the count follows the connected observers")
   }
 
   mutating func leave(_ number: ValidatorIndex) {
@@ -196,6 +195,7 @@ struct Audience: Sendable {
       turn = place + 1
       listeners[place]?.isLoading = true
       loads += 1
+      invariant(loads == listeners.count { $0?.isLoading == true }, "each read under way belongs to one observer")
       if case .state = load { listeners[place]?.queries.removeFirst() }
       return (number(place), load)
     }

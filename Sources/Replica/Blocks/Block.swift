@@ -34,6 +34,36 @@ struct Block {
   var header: Header { $proposal.value.header }
 }
 
+extension Block {
+  /// The last block of the ledger that a node starts from. `epoch` is the committee that orders the next one.
+  static func base(chain: Digest, root: Digest, epoch: Epoch, recovery: Recovery) -> Block {
+    let executed = ExecutedBlock(stateRoot: root)
+    if let head = recovery.head {
+      // E2: the lanes of a committee begin anew.
+      let isOwn = head.proposal.header.epoch == epoch
+      return Block(
+        hash: head.proposal.header.hash(chain: chain), proposal: head.proposal,
+        cut: isOwn ? LaneCut(canonical: head.proposal.cut) ?? LaneCut() : LaneCut(), history: recovery.history,
+        batches: nil, executed: executed,
+        certificate: head.certificate, stateCertificate: head.stateCertificate)
+    }
+    return Block(
+      hash: chain, proposal: recovery.genesis ?? Proposal.genesis(chain: chain), cut: LaneCut(),
+      history: recovery.history, batches: nil,
+      executed: executed, certificate: nil, stateCertificate: nil)
+  }
+
+  /// E2: this last block of a committee as the next committee's starting point.
+  var baseOfNextCommittee: Block {
+    var base: ExecutedBlock? = executed
+    base?.endsCommittee = false
+    base?.changesMembers = false
+    return Block(
+      hash: hash, proposal: proposal, cut: LaneCut(), history: history, batches: nil, executed: base,
+      certificate: certificate, stateCertificate: stateCertificate)
+  }
+}
+
 /// What every step asks of the last final block, which itself is large.
 struct FinalTip {
   let hash: Digest

@@ -35,7 +35,7 @@ extension Replica {
   }
 
   /// A validator that has just started is not behind yet, because nobody has told it how far the chain is.
-  private var isInSync: Bool { !isBehind && (index == nil || catchUp.told >= min(committee.f + 1, committee.n - 1)) }
+  private var isInSync: Bool { !isBehind && (role.isObserver || catchUp.told >= min(committee.f + 1, committee.n - 1)) }
 
   private var isVoting: Bool { isInSync && !consensus.isAmnesiac }
 
@@ -53,7 +53,7 @@ extension Replica {
 
   /// On every tick, and whenever the sharings or their holders may have changed.
   mutating func attendToShares(at now: Instant, into effects: inout [Effect]) {
-    guard index != nil, system.keys.settings.isOn, settings.newestVersion >= RepairMessage.minimumVersion else {
+    guard role.isValidator, system.keys.settings.isOn, settings.newestVersion >= RepairMessage.minimumVersion else {
       return
     }
     var actions: [ShareRepair.Action] = []
@@ -68,22 +68,12 @@ extension Replica {
   ) {
     var actions: [ShareRepair.Action] = []
     switch message {
-    case .status(let status): repair.roster.note(status, from: peer, at: now)
+    case .status(let status): repair.take(status, from: peer, at: now)
     case .answer(let answer): repair.take(answer, from: peer, into: &actions)
     case .request(let request): repair.take(request, from: peer, at: now)
     }
     perform(actions, into: &effects)
     attendToShares(at: now, into: &effects)
-  }
-
-  /// SHARE-6: the evidence that a peer votes and signs, in messages of every version.
-  mutating func noteActivity(_ message: PeerMessage, from peer: ValidatorIndex, at now: Instant) {
-    switch message {
-    case .consensus(.vote(let vote)) where vote.voter == peer && vote.kind != .attest:
-      repair.roster.note(voteIn: vote.view, from: peer, ownView: consensus.view, at: now)
-    case .nonces(let batch): repair.roster.note(noncesOf: batch.keyEpoch, from: peer)
-    default: break
-    }
   }
 
   private mutating func perform(_ actions: [ShareRepair.Action], into effects: inout [Effect]) {
@@ -97,8 +87,7 @@ extension Replica {
       case .restored:
         effects.append(.keepSecrets(certifier.keeper.contents))
         counters.sharesRepaired &+= 1
-        // The signer and this node's part in a resharing under way are made again, with the share.
-        (certifier.attendedTo, certifier.party) = (nil, nil)
+        certifier.noteShareRestored()
       }
     }
   }

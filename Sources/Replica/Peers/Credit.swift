@@ -1,6 +1,5 @@
 // O8, O9: what a validator may cost that sends false signatures, in its own name or in that of others.
 
-import Consensus
 import Primitives
 
 /// How many false signatures of each validator are still checked.
@@ -27,16 +26,5 @@ struct Credit: Sendable {
     guard hears(peer, at: now), !left[Int(peer)].take(1, at: now) else { return nil }
     restsUntil[Int(peer)] = now.saturatingAdding(Self.rest)
     return restsUntil[Int(peer)]
-  }
-}
-
-extension Replica {
-  mutating func chargeFalseSignature(to peer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
-    if let until = credit.charge(peer, at: now.monotonic) { effects.append(.rest(peer, until: until)) }
-  }
-
-  /// O9: an honest validator passes on nothing that it has not verified.
-  mutating func chargeFalseRelay(to peer: ValidatorIndex, at now: Instant) {
-    _ = relayCredit.charge(peer, at: now)
   }
 }

@@ -1,0 +1,111 @@
+// What a node does as an observer: it takes final blocks from one validator at a time (O4) and forwards transactions (O5).
+
+import Primitives
+import Wire
+
+struct Follower {
+  /// How far the node is when it decides what to ask for.
+  struct Position {
+    /// The highest height known here to be final.
+    let ordered: Height
+    /// There is memory for more blocks.
+    let hasRoom: Bool
+    /// The height that honest validators have reached.
+    let validatorHeight: Height
+    /// The highest height that any validator claims.
+    let highestClaim: Height
+  }
+
+  private var feed: Feed = Feed()
+  private var outbox: Outbox = Outbox()
+  private var passed: PassedTransactions = PassedTransactions()
+  /// Transactions sent so far, which rotates their recipients.
+  private var forwarded: UInt64 = 0
+  /// ANSWER-2: all transactions that are final here and not yet in the ledger. None of them needs forwarding.
+  private var uncommitted: Set<Digest> = []
+
+  // MARK: Blocks
+
+  /// The validator that feeds this node.
+  var source: ValidatorIndex? { feed.peer }
+
+  /// O4: asks the source for the next blocks, or changes to another of the `connected` validators.
+  mutating func follow(from position: Position, connected: [Bool], at now: Instant, into effects: inout [Effect]) {
+    let ordered: Height = position.ordered
+    if let peer = feed.peer, connected.indices.contains(Int(peer)), connected[Int(peer)] {
+      guard position.hasRoom else { return feed.moved(at: now) }
+      if !feed.isTurnOver(isNear: position.validatorHeight <= ordered + Feed.near, at: now) {
+        if ordered >= feed.askedFrom { return ask(peer, from: ordered + 1, at: now, into: &effects) }
+        guard position.highestClaim > ordered, now - feed.movedAt >= Feed.patience else { return }
+      }
+      effects.append(.stopBlocks(from: peer))
+    } else if feed.movedAt != 0, now - feed.movedAt < Feed.pause {
+      return
+    }
+    guard let peer = feed.change(among: connected, at: now) else { return }
+    ask(peer, from: ordered + 1, at: now, into: &effects)
+  }
+
+  private mutating func ask(
+    _ peer: ValidatorIndex, from height: Height, at now: Instant, into effects: inout [Effect]
+  ) {
+    feed.asked(from: height)
+    feed.moved(at: now)
+    effects.append(.send(to: peer, .getBlocks(from: height)))
+  }
+
+  /// Stops following `peer` if it is the source.
+  mutating func leave(_ peer: ValidatorIndex) { if feed.peer == peer { feed.leave() } }
+
+  /// N9: neighbours supply the blocks, so the source may stop sending.
+  mutating func releaseSource(into effects: inout [Effect]) {
+    guard let peer = feed.peer else { return }
+    effects.append(.stopBlocks(from: peer))
+    feed.leave()
+  }
+
+  /// The validators have new indices.
+  mutating func changeCommittee() { feed = Feed() }
+
+  // MARK: Transactions
+
+  var hasQueuedTransactions: Bool { !outbox.entries.isEmpty }
+
+  /// Queues a client's transaction until it is final or given up; false if the queue is full.
+  mutating func enqueue(_ hash: Digest, _ transaction: [UInt8], at now: Instant) -> Bool {
+    outbox.add(hash, transaction, at: now)
+  }
+
+  /// The queued transactions that are due to be sent, and those that are given up. See `Outbox.due`.
+  mutating func takeDue(
+    at now: Instant, isOver: (Digest) -> Bool, isFutile: (Outbox.Entry) -> Bool
+  ) -> (due: [[UInt8]], givenUp: [Digest]) {
+    var givenUp: [Digest] = []
+    let due: [[UInt8]] = outbox.due(at: now, isOver: isOver, isFutile: isFutile, given: &givenUp)
+    return (due, givenUp)
+  }
+
+  /// Empties the queue of a node that has become a validator, and returns what is not over.
+  mutating func takeQueued(isOver: (Digest) -> Bool) -> [[UInt8]] { outbox.takeAll(isOver: isOver) }
+
+  /// Whether to relay another observer's transaction. False if it was just relayed, or too many were.
+  mutating func admitRelay(of transaction: Digest, at now: Instant) -> Bool { passed.add(transaction, at: now) }
+
+  /// Sends a transaction to one of `peers`, a different one each time.
+  mutating func send(_ transaction: [UInt8], toOneOf peers: [ValidatorIndex], into effects: inout [Effect]) {
+    guard !peers.isEmpty else { return }
+    forwarded &+= 1
+    effects.append(.send(to: peers[Int(forwarded % UInt64(peers.count))], .transaction(transaction)))
+  }
+
+  func isUncommitted(_ transaction: Digest) -> Bool { uncommitted.contains(transaction) }
+
+  mutating func noteFinal(_ transaction: Digest) { uncommitted.insert(transaction) }
+
+  mutating func noteCommitted(_ transaction: Digest) { uncommitted.remove(transaction) }
+}
+
+extension Effect {
+  /// Whoever sends blocks goes on only while it is asked; and takes a silent reader for a slow one.
+  static func stopBlocks(from peer: ValidatorIndex) -> Effect { .send(to: peer, .getBlocks(from: ordinalLimit - 1)) }
+}

@@ -1,0 +1,83 @@
+// This node's part in key generation and in replacing the group key.
+
+import Consensus
+import Execution
+import Gossip
+import Primitives
+import Sodium
+import Threshold
+
+extension Replica {
+  /// This node's part in the key generation under way, after each final block, for a phase may last only one: seeds and
+  /// shares are durable before anything that follows from them leaves.
+  mutating func takePart(at height: Height, _ now: Moment, into effects: inout [Effect]) {
+    let schedule = system.finalKeys
+    guard schedule.settings.isOn else { return }
+    followReplacement(in: schedule, at: height, now, into: &effects)
+    guard let running = schedule.running else { return certifier.leaveCeremony(into: &effects) }
+    // What a node that catches up says in a phase that is over nobody hears. Who is to become a validator is always some
+    // blocks behind.
+    guard networkHeight < running.deadline else { return }
+    guard running.ceremony.dealers.contains(identity.key) || running.ceremony.recipients.contains(identity.key),
+      let party = certifier.party(in: running, schedule, signer: identity.signer, into: &effects)
+    else { return }
+    if case .life = running.phase, !running.isAlive(party.recipient ?? 0), let share = party.share(running) {
+      let needed = [schedule.active?.epoch, schedule.pending?.epoch].compactMap { $0 }
+      if certifier.keeper.adopt(share, epoch: running.ceremony.epoch, needed: needed) {
+        effects.append(.keepSecrets(certifier.keeper.contents))
+      }
+    }
+    guard !ordering.isLaneSuspended else { return }
+    // What was said is not worked out again while it is on its way.
+    if certifier.hasJustSpoken(in: running.phaseNumber, at: height) { return }
+    for message in party.messages(running) {
+      let bytes = KeyMessageEnvelope.encode(message)
+      guard role.isValidator else {
+        // E4: who is to become a validator speaks through those who are.
+        certifier.noteSpoken(in: running.phaseNumber, at: height)
+        sendThroughValidators(bytes, into: &effects)
+        continue
+      }
+      guard lanes.canAccept(bytes: bytes.count) else { break }
+      certifier.noteSpoken(in: running.phaseNumber, at: height)
+      ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
+    }
+  }
+
+  /// REKEY-2, after each final block: signs a proposed succession, wipes the shares of a key that was just replaced, and takes a
+  /// certificate that could not be checked before this block was executed.
+  private mutating func followReplacement(
+    in schedule: KeySchedule, at height: Height, _ now: Moment, into effects: inout [Effect]
+  ) {
+    if schedule.successions.last?.activatedAt == height, let epoch = schedule.active?.epoch {
+      certifier.forgetCertificates(from: height)
+      blocks.forgetGroupCertificates(from: height)
+      certifier.retire(before: epoch)
+      if certifier.keeper.certified(epoch: epoch) { effects.append(.keepSecrets(certifier.keeper.contents)) }
+    }
+    if let certificate = certifier.releaseHeld(at: height, by: schedule) { keep(certificate, into: &effects) }
+    guard schedule.replacement.isUnderWay, let index, !ordering.isLaneSuspended, !isBehind,
+      let entry = certifier.successionVote(in: schedule, as: index, signer: identity.signer, at: height)?.entry,
+      lanes.canAccept(bytes: entry.count)
+    else { return }
+    ordering.stepLanes(.submit(transaction: entry, isMoreComing: false), at: now)
+  }
+
+  /// To two validators, others each time: one may be Byzantine.
+  private mutating func sendThroughValidators(_ bytes: [UInt8], into effects: inout [Effect]) {
+    let validators: [ValidatorIndex] = peers.connectedValidators
+    for _ in 0..<min(2, validators.count) { follower.send(bytes, toOneOf: validators, into: &effects) }
+  }
+
+  /// A key generation message of somebody who is to become a validator; nil for what has no place in a lane.
+  func isOfSuccessor(_ bytes: [UInt8]) -> Bool {
+    guard let message = KeyMessageEnvelope.decode(bytes), let running = system.finalKeys.running,
+      message.ceremony == running.ceremony.id, case .resharing = running.ceremony.source,
+      running.ceremony.recipients.indices.contains(Int(message.sender) - 1)
+    else { return false }
+    if case .dealing = message.body { return false }
+    let sender = running.ceremony.recipients[Int(message.sender) - 1]
+    return !running.ceremony.dealers.contains(sender)
+      && scheme.verify(message.signature, message.signingBytes, by: sender)
+  }
+}

@@ -1,0 +1,84 @@
+// Carries out what consensus and lanes ask for.
+
+import Consensus
+import Execution
+import Gossip
+import Primitives
+
+extension Replica {
+  /// Performs or passes on the effects of the cores, in order.
+  mutating func drain(at now: Moment, into effects: inout [Effect]) {
+    while ordering.hasEffects {
+      // What these add waits for the next pass.
+      let ofLanes = ordering.laneEffects.count
+      for place in 0..<ofLanes { perform(ordering.laneEffects[place], at: now, into: &effects) }
+      ordering.removeLaneEffects(first: ofLanes)
+      let ofConsensus = ordering.consensusEffects.count
+      for place in 0..<ofConsensus { perform(ordering.consensusEffects[place], at: now, into: &effects) }
+      ordering.removeConsensusEffects(first: ofConsensus)
+    }
+  }
+
+  private mutating func perform(_ effect: Consensus.Effect, at now: Moment, into effects: inout [Effect]) {
+    switch effect {
+    case .persist(let entry): persist(.consensus(entry), into: &effects)
+    // What an observer's machine would say is for nobody (O1).
+    case .send where role.isObserver: break
+    case .broadcast where role.isObserver: break
+    case .send(let peer, let message): effects.append(.send(to: peer, bound(.consensus(message))))
+    case .broadcast(let message): effects.append(.broadcast(bound(.consensus(message))))
+    case .wantProposal(let view, _, let parentHash): propose(in: view, over: parentHash, at: now)
+    case .validate(let block, let proposal): validate(block, proposal, at: now)
+    case .notarized(let block, let proposal):
+      notarized(block, proposal)
+      retryVerdicts(at: now)
+    case .final(let block, let certificate):
+      orderFinal(block, certificate, restsOn: journal.records(behind: certificate))
+      retryVerdicts(at: now)
+    case .stateFinal(let height, let block, _, let certificate):
+      blocks.attach(stateCertificate: certificate, to: block)
+      effects.append(.proven(height, certificate))
+    case .enteredView(let view, let certificate):
+      ordering.enter(view, with: certificate, leader: committee.leader(of: view), at: now)
+    case .stateVote(let vote, let isCounted): take(stateVote: vote, isCounted: isCounted, into: &effects)
+    case .needProposal: break
+    case .timer(let at): ordering.wakeConsensus(at: at)
+    case .report(let peer, let fault):
+      if case .badSignature = fault { peers.chargeFalseSignature(to: peer, at: now, into: &effects) }
+      if case .badRelay = fault { peers.chargeFalseRelay(to: peer, at: now.monotonic) }
+      effects.append(.report(peer, "\(fault)"))
+    case .diverged(let height, let ours, let theirs):
+      effects.append(.halt("state at height \(height) is \(ours.hex) here, but \(theirs.hex) at a quorum"))
+    case .evidence(let evidence):
+      notice(evidence)
+      effects.append(.report(evidence.culprit, "equivocation"))
+    }
+  }
+
+  private mutating func perform(_ effect: Lanes.Effect, at now: Moment, into effects: inout [Effect]) {
+    switch effect {
+    case .persist(let entry): persist(.lane(entry), into: &effects)
+    case .send where role.isObserver: break
+    case .broadcast where role.isObserver: break
+    case .send(let peer, let message): effects.append(.send(to: peer, bound(.lane(message))))
+    case .broadcast(let message): effects.append(.broadcast(bound(.lane(message))))
+    case .timer(let at): ordering.wakeLanes(at: at)
+    case .held(let batch, let hash):
+      verify(batch, hash: hash, into: &effects)
+      retryVerdicts(at: now)
+    case .refused(let transaction, _): refuse(transaction, into: &effects)
+    case .report(let peer, let fault):
+      if fault == .fork { noticeFork(of: peer) }
+      if fault == .badSignature { peers.chargeFalseSignature(to: peer, at: now, into: &effects) }
+      if fault == .badRelay { peers.chargeFalseRelay(to: peer, at: now.monotonic) }
+      effects.append(.report(peer, "\(fault)"))
+    case .standingLost: break
+    }
+  }
+
+  /// An observer promises nothing, so it has nothing to remember.
+  private mutating func persist(_ record: JournalRecord, into effects: inout [Effect]) {
+    guard role.isValidator else { return }
+    journal.append(record, into: &effects)
+  }
+}
