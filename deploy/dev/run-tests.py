@@ -210,7 +210,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("executable", help="the built tests")
     parser.add_argument("--filter", default="", help="run the tests whose names match this regular expression")
     parser.add_argument("--script", action="append", default=[], help="also run this command as a test")
-    parser.add_argument("--suites", type=int, help="suites with nodes to run at once (default: two for each processor)")
+    parser.add_argument("--suites", type=int, help="suites with nodes to run at once (default: 5 on 2 processors)")
     parser.add_argument("--expected-skips", type=Path, required=True, help="patterns of the tests that may skip")
     parser.add_argument("--strict", action="store_true", help="fail if any other test skips")
     arguments: argparse.Namespace = parser.parse_args()
@@ -232,7 +232,7 @@ def main() -> int:
         return 2
     jobs += [Job(script, "computing", tuple(shlex.split(script))) for script in arguments.script]
     processors: int = len(os.sched_getaffinity(0))
-    slots: dict[Lane, int] = {"waiting": arguments.suites or 2 * processors, "computing": processors}
+    slots: dict[Lane, int] = {"waiting": arguments.suites or 2 * processors + 1, "computing": processors}
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with tempfile.TemporaryDirectory(prefix="novation-tests-") as folder:
         outcomes: dict[str, Outcome] = run_all(jobs, slots, Path(folder))
