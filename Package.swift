@@ -65,24 +65,29 @@ let cores: [Target] = [
   module("Threshold", ["Curve", "Wire", "Sodium", "Primitives"]),
   module("Channel", ["Wire", "Sodium", "Primitives"]),
   module("Ledger", ["Wire", "Sodium", "Primitives"]),
-  module("Clearing", ["Pricing", "Wire", "Ledger", "Primitives"]),
-  module("Reference", ["Clearing", "Ledger", "Primitives", "Wire"]),
+  module("Governance", ["Wire", "Ledger", "Primitives"]),
+  module("Clearing", ["Governance", "Pricing", "Wire", "Ledger", "Primitives"]),
+  module("Reference", ["Clearing", "Governance", "Ledger", "Primitives", "Wire"]),
   module("Consensus", ["Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
-  module("Execution", ["Clearing", "Consensus", "Gossip", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
-  module("StateSync", ["Clearing", "Consensus", "Execution", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+  module(
+    "Execution",
+    ["Clearing", "Consensus", "Gossip", "Governance", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+  module(
+    "StateSync",
+    ["Clearing", "Consensus", "Execution", "Governance", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
   module(
     "Replica",
     [
-      "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Sodium", "StateSync", "Threshold",
-      "Wire",
+      "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Sodium", "StateSync",
+      "Threshold", "Wire",
     ]),
   module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
     "Simulator",
     [
-      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Ledger", "Primitives", "Reference", "Replica", "Sodium",
-      "StateSync", "Storage", "Threshold", "Wire",
+      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Reference",
+      "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
 ]
 
@@ -115,14 +120,15 @@ let tested: [Target] = [
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),
   .target(name: "AllocationCounter", path: "Tests/AllocationCounter"),
   tests(
-    of: "Clearing", ["AllocationCounter", "Ledger", "Pricing", "Sodium", "Wire", "Primitives"], settings: unoptimised),
+    of: "Clearing", ["AllocationCounter", "Governance", "Ledger", "Pricing", "Sodium", "Wire", "Primitives"],
+    settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives"]),
   tests(of: "Consensus", ["Sodium", "Wire", "Primitives"]),
   tests(of: "Gossip", ["Sodium", "Wire", "Primitives"]),
   tests(
     of: "Replica",
     [
-      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Ledger", "Sodium", "StateSync", "Storage",
+      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Sodium", "StateSync", "Storage",
       "TestSupport", "Threshold", "Wire", "Primitives",
     ]),
   tests(
@@ -150,8 +156,8 @@ let shell: [Target] = [
   module(
     "APIModel",
     [
-      "Clearing", "Consensus", "Execution", "Ledger", "Platform", "Pricing", "Primitives", "Replica", "Threshold",
-      "Wire",
+      "Clearing", "Consensus", "Execution", "Governance", "Ledger", "Platform", "Pricing", "Primitives", "Replica",
+      "Threshold", "Wire",
     ]),
   module(
     "Verifier",
@@ -166,7 +172,10 @@ let shell: [Target] = [
       .product(name: "NIOPosix", package: nio),
     ]),
   module(
-    "Transport", ["Channel", "Clearing", "Execution", "Gossip", "Platform", "Primitives", "Replica", "Sodium", "Wire"],
+    "Transport",
+    [
+      "Channel", "Clearing", "Execution", "Gossip", "Governance", "Platform", "Primitives", "Replica", "Sodium", "Wire",
+    ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOConcurrencyHelpers", package: nio),
       .product(name: "NIOCore", package: nio), .product(name: "NIOPosix", package: nio),
@@ -174,8 +183,8 @@ let shell: [Target] = [
   module(
     "Node",
     [
-      "APIModel", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Platform", "Primitives", "Replica",
-      "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
+      "APIModel", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform", "Primitives",
+      "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
     ],
     [
       .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),
@@ -185,8 +194,8 @@ let shell: [Target] = [
   module(
     "Server",
     [
-      "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Node", "Platform", "Primitives",
-      "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
+      "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Node", "Platform",
+      "Primitives", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
@@ -204,9 +213,9 @@ let shell: [Target] = [
   module(
     "DevTools",
     [
-      "APIModel", "CLinux", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Ledger", "Node",
-      "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync", "Storage", "Transport",
-      "Wire",
+      "APIModel", "CLinux", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance", "Ledger",
+      "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync", "Storage",
+      "Transport", "Wire",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
@@ -216,8 +225,8 @@ let shell: [Target] = [
   .executableTarget(
     name: "novation",
     dependencies: [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Maintenance", "Node", "Platform",
-      "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Verifier", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Governance", "Maintenance", "Node",
+      "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Verifier", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,
@@ -239,9 +248,9 @@ let shell: [Target] = [
   tests(
     of: "Node",
     [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip", "Ledger",
-      "Platform", "Pricing", "Primitives", "Reference", "Replica", "Server", "Simulator", "Sodium", "StateSync",
-      "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip", "Governance",
+      "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Replica", "Server", "Simulator", "Sodium",
+      "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
       .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),
@@ -249,7 +258,7 @@ let shell: [Target] = [
   // Drives the real executable as a black box. The modules sign what no executable of ours would.
   .testTarget(
     name: "NetworkTests",
-    dependencies: ["Clearing", "Consensus", "Primitives", "Simulator", "Sodium", "TestSupport", "Wire"],
+    dependencies: ["Clearing", "Consensus", "Governance", "Primitives", "Simulator", "Sodium", "TestSupport", "Wire"],
     swiftSettings: unoptimised),
 ]
 

@@ -1,5 +1,6 @@
 // What goes into a block of the clearing engine, and what comes out of it.
 
+public import Governance
 public import Ledger
 public import Primitives
 public import Wire
@@ -34,13 +35,13 @@ public struct BlockInput: Sendable {
   public var timestamp: Timestamp
   public var transactions: [TransactionInput]
   /// What happens to the committee before the first of them.
-  public var membership: [ClearingHouse.MembershipStep]
+  public var membership: [MembershipStep]
   /// What the block shows of the validators that ordered it (H1); nil where nobody measures.
   public var conduct: BlockConduct?
 
   public init(
     height: Height, timestamp: Timestamp, transactions: [TransactionInput],
-    membership: [ClearingHouse.MembershipStep] = [], conduct: BlockConduct? = nil
+    membership: [MembershipStep] = [], conduct: BlockConduct? = nil
   ) {
     self.conduct = conduct
     self.membership = membership

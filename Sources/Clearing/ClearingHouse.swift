@@ -4,6 +4,7 @@
 // no signature: time and the verdict on signatures come with the block. No transaction and no price makes it trap: what
 // does not fit is refused, see `Limits`. State with a shorter life is in `block` and `transaction`.
 
+public import Governance
 public import Ledger
 public import Primitives
 
@@ -12,10 +13,6 @@ public struct ClearingHouse: Sendable {
   /// The chain that transactions must be signed for.
   public let chain: Digest
   public internal(set) var tables = ClearingTables()
-  /// VER-1: of the open block, or of the last one. Derived from the tables.
-  public internal(set) var rules = ProtocolRules(version: 1)
-  /// VER-8: where the genesis differs from the parameters' initial values.
-  let initialParameters: [ParameterValue]
   /// V8: whoever owns the engine knows whether new shares can be made.
   public var canChangeValidators = true
 
@@ -27,12 +24,6 @@ public struct ClearingHouse: Sendable {
   // State that outlasts a block: a cache of the tables, which `rebuildIndices` restores from them.
   var live: LiveState
   var totals = TotalsRecord()
-  /// The present committee.
-  var committee = Members()
-  var quorum: Int { committee.quorum }
-  var seats = Seats()
-  /// H1: the open block says what it shows of the validators.
-  var isWatched = false
 
   var block: BlockContext = BlockContext()
   var transaction: TransactionContext = TransactionContext()
@@ -52,11 +43,10 @@ public struct ClearingHouse: Sendable {
     version: ProtocolVersion = newestProtocolVersion, parameters: [ParameterValue] = []
   ) {
     self.init(restoring: genesis, chain: chain, parameters: parameters)
-    foundVersion(version)
-    foundCommittee(
+    let first: [Validator] =
       validators
-        ?? genesis.validators.enumerated().map { Validator(name: "validator \($0)", key: $1, host: "", port: 0) })
-    found()
+      ?? genesis.validators.enumerated().map { Validator(name: "validator \($0)", key: $1, host: "", port: 0) }
+    found(first, version: version)
   }
 
   /// No state: for restart. Load every record through `visitTables`, then call `rebuildIndices`.
@@ -67,7 +57,7 @@ public struct ClearingHouse: Sendable {
 
   /// For a genesis that an engine runs on already.
   init(checked genesis: MarketGenesis, chain: Digest, parameters: [ParameterValue] = []) {
-    initialParameters = parameters
+    tables.governance = ValidatorGovernance(initialParameters: parameters)
     self.genesis = genesis
     self.chain = chain
     live = LiveState(underlyings: genesis.underlyings.count)
@@ -112,14 +102,14 @@ public struct ClearingHouse: Sendable {
     totals.nextEvent &+= 1
   }
 
-  private mutating func found() {
+  private mutating func found(_ validators: [Validator], version: ProtocolVersion) {
     for account in SystemAccount.allCases { openAccount(account.id) }
     // Those who act for the market have accounts, so that their commands have nonces.
     for key in [genesis.custodian, genesis.listingAuthority]
     where accountNumber(AccountID(key)) == nil && !SystemAccount.isReserved(AccountID(key)) {
       openAccount(AccountID(key))
     }
-    openMemberAccounts()
+    apply(tables.governance.found(validators, version: version))
     for funded in genesis.accounts {
       let number = accountNumber(funded.account) ?? openAccount(funded.account)
       credit(number, funded.amount)

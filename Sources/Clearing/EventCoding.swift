@@ -1,5 +1,6 @@
 // Canonical bytes of events.
 
+import Governance
 import Primitives
 public import Wire
 

@@ -1,6 +1,8 @@
 // What happened, in a gap-free sequence that is the same on every node.
 
+public import Governance
 public import Primitives
+public import Wire
 
 /// One event; `sequence` counts from 1 over the life of the chain without gaps.
 public struct Event: Hashable, Sendable {

@@ -88,24 +88,5 @@ public enum SystemAccount: UInt64, CaseIterable, Sendable {
   public var id: AccountID { AccountID(words: (0, 0, 0, rawValue)) }
 
   /// Whether `id` is in the range kept for the clearing house.
-  public static func isReserved(_ id: AccountID) -> Bool {
-    id.words.0 == 0 && id.words.1 == 0 && id.words.2 == 0 && id.words.3 < 256
-  }
-}
-
-extension AccountID {
-  /// The main account of a key.
-  @inlinable public init(_ key: PublicKey) { self.init(words: key.words) }
-}
-
-/// An enumeration that is one byte on the wire.
-public protocol WireByte: RawRepresentable<UInt8>, WireCodable {}
-
-extension WireByte {
-  public var expectedBytes: Int { 1 }
-  public func encode(to writer: inout WireWriter) { writer.write(rawValue) }
-  public init(from reader: inout WireReader) throws(WireError) {
-    guard let value = Self(rawValue: try reader.read()) else { throw reader.invalid(String(describing: Self.self)) }
-    self = value
-  }
+  public static func isReserved(_ id: AccountID) -> Bool { id.isReserved }
 }

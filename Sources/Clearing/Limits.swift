@@ -22,33 +22,13 @@ public enum Limits {
   /// No cash balance goes beyond this in either direction.
   public static let maxCash: Amount = 4_000_000_000_000_000_000
 
-  /// Changes of the committee: undecided ones of all proposers together, as long as each has one; the same number of
-  /// decided ones; and undecided ones of one proposer (V4).
-  public static let maxChanges = 32
-  public static let maxChangesOfOne = 4
-  /// Key generations for a change before it is given up (V6): each of f liars can spoil two.
-  static func changeAttempts(validators: Int) -> UInt32 {
-    let f = (validators - 1) / 3
-    return UInt32(truncatingIfNeeded: max(3, 2 * f + 1))
-  }
-  /// No removal leaves fewer (V3).
-  public static let minValidators = 4
-  /// Blocks after a committee was replaced in which evidence about it counts, and bonds of its keys are locked (J4, G3).
-  public static let evidenceWindow: UInt64 = 200_000
-  /// Offences of one kind, of one key in one committee, that are punished (J4).
-  public static let maxOffences = 16
-  /// J7: parts per million of the median, rounds in a row, and blocks out of the validators.
-  static let farPrice: Int64 = 200_000
-  static let nearPrice: Int64 = 20_000
-  static let farRounds: UInt32 = 300
-  static let farJail: UInt64 = 100_000
   /// Work of one block that one owner may have taken back, by orders, transactions and transfers that want all or nothing, and
   /// by positions in liquidation that its margin does not carry, since nobody pays for it: orders and positions whose margin has
   /// to be added up anew, and `eventWork` for each event.
   static let maxTakenBack = 100_000
   static let eventWork = 32
   public static let maxActions = 1_024
-  public static let maxUnderlyings = 16
+  public static let maxUnderlyings = NetworkLimits.maxUnderlyings
   /// Unexpired instruments at a time.
   public static let maxInstruments = 20_000
   public static let maxListingsPerAction = 1_024
@@ -83,7 +63,7 @@ public enum Limits {
   /// M4: times that an arriving order is shared in vain; then it goes by time.
   static let maxVainShares = 16
   public static let maxPositionsPerAccount = 4_096
-  public static let maxValidators = 128
+  public static let maxValidators = NetworkLimits.maxValidators
   public static let maxSurfacesPerObservation = 64
   public static let maxDestination = 128
   /// Keys that an account lets sign for it.

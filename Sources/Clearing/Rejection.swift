@@ -1,5 +1,7 @@
 // Rule 9: why a command was refused, by a stable code for programs and a sentence for people.
 
+public import Wire
+
 public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
   case malformed = 0
   case badSignature = 1

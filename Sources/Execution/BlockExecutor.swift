@@ -3,6 +3,7 @@
 public import Clearing
 public import Consensus
 import Gossip
+import Governance
 public import Ledger
 public import Primitives
 import Threshold

@@ -2,6 +2,7 @@
 
 public import Clearing
 public import Consensus
+public import Governance
 import Ledger
 public import Primitives
 import Sodium

@@ -1,6 +1,7 @@
 // Commands that reach the rules of protocol version 2, and the upgrade to it.
 
 import Clearing
+import Governance
 import Primitives
 
 extension Generator {

@@ -1,6 +1,7 @@
 // States of instruments, bands and call auctions: rules A1 to A5 and B1 to B3.
 
 import Clearing
+import Governance
 import Primitives
 
 extension Model {

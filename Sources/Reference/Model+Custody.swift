@@ -1,6 +1,7 @@
 // Money from and to elsewhere by the word of validators, and listing by rules: O1 to O8 and E1 to E4.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 

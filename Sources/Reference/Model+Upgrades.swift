@@ -1,6 +1,7 @@
 // Protocol upgrades and parameter changes by a quorum of the genesis validators: V1, V2, V4, V5, V10 to V13 and VER-8.
 
 import Clearing
+import Governance
 import Primitives
 
 /// A proposed upgrade or parameter change that is not in force yet.

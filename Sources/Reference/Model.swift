@@ -2,6 +2,7 @@
 // code with the engine but the values that go in and come out.
 
 public import Clearing
+public import Governance
 public import Primitives
 
 /// A clearing house that copies everything before it tries something, and computes everything from the beginning.

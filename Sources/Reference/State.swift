@@ -1,6 +1,7 @@
 // The model's whole state: plain dictionaries, copied where something may have to be undone.
 
 import Clearing
+import Governance
 import Primitives
 
 struct Account: Equatable {

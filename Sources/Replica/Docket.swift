@@ -1,6 +1,7 @@
 // The queue of evidence that this node is to report (J8).
 
 import Clearing
+import Governance
 import Primitives
 
 /// Offences that this node has seen proof of and the state does not know yet.
@@ -15,7 +16,7 @@ struct Docket: Sendable {
 
   static let casesMax = 64
   /// Of one kind, offender and committee: the state punishes no more (J4).
-  static let casesOfOneMax = Limits.maxOffences
+  static let casesOfOneMax = GovernanceLimits.maxOffences
   static let attemptsMax: UInt64 = 8
   /// Blocks between the turns of two validators, and between two attempts of one.
   static let turn: UInt64 = 4

@@ -7,6 +7,7 @@ import Clearing
 import Consensus
 import Execution
 import Gossip
+import Governance
 import Primitives
 import Sodium
 import Wire

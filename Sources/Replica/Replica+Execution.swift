@@ -5,6 +5,7 @@ public import Clearing
 public import Consensus
 import Execution
 import Gossip
+import Governance
 public import Ledger
 public import Primitives
 import StateSync

@@ -1,10 +1,11 @@
 // What a final block shows of the validators (rule H1 of docs/spec/validators.md), and this node's own word on them (H4) and on
 // itself (H9).
 
-public import Clearing
+import Clearing
 import Consensus
 import Execution
 import Gossip
+public import Governance
 public import Primitives
 import Sodium
 import Threshold

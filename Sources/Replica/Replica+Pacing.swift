@@ -4,6 +4,7 @@ import Clearing
 import Consensus
 import Execution
 import Gossip
+import Governance
 import Primitives
 import StateSync
 import Threshold

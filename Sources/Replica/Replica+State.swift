@@ -4,6 +4,7 @@ public import Clearing
 public import Consensus
 public import Execution
 public import Gossip
+public import Governance
 public import Ledger
 public import Primitives
 import Sodium

@@ -14,6 +14,7 @@ import Clearing
 import Consensus
 import Execution
 import Gossip
+import Governance
 import Ledger
 import Primitives
 import Sodium

@@ -1,8 +1,9 @@
 // A node executes no block of a protocol version that it cannot run (V14): it stops in front of the first one, when all
 // before it is in its ledger, and another program goes on from there.
 
-public import Clearing
+import Clearing
 import Consensus
+public import Governance
 import Ledger
 public import Primitives
 

@@ -13,6 +13,7 @@
 public import Clearing
 public import Consensus
 public import Execution
+import Governance
 public import Ledger
 public import Primitives
 public import Sodium

@@ -3,6 +3,7 @@
 
 import Clearing
 import Consensus
+import Governance
 import Ledger
 import Primitives
 import Replica

@@ -3,6 +3,7 @@
 
 import Clearing
 import Execution
+import Governance
 import Primitives
 import Replica
 import Sodium

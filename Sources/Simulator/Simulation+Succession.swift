@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Governance
 import Primitives
 import Replica
 import Sodium

@@ -11,6 +11,7 @@
 import Clearing
 import Consensus
 import Execution
+import Governance
 import Ledger
 public import Primitives
 import Replica

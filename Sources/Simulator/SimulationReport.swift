@@ -1,6 +1,7 @@
 // What a run did and found.
 
 import Clearing
+import Governance
 public import Primitives
 
 /// A broken rule.

@@ -7,6 +7,7 @@
 import Clearing
 public import Consensus
 import Execution
+import Governance
 public import Ledger
 public import Primitives
 public import Sodium
@@ -72,13 +73,13 @@ public struct Checkpoint: Sendable, WireCodable {
 
   /// The chunk whose records say who voted.
   var committeeChunk: UInt32 {
-    let path = StateTree.path(table: ClearingTables().committees.id, key: CommitteeKey(votes.epoch).wireBytes)
+    let path = StateTree.path(table: GovernanceTable.committees, key: CommitteeKey(votes.epoch).wireBytes)
     return UInt32(truncatingIfNeeded: manifest.chunk(of: path))
   }
 
   /// Whether the votes are those of the committee that the records of `committeeChunk` name.
   func isVoted(by chunk: [UInt8], chain: Digest, scheme: SignatureScheme) -> Bool {
-    let (committees, place) = (ClearingTables().committees.id, CommitteeKey(votes.epoch).wireBytes)
+    let (committees, place) = (GovernanceTable.committees, CommitteeKey(votes.epoch).wireBytes)
     var found: [UInt8]?
     try? RecordCoding.scan(chunk) { table, key, value in
       if table == committees, key.elementsEqual(place) { found = Array(value) }

@@ -6,10 +6,11 @@
 // message goes from the socket to the replica without changing threads.
 
 import Channel
-public import Clearing
+import Clearing
 import Execution
 import Glibc
 public import Gossip
+public import Governance
 public import Logging
 public import NIOCore
 import NIOPosix

@@ -1,6 +1,7 @@
 // The time after a volatility auction in which no order calls another: AUCTION-1.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing

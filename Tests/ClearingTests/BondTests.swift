@@ -1,6 +1,7 @@
 // Collateral of validators: posted, locked, released, and always exactly where it is said to be (rules G1 to G5).
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -81,7 +82,7 @@ extension Chamber {
     let left = chamber.market.height
     #expect(chamber.release(leaver, 1) == .bondLocked)
     // The last block in which evidence counts is the last one in which it is locked.
-    chamber.skip(to: left + Limits.evidenceWindow - 1)
+    chamber.skip(to: left + GovernanceLimits.evidenceWindow - 1)
     #expect(chamber.release(leaver, 1) == .bondLocked)
     #expect(chamber.release(leaver, 1) == nil)
     #expect(chamber.release(leaver, 1_000) == .badAmount)

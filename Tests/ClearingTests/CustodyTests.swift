@@ -1,6 +1,7 @@
 // Money from and to elsewhere: rules O1 to O8.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -89,7 +90,7 @@ import Wire
     let (old, new) = (Market.validators[0], key(200))
     market.act(Market.validators[0], .proposeChange(.replaceKey(old, by: new)))
     for validator in Market.validators[1...2] { market.act(validator, .approveChange(1)) }
-    for step in [ClearingHouse.MembershipStep.schedule, .adopt] {
+    for step in [MembershipStep.schedule, .adopt] {
       market.height += 1
       market.house.apply(
         BlockInput(height: market.height, timestamp: market.time, transactions: [], membership: [step]),

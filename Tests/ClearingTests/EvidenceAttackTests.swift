@@ -1,6 +1,7 @@
 // How somebody may try to have an honest validator punished, or to get away.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -61,7 +62,7 @@ import Wire
       chamber.input(chamber.report(committee: 1, keys: chamber.validators), of: rogue, at: 2)
     ])
     #expect(chamber.market.result.outcomes[0].rejection == .badEvidence)
-    chamber.skip(to: since + Limits.evidenceWindow - 1)
+    chamber.skip(to: since + GovernanceLimits.evidenceWindow - 1)
     #expect(chamber.accuse(rogue, at: 3) == nil)
     #expect(chamber.accuse(rogue, at: 4) == .lateEvidence)
     #expect(chamber.accuse(rogue, at: 1) == .lateEvidence, "and no second punishment when the first is forgotten")
@@ -72,14 +73,14 @@ import Wire
   @Test func `J4: records are bounded, and forgotten with the window`() {
     let chamber = Chamber(6)
     let rogue = chamber.bonded(5, 1_000_000)
-    for view in 1...UInt64(Limits.maxOffences) { #expect(chamber.accuse(rogue, .laneFork, at: view) == nil) }
+    for view in 1...UInt64(GovernanceLimits.maxOffences) { #expect(chamber.accuse(rogue, .laneFork, at: view) == nil) }
     #expect(chamber.accuse(rogue, .laneFork, at: 99) == .limitReached)
-    #expect(chamber.house.offences.count == Limits.maxOffences)
+    #expect(chamber.house.offences.count == GovernanceLimits.maxOffences)
     chamber.agree(.remove(chamber.validators[0]), 1)
     chamber.block([.schedule])
     chamber.block([.adopt])
-    #expect(chamber.house.offences.count == Limits.maxOffences)
-    chamber.skip(to: chamber.market.height + Limits.evidenceWindow)
+    #expect(chamber.house.offences.count == GovernanceLimits.maxOffences)
+    chamber.skip(to: chamber.market.height + GovernanceLimits.evidenceWindow)
     chamber.agree(.remove(chamber.validators[1]), by: 2, 2)
     chamber.block([.schedule])
     chamber.block([.adopt])
@@ -90,7 +91,7 @@ import Wire
   @Test func `J4, J6: forks that cost nothing buy no double vote`() {
     let chamber = Chamber(5)
     let rogue = chamber.bonded(4)
-    for place in 1...UInt64(Limits.maxOffences) {
+    for place in 1...UInt64(GovernanceLimits.maxOffences) {
       #expect(chamber.accuse(rogue, .laneFork, at: place, by: rogue) == nil)
     }
     #expect(chamber.accuse(rogue, .laneFork, at: 99) == .limitReached)
@@ -106,7 +107,7 @@ import Wire
     chamber.agree(.remove(rogue), 1)
     chamber.block([.schedule])
     chamber.block([.adopt])
-    chamber.skip(to: market.height + Limits.evidenceWindow - 1)
+    chamber.skip(to: market.height + GovernanceLimits.evidenceWindow - 1)
     market.block([
       market.input(market.transaction(rogue, [.releaseBond(amount: usd(1_000))])),
       chamber.input(chamber.report(), of: rogue),
@@ -142,7 +143,7 @@ import Wire
     var twin = market.house
     twin.rebuildIndices()
     var result = BlockResult()
-    for steps in [[ClearingHouse.MembershipStep.schedule], [.adopt], []] {
+    for steps in [[MembershipStep.schedule], [.adopt], []] {
       chamber.block(steps)
       twin.apply(
         BlockInput(height: market.height, timestamp: market.time, transactions: [], membership: steps), into: &result)

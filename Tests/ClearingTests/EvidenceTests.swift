@@ -2,6 +2,7 @@
 // `EvidenceCheckTests`; here the verdict is given.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -86,7 +87,7 @@ extension Chamber {
     #expect(chamber.keys == Array(chamber.validators.prefix(4)) && chamber.house.changes.isEmpty)
     #expect(chamber.propose(.add(Validator(name: "back", key: rogue, host: "back", port: 1))) == .jailed)
     #expect(chamber.propose(.replaceKey(chamber.validators[0], by: rogue)) == .jailed)
-    chamber.skip(to: chamber.market.height + 2 * Limits.evidenceWindow)
+    chamber.skip(to: chamber.market.height + 2 * GovernanceLimits.evidenceWindow)
     #expect(chamber.propose(.add(Validator(name: "back", key: rogue, host: "back", port: 1))) == .jailed)
   }
 
@@ -198,6 +199,6 @@ extension Chamber {
     prices(chamber, [100_000, 100_000, 100_000, 125_000, 125_000], rounds: 320)
     prices(chamber, [100_000, 100_000, 100_000, 100_000, 0], rounds: 320)
     #expect(chamber.house.offences.isEmpty && chamber.bond(some) == usd(1_000) && chamber.house.changes.isEmpty)
-    #expect(chamber.house.tables.offenders.count == 0)
+    #expect(chamber.house.tables.governance.offences.offenderCount == 0)
   }
 }

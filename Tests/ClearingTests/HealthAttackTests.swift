@@ -1,6 +1,7 @@
 // What f validators may try with the health of others, and what anybody may try with what it is made of.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing

@@ -1,6 +1,7 @@
 // The health of validators as the engine computes it, and who takes whose place: rules H1 to H10, one by one.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -41,7 +42,7 @@ final class Ward {
 
   func apply(_ conduct: BlockConduct?, _ transactions: [Transaction] = [], release: Bool = true) {
     market.height += 1
-    var steps: [ClearingHouse.MembershipStep] = []
+    var steps: [MembershipStep] = []
     if market.height % epoch == 0 {
       if isScheduled { steps.append(failsEntry ? .fail : .adopt) }
       isScheduled = false

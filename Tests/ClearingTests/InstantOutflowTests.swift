@@ -1,6 +1,7 @@
 // The allowance that all withdrawals without delay share: OUTFLOW-1.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing

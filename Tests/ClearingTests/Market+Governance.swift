@@ -1,6 +1,7 @@
 // What the validators of the test market decide together.
 
 import Clearing
+import Governance
 import Primitives
 import Testing
 

@@ -1,6 +1,7 @@
 // What a validator may try with changes of the committee: to stay one, to stand in the way, to take another's place.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -132,7 +133,7 @@ import Testing
         case 3: .withdrawChange(id)
         default: .approveChange(id)
         }
-      let steps: [ClearingHouse.MembershipStep] =
+      let steps: [MembershipStep] =
         [[], [], [.schedule], [.adopt], [.fail], [.adopt, .schedule]][Int(random.below(6))]
       chamber.market.time += second / 10
       let before = (keys: chamber.keys, number: chamber.house.committeeNumber)
@@ -141,7 +142,8 @@ import Testing
       #expect(keys.count >= 4 && Set(keys).count == keys.count && keys.count <= 16)
       #expect((keys != before.keys) == (chamber.house.committeeNumber != before.number))
       #expect(chamber.house.committeeKeys(chamber.house.committeeNumber) == keys)
-      #expect(changes.count <= 2 * Limits.maxChanges && changes.allSatisfy { $0.record.approvals.count <= 16 })
+      #expect(
+        changes.count <= 2 * GovernanceLimits.maxChanges && changes.allSatisfy { $0.record.approvals.count <= 16 })
       #expect(Set(chamber.house.committees.map(\.record.since)).count == chamber.house.committees.count)
       if let next = chamber.house.nextValidators {
         #expect(next.count >= 4 && Set(next.map(\.key)).count == next.count)

@@ -2,6 +2,7 @@
 // what a validator may try to stay one.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -54,7 +55,7 @@ struct Chamber {
 
   func record(_ id: ChangeID) -> ChangeRecord? { house.changes.first { $0.id == id }?.record }
 
-  func block(_ steps: [ClearingHouse.MembershipStep], _ transactions: [Transaction] = [], release: Bool = true) {
+  func block(_ steps: [MembershipStep], _ transactions: [Transaction] = [], release: Bool = true) {
     let inputs = transactions.map { market.input($0) }
     market.height += 1
     market.house.apply(
@@ -212,7 +213,7 @@ struct Chamber {
     }
     // All at once, in the order of proposing.
     for (id, record) in chamber.house.changes where record.approvedAt == nil { chamber.approveAll(id) }
-    #expect(chamber.house.changes.count == Limits.maxChanges)
+    #expect(chamber.house.changes.count == GovernanceLimits.maxChanges)
     #expect(chamber.propose(.add(Chamber.new(250))) == .limitReached, "as many are decided as may be")
     chamber.block([.schedule])
     chamber.block([.adopt])
@@ -327,7 +328,7 @@ struct Chamber {
     tree.update(chamber.market.genesisChanges)
     #expect(tree.root == fullRoot(chamber))
     let keys = chamber.validators
-    let blocks: [(steps: [ClearingHouse.MembershipStep], said: [(PublicKey, Action)])] = [
+    let blocks: [(steps: [MembershipStep], said: [(PublicKey, Action)])] = [
       ([], [(keys[0], .proposeChange(.add(Chamber.new(200)))), (keys[1], .proposeChange(.remove(keys[4])))]),
       ([], [(keys[1], .approveChange(1)), (keys[2], .approveChange(1)), (keys[3], .approveChange(1))]),
       ([.schedule], [(keys[0], .approveChange(2)), (keys[2], .approveChange(2)), (keys[3], .approveChange(2))]),

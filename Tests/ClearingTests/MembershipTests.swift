@@ -1,6 +1,7 @@
 // Changes of the committee: what each rule allows, and that nothing else is.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -43,7 +44,7 @@ import Wire
 
   func record(_ id: ChangeID) -> ChangeRecord? { market.house.changes.first { $0.id == id }?.record }
 
-  func step(_ steps: ClearingHouse.MembershipStep..., release: Bool = true) {
+  func step(_ steps: MembershipStep..., release: Bool = true) {
     market.height += 1
     market.house.apply(
       BlockInput(height: market.height, timestamp: market.time, transactions: [], membership: steps),
@@ -291,7 +292,7 @@ import Wire
     agree(.add(new()), 1)
     agree(.remove(validators[3]), 2)
     for steps in [[.schedule], [.fail], [.schedule, .adopt], [.adopt, .schedule]]
-      as [[ClearingHouse.MembershipStep]]
+      as [[MembershipStep]]
     {
       let before = market.state()
       let (members, number) = (market.house.validators, market.house.committeeNumber)

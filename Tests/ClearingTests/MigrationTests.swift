@@ -1,6 +1,7 @@
 // Activation, migration and parameters in the engine: VER-2, VER-3 and VER-6 to VER-8 of docs/spec/versions.md.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -39,7 +40,7 @@ import Wire
     #expect(market.house.committeeNumber == 1 && market.house.committeeKeys(1) == validators)
     #expect(market.house.activations.map(\.record.height) == [market.height])
     #expect([0, 1, 2].map(market.house.version(ofCommittee:)) == [1, 2, 2])
-    #expect(market.house.tables.parameters.count == Parameter.allCases.count)
+    #expect(Parameter.allCases.allSatisfy { market.house.parameterRecord($0) != nil })
     var changes: [RecordChange] = []
     market.house.rollbackBlock(into: &changes)
     #expect(market.state() == before && market.house.rules.version == 1 && market.house.committeeNumber == 0)
@@ -58,7 +59,7 @@ import Wire
     for (id, place) in [(1, 1), (1, 2), (2, 0), (2, 2)] { market.act(validators[place], .approveChange(ChangeID(id))) }
     while market.height < from {
       market.height += 1
-      let steps: [ClearingHouse.MembershipStep] =
+      let steps: [MembershipStep] =
         market.height == from ? [.adopt] : market.height == from - 1 ? [.schedule] : []
       let block = BlockInput(height: market.height, timestamp: market.time, transactions: [], membership: steps)
       market.house.apply(block, into: &market.result)
@@ -73,7 +74,7 @@ import Wire
     #expect(prematureTable(market) == nil, "block 0 is what a version 1 program writes")
     market.block([])
     #expect(market.house.committeeNumber == 0 && market.house.version(ofCommittee: 0) == 2)
-    #expect(market.house.tables.parameters[.rekeySeconds]?.value == 600)
+    #expect(market.house.parameterRecord(.rekeySeconds)?.value == 600)
   }
 
   @Test func `VER-6: evidence counts only under the version that its committee ran`() {
@@ -103,7 +104,7 @@ import Wire
     #expect(market.house.parameter(.epochSeconds) == 30 && market.house.nextValidators == nil)
     market.block([], release: false)
     #expect(market.house.parameter(.epochSeconds) == 45 && market.house.changes.isEmpty)
-    #expect(market.house.tables.parameters[.epochSeconds]?.since == market.height)
+    #expect(market.house.parameterRecord(.epochSeconds)?.since == market.height)
     var changes: [RecordChange] = []
     market.house.rollbackBlock(into: &changes)
     #expect(market.house.parameter(.epochSeconds) == 30)

@@ -1,6 +1,7 @@
 // Versions of the protocol: rules V10 to V13.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -87,7 +88,7 @@ import Wire
     let new = Validator(name: "new", key: key(200), host: "10.0.1.1", port: 7000)
     #expect(market.act(validators[0], .proposeChange(.add(new))).rejection == nil)
     approve(2, by: 1, 2)
-    for step in [ClearingHouse.MembershipStep.schedule, .fail, .schedule, .adopt] {
+    for step in [MembershipStep.schedule, .fail, .schedule, .adopt] {
       market.height += 1
       let block = BlockInput(height: market.height, timestamp: market.time, transactions: [], membership: [step])
       market.house.apply(block, into: &market.result)

@@ -5,6 +5,7 @@ import Clearing
 import Consensus
 import Foundation
 import Gossip
+import Governance
 import Primitives
 import Replica
 import Testing

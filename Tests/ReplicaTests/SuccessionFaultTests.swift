@@ -4,6 +4,7 @@
 import Clearing
 import Consensus
 import Gossip
+import Governance
 import Ledger
 import Primitives
 import Replica

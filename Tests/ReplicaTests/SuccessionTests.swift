@@ -5,6 +5,7 @@ import Consensus
 import Execution
 import Foundation
 import Gossip
+import Governance
 import Ledger
 import Primitives
 import Replica

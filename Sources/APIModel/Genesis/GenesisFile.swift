@@ -1,9 +1,10 @@
 // The genesis as a file that people can read and edit: JSON, with every amount a decimal string.
 
-public import Clearing
+import Clearing
 public import Execution
 import FoundationEssentials
 import Glibc
+public import Governance
 import Platform
 import Primitives
 import Threshold

@@ -3,6 +3,7 @@
 // The cooldown does not depend on who called the auction or on what it traded: keys are free, and so is a trade of one lot
 // between them. The band holds throughout, so nothing trades at a price that the auction would have guarded against.
 
+import Governance
 public import Ledger
 public import Primitives
 public import Wire

@@ -8,6 +8,7 @@
 // O4  What the house cannot take (a reserved account, a limit) leaves the number open. With amount 0 it is closed.
 // O8  A withdrawal is closed when Q have attested that it was paid; or, after its end, that it was not: then it comes back.
 
+import Governance
 import Ledger
 import Primitives
 

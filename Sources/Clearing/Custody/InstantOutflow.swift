@@ -3,6 +3,7 @@
 // The engine cannot tell who is behind a key, and value moves between keys by any trade. A limit per owner therefore binds nobody
 // who opens more accounts. The shared allowance itself refuses no withdrawal: one that does not fit waits like a large one.
 
+import Governance
 public import Ledger
 public import Primitives
 public import Wire

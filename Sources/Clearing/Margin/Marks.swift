@@ -1,5 +1,6 @@
 // Marks and scenario values of all instruments, recomputed when their prices change.
 
+import Governance
 import Ledger
 public import Primitives
 
@@ -47,7 +48,7 @@ extension ClearingHouse {
 
   /// MARK-1: whether this block activates a version that moves marks without a new round.
   var isRemarkedByUpgrade: Bool {
-    tables.versions[SingletonKey()]?.since == totals.height && live.groups.contains { $0.forecast != nil }
+    tables.governance.protocolState.versionRecord?.since == totals.height && live.groups.contains { $0.forecast != nil }
   }
 
   /// MARK-1: the forecast that a listed instrument is marked on.

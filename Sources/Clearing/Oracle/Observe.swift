@@ -86,8 +86,7 @@ extension ClearingHouse {
     }
     record.confidence = Confidence.of(observations, seats: validators.count, record)
     if feed.expiry == 0, record.confidence >= Confidence.least { followRange(middle, at: record.marketTime, of: feed) }
-    judgeObservations(of: feed, round: round, price: record.price)
-    judgePrices(of: feed, round: round, median: record.price)
+    judgeObservations(of: feed, round: round, median: record.price)
     let last = tables.feeds[feed]?.time
     tables.feeds.put(record, for: feed)
     fitSurface(feed, record)

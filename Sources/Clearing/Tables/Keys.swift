@@ -4,14 +4,6 @@ public import Ledger
 public import Primitives
 public import Wire
 
-@frozen public struct AccountKey: TableKey, WordHashable {
-  public var id: AccountID
-  @inlinable public var wordHash: UInt64 { id.wordHash }
-  @inlinable public init(_ id: AccountID) { self.id = id }
-  public func encode(to writer: inout WireWriter) { writer.write(id) }
-  public init(from reader: inout WireReader) throws(WireError) { id = try reader.readBytes32() }
-}
-
 extension InstrumentID: TableKey, WordHashable {
   @inlinable public var wordHash: UInt64 { WordHash.hash(raw) }
 }
@@ -129,14 +121,5 @@ extension InstrumentID: TableKey, WordHashable {
   public init(from reader: inout WireReader) throws(WireError) {
     underlying = try reader.read()
     round = try reader.readOrdinal()
-  }
-}
-
-/// The one record of a table that has one.
-@frozen public struct SingletonKey: TableKey {
-  @inlinable public init() {}
-  public func encode(to writer: inout WireWriter) { writer.write(UInt8(0)) }
-  public init(from reader: inout WireReader) throws(WireError) {
-    guard try reader.read(UInt8.self) == 0 else { throw reader.invalid("singleton key") }
   }
 }

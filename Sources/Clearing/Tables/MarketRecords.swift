@@ -1,5 +1,6 @@
 // Records of the market: instruments, orders, prices, totals.
 
+public import Governance
 public import Ledger
 public import Primitives
 public import Wire

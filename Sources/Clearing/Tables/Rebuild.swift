@@ -1,5 +1,6 @@
 // The derived state, from the tables alone: after a restart and after a block was taken back.
 
+import Governance
 import Ledger
 import Primitives
 
@@ -15,10 +16,7 @@ extension ClearingHouse {
     live.epoch = epoch + 1
     live.reserve(instruments: tables.instruments.count, holdings: tables.positions.count)
     totals = tables.totals[SingletonKey()] ?? TotalsRecord()
-    rules = ProtocolRules(version: tables.versions[SingletonKey()]?.version ?? 1)
-    rebuildMembers()
-    seats = Seats()
-    noteSeats()
+    tables.governance.rebuild()
     rebuildAccounts()
     indexOwners()
     rebuildInstruments(trades)

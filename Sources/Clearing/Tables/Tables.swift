@@ -1,5 +1,6 @@
 // All replicated state of the clearing house.
 
+public import Governance
 public import Ledger
 
 /// The tables. The engine reads and writes state nowhere else. A new table does not compile until it is in `list`, from which
@@ -26,14 +27,8 @@ public struct ClearingTables: StateTables {
   public var auctions = Table<InstrumentID, AuctionRecord>(id: TableID(19))
   public var combos = Table<InstrumentID, ComboRecord>(id: TableID(20))
   public var delegations = Table<AccountKey, DelegationsRecord>(id: TableID(21))
-  public var members = Table<MemberKey, Validator>(id: TableID(22))
-  public var committees = Table<CommitteeKey, CommitteeRecord>(id: TableID(23))
-  public var changes = Table<ChangeKey, ChangeRecord>(id: TableID(24))
-  public var bonds = Table<AccountKey, BondRecord>(id: TableID(25))
-  public var offences = Table<OffenceKey, OffenceRecord>(id: TableID(26))
-  public var offenders = Table<AccountKey, OffenderRecord>(id: TableID(27))
-  public var health = Table<HealthKey, HealthRecord>(id: TableID(28))
-  public var standbys = Table<HealthKey, StandbyRecord>(id: TableID(29))
+  /// Tables 22 to 29, 48, 55 and 56.
+  public var governance: ValidatorGovernance = ValidatorGovernance()
   public var triggers = Table<OrderKey, TriggerRecord>(id: TableID(30))
   public var links = Table<OrderKey, LinkRecord>(id: TableID(31))
   public var icebergs = Table<OrderKey, IcebergRecord>(id: TableID(32))
@@ -43,14 +38,11 @@ public struct ClearingTables: StateTables {
   public var solvency = Table<SingletonKey, SolvencyRecord>(id: TableID(41))
   public var volatilities = Table<AccountKey, VolatilityRecord>(id: TableID(42))
   public var surfaces = Table<FeedKey, SurfaceRecord>(id: TableID(43))
-  public var versions = Table<SingletonKey, VersionRecord>(id: TableID(48), limit: 1)
   public var attestations = Table<AttestationKey, AttestationsRecord>(id: TableID(50))
   public var sources = Table<SourceKey, SourceRecord>(id: TableID(51))
   public var outflows = Table<AccountKey, OutflowRecord>(id: TableID(52))
   public var listingRules = Table<FeedKey, ListingRuleRecord>(id: TableID(53))
   public var ranges = Table<FeedKey, RangeRecord>(id: TableID(54))
-  public var activations = Table<VersionKey, ActivationRecord>(id: TableID(55), since: 2)
-  public var parameters = Table<Parameter, ParameterRecord>(id: TableID(56), since: 2)
   public var cooldowns = Table<InstrumentID, CooldownRecord>(id: TableID(57), since: 2)
   public var instantOutflow = Table<SingletonKey, InstantOutflowRecord>(id: TableID(58), limit: 1, since: 2)
 
@@ -61,13 +53,11 @@ public struct ClearingTables: StateTables {
       visitor.list(&feeds), visitor.list(&observations), visitor.list(&history), visitor.list(&liquidations),
       visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims), visitor.list(&graces),
       visitor.list(&protections), visitor.list(&leases), visitor.list(&auctions), visitor.list(&combos),
-      visitor.list(&delegations), visitor.list(&members), visitor.list(&committees), visitor.list(&changes),
-      visitor.list(&bonds), visitor.list(&offences), visitor.list(&offenders), visitor.list(&health),
-      visitor.list(&standbys), visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs),
-      visitor.list(&subAccounts), visitor.list(&acceptances), visitor.list(&turnovers), visitor.list(&solvency),
-      visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&versions), visitor.list(&attestations),
+      visitor.list(&delegations), visitor.list(&governance), visitor.list(&triggers), visitor.list(&links),
+      visitor.list(&icebergs), visitor.list(&subAccounts), visitor.list(&acceptances), visitor.list(&turnovers),
+      visitor.list(&solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
-      visitor.list(&activations), visitor.list(&parameters), visitor.list(&cooldowns), visitor.list(&instantOutflow)
+      visitor.list(&cooldowns), visitor.list(&instantOutflow)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }

@@ -1,6 +1,8 @@
 // The commands of the engine.
 
+public import Governance
 public import Primitives
+public import Wire
 
 public enum TimeInForce: UInt8, Sendable, WireByte {
   /// Good till cancelled.

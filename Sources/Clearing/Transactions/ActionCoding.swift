@@ -1,5 +1,6 @@
 // Canonical bytes of the commands.
 
+import Governance
 import Primitives
 public import Wire
 

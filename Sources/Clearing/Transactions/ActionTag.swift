@@ -4,6 +4,7 @@
 // action that lacks any of them does not compile.
 
 public import Primitives
+public import Wire
 
 public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   case place = 0

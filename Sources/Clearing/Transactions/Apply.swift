@@ -1,5 +1,6 @@
 // A block, from its first rule to its last.
 
+import Governance
 import Ledger
 import Primitives
 
@@ -14,13 +15,7 @@ extension ClearingHouse {
     block.open(parent: totals.height)
     totals.height = input.height
     totals.timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
-    watch(input.conduct)
-    let (isActivation, orderedBy) = (stepVersion(), committee.number)
-    stepMembership(input.membership)
-    migrate(isActivation: isActivation, orderedBy: orderedBy)
-    stepParameters()
-    noteSeats()
-    forgetOffences()
+    beginGovernance(input)
     forgetCommands()
     authoriseWithdrawals()
     endTimedOrders()
@@ -44,8 +39,7 @@ extension ClearingHouse {
       if orderClass == .postOnly { fireTriggers() }
     }
     sweepCombos()
-    enforceJail()
-    endHealthEpoch(input.conduct)
+    endGovernance(input)
     storeCommands()
     invariant(!transaction.isOpen && !live.hasSavepoint, "a transaction is still open at the end of the block")
     seal(into: &result.changes)

@@ -3,6 +3,7 @@
 // Liquidation, fired triggers and the repricing of volatility orders use the same matching code, so each runs as an internal
 // transaction whose receipt is discarded.
 
+import Governance
 import Primitives
 
 struct TransactionContext: Sendable {

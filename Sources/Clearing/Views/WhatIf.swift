@@ -1,6 +1,7 @@
 // What the margin of an account would be: after trades, with more orders, after a move of the market. By the engine itself, on
 // a small copy of the account's part of the state, so that no rule exists twice.
 
+import Governance
 import Ledger
 public import Primitives
 
@@ -121,7 +122,7 @@ extension ClearingHouse {
       scratch.tables.accounts.load(record, for: AccountKey(account))
     }
     scratch.tables.totals.load(totals, for: SingletonKey())
-    if let version = tables.versions[SingletonKey()] { scratch.tables.versions.load(version, for: SingletonKey()) }
+    if let version = tables.governance.protocolState.versionRecord { scratch.tables.governance.load(version) }
     let holdings = live.accounts[Int(number)].holdings
     scratch.tables.instruments.reserveCapacity(holdings.count + question.trades.count + question.orders.count)
     scratch.tables.positions.reserveCapacity(holdings.count + question.trades.count)

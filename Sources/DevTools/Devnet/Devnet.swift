@@ -5,6 +5,7 @@ import Clearing
 import Client
 import Execution
 import Glibc
+import Governance
 import Node
 public import Platform
 public import Primitives

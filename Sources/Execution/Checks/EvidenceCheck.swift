@@ -4,9 +4,10 @@
 // whether they are right is for the engine, which remembers every committee. So it runs where the transaction's
 // signature is checked, on any core, and gives every node the same verdict, at any time, also when a ledger is replayed.
 
-public import Clearing
+import Clearing
 public import Consensus
 public import Gossip
+public import Governance
 import Primitives
 import Sodium
 import Wire

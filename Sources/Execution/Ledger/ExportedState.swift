@@ -10,6 +10,7 @@
 
 import Clearing
 public import Consensus
+import Governance
 public import Ledger
 public import Primitives
 public import Sodium
@@ -138,7 +139,7 @@ public struct ExportedState: Sendable, WireCodable {
 
   /// As the records name them.
   public func committeeKeys(_ number: Epoch) -> [PublicKey]? {
-    value(table: ClearingTables().committees.id, key: CommitteeKey(number).wireBytes)
+    value(table: GovernanceTable.committees, key: CommitteeKey(number).wireBytes)
       .flatMap { try? WireReader.decode(CommitteeRecord.self, from: $0) }?.keys
   }
 
@@ -151,7 +152,7 @@ public struct ExportedState: Sendable, WireCodable {
 
   private var lastCommittee: Epoch {
     var last: Epoch = 0
-    let table = ClearingTables().committees.id
+    let table = GovernanceTable.committees
     for record in records where record.table == table {
       if let key = try? WireReader.decode(CommitteeKey.self, from: record.key) { last = max(last, key.number) }
     }

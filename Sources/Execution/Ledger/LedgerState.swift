@@ -2,6 +2,7 @@
 
 public import Clearing
 public import Consensus
+import Governance
 public import Ledger
 public import Primitives
 public import Sodium

@@ -2,6 +2,7 @@
 
 public import Clearing
 import Consensus
+public import Governance
 public import Ledger
 public import Primitives
 public import Sodium
@@ -85,7 +86,7 @@ public struct SystemState: Sendable {
   public mutating func advance(
     height: Height, messages: [LaneKeyMessage], endorsements: [KeySuccession.Endorsement] = [], next: [PublicKey]?,
     terms: KeyScheduleTerms = KeyScheduleTerms()
-  ) -> [ClearingHouse.MembershipStep] {
+  ) -> [MembershipStep] {
     earlier.append(keys)
     guard keys.settings.isOn else { return [] }
     for endorsement in endorsements { keys.endorse(endorsement) }

@@ -3,6 +3,7 @@
 import Clearing
 public import Consensus
 public import Execution
+import Governance
 import Ledger
 public import Primitives
 import Sodium
@@ -28,7 +29,7 @@ public enum LedgerCertificate {
   /// The validators that signed as this committee; nil for one that the ledger does not know.
   public static func committee(_ number: Epoch, in store: LMDBStore, genesis: Genesis) throws -> Committee? {
     if number == genesis.committee.epoch { return genesis.committee }
-    guard let bytes = try store.record(table: ClearingTables().committees.id, key: CommitteeKey(number).wireBytes),
+    guard let bytes = try store.record(table: GovernanceTable.committees, key: CommitteeKey(number).wireBytes),
       let record = try? WireReader.decode(CommitteeRecord.self, from: bytes), !record.keys.isEmpty
     else { return nil }
     return Committee(chain: genesis.chain, epoch: number, keys: record.keys)

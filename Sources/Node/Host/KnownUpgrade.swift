@@ -1,6 +1,7 @@
 // What the ledger of a node says of versions of the protocol that this program does not run (V14).
 
-public import Clearing
+import Clearing
+public import Governance
 import Ledger
 import Platform
 import Primitives
@@ -23,15 +24,14 @@ public struct KnownUpgrade {
   }
 
   private static func find(beyond newest: ProtocolVersion, in store: LMDBStore) throws -> KnownUpgrade? {
-    let tables = ClearingTables()
-    if let bytes = try store.record(table: tables.versions.id, key: SingletonKey().wireBytes) {
+    if let bytes = try store.record(table: GovernanceTable.versions, key: SingletonKey().wireBytes) {
       let record = try WireReader.decode(VersionRecord.self, from: bytes)
       if record.version > newest {
         return KnownUpgrade(upgrade: Upgrade(version: record.version, from: record.since), isDue: true)
       }
     }
     var found: Upgrade?
-    try store.records(of: tables.changes.id) { _, bytes in
+    try store.records(of: GovernanceTable.changes) { _, bytes in
       guard let record = try? WireReader.decode(ChangeRecord.self, from: bytes), record.approvedAt != nil,
         case .upgrade(let upgrade) = record.change, upgrade.version > newest
       else { return true }

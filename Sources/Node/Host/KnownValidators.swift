@@ -1,9 +1,10 @@
 // Who the validators are and were, as far as this node knows: by its state, by the records of its ledger, or by the genesis
 // alone.
 
-public import Clearing
+import Clearing
 import Consensus
 import Execution
+public import Governance
 import Ledger
 import Platform
 public import Primitives
@@ -54,7 +55,7 @@ public struct KnownValidators: Sendable {
     while members.count < Limits.maxValidators {
       var key = WireWriter()
       key.write(UInt16(truncatingIfNeeded: members.count))
-      guard let bytes = try store.record(table: ClearingTables().members.id, key: key.bytes) else { break }
+      guard let bytes = try store.record(table: GovernanceTable.members, key: key.bytes) else { break }
       members.append(try WireReader.decode(Validator.self, from: bytes))
     }
     // A ledger without block 0.

@@ -3,6 +3,7 @@
 import Clearing
 import Consensus
 import Execution
+import Governance
 import Ledger
 import Logging
 import Platform
@@ -108,7 +109,7 @@ struct LedgerOpening {
       isToBePruned: settings.history == .pruned)
     do {
       // V14: first of all, for what a later version wrote may not even decode.
-      if let bytes = try store.record(table: ClearingTables().versions.id, key: SingletonKey().wireBytes),
+      if let bytes = try store.record(table: GovernanceTable.versions, key: SingletonKey().wireBytes),
         let record = try? WireReader.decode(VersionRecord.self, from: bytes), record.version > newestVersion
       {
         let upgrade = Upgrade(version: record.version, from: record.since)

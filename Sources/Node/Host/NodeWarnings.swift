@@ -1,7 +1,8 @@
 // What an operator should know about a node that runs, each as a sentence.
 
-public import Clearing
+import Clearing
 import Consensus
+public import Governance
 import Platform
 public import Primitives
 public import Replica

@@ -7,6 +7,7 @@ import Consensus
 import CoreMetrics
 import Execution
 public import Gossip
+import Governance
 import Ledger
 import Logging
 public import NIOCore

@@ -3,6 +3,7 @@
 public import APIModel
 import Clearing
 import Consensus
+import Governance
 import Platform
 import Primitives
 public import Replica

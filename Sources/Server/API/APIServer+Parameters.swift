@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+import Governance
 import Hummingbird
 import Ledger
 import Primitives
@@ -38,7 +39,7 @@ extension APIServer {
     APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
         let stored = Parameter.allCases.compactMap { parameter in
-          replica.clearing.tables.parameters[parameter].map { record in
+          replica.clearing.parameterRecord(parameter).map { record in
             let terms = parameter.terms
             return ParametersDocument.Parameter(
               name: parameter.name, value: record.value, minimum: terms.range.lowerBound,

@@ -4,6 +4,7 @@ import APIModel
 import Clearing
 import Consensus
 import Execution
+import Governance
 import Hummingbird
 import NIOCore
 import Node

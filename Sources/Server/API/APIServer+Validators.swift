@@ -3,6 +3,7 @@
 import APIModel
 import Clearing
 import Consensus
+import Governance
 import Hummingbird
 import NIOCore
 import Node

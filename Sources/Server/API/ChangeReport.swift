@@ -3,6 +3,7 @@
 import APIModel
 import Clearing
 import Consensus
+import Governance
 import Platform
 import Primitives
 import Replica

@@ -3,6 +3,7 @@
 import APIModel
 import Clearing
 import Execution
+import Governance
 import Node
 import Platform
 import Primitives

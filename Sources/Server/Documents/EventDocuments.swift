@@ -2,6 +2,7 @@
 
 public import APIModel
 import Clearing
+import Governance
 import Primitives
 
 /// One account's side of an event.

@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Governance
 import Hummingbird
 import NIOCore
 import Node

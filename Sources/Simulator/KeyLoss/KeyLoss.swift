@@ -1,6 +1,7 @@
 // Runs in which more shares are lost than the group key tolerates (docs/spec/rekey.md).
 
 import Clearing
+import Governance
 public import Primitives
 import Replica
 import Threshold

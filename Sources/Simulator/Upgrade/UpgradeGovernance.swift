@@ -4,6 +4,7 @@
 import Clearing
 import Consensus
 import Execution
+import Governance
 import Primitives
 import Replica
 import Sodium

@@ -4,6 +4,7 @@ import APIModel
 import ArgumentParser
 import Clearing
 import Execution
+import Governance
 import Platform
 import Primitives
 

@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Governance
 import Platform
 import Primitives
 import Simulator

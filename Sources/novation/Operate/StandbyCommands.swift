@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Clearing
+import Governance
 import Platform
 import Primitives
 
@@ -23,7 +24,7 @@ extension ValidatorCommand {
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
-      let new = Clearing.Validator(
+      let new = Governance.Validator(
         name: name, key: try PublicKey(argument: publicKey), host: address.value.host, port: address.value.port,
         data: about.data())
       try await signing.send { _ in [.standby(.nominate(new))] }

@@ -4,6 +4,7 @@ import ArgumentParser
 import Clearing
 import Client
 import Consensus
+import Governance
 import Platform
 import Primitives
 import Sodium
@@ -194,7 +195,7 @@ extension ValidatorCommand {
       @OptionGroup var options: ProposalOptions
 
       func run() async throws {
-        let new = Clearing.Validator(
+        let new = Governance.Validator(
           name: name, key: try PublicKey(argument: publicKey), host: address.value.host, port: address.value.port,
           data: about.data())
         try await options.propose(.add(new), try await options.validators(), needsNode: !unseen)
@@ -269,7 +270,7 @@ extension ValidatorCommand {
       @OptionGroup var options: ProposalOptions
 
       func run() async throws {
-        let upgrade = Clearing.Upgrade(version: version, from: height)
+        let upgrade = Governance.Upgrade(version: version, from: height)
         try await options.propose(.upgrade(upgrade), try await options.validators())
       }
     }
@@ -286,10 +287,10 @@ extension ValidatorCommand {
       @OptionGroup var options: ProposalOptions
 
       func run() async throws {
-        guard let parameter = Clearing.Parameter(name: name) else {
+        guard let parameter = Governance.Parameter(name: name) else {
           throw CommandFailure(
             .failed, "\"\(printable(name))\" is not a parameter",
-            hint: "use one of " + Clearing.Parameter.allCases.map(\.name).joined(separator: ", "))
+            hint: "use one of " + Governance.Parameter.allCases.map(\.name).joined(separator: ", "))
         }
         let new = ParameterValue(parameter, value)
         if let fault = new.fault { throw CommandFailure(.failed, fault, hint: "nothing was sent") }

@@ -2,6 +2,7 @@
 
 import Clearing
 import Foundation
+import Governance
 import Primitives
 import Testing
 

@@ -3,6 +3,7 @@
 import Clearing
 import Consensus
 import Foundation
+import Governance
 import Primitives
 import Sodium
 import Testing

@@ -5,6 +5,7 @@ import Clearing
 import Consensus
 import Execution
 import Gossip
+import Governance
 import Ledger
 import Platform
 import Primitives

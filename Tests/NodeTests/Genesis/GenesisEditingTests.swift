@@ -3,6 +3,7 @@
 import APIModel
 import Clearing
 import Execution
+import Governance
 import Platform
 import Primitives
 import Sodium

@@ -1,6 +1,7 @@
 // What a node says of its surroundings, at the edges.
 
 import Clearing
+import Governance
 import Node
 import Platform
 import Primitives

@@ -32,7 +32,7 @@ public enum OffenceKind: UInt8, Sendable, CaseIterable, WireByte {
     switch self {
     case .doubleVote, .doubleProposal: .forEver
     case .laneFork: nil
-    case .farPrices: .blocks(Limits.farJail)
+    case .farPrices: .blocks(GovernanceLimits.farJail)
     }
   }
 }
@@ -75,7 +75,7 @@ public struct EvidenceReport: Hashable, Sendable, WireCodable {
   public init(from reader: inout WireReader) throws(WireError) {
     kind = try OffenceKind(from: &reader)
     committee = try reader.readOrdinal()
-    keys = try reader.readArray(limit: Limits.maxValidators)
+    keys = try reader.readArray(limit: NetworkLimits.maxValidators)
     proof = try reader.readBytes(limit: Self.proofBytesMax)
   }
 }
@@ -174,7 +174,7 @@ public struct OffenderRecord: TableRecord, Hashable {
     jailedAt = try reader.readBool() ? try reader.readOrdinal() : nil
     jailedThrough = try reader.readBool() ? try reader.readOrdinal() : nil
     isLeaving = try reader.readBool()
-    for _ in 0..<(try reader.readCount(limit: Limits.maxUnderlyings)) { farRounds.append(try reader.read()) }
+    for _ in 0..<(try reader.readCount(limit: NetworkLimits.maxUnderlyings)) { farRounds.append(try reader.read()) }
   }
 }
 

@@ -110,21 +110,3 @@ public struct ParameterRecord: TableRecord, Hashable {
     since = try reader.readOrdinal()
   }
 }
-
-extension ClearingHouse {
-  /// The present value. Before the migration has stored the parameter, the value that it will store.
-  public func parameter(_ parameter: Parameter) -> Int64 {
-    tables.parameters[parameter]?.value ?? initialParameters.first { $0.parameter == parameter }?.value
-      ?? parameter.terms.initial
-  }
-
-  /// VER-8: at the start of a block, the changes that earlier blocks approved take effect. A parameter has at most one.
-  mutating func stepParameters() {
-    guard tables.changes.count > 0 else { return }
-    for (id, record) in changes where record.approvedAt != nil {
-      guard case .parameter(let new) = record.change else { continue }
-      tables.parameters.put(ParameterRecord(value: new.value, since: totals.height), for: new.parameter)
-      tables.changes.remove(ChangeKey(id))
-    }
-  }
-}

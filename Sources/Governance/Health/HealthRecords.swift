@@ -68,7 +68,7 @@ public struct HealthRecord: TableRecord, Hashable {
     far = try reader.read()
     spoke = try reader.readBool()
     silentEpochs = try reader.read()
-    for _ in 0..<(try reader.readCount(limit: Limits.maxValidators)) { reporters.append(try reader.read()) }
+    for _ in 0..<(try reader.readCount(limit: NetworkLimits.maxValidators)) { reporters.append(try reader.read()) }
     faults = HealthFaults(rawValue: try reader.read())
     removals = try reader.read()
   }
@@ -112,8 +112,8 @@ public struct StandbyRecord: TableRecord, Hashable {
 
   public init(from reader: inout WireReader) throws(WireError) {
     validator = try Validator(from: &reader)
-    nominators = try reader.readArray(limit: Limits.maxValidators)
-    dismissers = try reader.readArray(limit: Limits.maxValidators)
+    nominators = try reader.readArray(limit: NetworkLimits.maxValidators)
+    dismissers = try reader.readArray(limit: NetworkLimits.maxValidators)
     approvedAt = try reader.readBool() ? try reader.readOrdinal() : nil
     readySince = try reader.readBool() ? try reader.readOrdinal() : nil
     restEpochs = try reader.read()
@@ -183,7 +183,7 @@ public struct LatenessReport: Hashable, Sendable, WireCodable {
   public init(from reader: inout WireReader) throws(WireError) {
     committee = try reader.readOrdinal()
     late = []
-    for _ in 0..<(try reader.readCount(limit: Limits.maxValidators)) { late.append(try reader.read()) }
+    for _ in 0..<(try reader.readCount(limit: NetworkLimits.maxValidators)) { late.append(try reader.read()) }
   }
 }
 

@@ -214,7 +214,7 @@ public struct ChangeRecord: TableRecord, Hashable {
     change = try ValidatorChange(from: &reader)
     cause = try ChangeCause(from: &reader)
     proposer = try reader.readBytes32()
-    approvals = try reader.readArray(limit: Limits.maxValidators)
+    approvals = try reader.readArray(limit: NetworkLimits.maxValidators)
     proposedAt = try reader.readOrdinal()
     approvedAt = try reader.readBool() ? try reader.readOrdinal() : nil
     scheduledAt = try reader.readBool() ? try reader.readOrdinal() : nil
@@ -240,7 +240,7 @@ public struct CommitteeRecord: TableRecord, Hashable {
 
   public init(from reader: inout WireReader) throws(WireError) {
     since = try reader.readOrdinal()
-    keys = try reader.readArray(limit: Limits.maxValidators)
+    keys = try reader.readArray(limit: NetworkLimits.maxValidators)
   }
 }
 

@@ -1,0 +1,25 @@
+public import Primitives
+
+/// The bounds on validator changes and slashing. Those on health and standby are in `HealthRules`.
+public enum GovernanceLimits {
+  /// Changes of the committee: undecided ones of all proposers together, as long as each has one; the same number of
+  /// decided ones; and undecided ones of one proposer (V4).
+  public static let maxChanges: Int = 32
+  public static let maxChangesOfOne: Int = 4
+  /// Key generations for a change before it is given up (V6): each of f liars can spoil two.
+  static func changeAttempts(validators: Int) -> UInt32 {
+    let f: Int = (validators - 1) / 3
+    return UInt32(truncatingIfNeeded: max(3, 2 * f + 1))
+  }
+  /// No removal leaves fewer (V3).
+  public static let minValidators: Int = 4
+  /// Blocks after a committee was replaced in which evidence about it counts, and bonds of its keys are locked (J4, G3).
+  public static let evidenceWindow: Height = 200_000
+  /// Offences of one kind, of one key in one committee, that are punished (J4).
+  public static let maxOffences: Int = 16
+  /// J7: parts per million of the median, rounds in a row, and blocks out of the validators.
+  static let farPrice: Int64 = 200_000
+  static let nearPrice: Int64 = 20_000
+  static let farRounds: UInt32 = 300
+  static let farJail: Height = 100_000
+}

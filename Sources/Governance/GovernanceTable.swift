@@ -1,0 +1,16 @@
+public import Ledger
+
+/// The numbers of the governance tables, for code that reads their records from a store or a proof.
+public enum GovernanceTable {
+  @inlinable public static var members: TableID { TableID(22) }
+  @inlinable public static var committees: TableID { TableID(23) }
+  @inlinable public static var changes: TableID { TableID(24) }
+  @inlinable public static var bonds: TableID { TableID(25) }
+  @inlinable public static var offences: TableID { TableID(26) }
+  @inlinable public static var offenders: TableID { TableID(27) }
+  @inlinable public static var health: TableID { TableID(28) }
+  @inlinable public static var standbys: TableID { TableID(29) }
+  @inlinable public static var versions: TableID { TableID(48) }
+  @inlinable public static var activations: TableID { TableID(55) }
+  @inlinable public static var parameters: TableID { TableID(56) }
+}

@@ -1,0 +1,278 @@
+// How the committee changes: proposed and approved by validators, in force when its shares are made (rules V1 to V8).
+//
+// V1  Only a validator of the present committee proposes, approves and withdraws, with its identity key and in its own name.
+// V2  A change is approved when Q of the present validators have approved it; to propose is to approve.
+// V3  It must fit the committee with everything before it that is decided, that is, approved or scheduled: an unknown
+//     validator, a key, name or address that another has, a second change about one validator, fewer than four left and
+//     too many are refused, when it is proposed and at each approval. What is not approved stands in nobody's way.
+// V4  The validators share `GovernanceLimits.maxChanges` undecided changes, each at least one and at most `GovernanceLimits.maxChangesOfOne`.
+// V5  Its proposer may withdraw a change until shares are being made for it. An approved removal of a validator takes the
+//     approved changes about it back; what its proposer left behind undecided lapses when that is no validator any more.
+// V6  What is approved when an epoch begins is scheduled, in the order of proposing and as far as each fits: new shares are
+//     made for the committee with all of it. Where that fails, it is approved as before; its third failure drops it, in larger
+//     committees a later one.
+// V7  When the new shares sign, the new committee is in force: it is numbered, and remembered for ever. Observations of
+//     prices are made anew.
+// V8  A network without a group key has the committee of its genesis.
+
+public import Ledger
+import Primitives
+
+/// What key generation has decided about the committee, before the first transaction of a block.
+public enum MembershipStep: Hashable, Sendable {
+  /// The scheduled changes are in force.
+  case adopt
+  /// Shares are being made for everything that is approved.
+  case schedule
+  /// They could not be made.
+  case fail
+}
+
+/// The state against which a change is validated.
+struct ChangeConstraints {
+  let committee: Members
+  let version: ProtocolVersion
+  /// Consulted only for a change that brings in a key.
+  let offences: OffenceRegister
+}
+
+/// Holds validator changes, upgrades and parameter changes from their proposal until they take effect.
+public struct ChangeQueue: StateTables {
+  public typealias Entry = (id: ChangeID, record: ChangeRecord)
+
+  private var records: Table<ChangeKey, ChangeRecord> = Table(id: GovernanceTable.changes)
+
+  public mutating func list(_ visitor: inout some TableVisitor) {
+    let listed = visitor.list(&records)
+    _ = { Self.requireEveryTable(of: Self.init, in: listed) }
+  }
+
+  var isEmpty: Bool { records.count == 0 }
+
+  subscript(id: ChangeID) -> ChangeRecord? { records[ChangeKey(id)] }
+
+  /// What is not in force yet, in the order of proposing.
+  public var all: [Entry] {
+    var found: [Entry] = []
+    records.forEach { key, _, record in found.append((key.id, record)) }
+    return found.sorted { $0.id < $1.id }
+  }
+
+  /// V13: the upgrade that is decided and not in force yet.
+  public var upgrade: Upgrade? {
+    for (_, record) in all where record.approvedAt != nil {
+      if let upgrade = record.change.upgrade { return upgrade }
+    }
+    return nil
+  }
+
+  /// Of the committee, in the order in which they come into force: those that shares are being made for, then those that wait.
+  var decided: [Entry] {
+    let changes: [Entry] = all.filter(\.record.change.isOfCommittee)
+    return changes.filter { $0.record.scheduledAt != nil } + changes.filter(\.record.isApprovedOnly)
+  }
+
+  /// The committee after what is decided, and which approved changes take part in it.
+  func folded(into validators: [Validator]) -> (validators: [Validator], waiting: [ChangeID]) {
+    var result: (validators: [Validator], waiting: [ChangeID]) = (validators, [])
+    for (id, record) in decided where result.validators.take(record.change) == nil && record.scheduledAt == nil {
+      result.waiting.append(id)
+    }
+    return result
+  }
+
+  // MARK: Actions
+
+  /// V1 to V4, V8.
+  mutating func propose(
+    _ change: ValidatorChange, by sender: ActionSender, under constraints: ChangeConstraints,
+    in context: inout GovernanceContext
+  ) throws(GovernanceError) {
+    let committee: Members = constraints.committee
+    _ = try committee.authorize(sender)
+    guard context.canChangeValidators || !change.isOfCommittee else { throw .fixedValidators }
+    let share: Int = max(
+      1, min(GovernanceLimits.maxChangesOfOne, GovernanceLimits.maxChanges / max(1, committee.validators.count)))
+    let own: Int = all.count { $0.record.approvedAt == nil && $0.record.proposer == sender.key }
+    guard own < share else { throw .limitReached }
+    try judge(change, as: context.nextChange, under: constraints, in: context)
+    let id: ChangeID = enter(ChangeRecord(change, by: sender.key, at: context.height), in: &context)
+    noteApproval(of: id, by: committee, at: context.height)
+  }
+
+  /// V2. Judged again: what was proposed may have been overtaken.
+  mutating func approve(
+    _ id: ChangeID, by sender: ActionSender, under constraints: ChangeConstraints, in context: GovernanceContext
+  ) throws(GovernanceError) {
+    let committee: Members = constraints.committee
+    _ = try committee.authorize(sender)
+    guard var record = self[id] else { throw .unknownChange }
+    guard record.scheduledAt == nil, !record.approvals.contains(sender.key) else { throw .changeClosed }
+    try judge(record.change, as: id, under: constraints, in: context)
+    // Whoever is no validator any more makes room.
+    record.approvals.removeAll { committee.place(of: $0) == nil }
+    record.approvals.append(sender.key)
+    records.put(record, for: ChangeKey(id))
+    noteApproval(of: id, by: committee, at: context.height)
+  }
+
+  /// V5
+  mutating func withdraw(_ id: ChangeID, by sender: ActionSender, in committee: Members) throws(GovernanceError) {
+    _ = try committee.authorize(sender)
+    guard let record = self[id] else { throw .unknownChange }
+    guard record.cause == .proposal, record.proposer == sender.key else { throw .notAuthorized }
+    guard record.scheduledAt == nil else { throw .changeClosed }
+    drop(id)
+  }
+
+  /// A removal or addition that a rule of the book asks for, not a validator: approved from the start. False where it does
+  /// not fit, or the validator is in a change that shares are being made for; then it may be tried in a later block.
+  mutating func changeByRule(
+    _ change: ValidatorChange, cause: ChangeCause, under constraints: ChangeConstraints,
+    in context: inout GovernanceContext
+  ) -> Bool {
+    invariant(cause != .proposal && change.isOfCommittee, "only a rule changes the committee without a vote")
+    guard context.canChangeValidators,
+      (try? judge(change, as: context.nextChange, under: constraints, in: context)) != nil
+    else { return false }
+    var record: ChangeRecord = ChangeRecord(change, by: change.subject ?? .zero, at: context.height)
+    record.cause = cause
+    record.approvals = []
+    let id: ChangeID = enter(record, in: &context)
+    decide(id, record, at: context.height)
+    return true
+  }
+
+  /// Removes a change that has taken effect, has lapsed or is cancelled.
+  mutating func drop(_ id: ChangeID) {
+    invariant(records.contains(ChangeKey(id)), "a change was dropped twice")
+    records.remove(ChangeKey(id))
+  }
+
+  private mutating func enter(_ record: ChangeRecord, in context: inout GovernanceContext) -> ChangeID {
+    let id: ChangeID = context.takeChangeID()
+    records.put(record, for: ChangeKey(id))
+    return id
+  }
+
+  private mutating func noteApproval(of id: ChangeID, by committee: Members, at height: Height) {
+    guard let record = self[id], record.approvedAt == nil, committee.hasQuorum(among: record.approvals) else { return }
+    decide(id, record, at: height)
+  }
+
+  private mutating func decide(_ id: ChangeID, _ record: ChangeRecord, at height: Height) {
+    invariant(record.approvedAt == nil, "a change was decided twice")
+    var record: ChangeRecord = record
+    record.approvedAt = height
+    records.put(record, for: ChangeKey(id))
+    for (other, earlier) in all where other != id && earlier.isApprovedOnly {
+      let isReplaced: Bool =
+        switch record.change {
+        // V5
+        case .remove(let leaver): earlier.change.subject == leaver
+        // V13
+        case .upgrade: earlier.change.upgrade != nil
+        // VER-8
+        case .parameter(let new): earlier.change.parameter == new.parameter
+        default: false
+        }
+      if isReplaced { drop(other) }
+    }
+  }
+
+  /// V3: as the change `id`, with what is decided before and after it.
+  private func judge(
+    _ change: ValidatorChange, as id: ChangeID, under constraints: ChangeConstraints, in context: GovernanceContext
+  ) throws(GovernanceError) {
+    // V11
+    if let upgrade = change.upgrade {
+      guard upgrade.version == constraints.version &+ 1, upgrade.from > context.height else { throw .badUpgrade }
+      return
+    }
+    if case .parameter(let new) = change {
+      guard new.fault == nil else { throw .badTerms }
+      return
+    }
+    let committee: Members = constraints.committee
+    var others: [Entry] = decided.filter { $0.id != id }
+    guard others.count < GovernanceLimits.maxChanges else { throw .limitReached }
+    if let subject = change.subject {
+      guard committee.place(of: subject) != nil else { throw .unknownValidator }
+      if case .remove = change {
+        others.removeAll { $0.record.isApprovedOnly && $0.record.change.subject == subject }
+      }
+      guard !others.contains(where: { $0.record.change.subject == subject }) else { throw .validatorConflict }
+    }
+    if let key = change.newKey {
+      guard !constraints.offences.isJailed(key, at: context.height) else { throw .jailed }
+      guard committee.place(of: key) == nil, !context.isReserved(key) else { throw .validatorConflict }
+    }
+    var before: [Validator] = committee.validators
+    var isJudged: Bool = false
+    for (other, record) in others {
+      if !isJudged, record.scheduledAt == nil, other > id {
+        if let error = before.take(change) { throw error }
+        isJudged = true
+      }
+      // What is decided keeps its place.
+      if before.take(record.change) != nil, isJudged { throw .validatorConflict }
+    }
+    if !isJudged, let error = before.take(change) { throw error }
+  }
+
+  // MARK: Steps
+
+  /// V6: key generation begins for the approved changes that fit.
+  mutating func schedule(for committee: Members, at height: Height) {
+    for id in folded(into: committee.validators).waiting {
+      guard var record = self[id] else { continue }
+      invariant(record.isApprovedOnly, "a change was scheduled without approval, or twice")
+      record.scheduledAt = height
+      records.put(record, for: ChangeKey(id))
+    }
+  }
+
+  /// V6: key generation failed.
+  mutating func failScheduled(for committee: Members) {
+    for (id, record) in all where record.scheduledAt != nil {
+      var record: ChangeRecord = record
+      record.scheduledAt = nil
+      record.failures &+= 1
+      if record.failures < GovernanceLimits.changeAttempts(validators: committee.validators.count) {
+        records.put(record, for: ChangeKey(id))
+      } else {
+        drop(id)
+      }
+    }
+  }
+
+  /// V7: removes the scheduled changes and returns the validators that result from them.
+  mutating func takeScheduled(for committee: Members) -> [Validator] {
+    var new: [Validator] = committee.validators
+    for (id, record) in decided where record.scheduledAt != nil {
+      _ = new.take(record.change)
+      drop(id)
+    }
+    return new
+  }
+
+  /// V5: what nobody can take back any more, and what can never fit again.
+  mutating func dropStale(for committee: Members) {
+    for (id, record) in all where record.scheduledAt == nil {
+      let isOrphan: Bool = record.approvedAt == nil && committee.place(of: record.proposer) == nil
+      let isVoid: Bool =
+        record.change.subject.map { committee.place(of: $0) == nil }
+        ?? record.change.newKey.map { committee.place(of: $0) != nil } ?? false
+      if isOrphan || isVoid { drop(id) }
+    }
+  }
+
+  mutating func removeAll() {
+    for (id, _) in all { drop(id) }
+  }
+}
+
+extension ChangeRecord {
+  /// Waits for the next epoch to begin.
+  var isApprovedOnly: Bool { approvedAt != nil && scheduledAt == nil }
+}

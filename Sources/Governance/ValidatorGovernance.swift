@@ -1,0 +1,311 @@
+// Validator governance: membership, protocol upgrades, parameters, health, standby, bonds and slashing.
+//
+// It is pure and deterministic, and holds no balances or prices. The engine that owns it must:
+//
+// 1. Include its tables when it seals, rolls back or loads state, and call `rebuild` after loading or undoing a block.
+// 2. Call `beginBlock` before the transactions of a block and `endBlock` after them.
+// 3. Apply the returned effects before its next call, and store `GovernanceContext.nextChange`.
+//
+// An action that throws has changed nothing. Actions write only to tables, so a table rollback undoes them completely.
+
+public import Ledger
+public import Primitives
+
+/// Wires together the parts of governance. Each part owns its tables, and only this type can change a part.
+public struct ValidatorGovernance: StateTables {
+  public private(set) var validatorSet: ValidatorSet = ValidatorSet()
+  public private(set) var changes: ChangeQueue = ChangeQueue()
+  public private(set) var bonds: BondBook = BondBook()
+  public private(set) var offences: OffenceRegister = OffenceRegister()
+  public private(set) var health: HealthMonitor = HealthMonitor()
+  public private(set) var standbys: StandbyPool = StandbyPool()
+  public private(set) var protocolState: ProtocolState
+  /// Never read. An existential makes the compiler pass this large struct by address instead of copying it.
+  private let byAddress: any Sendable = 0
+
+  // MARK: Tables
+
+  public mutating func list(_ visitor: inout some TableVisitor) {
+    let listed = (
+      visitor.list(&validatorSet), visitor.list(&changes), visitor.list(&bonds), visitor.list(&offences),
+      visitor.list(&health), visitor.list(&standbys), visitor.list(&protocolState)
+    )
+    _ = { Self.requireEveryTable(of: Self.init, in: listed) }
+  }
+
+  /// Loads the version record into an empty state, for a scratch engine that needs only the protocol rules.
+  public mutating func load(_ version: VersionRecord) { protocolState.load(version) }
+
+  /// Derives the committee and the protocol rules from the tables.
+  public mutating func rebuild() {
+    protocolState.rebuild()
+    validatorSet.rebuild()
+  }
+
+  // MARK: Reading
+
+  @inlinable public var committee: Members { validatorSet.committee }
+
+  /// V6: the committee with everything that is scheduled or approved; nil where nothing waits to be scheduled.
+  public var nextValidators: [Validator]? {
+    let fold: (validators: [Validator], waiting: [ChangeID]) = changes.folded(into: committee.validators)
+    return fold.waiting.isEmpty ? nil : fold.validators
+  }
+
+  /// Who is decided to become a validator, or stands by to take one's place.
+  public var expectedValidators: [PublicKey] {
+    changes.decided.compactMap(\.record.change.newKey)
+      + standbys.all.filter { $0.approvedAt != nil }.map(\.validator.key)
+  }
+
+  /// The version that executes the block after the one at `height`.
+  public func version(after height: Height) -> ProtocolVersion {
+    guard let upgrade = changes.upgrade, upgrade.from <= height &+ 1 else { return protocolState.rules.version }
+    return upgrade.version
+  }
+
+  /// V14: what a program cannot follow that runs `newest` at most, in force or to come.
+  public func upgrade(beyond newest: ProtocolVersion) -> Upgrade? {
+    if let record = protocolState.versionRecord, record.version > newest {
+      return Upgrade(version: record.version, from: record.since)
+    }
+    return changes.upgrade.flatMap { $0.version > newest ? $0 : nil }
+  }
+
+  /// Of any key, whether a validator's or not.
+  public func standing(of key: PublicKey, at height: Height) -> StandingView {
+    let isJailed: Bool = offences.isJailed(key, at: height)
+    return StandingView(
+      bond: bonds.amount(of: AccountID(key)), isBondLocked: isBondLocked(of: key, at: height), isJailed: isJailed,
+      jailedThrough: isJailed ? offences.jailedThrough(key) : nil,
+      offences: offences.all.count { $0.key.offender == key })
+  }
+
+  /// G3
+  private func isBondLocked(of key: PublicKey, at height: Height) -> Bool {
+    if committee.place(of: key) != nil { return true }
+    if changes.all.contains(where: { $0.record.approvedAt != nil && $0.record.change.newKey == key }) { return true }
+    return validatorSet.isAccountable(key, at: height)
+  }
+
+  private var constraints: ChangeConstraints {
+    ChangeConstraints(committee: committee, version: protocolState.rules.version, offences: offences)
+  }
+
+  /// Those who act for the market have accounts, so that their commands have nonces.
+  private var memberAccounts: [GovernanceEffect] {
+    committee.validators.map { AccountID($0.key) }.filter { !$0.isReserved }.map { .ensureAccount($0) }
+  }
+
+  // MARK: Genesis
+
+  /// Installs the first committee and protocol version.
+  public mutating func found(_ validators: [Validator], version: ProtocolVersion) -> [GovernanceEffect] {
+    invariant(committee.validators.isEmpty, "governance was founded twice")
+    protocolState.found(version)
+    validatorSet.install(validators, number: 0, at: 0)
+    return memberAccounts
+  }
+
+  /// V9: installs the committee of a resumed chain. Pending changes, standbys and health records are deleted.
+  public mutating func resume(with validators: [Validator], at height: Height) -> [GovernanceEffect] {
+    changes.removeAll()
+    // Else whoever held the former keys could send somebody after the new validators (H8).
+    standbys.removeAll()
+    health.removeAll()
+    validatorSet.install(validators, number: committee.number &+ 1, at: height)
+    return [.discardObservations] + memberAccounts
+  }
+
+  // MARK: Blocks
+
+  /// Measures the committee that ordered the block, then applies the upgrade and the changes that take effect in it.
+  public mutating func beginBlock(
+    _ steps: [MembershipStep], conduct: BlockConduct?, in context: GovernanceContext
+  ) -> [GovernanceEffect] {
+    let height: Height = context.height
+    health.watch(context.canChangeValidators ? conduct : nil, of: committee)
+    let orderedBy: Epoch = committee.number
+    let isActivation: Bool = protocolState.stepVersion(&changes, at: height)
+    let effects: [GovernanceEffect] = steps.isEmpty ? [] : stepMembership(steps, at: height)
+    if protocolState.needsMigration {
+      // VER-3. A validator change in the same block has ended the committee already.
+      if isActivation, committee.number == orderedBy { validatorSet.beginCommittee(at: height) }
+      protocolState.migrate(committee: committee.number, at: height)
+    }
+    protocolState.stepParameters(&changes, at: height)
+    validatorSet.noteSeats()
+    if validatorSet.isInstalled(at: height) { offences.forgetOffences(of: validatorSet, at: height) }
+    return effects
+  }
+
+  /// H6, J7: scores the observations of a completed round. Pass each returned offence to `punish`.
+  public mutating func judge(_ round: IndexRound) -> [OffenceKey] {
+    invariant(round.observations.count == committee.validators.count, "a round needs one entry for each validator")
+    health.judgeObservations(round, of: committee)
+    return offences.judgePrices(round, of: committee)
+  }
+
+  /// J5, H2, H8: queues the removal of jailed validators and, at the end of an epoch, the replacement of a faulty one.
+  public mutating func endBlock(conduct: BlockConduct?, in context: inout GovernanceContext) {
+    offences.enforceJail(on: committee, changes: &changes, version: protocolState.rules.version, in: &context)
+    guard health.isWatched, conduct?.endsEpoch == true else { return }
+    health.endEpoch(of: committee)
+    standbys.rest()
+    replaceWorst(in: &context)
+  }
+
+  /// Changes of the committee come into force or fail, and with them those who stand by.
+  private mutating func stepMembership(_ steps: [MembershipStep], at height: Height) -> [GovernanceEffect] {
+    let former: Members = committee
+    let scheduled: [ChangeQueue.Entry] = changes.all.filter { $0.record.scheduledAt != nil }
+    var effects: [GovernanceEffect] = []
+    for step in steps {
+      switch step {
+      case .adopt: effects += adopt(at: height)
+      case .schedule: changes.schedule(for: committee, at: height)
+      case .fail: changes.failScheduled(for: committee)
+      }
+    }
+    let records: [ChangeRecord] = scheduled.map(\.record)
+    let left: [Validator] = former.validators.filter { committee.place(of: $0.key) == nil }
+    for validator in left {
+      let removals: UInt32 = health.remove(validator.key)
+      standbys.leave(validator, removals: removals, by: records, at: height)
+    }
+    for validator in committee.validators where former.place(of: validator.key) == nil {
+      let removals: UInt32 = standbys.join(validator, by: records)
+      health.admit(validator.key, removals: removals)
+    }
+    if !left.isEmpty { standbys.forgetNominations(outside: committee) }
+    for (id, record) in scheduled where record.cause == .health { settleEntry(id, record) }
+    return effects
+  }
+
+  /// V7
+  private mutating func adopt(at height: Height) -> [GovernanceEffect] {
+    let new: [Validator] = changes.takeScheduled(for: committee)
+    let isNewCommittee: Bool = validatorSet.adopt(new, at: height)
+    changes.dropStale(for: committee)
+    return isNewCommittee ? [.discardObservations] + memberAccounts : []
+  }
+
+  /// H10: drops a replacement whose key generation failed, unless it is already being retried.
+  private mutating func settleEntry(_ id: ChangeID, _ record: ChangeRecord) {
+    if let open = changes[id] {
+      guard open.scheduledAt == nil else { return }
+      changes.drop(id)
+    }
+    if case .add(let validator) = record.change { standbys.noteFailedEntry(of: validator.key) }
+  }
+
+  /// H8
+  private mutating func replaceWorst(in context: inout GovernanceContext) {
+    // One at a time, and what operators have decided comes first.
+    guard changes.decided.isEmpty else { return }
+    let isVacant: Bool = standbys.hasVacancy
+    let worst: PublicKey? = isVacant ? nil : health.worstValidator(of: committee)
+    guard isVacant || worst != nil else { return }
+    let constraints: ChangeConstraints = self.constraints
+    for standby in standbys.ready where !offences.isJailed(standby.validator.key, at: context.height) {
+      let id: ChangeID = context.nextChange
+      guard changes.changeByRule(.add(standby.validator), cause: .health, under: constraints, in: &context) else {
+        continue
+      }
+      if let worst, !changes.changeByRule(.remove(worst), cause: .health, under: constraints, in: &context) {
+        changes.drop(id)
+      }
+      invariant(changes.decided.count <= 2, "more than one validator is being replaced")
+      return
+    }
+  }
+
+  // MARK: Actions
+
+  /// V1 to V4, V8, V11.
+  public mutating func propose(
+    _ change: ValidatorChange, by sender: ActionSender, in context: inout GovernanceContext
+  ) throws(GovernanceError) {
+    try changes.propose(change, by: sender, under: constraints, in: &context)
+  }
+
+  /// V2
+  public mutating func approve(
+    _ id: ChangeID, by sender: ActionSender, in context: GovernanceContext
+  ) throws(GovernanceError) {
+    try changes.approve(id, by: sender, under: constraints, in: context)
+  }
+
+  /// V5
+  public mutating func withdraw(_ id: ChangeID, by sender: ActionSender) throws(GovernanceError) {
+    try changes.withdraw(id, by: sender, in: committee)
+  }
+
+  /// H7 to H9.
+  public mutating func standby(
+    _ step: StandbyStep, by sender: ActionSender, in context: GovernanceContext
+  ) throws(GovernanceError) -> [GovernanceEffect] {
+    switch step {
+    case .nominate(let validator): return try standbys.nominate(validator, by: sender, of: committee, in: context)
+    case .dismiss(let key): try standbys.dismiss(key, by: sender, of: committee)
+    case .rejoin:
+      try standbys.rejoin(sender, isJailed: offences.isJailed(sender.key, at: context.height), at: context.height)
+    }
+    return []
+  }
+
+  /// H4
+  public mutating func report(_ report: LatenessReport, by sender: ActionSender) throws(GovernanceError) {
+    try health.report(report, by: sender, in: committee)
+  }
+
+  /// G1: the caller has checked that the sender owns its account, and that the amount is positive and free of margin.
+  public mutating func postBond(
+    _ amount: Amount, by sender: ActionSender, into account: BondAccount
+  ) throws(GovernanceError) -> [GovernanceEffect] {
+    invariant(sender.isOwner, "the engine did not authorize a bond")
+    return try bonds.post(amount, from: sender.account, into: account)
+  }
+
+  /// G3
+  ///
+  /// - Parameter canTransfer: the bond account exists, and the sender's account can receive money.
+  public mutating func releaseBond(
+    _ amount: Amount, by sender: ActionSender, canTransfer: Bool, at height: Height
+  ) throws(GovernanceError) -> [GovernanceEffect] {
+    guard sender.isOwner else { throw .notAuthorized }
+    guard canTransfer, amount > 0, amount <= bonds.amount(of: sender.account) else { throw .badAmount }
+    guard !isBondLocked(of: sender.key, at: height) else { throw .bondLocked }
+    return bonds.release(amount, to: sender.account)
+  }
+
+  /// J1, J2, J4: the offence that a report proves. `verdict` is what the host found about the proof.
+  public func offence(
+    provenBy report: EvidenceReport, verdict: EvidenceVerdict?, at height: Height
+  ) throws(GovernanceError) -> OffenceKey {
+    guard report.kind.isReported, let verdict, report.keys.contains(verdict.offender),
+      validatorSet.keys(ofCommittee: report.committee) == report.keys,
+      verdict.versions.contains(protocolState.version(ofCommittee: report.committee))
+    else { throw .badEvidence }
+    guard validatorSet.isAccountable(report.committee, at: height) else { throw .lateEvidence }
+    return OffenceKey(committee: report.committee, offender: verdict.offender, kind: report.kind, place: verdict.place)
+  }
+
+  /// J3, J4, G4: records an offence, slashes the bond and jails the key.
+  ///
+  /// - Parameter canSlash: the bond account exists, and the insurance fund can receive money.
+  public mutating func punish(
+    _ offence: OffenceKey, canSlash: Bool, at height: Height
+  ) throws(GovernanceError) -> [GovernanceEffect] {
+    try offences.punish(offence, bonds: &bonds, canSlash: canSlash, at: height)
+  }
+}
+
+extension ValidatorGovernance {
+  /// An empty state. Call `found`, or load stored records and call `rebuild`.
+  ///
+  /// - Parameter initialParameters: the values that the genesis sets.
+  public init(initialParameters: [ParameterValue] = []) {
+    self.init(protocolState: ProtocolState(initialParameters: initialParameters))
+  }
+}

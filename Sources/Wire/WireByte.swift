@@ -1,0 +1,11 @@
+/// An enumeration that is one byte on the wire.
+public protocol WireByte: RawRepresentable<UInt8>, WireCodable {}
+
+extension WireByte {
+  public var expectedBytes: Int { 1 }
+  public func encode(to writer: inout WireWriter) { writer.write(rawValue) }
+  public init(from reader: inout WireReader) throws(WireError) {
+    guard let value = Self(rawValue: try reader.read()) else { throw reader.invalid(String(describing: Self.self)) }
+    self = value
+  }
+}
