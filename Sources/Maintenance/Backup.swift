@@ -47,11 +47,11 @@ public enum Backup {
     let node = try NodeSetup(configurationPath: configurationPath)
     let directory: String = TypedPath.withoutTrailingSlashes(directory)
     guard !FileAccess.exists(directory) else {
-      throw NodeError("\(directory) exists; give a directory that does not")
+      throw NodeError("\(directory) already exists; choose a new directory")
     }
     let partial = directory + unfinished
     guard !FileAccess.exists(partial) else {
-      throw NodeError("\(partial) is left from a backup that did not finish; remove it")
+      throw NodeError("\(partial) is left over from an unfinished backup; remove it")
     }
     let source = try openLedger(of: node)
     defer { source.close() }
@@ -131,7 +131,7 @@ public enum Backup {
     do {
       return try JSONDecoder().decode(BackupManifest.self, from: Data(TextEncoding.utf8(bytes)))
     } catch {
-      throw NodeError("\(path) is not the manifest of a backup: \(error)")
+      throw NodeError("\(path) is not a backup manifest: \(error)")
     }
   }
 
@@ -142,7 +142,9 @@ public enum Backup {
     let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain)
     defer { store.close() }
     let found = try store.verify { done, total in progress("verifying: \(done) of \(total) entries") }
-    guard let head = found.head else { throw NodeError("the ledger in \(directory) is empty") }
+    guard let head = found.head else {
+      throw NodeError("the ledger in \(directory) is empty; run the node until it has stored a block")
+    }
     let certificate = try store.latestCertificate()
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
       throw NodeError("\(directory): \(fault)")

@@ -54,7 +54,7 @@ public struct BackupFolder {
     let descriptor = open(folder.history, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     defer { close(descriptor) }
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
-      throw NodeError("another backup into \(folder.path) is being made")
+      throw NodeError("another backup into \(folder.path) is in progress; wait for it to finish")
     }
     folder.removeUnfinished()
     var added = try folder.add(isFull: isFull)
@@ -93,7 +93,7 @@ public struct BackupFolder {
       } catch {
         guard error.kind == .missing, let oldest = try source.firstHeight(), oldest > next else { throw error }
         // The node pruned a block before it was copied: begin again, further ahead of the pruning each time.
-        if !parts.isEmpty { reason = "the node has forgotten the blocks after \(next - 1)" }
+        if !parts.isEmpty { reason = "the node has pruned the blocks after \(next - 1)" }
         unlink(history + "/" + name)
         lead = 2 * lead + 16
         (parts, next) = ([], oldest + lead)
@@ -119,12 +119,14 @@ public struct BackupFolder {
     guard let name = backups.last else { return ([], nil) }
     do {
       let newest = try Backup.manifest(in: path + "/" + name)
-      guard newest.chain == node.genesis.chain.hex else { return ([], "\(name) is of another chain") }
-      guard let parts = newest.history else { return ([], "\(name) has its history in itself") }
-      guard parts.count < Self.partsMax else { return ([], "the history has \(parts.count) files") }
+      guard newest.chain == node.genesis.chain.hex else { return ([], "\(name) belongs to another chain") }
+      guard let parts = newest.history else { return ([], "\(name) is a self-contained backup") }
+      guard parts.count < Self.partsMax else {
+        return ([], "the history has \(parts.count) files; the limit is \(Self.partsMax)")
+      }
       if let last = parts.last?.lastHeight {
         guard last < first else { return ([], "\(name) is ahead of this ledger") }
-        guard last + 1 >= oldest else { return ([], "the node has forgotten the blocks after \(last)") }
+        guard last + 1 >= oldest else { return ([], "the node has pruned the blocks after \(last)") }
       }
       for (index, part) in parts.enumerated() {
         try HistoryFile.verify(part.content(), at: history + "/" + part.file) { _ in
@@ -177,7 +179,7 @@ extension BackupManifest.Part {
   func content() throws -> HistoryPart {
     guard let digest = Digest(hex: digest), firstHeight <= lastHeight, lastHeight < .max, bytes >= 0,
       !file.contains("/")
-    else { throw NodeError("the manifest's part \"\(file)\" is none") }
+    else { throw NodeError("the manifest's entry \"\(file)\" is not a valid history file; use another backup") }
     return HistoryPart(first: firstHeight, last: lastHeight, bytes: bytes, digest: digest)
   }
 }

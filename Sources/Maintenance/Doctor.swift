@@ -68,8 +68,8 @@ public struct Doctor {
           Finding(check: "configuration", state: .fine, detail: configurationPath),
           Finding(
             check: "genesis", state: .bad, detail: "\(error)",
-            advice: "Put the network's genesis file at \(settings.genesis), the same that every node has, or correct "
-              + "node.genesis. `novation genesis create` begins one for another network."),
+            advice: "Copy the network's genesis file to \(settings.genesis), or correct "
+              + "node.genesis. `novation genesis create` creates one for a new network."),
         ])
     }
     var doctor = Doctor(node)
@@ -106,15 +106,16 @@ public struct Doctor {
       case (.observer, .some):
         add(
           "identity", .bad, "\(key.hex) is a validator's key",
-          "Set node.role to \"validator\", or identity.key to a key of the observer's own.")
+          "Set node.role to \"validator\", or give the observer its own identity.key.")
       case (.validator, nil):
         add(
-          "identity", .warning, "\(key.hex) is no validator at this height: the node follows the chain as an observer",
-          "Nothing, if it is to become one; else set identity.key to the validator's key file.")
+          "identity", .warning,
+          "\(key.hex) is not a validator at this height: the node follows the chain as an observer",
+          "If the node is waiting to be added, do nothing; otherwise set identity.key to the validator's key file.")
       default: fine("identity", place.map { "validator \($0) of \(known.members.count)" } ?? "observer")
       }
     } catch {
-      guard !node.isIdentityWithheld else { return add("identity", .warning, "not examined: \(error)", Self.withheld) }
+      guard !node.isIdentityWithheld else { return add("identity", .warning, "not checked: \(error)", Self.withheld) }
       add("identity", .bad, "\(error)", "Set identity.key to a readable key file.")
     }
   }
@@ -125,12 +126,12 @@ public struct Doctor {
     if let problem = node.socketProblem { add("socket", .warning, problem.cause, problem.remedy) }
   }
 
-  private static let withheld = "Root may read it: run this with sudo."
+  private static let withheld = "Only root can read the key: run this with sudo."
 
   private mutating func examineDisk() {
     guard let free = DiskSpace.left(home: node.configuration.node.home) else {
       return add(
-        "disk", .bad, "\(node.configuration.node.home) cannot be examined: \(String(cString: strerror(errno)))",
+        "disk", .bad, "\(node.configuration.node.home) cannot be checked: \(String(cString: strerror(errno)))",
         "Create it with `novation init`, or correct node.home.")
     }
     let text = "\(DiskSpace.text(free)) free"
@@ -146,13 +147,13 @@ public struct Doctor {
     if let finding = FormerLedgers.finding(home: diagnosis.home) { diagnosis.findings.append(finding) }
     for name in FileAccess.names(in: diagnosis.home) where name.hasPrefix(SecretsFile.name + ".damaged-") {
       add(
-        "quarantine", .warning, "\(diagnosis.home)/\(name) is a file of shares that did not open",
+        "quarantine", .warning, "\(diagnosis.home)/\(name) is a key share file that could not be opened",
         "Delete it: the identity key may still decrypt old shares in it, which must not outlive their epoch.")
     }
     for name in Quarantine.contents(of: ledger) {
       add(
-        "quarantine", .warning, "\(ledger)/\(name) is a ledger that was found damaged and put aside",
-        "Check the disk and the memory of this machine; remove the directory when the node is in sync.")
+        "quarantine", .warning, "\(ledger)/\(name) is a quarantined damaged ledger",
+        "Check this machine's disk and memory; remove the directory when the node is in sync.")
     }
   }
 
@@ -172,7 +173,9 @@ public struct Doctor {
         found = try store.verify { done, total in progress("ledger: \(done) of \(total) entries") }
       } catch {
         guard error.kind == .damaged, let head = try? store.head(), isStateWhole(store) else { throw error }
-        add("ledger", .bad, "\(error.message) The state is whole: the node goes on, without this of the past.", repair)
+        add(
+          "ledger", .bad, "\(error.message) The state is intact: the node can run without this part of the history.",
+          repair)
         return head
       }
       fine(
@@ -184,12 +187,12 @@ public struct Doctor {
       try examineEvents(store, progress)
       return found.head
     } catch let error as StoreError where error.kind == .missing {
-      add("ledger", .warning, error.message, "A new node makes it when it starts; else restore a backup.")
+      add("ledger", .warning, error.message, "A new node creates it at startup; otherwise restore a backup.")
     } catch let error as StoreError where error.kind == .damaged {
       add(
         "ledger", .bad, error.message,
         node.fetchesAnew
-          ? "Start the node: the ledger is put aside, and the chain fetched from its peers. Then look at disk and memory."
+          ? "Start the node: it quarantines the ledger and syncs from its peers. Then check the disk and memory."
           : repair)
     } catch let error as StoreError {
       add("ledger", .bad, error.message, error.advice)
@@ -208,9 +211,9 @@ public struct Doctor {
   private var repair: String {
     let restore = "novation restore --config \(node.configurationPath)"
     let stop = isInUse ? "Stop the node. " : ""
-    guard node.genesis.isFetchable else { return stop + "`\(restore) --from BACKUP` puts a backup in its place." }
+    guard node.genesis.isFetchable else { return stop + "`\(restore) --from BACKUP` replaces it with a backup." }
     return stop
-      + "`\(restore) --from-peers` puts this ledger aside, and the node fetches the whole chain when it starts; with `--from BACKUP` it has less to fetch. Then look at disk and memory."
+      + "`\(restore) --from-peers` moves this ledger aside so that the node syncs from its peers at startup; `--from BACKUP` leaves less to sync. Then check the disk and memory."
   }
 
   private mutating func examineCertificate(_ store: LMDBStore) throws {
@@ -218,7 +221,7 @@ public struct Doctor {
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
       return add("certificate", .bad, fault, repair)
     }
-    let signed = try store.latestCertificate().map { ", the group the one at \($0.height)" } ?? ""
+    let signed = try store.latestCertificate().map { "; the latest certificate is at height \($0.height)" } ?? ""
     fine("certificate", "a quorum signed the state at height \(head.height)\(signed)")
   }
 
@@ -235,8 +238,8 @@ public struct Doctor {
         if let finding = ShareAudit.share(in: file, of: key, schedule: schedule) { diagnosis.findings.append(finding) }
       } else {
         add(
-          "share", .warning, "not examined, for the identity key cannot be opened without its password",
-          "`novation status` tells whether the running node holds its share.")
+          "share", .warning, "not checked: the identity key cannot be opened without its password",
+          "`novation status` shows whether the running node holds its share.")
       }
     }
     if let finding = try ShareAudit.certificates(in: store, head: head) { diagnosis.findings.append(finding) }
@@ -248,7 +251,7 @@ public struct Doctor {
     case .whole(let heights):
       fine(
         "events",
-        "of blocks \(heights.lowerBound) to \(heights.upperBound), each bound to those before; the state names the last"
+        "the hash chain over blocks \(heights.lowerBound) to \(heights.upperBound) matches the state"
       )
     case .broken(let fault): add("events", .bad, fault, repair)
     }
@@ -267,23 +270,24 @@ public struct Doctor {
     // What a node writes this moment would look cut off.
     guard !isInUse else { return fine("journal", "in use, not read") }
     guard !node.isIdentityWithheld else {
-      return add("journal", .warning, "not examined, for this node's key cannot be read", Self.withheld)
+      return add("journal", .warning, "not checked: this node's key cannot be read", Self.withheld)
     }
     do {
       let key = try node.loadIdentityFile().file.publicKey
       let path = NodeHome.journalPath(ledger: ledger)
       guard FileAccess.exists(path) else {
         return add(
-          "journal", head == nil ? .bad : .warning, "there is none at \(path)",
+          "journal", head == nil ? .bad : .warning, "not found at \(path)",
           head == nil
-            ? "Make the node with `novation init`."
-            : "Never copy one from elsewhere. \(hope)")
+            ? "Create the node with `novation init`."
+            : "Never copy a journal from elsewhere. \(hope)")
       }
       let image = try FileAccess.read(path, limit: 1 << 30)
       let contents = try Journal.examine(image: image, owner: NodeHome.journalOwner(key))
       switch contents.condition {
       case .clean: fine("journal", "\(contents.records.count) records")
-      case .tornTailCut: fine("journal", "\(contents.records.count) records; the write that a crash cut off is ignored")
+      case .tornTailCut:
+        fine("journal", "\(contents.records.count) records; an incomplete write from a crash is ignored")
       case .damaged(let why):
         add("journal", .warning, why, hope)
       case .missing: add("journal", .warning, "it is empty", hope)
@@ -306,10 +310,11 @@ public struct Doctor {
     let last = head.timestamp
     if last > now + Duration64.second {
       add(
-        "clock", .bad, "it says \(ISO8601.format(now)), but the newest block is of \(ISO8601.format(last))",
-        "Set the clock: a validator whose clock is behind refuses what others propose.")
+        "clock", .bad,
+        "the system time is \(ISO8601.format(now)), but the latest block is from \(ISO8601.format(last))",
+        "Set the clock: a validator whose clock is behind rejects the others' proposals.")
     } else {
-      fine("clock", "\(ISO8601.format(now)); the newest block is of \(ISO8601.format(last))")
+      fine("clock", "\(ISO8601.format(now)); the latest block is from \(ISO8601.format(last))")
     }
   }
 }

@@ -28,16 +28,16 @@ enum EventAudit {
           known = nil
           continue
         }
-        return .broken("those of block \(height) are missing or damaged")
+        return .broken("the events of block \(height) are missing or damaged")
       }
       guard known == nil || link.previous == known else {
-        return .broken("those of block \(height) do not follow those of the block before")
+        return .broken("the events of block \(height) do not chain to those of the previous block")
       }
       known = BlockEvents.hash(of: bytes)
       if height % 4096 == 0 { progress("events: \(height) of \(head) blocks") }
     }
     guard known == last.events else {
-      return .broken("the state at height \(head) names others than those of the ledger")
+      return .broken("the state at height \(head) does not match the stored events")
     }
     return .whole(begin...head)
   }

@@ -18,7 +18,7 @@ enum FormerLedgers {
     let bytes: Int64 = databases.reduce(0) { $0 + max(0, FileAccess.size(of: $1 + "/" + LMDBStore.fileName)) }
     return Finding(
       check: "former", state: .fine,
-      detail: "\(LedgerForecast.text(bytes)) in ledgers put aside, which you may remove: "
+      detail: "\(LedgerForecast.text(bytes)) in old ledgers that can be deleted: "
         + (synced + restored).joined(separator: " "))
   }
 }

@@ -56,7 +56,7 @@ public enum Prune {
       : LMDBStore(path: database, chain: node.genesis.chain, opening: .existing, maximumMapSize: Int(settings.mapSize))
     defer { store.close() }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
-      throw NodeError("\(fault): nothing is forgotten. Run `novation doctor`")
+      throw NodeError("\(fault): nothing was pruned. Run `novation doctor`")
     }
     guard let head = try store.head()?.height, let oldest = try store.firstHeight() else { return PruneReport() }
     // The block of the newest certificate proves the state to others.
@@ -78,7 +78,7 @@ public enum Prune {
       var done = 0
       while case let count = try store.prune(below: first, limit: 1000), count > 0 {
         done += count
-        progress("forgetting: \(done) of \(first - oldest) blocks")
+        progress("pruning: \(done) of \(first - oldest) blocks")
       }
       return report
     }
@@ -117,7 +117,9 @@ public enum Prune {
       defer { written.close() }
       let found = try written.verify { done, total in progress("verifying: \(done) of \(total) entries") }
       let head = try store.head()
-      guard found.head == head else { throw NodeError("the copy in \(copy) is not what was written") }
+      guard found.head == head else {
+        throw NodeError("the copy in \(copy) does not match the ledger; check the disk and try again")
+      }
     }
     try store.replace(byCopyIn: copy)
   }

@@ -28,13 +28,13 @@ extension Backup {
     found.history = written.history
     guard found == written else {
       throw NodeError(
-        "\(directory)/\(manifestName) says \(written.height) \(written.stateRoot), the copy holds \(found.height) \(found.stateRoot)"
+        "\(directory)/\(manifestName) says height \(written.height) with state root \(written.stateRoot), but the backup has height \(found.height) with \(found.stateRoot); use another backup"
       )
     }
     let past = history ? try verifiedHistory(of: written, in: directory, progress) : []
     let fresh = home + "/ledger.restoring"
     guard !FileAccess.exists(fresh) else {
-      throw NodeError("\(fresh) is left from a restore that did not finish; remove it")
+      throw NodeError("\(fresh) is left over from an unfinished restore; remove it")
     }
     progress("copying \(directory)")
     try FileAccess.makeDirectory(home, mode: 0o700)
@@ -76,7 +76,7 @@ extension Backup {
   public static func restoreFromPeers(configurationPath: String) throws -> String {
     let node = try NodeSetup(configurationPath: configurationPath)
     guard node.genesis.isFetchable else {
-      throw NodeError("no peer can give this node the chain from its beginning on: restore a backup with --from")
+      throw NodeError("no peer can supply this chain from its first block: restore a backup with --from")
     }
     let ledger = node.configuration.node.home + "/ledger"
     guard FileAccess.exists(NodeHome.databasePath(ledger: ledger)) else {
@@ -96,7 +96,7 @@ extension Backup {
     }
     for file in [directory + "/" + manifestName, NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName] {
       guard var problem = PathProblem.find(at: file, type: .regular, access: R_OK) else { continue }
-      if problem.kind == .absent { problem.remedy = "give --from a whole directory that `novation backup` made" }
+      if problem.kind == .absent { problem.remedy = "give --from a complete directory created by `novation backup`" }
       if problem.kind == .foreign { problem.remedy = "run this with sudo, or as the owner of the backup" }
       throw NodeError("cannot read the backup: \(problem.text)")
     }
@@ -153,12 +153,12 @@ extension Backup {
   ) throws {
     let joined = try examine(fresh, node: node, progress: progress)
     guard joined.stateRoot == copied.stateRoot, joined.height == copied.height else {
-      throw NodeError("the backup and its history do not give the ledger that was copied")
+      throw NodeError("the restored ledger does not match the backup's manifest; use another backup")
     }
     let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: fresh), chain: node.genesis.chain)
     defer { store.close() }
     if case .broken(let fault) = try EventAudit.run(store, genesis: node.genesis, progress: progress) {
-      throw NodeError("the history of the backup is not that of its state; of the events, \(fault)")
+      throw NodeError("the backup's history does not match its state: \(fault); use another backup")
     }
   }
 

@@ -30,20 +30,20 @@ enum ShareAudit {
       if let share = keeper.share(of: keys.epoch),
         share.timesBase() == keys.verificationShare(of: Participant(index + 1))
       {
-        return Finding(check: "share", state: .fine, detail: "of epoch \(keys.epoch), matches the group key")
+        return Finding(check: "share", state: .fine, detail: "epoch \(keys.epoch), matches the group key")
       }
       // Shares are written before the ledger, and a restored ledger is older than the file.
       if let newest = keeper.epochs.max(), newest > keys.epoch, !keeper.epochs.contains(keys.epoch),
         newest != schedule.pending?.epoch
       {
-        return Finding(check: "share", state: .fine, detail: "of epoch \(newest), which the ledger has not reached")
+        return Finding(check: "share", state: .fine, detail: "epoch \(newest), which the ledger has not reached yet")
       }
     } catch {
       detail = "\(error)"
     }
     return Finding(
       check: "share", state: .warning, detail: detail,
-      advice: "Run the node: \(keys.threshold) other holders repair the share within seconds of its being in sync. "
+      advice: "Run the node: \(keys.threshold) other holders repair the share within seconds once it is in sync. "
         + "Stop no other validator before `novation validator safe-to-stop` allows it.")
   }
 

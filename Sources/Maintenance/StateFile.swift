@@ -65,7 +65,9 @@ public enum StateFile {
   }
 
   static func decode(_ bytes: [UInt8], _ path: String) throws -> ExportedState {
-    guard isOne(bytes) else { throw NodeError("\(path) is not an exported state") }
+    guard isOne(bytes) else {
+      throw NodeError("\(path) is not an exported state; create one with `novation export-state`")
+    }
     do throws(WireError) {
       return try WireReader.decode(ExportedState.self, from: bytes)
     } catch {
@@ -100,7 +102,10 @@ public enum StateFile {
     _ bytes: [UInt8], name: String, chain: Digest, genesis: Genesis?, groupKey: PublicKey?, configurationPath: String?
   ) throws -> StateReport {
     let state = try decode(bytes, name)
-    guard state.chain == chain else { throw NodeError("it is a state of chain \(state.chain.hex)") }
+    guard state.chain == chain else {
+      throw NodeError(
+        "the state belongs to chain \(state.chain.hex), not \(chain.hex); check the file and the chain ID")
+    }
     var checks: [(String, ExportedState.Anchor)] = []
     if let genesis { checks.append(("the genesis's validators", .genesis(genesis))) }
     if let groupKey { checks.append(("the group key", .groupKey(groupKey))) }
@@ -113,7 +118,9 @@ public enum StateFile {
       }
       checks.append(("the ledger", .ledger(block: own.hash, stateRoot: own.stateRoot)))
     }
-    guard !checks.isEmpty else { throw NodeError("give --genesis, --group-key or --config to hold it against") }
+    guard !checks.isEmpty else {
+      throw NodeError("give --genesis, --group-key or --config to verify the state against")
+    }
     for (_, anchor) in checks {
       if let fault = state.fault(anchor: anchor, scheme: .ed25519) { throw NodeError(fault) }
     }
@@ -143,7 +150,7 @@ public enum StateFile {
     let (ledger, fresh) = (home + "/ledger", home + "/ledger.resuming")
     let isFirst = try isFirstStart(ledger, node, identity) || isNew
     guard !FileAccess.exists(fresh) else {
-      throw NodeError("\(fresh) is left from an attempt that did not finish; remove it")
+      throw NodeError("\(fresh) is left over from an unfinished attempt; remove it")
     }
     try FileAccess.makeDirectory(home, mode: 0o700)
     try FileAccess.makeDirectory(fresh, mode: 0o700)
@@ -181,7 +188,7 @@ public enum StateFile {
         defer { store.close() }
         guard try store.head() == nil else {
           throw NodeError(
-            "\(ledger) is a ledger of this chain already: start the node, or restore a backup of it with --from")
+            "\(ledger) already holds a ledger of this chain: start the node, or restore a backup of it with --from")
         }
       } catch let error as StoreError where error.kind == .otherChain {
         return true

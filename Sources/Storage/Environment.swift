@@ -326,7 +326,7 @@ final class Environment: @unchecked Sendable {
       return StoreError(
         .otherFormat, "\(path) was written by another version of LMDB.", advice: "Start the version that wrote it.")
     case MDB_READERS_FULL:
-      return StoreError(.inUse, "Too many reads of \(path) at once.", advice: "Try again.")
+      return StoreError(.inUse, "Too many concurrent reads of \(path).", advice: "Try again.")
     default:
       guard code < 0 else { return PosixFile.failure(verb, path, code: code) }
       return StoreError(.inputOutput, "Cannot \(verb) \(path): \(String(cString: mdb_strerror(code))).")

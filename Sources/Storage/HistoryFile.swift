@@ -103,7 +103,7 @@ public enum HistoryFile {
   ) throws(StoreError) {
     let file = try open(path)
     let size = try file.size()
-    guard size == part.bytes else { throw damage(path, "has \(size) bytes of \(part.bytes)") }
+    guard size == part.bytes else { throw damage(path, "has \(size) bytes instead of \(part.bytes)") }
     var digest = Blake2bStream()
     for offset in stride(from: 0, to: part.bytes, by: stepBytes) {
       digest.update(try file.read(min(stepBytes, part.bytes - offset), at: offset))
@@ -156,7 +156,7 @@ public enum HistoryFile {
 
   private static func open(_ path: String) throws(StoreError) -> PosixFile {
     guard let file = try PosixFile.open(path, readOnly: true) else {
-      throw StoreError(.missing, "There is no \(path), which a backup needs.", advice: advice)
+      throw StoreError(.missing, "The backup needs \(path), which is missing.", advice: advice)
     }
     return file
   }

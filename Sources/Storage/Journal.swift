@@ -23,7 +23,8 @@ public final class Journal {
   public static func create(path: String, owner: Digest) throws(StoreError) {
     guard !PosixFile.exists(path) else {
       throw StoreError(
-        .invalidCommit, "\(path) exists.", advice: "A journal is never replaced: its loss can make a node vote twice.")
+        .invalidCommit, "\(path) exists.",
+        advice: "A journal is never overwritten, because losing it can make a node vote twice.")
     }
     let temporary = path + ".new"
     PosixFile.remove(temporary)
@@ -62,10 +63,12 @@ public final class Journal {
     case .tornTailCut: try cutTail(of: bytes ?? [])
     case .damaged(let why):
       failure = StoreError(
-        .damaged, "The journal \(path) is damaged: \(why).", advice: "The node must first recover its vote floor.")
+        .damaged, "The journal \(path) is damaged: \(why).",
+        advice: "The node withholds votes until voting is safe; see docs/recovery.md.")
     case .missing:
       failure = StoreError(
-        .missing, "There is no journal at \(path).", advice: "The node must first recover its vote floor.")
+        .missing, "There is no journal at \(path).",
+        advice: "The node withholds votes until voting is safe; see docs/recovery.md.")
     }
   }
 
@@ -105,7 +108,7 @@ public final class Journal {
       pending = []
     } catch {
       failure = StoreError(
-        .closed, "The journal \(path) failed and takes no more records. \(error.message)", advice: error.advice)
+        .closed, "The journal \(path) failed and accepts no more records. \(error.message)", advice: error.advice)
       throw error
     }
   }

@@ -186,7 +186,7 @@ enum JournalFormat {
     }
     var reader = WireReader(Array(bytes[magic.count..<magic.count + 40]))
     guard let found: Digest = try? reader.readBytes32(), let generation: UInt64 = try? reader.read() else {
-      return .damaged("the header is cut short")
+      return .damaged("the header is truncated")
     }
     guard found == owner else {
       throw StoreError(

@@ -91,14 +91,15 @@ extension LMDBStore {
         return true
       }
       guard height == next, let block = try block(at: height, in: transaction), block.height == height else {
-        throw Schema.blocks.damage(at: key, in: path, "is not the block that belongs there")
+        throw Schema.blocks.damage(at: key, in: path, "holds the wrong block")
       }
       guard try decode(StoredHeight.self, .heights, block.hash.bytes, in: transaction)?.height == height else {
-        throw Schema.heights.damage(at: block.hash.bytes, in: path, "does not lead to block \(height)")
+        throw Schema.heights.damage(at: block.hash.bytes, in: path, "does not point to block \(height)")
       }
       for hash in block.transactions {
         guard isPlace(try place(of: hash, in: transaction), of: hash, in: block, first: found.firstHeight ?? 0) else {
-          throw Schema.transactions.damage(at: hash.bytes, in: path, "does not lead to block \(height) or one before")
+          throw Schema.transactions.damage(
+            at: hash.bytes, in: path, "does not point to block \(height) or an earlier one")
         }
       }
       next = height &+ 1
@@ -130,7 +131,7 @@ extension LMDBStore {
     try transaction.walk(.transactions) { (key, _) throws(StoreError) in
       guard let hash = Digest(key), let place = try place(of: hash, in: transaction),
         let first = found.firstHeight, let head = found.head, place.height >= first, place.height <= head.height
-      else { throw Schema.transactions.damage(at: key, in: path, "leads to no block") }
+      else { throw Schema.transactions.damage(at: key, in: path, "points to a missing block") }
       found.transactions += 1
       step()
       return true
@@ -152,7 +153,7 @@ extension LMDBStore {
     guard tree.root == head.stateRoot else {
       throw StoreError(
         .damaged,
-        "The records in \(path) have the root \(tree.root.hex), but block \(head.height) left \(head.stateRoot.hex).",
+        "The records in \(path) have the root \(tree.root.hex), but the state root after block \(head.height) is \(head.stateRoot.hex).",
         advice: Environment.restoreAdvice)
     }
   }

@@ -115,7 +115,7 @@ public final class LMDBStore: LedgerStore {
   private func isClaimed(in transaction: Transaction) throws(StoreError) -> Bool {
     guard let format = try transaction.get(.meta, Key.format) else {
       guard transaction.count(.blocks) == 0, transaction.count(.meta) == 0 else {
-        throw StoreError(.damaged, "\(path) names no format.", advice: Environment.restoreAdvice)
+        throw StoreError(.damaged, "\(path) has no format marker.", advice: Environment.restoreAdvice)
       }
       return false
     }
@@ -125,12 +125,12 @@ public final class LMDBStore: LedgerStore {
         advice: "Start the version that wrote it, or upgrade as its release notes say.")
     }
     guard let written = try transaction.get(.meta, Key.chain) else {
-      throw StoreError(.damaged, "\(path) names no chain.", advice: Environment.restoreAdvice)
+      throw StoreError(.damaged, "\(path) has no chain ID.", advice: Environment.restoreAdvice)
     }
     guard written == chain.wireBytes else {
       throw StoreError(
         .otherChain, "\(path) is the ledger of another chain.",
-        advice: "Check the genesis file, or give each chain a directory of its own.")
+        advice: "Check the genesis file, or give each chain its own directory.")
     }
     return true
   }

@@ -27,7 +27,9 @@ struct PageCheck {
   @discardableResult static func checkMetaPages(of file: PosixFile) throws(StoreError) -> Int {
     let first = try meta(0, of: file, pageSize: nil)
     let second = try meta(1, of: file, pageSize: first.pageSize)
-    guard first.pageSize == second.pageSize else { throw damage(file, page: 1, "has another page size than page 0") }
+    guard first.pageSize == second.pageSize else {
+      throw damage(file, page: 1, "has a different page size from page 0")
+    }
     return first.pageSize
   }
 
@@ -64,7 +66,7 @@ struct PageCheck {
     }
     if let unknown {
       // Under a name that rotted a table would be out of sight, and an empty one made in its place.
-      guard missing.isEmpty else { throw damage(file, page: unknown.number, "names a table that no ledger has") }
+      guard missing.isEmpty else { throw damage(file, page: unknown.number, "names an unknown table") }
       throw StoreError(
         .otherFormat, "\(file.path) has tables that this program does not know.",
         advice: "Start the version that wrote it, or a newer one.")
@@ -98,10 +100,10 @@ struct PageCheck {
     let page = Page(file: file, number: number, bytes: bytes)
     guard bytes.count == 152, try page.flags == Page.isMeta, try page.integer(16, UInt32.self) == 0xbeef_c0de,
       try page.integer(20, UInt32.self) == 1
-    else { throw damage(file, page: number, "is not the head of an LMDB file") }
+    else { throw damage(file, page: number, "is not an LMDB meta page") }
     let size = Int(try page.integer(40, UInt32.self))
     guard (512...65536).contains(size), size & (size - 1) == 0 else {
-      throw damage(file, page: number, "says that pages have \(size) bytes")
+      throw damage(file, page: number, "declares an invalid page size of \(size) bytes")
     }
     return Meta(
       pageSize: size, free: try Tree(page, at: 40), main: try Tree(page, at: 88),
@@ -150,7 +152,7 @@ struct PageCheck {
     guard (1...Self.depthMax).contains(tree.depth) else { throw damage(tree, "cannot be \(tree.depth) pages deep") }
     var entries: UInt64 = 0
     try walk(page: tree.root, level: tree.depth, kind, from: nil, to: nil, &entries, leaf)
-    guard entries == tree.entries else { throw damage(tree, "has \(entries) entries of \(tree.entries)") }
+    guard entries == tree.entries else { throw damage(tree, "has \(entries) entries instead of \(tree.entries)") }
   }
 
   /// Of the page all keys are at least `from` and below `to`.
@@ -170,10 +172,10 @@ struct PageCheck {
     var keys = nodes.map { Key(bytes: page.bytes[$0.key], isInteger: kind == .free) }
     if !isLeaf, let from { keys[0] = from }
     for index in keys.indices.dropFirst(isLeaf || from != nil ? 1 : 2) where !(keys[index - 1] < keys[index]) {
-      throw damage(page, "is not in order")
+      throw damage(page, "has keys out of order")
     }
-    if let from, let first = keys.first, first < from { throw damage(page, "has a key of another page") }
-    if let to, let last = keys.last, !(last < to) { throw damage(page, "has a key of another page") }
+    if let from, let first = keys.first, first < from { throw damage(page, "has a key outside its range") }
+    if let to, let last = keys.last, !(last < to) { throw damage(page, "has a key outside its range") }
     guard kind != .free || keys.dropFirst(isLeaf ? 0 : 1).allSatisfy({ $0.bytes.count == 8 }) else {
       throw damage(page, "has a key that is not a transaction ID")
     }
@@ -228,8 +230,8 @@ struct PageCheck {
   private mutating func take(_ number: UInt64) throws(StoreError) -> Page {
     let index = try claim(number)
     let page = Page(file: file, number: index, bytes: try file.read(pageSize, at: index * pageSize))
-    guard page.bytes.count == pageSize else { throw damage(page, "is beyond the end of the file, which is cut short") }
-    guard try page.integer(0, UInt64.self) == number else { throw damage(page, "holds another page") }
+    guard page.bytes.count == pageSize else { throw damage(page, "is beyond the end of the file, which is truncated") }
+    guard try page.integer(0, UInt64.self) == number else { throw damage(page, "has the wrong page number") }
     return page
   }
 
@@ -239,7 +241,7 @@ struct PageCheck {
     }
     let bit: UInt64 = 1 << (number % 64)
     guard taken[Int(number / 64)] & bit == 0 else {
-      throw Self.damage(file, page: Int(number), "belongs to two owners")
+      throw Self.damage(file, page: Int(number), "is referenced twice")
     }
     taken[Int(number / 64)] |= bit
     return Int(number)
@@ -254,7 +256,7 @@ struct PageCheck {
     guard count >= needed, UInt64(count) <= UInt64(pageCount) - number else {
       throw damage(page, "expects a value at page \(number) that does not fit there")
     }
-    guard (index + count) * pageSize <= size else { throw damage(page, "has a value that is cut short") }
+    guard (index + count) * pageSize <= size else { throw damage(page, "has a truncated value") }
     for offset in 1..<max(1, UInt64(count)) { try claim(number + offset) }
   }
 
@@ -281,12 +283,12 @@ struct PageCheck {
     for place in stride(from: Page.headerLength, to: lower, by: 2) {
       let offset = Int(try page.integer(place, UInt16.self))
       guard offset >= upper, offset + Node.headerLength <= pageSize else {
-        throw damage(page, "has an entry outside it")
+        throw damage(page, "has an entry out of bounds")
       }
       let node = try Node(page, at: offset)
       let length = Node.headerLength + node.key.count + (isLeaf ? node.inPage : 0)
       guard offset + length <= pageSize, node.key.count <= Self.keyMax, !isLeaf || !node.key.isEmpty else {
-        throw damage(page, "has an entry outside it")
+        throw damage(page, "has an entry out of bounds")
       }
       used += length + length % 2
       nodes.append(node)
@@ -340,7 +342,7 @@ struct PageCheck {
       // What reaches beyond the page is refused before it is used.
       key = start..<min(start + keyLength, max(start, page.bytes.count))
       guard key.count == keyLength else {
-        throw PageCheck.damage(page.file, page: page.number, "has an entry outside it")
+        throw PageCheck.damage(page.file, page: page.number, "has an entry out of bounds")
       }
       length = Int(low)
       child = UInt64(low) | UInt64(flags) << 32

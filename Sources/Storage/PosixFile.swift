@@ -150,7 +150,8 @@ final class PosixFile: Sendable {
     }
     let advice: String =
       switch code {
-      case EACCES, EPERM: "Check the owner and mode of it and of the directories above it, or run this as their owner."
+      case EACCES, EPERM:
+        "Check the owner and permissions of the path and its parent directories, or run this as their owner."
       case EROFS: "Mount that file system read-write, or choose another path."
       case ENOTDIR, EISDIR, ELOOP, ESPIPE: "Correct the path, or move the file that is in the way."
       default: "Check the disk and the system log."

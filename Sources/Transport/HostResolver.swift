@@ -115,7 +115,7 @@ public final class HostResolver: @unchecked Sendable {
   private func startLookup(of name: String) {
     let code: Int32 = DetachedThread.start { [self] in deliver(HostLookup.run(name), for: name) }
     guard code != 0 else { return }
-    let cause: String = "no thread for the lookup (\(String(cString: strerror(code))))"
+    let cause: String = "cannot start a thread for the lookup (\(String(cString: strerror(code))))"
     deliver(.failure(HostLookupError(host: name, cause: cause, isTemporary: true)), for: name)
   }
 

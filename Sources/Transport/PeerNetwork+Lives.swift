@@ -26,7 +26,8 @@ extension PeerNetwork {
     guard !lives.own.isWorking, !stopped else { return }
     if looks > 0, looks % 10 == 5 {
       log.notice(
-        "waits until validators give this node the place of its key", metadata: ["connected": "\(connectedCount)"])
+        "waiting for the validators to confirm that no other instance is using this key",
+        metadata: ["connected": "\(connectedCount)"])
     }
     loop.scheduleTask(in: .seconds(Self.lookSeconds)) { [self] in
       judge()
@@ -45,9 +46,9 @@ extension PeerNetwork {
       if before != lives.own.standing { announce() }
     case .stop(let validators):
       delegate?.mustStop(
-        "\(validators) of the \(members.count - 1) other validators hear another process with this validator's identity key, "
-          + "and that one goes on. One key must be in one process only: find out where the other one runs. If this one "
-          + "shall take over, stop the other one first, then start this one again")
+        "\(validators) of the \(members.count - 1) other validators are connected to another process with this validator's identity key, "
+          + "and that process stays active. A key must be used by one process only: find the other instance. To make this one "
+          + "take over, stop the other first, then start this one again")
     }
   }
 
@@ -86,9 +87,9 @@ extension PeerNetwork {
 
   /// Closes it a little later, so that what was said arrives; one for each key at most.
   private func dismiss(_ session: PeerSession) {
-    guard let key = session.remoteKey else { return session.fail("another life of its key is here") }
-    leaving.updateValue(session, forKey: key)?.fail("another life of its key is here")
-    loop.scheduleTask(in: .seconds(1)) { session.fail("another life of its key is here") }
+    guard let key = session.remoteKey else { return session.fail("another instance with the same key is connected") }
+    leaving.updateValue(session, forKey: key)?.fail("another instance with the same key is connected")
+    loop.scheduleTask(in: .seconds(1)) { session.fail("another instance with the same key is connected") }
   }
 
   /// The one that has the place, once a second at most.
@@ -103,7 +104,7 @@ extension PeerNetwork {
   /// A message about lives in a session that has its place.
   func heard(_ bytes: [UInt8], in session: PeerSession) {
     guard let message = try? WireReader.decode(LifeMessage.self, from: bytes) else {
-      return session.fail("malformed message about lives")
+      return session.fail("malformed incarnation message")
     }
     let member = session.peer.flatMap { members.indices.contains($0) ? members[$0].key : nil }
     switch message {
@@ -128,7 +129,7 @@ extension PeerNetwork {
       }
       judge()
       // Not given the place: asks again after a pause.
-      if !session.isTaken { session.fail("another life of this node's key has its place") }
+      if !session.isTaken { session.fail("another instance with this node's key is already active") }
     }
   }
 }

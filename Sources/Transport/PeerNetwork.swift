@@ -246,7 +246,7 @@ public final class PeerNetwork: @unchecked Sendable {
       guard let session else { continue }
       if peer >= validatorCount {
         let isLate = !session.isUp && lives.own.isWorking && now - session.openedAt > Self.beginningMax
-        if isLate { session.fail("never began") }
+        if isLate { session.fail("the session did not become active in time") }
       } else if index == nil, session.isUp, now / Duration64.second % 4 == 0 {
         // Whoever catches up as an observer is a validator to others, and says nothing to most of them.
         session.say(.taken(lives.own.standing))
@@ -254,7 +254,7 @@ public final class PeerNetwork: @unchecked Sendable {
         // While this loop was held up it heard nobody.
         now - lookedAt < 2 * Duration64.second
       {
-        session.fail("has been silent")
+        session.fail("timed out waiting for a message")
       }
     }
     loop.scheduleTask(in: .seconds(1)) { [self] in endSilentSessions(lookedAt: now) }
@@ -291,7 +291,7 @@ public final class PeerNetwork: @unchecked Sendable {
     for session in open {
       guard let peer = place(of: session), peer != index else {
         session.peer = nil
-        session.fail("no place in the present committee")
+        session.fail("not in the current committee")
         continue
       }
       take(session, as: peer)
@@ -324,7 +324,7 @@ public final class PeerNetwork: @unchecked Sendable {
       bindFailureLoggedAt = now
       log.log(
         level: index == nil ? .notice : .error,
-        "this node cannot be reached by others: its address cannot be bound",
+        "cannot bind the listen address; peers cannot connect to this node",
         metadata: [
           "listen": "\(configuration.listenHost):\(configuration.listenPort)", "reason": "\(error)",
         ])
@@ -398,7 +398,7 @@ public final class PeerNetwork: @unchecked Sendable {
     guard sessions.indices.contains(peer), let session = sessions[peer] else { return }
     session.restsUntil = end
     let channel = session.channel
-    log.warning("a validator that forges signatures is not heard for a while", metadata: ["peer": "\(name(peer))"])
+    log.warning("temporarily ignoring a validator that sent invalid signatures", metadata: ["peer": "\(name(peer))"])
     _ = channel.setOption(.autoRead, value: false)
     loop.scheduleTask(in: .nanoseconds(max(0, end - Clock.monotonic))) { _ = channel.setOption(.autoRead, value: true) }
   }
@@ -441,7 +441,7 @@ public final class PeerNetwork: @unchecked Sendable {
     let session = PeerSession(network: self, channel: channel, secure: secure, dialled: nil)
     let former = guests[place]
     guests[place] = session
-    former?.fail("its place was needed for another handshake")
+    former?.fail("evicted to make room for another handshake")
     return install(session)
   }
 
@@ -500,7 +500,7 @@ public final class PeerNetwork: @unchecked Sendable {
     unreached[key] = isDue ? now + 10 * Duration64.minute : due
     guard isDue || failures.next(at: now) != nil else { return }
     log.log(
-      level: isDue ? .warning : .debug, "peer not reached",
+      level: isDue ? .warning : .debug, "cannot connect to peer",
       metadata: ["peer": "\(name)", "address": "\(target.host):\(target.port)", "reason": "\(error)"])
   }
 
@@ -586,18 +586,20 @@ public final class PeerNetwork: @unchecked Sendable {
       unreached[key] = nil
       if let address = NodeAddress(session.channel.remoteAddress, port: 0) { gate.welcome(address.origin, as: key) }
     }
-    guard let said = Greeting(heard: session.remotePayload) else { return session.fail("malformed greeting") }
+    guard let said = Greeting(heard: session.remotePayload) else { return session.fail("malformed handshake payload") }
     guard said.canTalk(to: greeting) else {
       return session.fail(
-        "it runs version \(said.newest) of the protocol and this node version \(configuration.newestVersion): only nodes one version apart can talk to each other"
+        "the peer runs protocol version \(said.newest) and this node runs \(configuration.newestVersion); they may differ by at most one, so upgrade the older node"
       )
     }
     session.newestVersion = said.newest
     if let life = said.life { session.other = life }
-    guard let peer = place(of: session), peer != index else { return session.fail("no place for another observer") }
+    guard let peer = place(of: session), peer != index else { return session.fail("no free observer slot") }
     let old = sessions[peer]
     if let old, peer < validatorCount, keepsPlace(old, against: session) { return }
-    if let old, peer >= validatorCount, isCrossed(old, by: session) { return session.fail("dialled each other") }
+    if let old, peer >= validatorCount, isCrossed(old, by: session) {
+      return session.fail("duplicate connection: both nodes dialled")
+    }
     // The newest session of a life wins: the old one of a peer that crashed may look open for minutes.
     take(session, as: peer)
     if let old {
@@ -659,7 +661,7 @@ public final class PeerNetwork: @unchecked Sendable {
     vacate(session)
     session.peer = nil
     session.isUp = false
-    session.fail("its place is needed for a node that is to be a validator")
+    session.fail("evicted to make room for an incoming validator")
     return peer
   }
 

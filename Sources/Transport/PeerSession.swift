@@ -57,7 +57,7 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
 
   func handlerAdded(context: ChannelHandlerContext) {
     deadline = context.eventLoop.scheduleTask(in: .seconds(PeerNetwork.handshakeSeconds)) { [self] in
-      fail("handshake took too long")
+      fail("handshake timed out")
     }
     if context.channel.isActive { begin() }
   }
@@ -95,11 +95,11 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
     for message in messages {
       guard let peer, !isOver else { return }
       if let kind = message.first, LifeMessage.kinds.contains(kind) {
-        guard lifeMessages.take(1, at: heardAt) else { return fail("says too much about lives") }
+        guard lifeMessages.take(1, at: heardAt) else { return fail("exceeded the rate limit for incarnation messages") }
         network.heard(message, in: self)
       } else if isUp {
         guard peer < network.validatorCount || observerMessages.take(1, at: heardAt) else {
-          return fail("sends too much")
+          return fail("exceeded the rate limit")
         }
         network.received(message, from: peer)
       }

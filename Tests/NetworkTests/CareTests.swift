@@ -124,7 +124,7 @@ extension NetworkTests {
       let aside = try FileManager.default.contentsOfDirectory(atPath: ledger).filter { $0.hasPrefix("damaged-") }
       #expect(aside.count == 1)
       let log = FileManager.default.contents(atPath: devnet.home(3) + "/log") ?? Data()
-      #expect(String(decoding: log, as: UTF8.self).contains("put aside"), devnet.logs())
+      #expect(String(decoding: log, as: UTF8.self).contains("quarantining it"), devnet.logs())
       #expect(devnet.place("buy", future.name, "0.02", at: future.low, node: 3).code == 0)
       #expect(devnet.advances([0, 1, 2, 3], seconds: 30) && devnet.agrees(), devnet.logs())
       #expect(devnet.api(3).status["warnings"].list.contains { $0.text.contains("damaged-") })
@@ -139,7 +139,7 @@ extension NetworkTests {
       #expect(FileManager.default.fileExists(atPath: database), "nothing was touched")
     }
 
-    /// The state is whole and the node goes on: what is damaged of the past comes back from its peers.
+    /// The state is intact and the node goes on: what is damaged of the past comes back from its peers.
     @Test func aDamagedBlockOfThePastIsFetchedAgain() throws {
       defer { devnet.tearDown() }
       let future = try devnet.future()
@@ -162,7 +162,7 @@ extension NetworkTests {
       #expect(rest != file.startIndex..<file.endIndex, "block \(height) was not found")
 
       let ill = devnet.run(["doctor", "--config", config, "--json"])
-      #expect(ill.code == 1 && ill.output.contains("The state is whole"), ill.summary)
+      #expect(ill.code == 1 && ill.output.contains("The state is intact"), ill.summary)
       #expect(ill.output.contains("novation restore --config \(config) --from-peers"), ill.summary)
       #expect(devnet.run(["restore", "--config", config, "--from-peers", "--from", "x"]).code == 2)
       let emptied = devnet.run(["restore", "--config", config, "--from-peers", "--json"])

@@ -107,7 +107,7 @@ extension NetworkTests {
         (["propose", "add", "node1", free, "127.0.0.1:9"], "has this key, name or address"),
         (["propose", "add", "new", taken, "127.0.0.1:9"], "has this key, name or address"),
         (["propose", "replace-key", "node2", taken], "has this key, name or address"),
-        (["propose", "add", "new", free, "127.0.0.1:9"], "node of new is not connected with this one"),
+        (["propose", "add", "new", free, "127.0.0.1:9"], "node of new is not connected to this node"),
         (["approve", "77"], "no such pending validator change"),
         (["withdraw", "77"], "no such pending validator change"),
       ] {
@@ -560,7 +560,7 @@ extension NetworkTests {
       #expect(!listed.json["triggers"].list.isEmpty && listed.json["proof"] != .null, listed.summary)
       for nothing in [["book", future.name], ["trade", future.name], ["oracle"]] {
         let refused = devnet.ask(["query"] + nothing + ["--proof"])
-        #expect(refused.code == 1 && refused.error.contains("no proof of this"), refused.summary)
+        #expect(refused.code == 1 && refused.error.contains("this resource has no proof"), refused.summary)
       }
       #expect(devnet.ask(["query", "instrument", "--proof"]).code == 2)
       #expect(devnet.ask(["cancel", "--all", "--key", "maker2"]).code == 0)

@@ -79,7 +79,7 @@ extension NetworkTests {
       for isRead in [true, false] {
         let node: StalledProcess = try start(devnet)
         kill(node.pid, SIGABRT)
-        if isRead { #expect(Moment.wait(30) { node.readLog().contains("node serves") }) }
+        if isRead { #expect(Moment.wait(30) { node.readLog().contains("node started") }) }
         #expect(node.waitForExit() == 128 + SIGABRT)
       }
     }

@@ -110,7 +110,7 @@ extension NetworkTests {
 
       #expect(devnet.signal(SIGTERM, 3))
       let doctor: Program.Result = devnet.run(["doctor", "--config", devnet.home(3) + "/novation.toml"])
-      #expect(doctor.output.contains("the group the one at"), doctor.summary)
+      #expect(doctor.output.contains("the latest certificate is at height"), doctor.summary)
     }
   }
 }

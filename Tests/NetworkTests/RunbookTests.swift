@@ -53,7 +53,7 @@ extension NetworkTests {
       }
       try database.close()
       let mended = try book.run(1)
-      #expect(mended.output.contains(/ledger +bad/) && mended.output.contains("put aside"), mended.summary)
+      #expect(mended.output.contains(/ledger +bad/) && mended.output.contains("quarantine"), mended.summary)
       _ = try book.run(2)
       #expect(book.api("node3").warnings.isEmpty, book.logs())
 
@@ -61,7 +61,7 @@ extension NetworkTests {
       #expect(late.code == 0, late.summary)
       #expect(
         Moment.wait(30) {
-          book.api("node3").status["warnings"].list.contains { $0.text.contains("votes wait for it") }
+          book.api("node3").status["warnings"].list.contains { $0.text.contains("delays its votes") }
         },
         book.logs())
       #expect(try book.run(3).output.contains(/clock is [45]\.\d+ s behind the network's/))

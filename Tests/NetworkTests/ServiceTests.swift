@@ -165,7 +165,7 @@ extension NetworkTests {
       #expect(Moment.wait(30) { devnet.log(1).contains(" debug ") }, devnet.logs())
       try devnet.configure(1, "level = \"debug\"", "level = \"loud\"")
       kill(pid, SIGHUP)
-      #expect(Moment.wait(30) { devnet.log(1).contains("the configuration is left as it is") }, devnet.logs())
+      #expect(Moment.wait(30) { devnet.log(1).contains("keeping the current configuration") }, devnet.logs())
       #expect(devnet.isAlive(1) && devnet.advances([1]), devnet.logs())
     }
 

@@ -92,7 +92,7 @@ extension NetworkTests {
 
     private func expectReloadsAreSurvived() throws {
       let node: ForegroundNode = try beginStateSync()
-      let restarted: Bool = reloadRepeatedly(node) { node.log.components(separatedBy: "node serves").count > 2 }
+      let restarted: Bool = reloadRepeatedly(node) { node.log.components(separatedBy: "node started").count > 2 }
       #expect(restarted, node.summary)
       guard restarted else { return }
       #expect(Moment.wait(30) { devnet.api(1).height > 100 }, node.summary)

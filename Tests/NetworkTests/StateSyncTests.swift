@@ -13,7 +13,7 @@ extension NetworkTests {
     /// Whether a node is in sync and got there by a state.
     private func beginsWithAState(_ node: Int) -> Bool {
       Moment.wait(60) {
-        devnet.log(node).contains("the state is complete") && devnet.api(node).status["syncing"].flag == false
+        devnet.log(node).contains("state sync downloaded the state") && devnet.api(node).status["syncing"].flag == false
       }
     }
 

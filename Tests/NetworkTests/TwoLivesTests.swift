@@ -54,7 +54,7 @@ extension NetworkTests {
       let copied = startCopy(seconds: 30)()
       #expect(copied.code == 1 && Moment.now - began < 10, copied.summary)
       #expect(copied.error.contains("another process with this validator's identity key"), copied.summary)
-      #expect(copied.error.contains("stop the other one first"), copied.summary)
+      #expect(copied.error.contains("stop the other first"), copied.summary)
       #expect(devnet.isAlive(3))
       #expect(devnet.log(3).contains("another process has this node's identity key"), devnet.logs())
       // Without another one the chain needs the vote of the original.

@@ -110,7 +110,7 @@ class Cluster:
 
     def alarming_log_lines(self) -> list[str]:
         """Errors, and accusations of a peer: no validator here is dishonest."""
-        pattern = re.compile(r"\S+ (error|critical) |.*peer broke a rule")
+        pattern = re.compile(r"\S+ (error|critical) |.*peer violated the protocol")
         return [
             f"{validator.name}: {line}"
             for validator in self.validators

@@ -75,7 +75,7 @@ expect "core dumps" "$(inside systemctl show -p LimitCORE --value novation@a)" 0
 # MARK: reload, crash, hang
 
 inside systemctl reload novation@a
-until_true 5 sh -c "nsenter -t $leader -a -- journalctl -u novation@a --no-pager | grep -q 'configuration read again'"
+until_true 5 sh -c "nsenter -t $leader -a -- journalctl -u novation@a --no-pager | grep -q 'configuration reloaded'"
 expect "after a reload" "$(inside systemctl is-active novation@a)" active
 
 before=$(restarts b)
@@ -170,7 +170,7 @@ until_true 120 above solo 100
 until_true 60 has_forgotten
 
 property() { inside systemctl show -p "$1" --value novation; }
-served_twice() { [ "$(inside journalctl -u novation --no-pager -q | grep -c 'node serves')" -ge 2 ]; }
+served_twice() { [ "$(inside journalctl -u novation --no-pager -q | grep -c 'node started')" -ge 2 ]; }
 # The validator is paused until the reloads have begun, so that they cover the whole restart.
 inside systemctl kill -s STOP --kill-who=main novation@solo
 inside systemctl enable --now --quiet novation novation-backup.timer

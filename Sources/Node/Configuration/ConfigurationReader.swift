@@ -42,7 +42,7 @@ private struct ConfigurationReader {
     for name in table.keys.sorted() {
       guard Setting.sections.contains(where: { $0.name == name }) else {
         let known = Setting.sections.map { "[\($0.name)]" }.joined(separator: " ")
-        refuse([name], "unknown \(table[name]?.type == .table ? "section" : "key"); there are \(known)")
+        refuse([name], "unknown \(table[name]?.type == .table ? "section" : "key"); expected one of \(known)")
         continue
       }
       guard let section = table[name]?.table else {
@@ -64,7 +64,7 @@ private struct ConfigurationReader {
     let settings = Setting.all.filter { $0.section == name }
     for key in table.keys.sorted() {
       guard let setting = settings.first(where: { $0.name == key }) else {
-        refuse([name, key], "unknown key; [\(name)] has \(settings.map(\.name).joined(separator: ", "))")
+        refuse([name, key], "unknown key; [\(name)] accepts \(settings.map(\.name).joined(separator: ", "))")
         continue
       }
       if let value = table[key], !assign(value, to: setting.kind) {
@@ -166,7 +166,10 @@ private struct ConfigurationReader {
   /// Values that are right alone and wrong together.
   private mutating func checkTogether() {
     if configuration.consensus.minimumDelay > configuration.consensus.maximumDelay {
-      refuse(["consensus", "minimum_delay"], "expected at most maximum_delay")
+      refuse(
+        ["consensus", "minimum_delay"],
+        "expected at most maximum_delay (\"\(TimeSpan.format(configuration.consensus.maximumDelay))\"), "
+          + "found \"\(TimeSpan.format(configuration.consensus.minimumDelay))\"")
     }
     if configuration.api.socket.utf8.count > 107 {
       refuse(
@@ -175,7 +178,10 @@ private struct ConfigurationReader {
           + " in \(printable(configuration.api.socket)); choose a shorter path")
     }
     if configuration.limits.peerQueue < configuration.limits.peerMessage {
-      refuse(["limits", "peer_queue"], "expected at least peer_message")
+      refuse(
+        ["limits", "peer_queue"],
+        "expected at least peer_message (\"\(ByteSize.format(configuration.limits.peerMessage))\"), "
+          + "found \"\(ByteSize.format(configuration.limits.peerQueue))\"")
     }
     let ledger: NodeConfiguration.Ledger = configuration.ledger
     for (key, value) in [("keep_age", ledger.keepAge), ("keep_size", ledger.keepSize)]

@@ -9,7 +9,7 @@ extension NodeConfiguration {
   /// This configuration as a file that documents every key; parsing it gives the same values.
   public func documentedText() -> String {
     var text = """
-      # Configuration of a Novation node. Every key is optional; the values shown are in force.
+      # Configuration of a Novation node. Every key is optional; the values shown are the ones in use.
       # Paths may be relative to this file. Check it with `novation start --config FILE --check`.
 
       """

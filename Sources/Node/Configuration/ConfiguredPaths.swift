@@ -38,7 +38,7 @@ struct ConfiguredPaths {
     guard let problem = PathProblem.find(at: path) else { return nil }
     if isSecret, text.contains("novation-key-") && text.contains("=") || Self.isKeyMaterial(text) {
       return "expected the path of a file, found what looks like a key or password itself (not shown); "
-        + "name the file that holds it"
+        + "give the path of the file that holds it"
     }
     guard problem.kind == .absent else { return nil }
     let missing: [Substring] = path.dropFirst(FilePaths.directory(of: problem.culprit).count).split(separator: "/")

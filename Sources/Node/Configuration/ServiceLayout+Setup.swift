@@ -19,10 +19,10 @@ extension ServiceLayout {
   /// is replaced. Needs root.
   public func make(_ key: SigningKey, name: String, configuration: NodeConfiguration) throws {
     guard geteuid() == 0, let (user, group) = SystemAccounts.user(Self.account) else {
-      throw NodeError("needs root and the account \"\(Self.account)\": install the package first, then use sudo")
+      throw NodeError("this needs root and the account \"\(Self.account)\": install the package first, then use sudo")
     }
     for path in [self.configuration, identity, password, home + "/ledger"] where FileAccess.exists(path) {
-      throw NodeError("\(path) exists already: nothing is replaced")
+      throw NodeError("\(path) already exists and was not replaced; move it away or choose another instance name")
     }
     try FileAccess.makeDirectory(Self.directory, mode: 0o750)
     chown(Self.directory, 0, group)

@@ -78,10 +78,10 @@ extension Setting {
     ("identity", "The key that signs this node's votes. Never run two nodes with one key."),
     ("network", "Connections to other nodes."),
     ("api", "The HTTP interface for operators and traders."),
-    ("consensus", "Bounds only: timeouts adapt by themselves to the network's delays."),
-    ("ledger", "What is kept on disk."),
-    ("limits", "What one client or peer may ask of this node; beyond it requests are refused, not queued."),
-    ("log", "Messages on standard error."),
+    ("consensus", "Timeouts adapt to the measured network delay within these bounds."),
+    ("ledger", "Storage and retention."),
+    ("limits", "Resource limits for clients and peers. Requests over a limit are refused, not queued."),
+    ("log", "Logging to standard error."),
   ]
 
   static var all: [Setting] { nodeSettings + networkSettings + coreSettings + limitSettings + logSettings }
@@ -90,37 +90,39 @@ extension Setting {
     [
       setting("node", "home", .path(\.node.home), "Directory of the ledger and the vote journal."),
       setting(
-        "node", "role", .choice(\.node.role), "\"validator\" votes with the identity's key, \"observer\" follows."),
+        "node", "role", .choice(\.node.role),
+        "\"validator\" votes with the identity key; \"observer\" only follows the chain."),
       setting(
         "node", "rejoin", .choice(\.node.rejoin),
-        "A validator that was put on standby for its health says by itself that it is ready again, when it follows the chain",
-        "and its rest is over; \"manual\" leaves that to `novation validator rejoin`."),
+        "How a validator returns from standby. \"automatic\" asks to rejoin once the node is in sync and its cooldown",
+        "has ended; \"manual\" waits for `novation validator rejoin`."),
       setting(
         "node", "genesis", .path(\.node.genesis),
-        "What every node of the network agrees on; made by `novation genesis`."
+        "The network's genesis file, identical on every node. Create it with `novation genesis`."
       ),
       setting(
         "identity", "key", .secret(\.identity.key, optional: false),
-        "A key file, or \"credential:NAME\" for a file that systemd hands over (LoadCredential=)."),
+        "A key file, or \"credential:NAME\" for a systemd credential (LoadCredential=)."),
       setting(
         "identity", "password_file", .secret(\.identity.passwordFile, optional: true),
-        "File or credential whose first line is the password of an encrypted key; \"\" asks the terminal."),
+        "File or credential whose first line is the password of an encrypted key; \"\" prompts for it."),
     ]
   }
 
   private static var networkSettings: [Setting] {
     [
       setting(
-        "network", "listen", .listener(\.network.listen, optional: false), "Where other nodes reach this one (TCP)."),
+        "network", "listen", .listener(\.network.listen, optional: false),
+        "TCP address on which this node accepts peers."),
       setting(
         "network", "peers", .peers(\.network.peers, limit: 1024),
-        "Addresses of validators that replace those in the genesis: \"2@10.0.0.3:7470\" (index or public key).",
-        "An observer follows the validators named here, or all of the genesis where none is; and observers by their keys."
+        "Validator addresses that override the genesis: \"2@10.0.0.3:7470\" (index or public key).",
+        "An observer follows the nodes listed here (other observers by key), and all validators if none is listed."
       ),
       setting(
         "network", "max_peers", .integer(\.network.maxPeers, 1...1024),
-        "Observers that this node serves at once, besides the validators."),
-      setting("api", "socket", .path(\.api.socket), "Unix socket of the interface, at most 103 bytes."),
+        "Maximum number of connected observers. Validators do not count."),
+      setting("api", "socket", .path(\.api.socket), "Path of the API's Unix socket, at most 103 bytes."),
       setting(
         "api", "socket_mode",
         .text(\.api.socketMode, accepted: "four octal digits from \"0600\" to \"0777\"", isAccepted: isSocketMode),
@@ -129,10 +131,10 @@ extension Setting {
         "api", "socket_group",
         .text(\.api.socketGroup, accepted: "a group name of at most 32 letters, digits, '-' and '_', or \"\"") {
           $0.utf8.count <= 32 && $0.utf8.allSatisfy(isNameByte)
-        }, "Group that may use the socket: a name in /etc/group or a number; \"\" keeps the process's own."),
+        }, "Group that may use the socket: a name in /etc/group or a number; \"\" keeps the process's group."),
       setting(
         "api", "listen", .listener(\.api.listen, optional: true),
-        "Read-only TCP listener for the same reads, metrics and the dashboard; \"\" for none."),
+        "Read-only TCP listener for queries, metrics and the dashboard; \"\" for none."),
     ]
   }
 
@@ -141,13 +143,13 @@ extension Setting {
     return [
       setting(
         "consensus", "heartbeat", .duration(\.consensus.heartbeat, 100_000_000...60 * second),
-        "An idle network makes a block this often."),
+        "Block interval of an idle network."),
       setting(
         "consensus", "minimum_delay", .duration(\.consensus.minimumDelay, 1_000_000...10 * second),
-        "The estimate of the network's delay never falls below this,"),
+        "Lower bound on the estimated network delay."),
       setting(
         "consensus", "maximum_delay", .duration(\.consensus.maximumDelay, 10_000_000...60 * second),
-        "and never rises above this."),
+        "Upper bound on the estimated network delay."),
       setting(
         "ledger", "map_size", .size(\.ledger.mapSize, 16 << 20...NodeConfiguration.Ledger.mapSizeMax),
         "The node stops when the ledger's file reaches this size or the disk is nearly full. Not reserved on disk."),
@@ -165,40 +167,46 @@ extension Setting {
         "A pruned history drops old blocks so that the ledger's file stays within this, such as \"20GiB\"."),
       setting(
         "ledger", "on_damage", .choice(\.ledger.onDamage),
-        "A ledger that is found damaged at the start: put aside and fetched from the peers, or \"stop\"."),
+        "If the ledger is damaged at startup, \"resync\" quarantines it and syncs from peers; \"stop\" exits."),
       setting(
         "ledger", "group_key",
         .text(\.ledger.groupKey, accepted: "64 hexadecimal digits, or \"\" for none") {
           $0.isEmpty || PublicKey(hex: $0) != nil
-        }, "What proves the network's state to a new node where the validators are not those of the genesis any more."),
+        }, "The network's group key. A new node needs it for state sync once the genesis validators have changed."),
     ]
   }
 
   private static var limitSettings: [Setting] {
     [
-      setting("limits", "request_body", .size(\.limits.requestBody, 4 << 10...64 << 20), "Body of one request."),
+      setting(
+        "limits", "request_body", .size(\.limits.requestBody, 4 << 10...64 << 20), "Maximum size of a request body."),
       setting(
         "limits", "requests_per_second", .integer(\.limits.requestsPerSecond, 1...10_000_000),
-        "Of all connections together."),
+        "Maximum request rate, over all connections."),
       setting(
-        "limits", "concurrent_requests", .integer(\.limits.concurrentRequests, 1...1_000_000), "Of all connections."),
+        "limits", "concurrent_requests", .integer(\.limits.concurrentRequests, 1...1_000_000),
+        "Maximum number of requests in progress, over all connections."),
       setting(
         "limits", "connections", .integer(\.limits.connections, 16...1_000_000),
-        "Open at once on the socket; the read-only listener has a quarter. Whoever comes then waits until one closes."),
+        "Maximum open connections on the socket; the read-only listener allows a quarter as many. Further clients wait."
+      ),
       setting(
         "limits", "idle_timeout", .duration(\.limits.idleTimeout, 10 * Duration64.second...Duration64.day),
-        "A connection ends whose client for this long sends no request, no more of one, or takes nothing of its answer.",
-        "Event streams go on."),
-      setting("limits", "streams", .integer(\.limits.streams, 0...100_000), "Open event streams."),
-      setting("limits", "peer_message", .size(\.limits.peerMessage, 8 << 20...64 << 20), "One message of a peer."),
-      setting("limits", "peer_queue", .size(\.limits.peerQueue, 1 << 20...4 << 30), "Bytes waiting to go to one peer."),
+        "Close a connection whose client neither sends nor reads for this long.",
+        "Event streams stay open."),
+      setting("limits", "streams", .integer(\.limits.streams, 0...100_000), "Maximum number of open event streams."),
+      setting(
+        "limits", "peer_message", .size(\.limits.peerMessage, 8 << 20...64 << 20), "Maximum size of a peer message."),
+      setting(
+        "limits", "peer_queue", .size(\.limits.peerQueue, 1 << 20...4 << 30),
+        "Maximum size of the send queue to one peer."),
     ]
   }
 
   private static var logSettings: [Setting] {
     [
-      setting("log", "level", .choice(\.log.level), "The least urgent messages that are written."),
-      setting("log", "format", .choice(\.log.format), "Lines for people, or one JSON object a line."),
+      setting("log", "level", .choice(\.log.level), "Minimum severity to log."),
+      setting("log", "format", .choice(\.log.format), "Plain text, or one JSON object per line."),
     ]
   }
 

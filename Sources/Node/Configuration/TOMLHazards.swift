@@ -28,8 +28,8 @@ struct TOMLHazards {
 
   /// Passes a character, or the string or comment that begins with it.
   private mutating func step(_ next: Unicode.Scalar) -> String? {
-    guard next.isASCII else { return "a character that is not ASCII must stand in quotes" }
-    if last == "=" || open.last == "[", isAtDate { return "no key takes a date; a text must stand in quotes" }
+    guard next.isASCII else { return "non-ASCII characters must be inside quotes" }
+    if last == "=" || open.last == "[", isAtDate { return "no key takes a date; put strings in quotes" }
     rest.removeFirst()
     switch next {
     case " ", "\t", "\r": return nil
@@ -50,7 +50,7 @@ struct TOMLHazards {
     default: break
     }
     last = next
-    return max(open.count, dots) > Self.depthMax ? "nested more than \(Self.depthMax) deep" : nil
+    return max(open.count, dots) > Self.depthMax ? "nested more than \(Self.depthMax) levels deep" : nil
   }
 
   private var isAtKey: Bool { rest.first.map { isBare($0) || "\"'".utf8.contains($0) } ?? false }

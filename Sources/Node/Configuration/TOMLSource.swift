@@ -34,7 +34,7 @@ public enum TOMLSource {
     // The parser takes a C string: what follows a NUL would be silently ignored.
     if let position = text.utf8.firstIndex(of: 0) {
       let line = text.utf8[..<position].count { $0 == UInt8(ascii: "\n") } + 1
-      throw ConfigurationError(problems: [.init(file: file, line: line, message: "contains a NUL byte")])
+      throw ConfigurationError(problems: [.init(file: file, line: line, message: "contains a NUL byte; remove it")])
     }
     if let (line, message) = TOMLHazards.first(in: text) {
       throw ConfigurationError(problems: [.init(file: file, line: line, message: message)])

@@ -49,10 +49,10 @@ public enum LedgerCertificate {
       return "the votes at height \(head.height) are for another block or state"
     }
     guard let committee = try committee(votes.epoch, in: store, genesis: genesis) else {
-      return "the votes at height \(head.height) are of committee \(votes.epoch), which the ledger does not know"
+      return "the votes at height \(head.height) are from committee \(votes.epoch), which is not in the ledger"
     }
     guard votes.verify(committee: committee, scheme: .ed25519) else {
-      return "the votes at height \(head.height) are not those of a quorum of this network"
+      return "the votes at height \(head.height) do not form a valid quorum certificate"
     }
     guard let stored = try store.latestCertificate() else { return nil }
     return try fault(of: stored, in: store, genesis: genesis)
@@ -62,17 +62,17 @@ public enum LedgerCertificate {
   static func fault(of stored: StoredCertificate, in store: LMDBStore, genesis: Genesis) throws -> String? {
     let height = stored.height
     guard let certificate = try? WireReader.decode(GroupCertificate.self, from: stored.bytes) else {
-      return "the certificate at height \(height) does not decode"
+      return "the certificate at height \(height) cannot be decoded"
     }
-    guard let block = try store.block(at: height) else { return "block \(height), which is certified, is missing" }
+    guard let block = try store.block(at: height) else { return "certified block \(height) is missing" }
     guard certificate.headerHash == block.hash, certificate.stateRoot == block.stateRoot else {
-      return "the certificate at height \(height) is of another block or state"
+      return "the certificate at height \(height) is for another block or state"
     }
     guard let key = try groupKey(at: height, in: store) else {
-      return "a block is certified, but the records hold no group key"
+      return "a block is certified, but the state has no group key"
     }
     guard certificate.verify(chain: genesis.chain, groupKey: key) else {
-      return "the signature of the certificate at height \(height) is not the group's"
+      return "the certificate at height \(height) has an invalid group signature"
     }
     return nil
   }

@@ -36,7 +36,7 @@ public struct LedgerOutlook: Sendable {
       concerns.append(
         (
           "the state takes \(LedgerForecast.text(Int64(footprint.state))) and leaves no room for history in \(limit)",
-          "Raise it to at least three times the state."
+          "Raise it to at least three times the size of the state."
         ))
     } else if forecast.fileBytes > bytes {
       concerns.append(
@@ -51,10 +51,10 @@ public struct LedgerOutlook: Sendable {
 
   public func render(into text: inout PrometheusText) {
     let growth: Int64 = forecast.growthBytesPerDay ?? 0
-    text.add(.gauge("novation_ledger_growth_bytes_per_day", "Recent growth of the ledger's data."), Double(growth))
+    text.add(.gauge("novation_ledger_growth_bytes_per_day", "Recent growth rate of the ledger's data."), Double(growth))
     text.add(
       .gauge(
-        "novation_ledger_days_left", "Until the ledger fills its map or disk; +Inf if it is not growing that far."),
+        "novation_ledger_days_left", "Days until the ledger reaches map_size or fills the disk; +Inf if it never will."),
       forecast.daysLeft ?? .infinity)
   }
 }

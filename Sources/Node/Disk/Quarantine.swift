@@ -24,14 +24,14 @@ public enum Quarantine {
     let second = now / Duration64.second
     if let last, second - last < probation / Duration64.second {
       throw NodeError(
-        "\(ledger)/\(prefix)\(last) was put aside less than a day ago, and the ledger is damaged again: check the disk and the memory of this machine, remove that directory, then start the node again"
+        "\(ledger)/\(prefix)\(last) was quarantined less than a day ago, and the ledger is damaged again: check this machine's disk and memory, remove that directory, then start the node again"
       )
     }
     let database = NodeHome.databasePath(ledger: ledger)
     let size = UInt64(max(0, FileAccess.size(of: database + "/" + LMDBStore.fileName)))
     if let free = DiskSpace.free(at: ledger), free < size {
       throw NodeError(
-        "\(database) is damaged, and there is no room to fetch the ledger anew beside it: free \(DiskSpace.text(size)), or restore a backup with novation restore"
+        "\(database) is damaged, and there is not enough disk space to sync a new ledger beside it: free \(DiskSpace.text(size)), or restore a backup with `novation restore`"
       )
     }
     let path = "\(ledger)/\(prefix)\(second)"

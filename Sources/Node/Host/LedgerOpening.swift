@@ -38,7 +38,7 @@ struct LedgerOpening {
       // Only what rotted: an inconsistent ledger is no accident of this disk, and every node might have it.
       let path = try Quarantine.isolate(ledger: ledger, at: Clock.wall)
       log.error(
-        "the ledger is damaged: it is put aside, and the chain is fetched from the peers",
+        "the ledger is damaged; quarantining it and syncing from peers",
         metadata: ["damage": "\(error.message)", "aside": "\(path)"])
       (store, state) = try openState(ledger, genesis, settings, newestVersion)
     }
@@ -63,7 +63,7 @@ struct LedgerOpening {
     guard isOfThisChain(records, identity, state) else {
       throw StoreError(
         .otherChain, "The journal in \(ledger) holds this node's votes on another chain.",
-        advice: "Put back the genesis that they were for, or make a new home with `novation init`.")
+        advice: "Restore that chain's genesis file, or create a new home with `novation init`.")
     }
     let recovery = state.recovery(journal: records, amnesiac: isAmnesia(found.condition))
     let hope = NodeWarnings.returnToVoting(validators: state.clearing.validators.count)
@@ -122,7 +122,7 @@ struct LedgerOpening {
       }
       guard !state.clearing.validators.isEmpty else {
         throw StoreError(
-          .otherFormat, "The ledger in \(ledger) names no validators.", advice: "Start the version that wrote it.")
+          .otherFormat, "The ledger in \(ledger) has no validator records.", advice: "Start the version that wrote it.")
       }
       return (store, state)
     } catch {

@@ -19,7 +19,7 @@ struct NodePaths {
     if problem.kind == .foreign, problem.culprit.hasPrefix(home + "/") {
       let isInLedger: Bool = problem.culprit.hasPrefix(ledger)
       problem.remedy =
-        "if a run with sudo left it so, "
+        "if running with sudo caused this, "
         + PathProblem.chownAdvice(isInLedger ? ledger : problem.culprit, recursive: isInLedger)
     }
     return problem
@@ -54,7 +54,7 @@ struct NodePaths {
     var found: [String] = [configuration.identity.key, configuration.identity.passwordFile]
       .filter { $0.hasPrefix("/") }.compactMap(LoadedKeyFile.modeWarning)
     if configuration.api.socket.last?.isWhitespace == true {
-      found.append("api.socket \"\(configuration.api.socket)\" ends with a space, which clients must then give too")
+      found.append("api.socket \"\(configuration.api.socket)\" ends with a space, which clients must include too")
     }
     var status: stat = stat()
     if geteuid() == 0, stat(ledger, &status) == 0, status.st_uid != 0 {

@@ -27,7 +27,7 @@ public struct NodeCheck: Codable, Sendable, CustomStringConvertible {
     let isValidator = role == "validator"
     let place =
       index.map { "validator \($0) of \(validators)" }
-      ?? (isValidator ? "observer until it is a validator" : "observer")
+      ?? (isValidator ? "observer until added as a validator" : "observer")
     let journal = hasJournal || !isValidator ? "" : " has no journal yet; see `novation init`"
     let line = "fine: \(place) of chain \(chainId) (\(name)), home \(home)\(journal)"
     return line + (warning.map { "; but \($0)" } ?? "")

@@ -84,7 +84,7 @@ extension NodeSetup {
       secrets: ReplicaSecrets(seed: .random(32), kept: kept), bootId: life.bootId)
     if configuration.node.role == .validator, replica.index == nil {
       log.info(
-        "not a validator yet (or not any more): follows the chain as an observer",
+        "this key is not in the validator set; following the chain as an observer",
         metadata: ["key": "\(identity.publicKey.hex)", "chain": "\(genesis.chain)"])
     }
     return replica

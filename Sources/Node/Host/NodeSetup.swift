@@ -37,7 +37,7 @@ public struct NodeSetup: Sendable {
     self.clockError = clockError
     if syntheticSeed != nil || claimedVersion != nil || clockError != 0, genesis.market.network != "test" {
       throw NodeError(
-        "a synthetic market, a claimed version and a wrong clock are for test networks only; this genesis says network \"\(genesis.market.network)\""
+        "a synthetic market, a claimed protocol version and a clock offset are for test networks only, but the genesis has network \"\(genesis.market.network)\"; remove those options"
       )
     }
   }
@@ -92,7 +92,7 @@ public struct NodeSetup: Sendable {
     guard index == nil || configuration.node.role == .validator else {
       throw refusal(
         "identity", "key",
-        "\(key.hex) is a validator's key; an observer needs one of its own, which `novation init` makes")
+        "\(key.hex) is a validator's key; an observer needs its own; create one with `novation init`")
     }
     return index
   }
@@ -113,13 +113,15 @@ public struct NodeSetup: Sendable {
       case .index(let index):
         guard Int(index) < genesis.validators.count else {
           throw refusal(
-            "network", "peers", "\(peer): the genesis has the validators 0 to \(genesis.validators.count - 1)")
+            "network", "peers",
+            "\(peer): the index is out of range; the genesis has validators 0 to \(genesis.validators.count - 1)")
         }
         addresses[genesis.validators[Int(index)].key] = address
       case .key(let key) where known.keys.contains(key): addresses[key] = address
       case .key(let key):
         guard let agreementKey = Ed25519.agreementKey(of: key) else {
-          throw refusal("network", "peers", "\(peer) does not begin with a node's key")
+          throw refusal(
+            "network", "peers", "\(peer) does not start with a valid public key; use the peer's identity key")
         }
         // A ledger that has only begun does not tell which of the two it is.
         if known.isPartial { addresses[key] = address }

@@ -16,13 +16,14 @@ public enum NodeWarnings {
         connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
         isObserver: replica.index == nil, followsObserver: replica.followsObserver),
       replica.consensus.isAmnesiac
-        ? "votes withheld, since the journal was lost: \(returnToVoting(validators: replica.committee.n))" : nil,
-      host.isStarted ? nil : "not at work yet: waits until the validators give this node the place of its key",
+        ? "votes withheld because the journal was lost: \(returnToVoting(validators: replica.committee.n))" : nil,
+      host.isStarted
+        ? nil : "not active yet: waiting for the validators to confirm that no other instance is using this key",
       replica.isBehind
         ? "catching up with the network"
         : standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat),
       replica.stateProgress?.needsGroupKey == true
-        ? "this node does not know the present validators or group key: set ledger.group_key to that key"
+        ? "this node does not know the current validators or group key: set ledger.group_key to the network's group key"
         : nil,
       replica.isBehind ? nil : clock(lead: host.clockLead),
       disk(free: DiskSpace.left(home: home)),
@@ -34,7 +35,7 @@ public enum NodeWarnings {
       },
     ]
     for name in Quarantine.contents(of: home + "/ledger") {
-      warnings.append("\(home)/ledger/\(name) is a damaged ledger that was put aside: see novation doctor")
+      warnings.append("\(home)/ledger/\(name) is a quarantined damaged ledger: run `novation doctor`")
     }
     return warnings.compactMap { $0 }
   }
@@ -43,12 +44,12 @@ public enum NodeWarnings {
   /// than there are.
   public static func returnToVoting(validators: Int) -> String {
     validators < 4
-      ? "with fewer than four validators nobody can prove that it may vote again; go on under a new genesis, by \"Halt and resume\" in docs/OPERATIONS.md"
-      : "it votes again when others prove that this is safe"
+      ? "with fewer than four validators it cannot safely vote again; continue from a new genesis (see \"Halt and resume\" in docs/recovery.md)"
+      : "it resumes voting once the other validators prove that this is safe"
   }
 
   public static func outdated(_ upgrade: Upgrade, newest: ProtocolVersion) -> String {
-    upgrade.demand(on: newest) + ": install a newer novation before that, or the node stops there"
+    upgrade.demand(on: newest) + ": install a newer novation before then, or the node will halt at that block"
   }
 
   /// Validators with the newest version that each runs, as far as that is known here.
@@ -60,8 +61,8 @@ public enum NodeWarnings {
     let names = missing.map { $0.newest == nil ? "\($0.name) (not connected)" : $0.name }.joined(separator: ", ")
     let isStill = validators.count - missing.count < quorum
     return
-      "not known to be ready for version \(upgrade.version) of the protocol, which begins with block \(upgrade.from): "
-      + names + (isStill ? "; without a quorum that is, the network stands still there" : "")
+      "not known to be ready for protocol version \(upgrade.version), which activates at block \(upgrade.from): "
+      + names + (isStill ? "; the network will stall at that block unless a quorum upgrades" : "")
   }
 
   public static func connections(
@@ -70,12 +71,12 @@ public enum NodeWarnings {
     if isObserver {
       guard connected < quorum else { return nil }
       return connected == 0 && !followsObserver
-        ? "no validator is connected: this node learns nothing new"
-        : "only \(connected) of \(validators) validators are connected: no linearizable reads"
+        ? "no validator is connected: this node receives no new blocks; check network.peers and the firewall"
+        : "only \(connected) of \(validators) validators are connected: linearizable reads need \(quorum)"
     }
     guard connected + 1 < quorum else { return nil }
     return
-      "only \(connected) of \(validators - 1) validators are connected: no quorum, nothing becomes final"
+      "only \(connected) of \(validators - 1) validators are connected: no quorum, so no block can become final (\(quorum - 1) needed)"
   }
 
   /// An idle network makes a block at each heartbeat, and one whose leaders are down within a few.
@@ -84,7 +85,8 @@ public enum NodeWarnings {
   /// `time`: since the last block became final here.
   public static func standstill(_ time: Int64, heartbeat: Int64) -> String? {
     guard time >= max(standstillAfter, 4 * heartbeat) else { return nil }
-    return "no block for \(time / Duration64.second) s: the network stands still, or this node hears too few of it"
+    return
+      "no block for \(time / Duration64.second) s: the network has stalled, or this node is connected to too few validators"
   }
 
   /// Half of what C14 allows a header to lag.
@@ -97,17 +99,17 @@ public enum NodeWarnings {
     let size = Decimal.format(Int64(clamping: lead.magnitude / UInt64(Duration64.millisecond)), scale: 3)
     // Blocks come a heartbeat or a few views after their time on a slow network, and never before it.
     if lead < -clockTolerance / 10 {
-      return "this machine's clock is \(size) s behind the network's: votes wait for it; set the clock"
+      return "this machine's clock is \(size) s behind the network's, which delays its votes; set the clock"
     }
     if lead > 5 * clockTolerance {
       return
-        "the newest block came \(size) s after its time: this machine's clock is ahead, or the network is slow; check the clock"
+        "the latest block arrived \(size) s after its timestamp: this machine's clock is ahead, or the network is slow; check the clock"
     }
     return nil
   }
 
   public static func disk(free: UInt64?) -> String? {
     guard let free, free < DiskSpace.wanted else { return nil }
-    return "\(DiskSpace.text(free)) of disk are left: free space before the node has to stop"
+    return "\(DiskSpace.text(free)) of disk space left: free some before the node has to stop"
   }
 }

@@ -333,14 +333,14 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       metrics.peerFaults.increment()
       guard let unsaid = faultLines.next(at: Clock.monotonic) else { break }
       log.warning(
-        "peer broke a rule", metadata: ["validator": "\(peer)", "reason": "\(reason)", "unsaid": "\(unsaid)"])
+        "peer violated the protocol", metadata: ["validator": "\(peer)", "reason": "\(reason)", "unsaid": "\(unsaid)"])
     case .halt(let reason): halt(reason)
     }
   }
 
   private func succeed(_ index: ValidatorIndex?, _ members: [Validator]) {
     log.notice(
-      "the validators have changed",
+      "the validator set has changed",
       metadata: [
         "committee": "\(replica.committee.epoch)", "protocol": "\(replica.committee.protocolRules.version)",
         "validators": "\(members.count)",
@@ -348,7 +348,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       ])
     guard mayVote || index == nil else {
       return halt(
-        "node.role is \"observer\", but this node's key has become a validator's: make it \"validator\" and start again"
+        "node.role is \"observer\", but this node's key has joined the validator set: set it to \"validator\" and restart"
       )
     }
     let isNewCommittee: Bool = numbering != replica.committee.epoch
@@ -423,7 +423,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       if case .failure(let error) = result { return halt("\(error)") }
       if part.chunk == Checkpoint.place {
         stateProgress = SyncProgress()
-        log.notice("fetches a state instead of all blocks before it")
+        log.notice("starting state sync instead of replaying old blocks")
       }
       feed(.stateKept(part))
       if let progress = replica.stateProgress { stateProgress.note(Height(progress.kept), at: Clock.monotonic) }
@@ -431,12 +431,13 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   private func adopt(_ checkpoint: Checkpoint) {
-    log.notice("the state is complete: makes a ledger of it", metadata: ["height": "\(checkpoint.height)"])
+    log.notice(
+      "state sync downloaded the state; building a ledger from it", metadata: ["height": "\(checkpoint.height)"])
     states.adopt(checkpoint).whenComplete { [self] result in
       guard !isHalted else { return }
       if case .failure(let error) = result {
         guard (error as? StoreError)?.kind == .damaged else { return halt("\(error)") }
-        log.warning("the fetched state was damaged on the disk: begins again", metadata: ["reason": "\(error)"])
+        log.warning("the downloaded state was damaged on disk; restarting state sync", metadata: ["reason": "\(error)"])
       }
       onRestart?()
     }
@@ -504,7 +505,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if upgrade.version > newestVersion {
       log.warning("\(NodeWarnings.outdated(upgrade, newest: newestVersion))", metadata: metadata)
     } else {
-      log.notice("the validators have decided on another version of the protocol", metadata: metadata)
+      log.notice("the validators have scheduled a protocol upgrade", metadata: metadata)
     }
   }
 

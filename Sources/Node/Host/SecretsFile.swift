@@ -33,7 +33,7 @@ public struct SecretsFile {
       let aside: String = "\(path).damaged-\(Clock.wall / Duration64.second)"
       try FileAccess.move(path, to: aside)
       log.warning(
-        "starts without its share; delete the damaged file, which may still hold secrets",
+        "starting without a key share; delete the damaged file, which may still hold secrets",
         metadata: ["reason": "\(error)", "moved to": "\(aside)"])
       return ShareKeeper()
     }
@@ -50,7 +50,7 @@ public struct SecretsFile {
         authenticating: context),
       let keeper = ShareKeeper(contents: contents)
     else {
-      throw NodeError("\(path) is damaged, or of another identity or chain")
+      throw NodeError("\(path) is damaged, or belongs to another identity or chain")
     }
     return keeper
   }

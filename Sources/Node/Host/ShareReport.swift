@@ -13,7 +13,7 @@ public struct ShareReport: Sendable {
   /// An idle network certifies a block at every heartbeat.
   public static let staleAfter: Int64 = 10 * Duration64.second
   public static let missingShare: String =
-    "this validator has no usable share of the group key: it votes but cannot sign, and asks the others to repair it"
+    "this validator has no usable share of the group key: it votes but cannot sign certificates, and is asking the others to repair the share"
 
   public let readiness: CommitteeReadiness
   public let sharesRepaired: UInt64
@@ -61,7 +61,8 @@ public struct ShareReport: Sendable {
 
   public var staleCertificatesWarning: String? {
     guard areCertificatesStale, let certificateAge else { return nil }
-    return "no certificate for \(certificateAge / Duration64.second) s: proofs and withdrawals wait; see the SHARE "
+    return
+      "no certificate for \(certificateAge / Duration64.second) s: proofs and withdrawals are delayed; see the SHARE "
       + "column of `novation validator status`"
   }
 
@@ -79,17 +80,17 @@ public struct ShareReport: Sendable {
   private func describe(_ obstacle: CommitteeReadiness.Obstacle) -> String {
     let others: Int = names.count - 1
     switch obstacle {
-    case .notInSync: return "this node is not in sync, so it cannot tell whether the others can do without it"
+    case .notInSync: return "this node is not in sync, so it cannot tell whether stopping is safe"
     case .tooFewVoters(let needed, _) where needed > others:
       return "with fewer than four validators every one is needed for each block"
     case .tooFewVoters(let needed, let lacking):
       return "only \(others - lacking.count) other validators vote, and the quorum is \(needed) "
         + "(down, behind or withholding votes: \(list(lacking)))"
     case .firstKeyPending: return "the first group key is still being generated"
-    case .committeeChanging: return "the committee is changing; wait until the new one has taken over"
+    case .committeeChanging: return "the committee is changing; wait until the reconfiguration is complete"
     case .tooFewHolders(let needed, let lacking, let ofNextEpoch):
       return "only \(others - lacking.count) other validators vote and hold a share"
-        + (ofNextEpoch ? " for the next epoch" : "") + ", and \(needed) must sign (lacking: \(list(lacking)))"
+        + (ofNextEpoch ? " for the next epoch" : "") + ", and \(needed) must sign (missing: \(list(lacking)))"
     }
   }
 
@@ -98,17 +99,20 @@ public struct ShareReport: Sendable {
   public func render(into text: inout PrometheusText) {
     text.add(.gauge("novation_share_missing", "1 while this validator has no usable share."), isShareMissing ? 1 : 0)
     text.add(
-      .gauge("novation_share_holders", "Validators known to hold a share; 0 where this node cannot tell."),
+      .gauge("novation_share_holders", "Validators known to hold a share; 0 if unknown."),
       Double(document.holders ?? 0))
     text.add(
       .gauge("novation_share_no_spare", "1 while losing one more share holder would stop certificates."),
       hasNoSpare ? 1 : 0)
     text.add(
-      .gauge("novation_certificate_age_seconds", "Time since the newest certificate came; 0 without a group key."),
+      .gauge("novation_certificate_age_seconds", "Time since the latest certificate arrived; 0 without a group key."),
       Double(certificateAge ?? 0) / 1e9)
-    text.add(.counter("novation_shares_repaired_total", "Own shares repaired since start."), Double(sharesRepaired))
     text.add(
-      .counter("novation_share_repairs_answered_total", "Repair requests of other validators answered since start."),
+      .counter("novation_shares_repaired_total", "Repairs of this validator's share since start."),
+      Double(sharesRepaired))
+    text.add(
+      .counter(
+        "novation_share_repairs_answered_total", "Share repair requests from other validators answered since start."),
       Double(repairsAnswered))
   }
 }

@@ -119,7 +119,7 @@ public final class StateKeeper: @unchecked Sendable {
     }
     shelf = CheckpointShelf()
     clearAway()
-    log.info("deleted the checkpoints, which no peer uses any more")
+    log.info("deleted unused checkpoints")
   }
 
   // MARK: Serving
@@ -149,7 +149,7 @@ public final class StateKeeper: @unchecked Sendable {
         clearAway()
         beginLease()
         log.info(
-          "checkpoint made for nodes that begin with a state",
+          "created a checkpoint for state sync",
           metadata: [
             "height": "\(checkpoint.height)", "chunks": "\(checkpoint.manifest.subtrees.count)",
             "milliseconds": "\((Clock.monotonic - began) / Duration64.millisecond)",
@@ -159,7 +159,7 @@ public final class StateKeeper: @unchecked Sendable {
         view.signal()
         shelf.giveUp()
         unlink(path)
-        log.warning("no checkpoint could be made", metadata: ["reason": "\(error)"])
+        log.warning("could not create a checkpoint", metadata: ["reason": "\(error)"])
       }
     }
   }
@@ -200,7 +200,7 @@ public final class StateKeeper: @unchecked Sendable {
     let (ledger, chain, archive, mapSizeMax) = (ledger, store.chain, fetched, mapSizeMax)
     isAdopting = true
     let adopted = slow.runIfActive(eventLoop: loop) {
-      guard let archive else { throw StoreError(.damaged, "The state that was fetched is gone.") }
+      guard let archive else { throw StoreError(.damaged, "The state downloaded by state sync is missing.") }
       let path = ledger + "/arriving"
       do {
         // What an interrupted start had made of the same state is gone on with.

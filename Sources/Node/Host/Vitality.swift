@@ -26,9 +26,9 @@ public struct Vitality: Sendable {
   public var line: String {
     var line = "height \(height), view \(view), \(peers) of \(others) peers"
     if oldestWrite >= Self.longestWrite {
-      line += ", waiting for the disk since \(oldestWrite / Duration64.second) s"
+      line += ", waiting for the disk for \(oldestWrite / Duration64.second) s"
     } else if isWaiting {
-      line += ", waiting for its place among the validators"
+      line += ", waiting for the duplicate-instance check"
     } else if isBehind {
       line += ", catching up"
     } else if isAmnesiac {

@@ -39,21 +39,21 @@ public struct NodeMetrics: Sendable {
 
   static let families: [MetricFamily] = [
     .histogram(
-      "novation_finality_seconds", latencies, "Arrival of a client's transaction at this node to its finality."),
+      "novation_finality_seconds", latencies, "Time from a transaction's arrival at this node to its finality."),
     .histogram(
       "novation_block_finality_seconds", latencies,
-      "Time in a block's header to its finality here; contains the difference of the two clocks."),
-    .histogram("novation_turn_seconds", works, "One turn of the loop that carries the replica."),
-    .histogram("novation_journal_write_seconds", works, "One durable write of the vote journal."),
-    .histogram("novation_commit_seconds", works, "One durable commit to the ledger."),
+      "Time from a block's timestamp to its finality at this node, including clock skew."),
+    .histogram("novation_turn_seconds", works, "Duration of one iteration of the replica's event loop."),
+    .histogram("novation_journal_write_seconds", works, "Duration of a durable write to the vote journal."),
+    .histogram("novation_commit_seconds", works, "Duration of a durable commit to the ledger."),
     .counter("novation_committed_blocks_total", "Blocks committed to the ledger since start."),
-    .counter("novation_peer_faults_total", "Rules that peers were seen to break since start."),
+    .counter("novation_peer_faults_total", "Protocol violations by peers since start."),
     .counter("novation_executed_transactions_total", "Transactions in final blocks since start."),
     .counter("novation_executed_bytes_total", "Bytes of the transactions in final blocks since start."),
-    .counter("novation_rejections_total", "Refusals in final blocks since start, by reason."),
-    .counter("novation_oracle_lines_total", "Lines of this validator's price feeder since start, by verdict."),
+    .counter("novation_rejections_total", "Rejections in final blocks since start, by reason."),
+    .counter("novation_oracle_lines_total", "Lines from this validator's price feeder since start, by verdict."),
     .counter("novation_requests_total", "Requests to the API since start, by route and status."),
-    .histogram("novation_request_seconds", works, "Time from a request's head to its answer's head, by route."),
+    .histogram("novation_request_seconds", works, "Time from request headers to response headers, by route."),
   ]
 
   public init() {

@@ -26,8 +26,9 @@ public struct ProcessMetrics {
 
   public func render(uptimeSeconds: Double, into text: inout PrometheusText) {
     text.add(.counter("process_cpu_seconds_total", "Processor time used."), processorSeconds)
-    text.add(.gauge("process_resident_memory_bytes", "Memory in use."), residentBytes)
-    text.add(.gauge("process_virtual_memory_bytes", "Address space, the map of the ledger included."), virtualBytes)
+    text.add(.gauge("process_resident_memory_bytes", "Resident memory size."), residentBytes)
+    text.add(
+      .gauge("process_virtual_memory_bytes", "Virtual memory size, including the ledger's memory map."), virtualBytes)
     text.add(.gauge("process_threads", "Threads."), threads)
     text.add(
       .gauge("process_start_time_seconds", "When the node started, in seconds since 1970."),

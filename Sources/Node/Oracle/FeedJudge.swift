@@ -38,18 +38,28 @@ public struct FeedJudge: Sendable {
     guard isListed else { throw .init(.unlisted, "nothing is listed with expiry \(ISO8601.format(quote.feed.expiry))") }
     let age = now.subtracting(quote.time) ?? .max
     guard age <= Self.freshFor else {
-      throw .init(.stale, "\(age / Duration64.millisecond) ms old, above \(Self.freshFor / Duration64.millisecond)")
+      throw .init(
+        .stale, "\(age / Duration64.millisecond) ms old; the limit is \(Self.freshFor / Duration64.millisecond) ms")
     }
     guard age >= -Self.aheadMax else {
-      throw .init(.early, "\(-age / Duration64.millisecond) ms ahead of this machine's clock")
+      throw .init(
+        .early,
+        "\(-age / Duration64.millisecond) ms ahead of this machine's clock; the limit is \(Self.aheadMax / Duration64.millisecond) ms"
+      )
     }
     var state = states[quote.feed] ?? State()
-    if let last = state.last, quote.time < last.time { throw .init(.stale, "older than the one before") }
+    if let last = state.last, quote.time < last.time {
+      throw .init(.stale, "older than the previous observation of this feed")
+    }
     defer { states[quote.feed] = state }
-    guard Self.isPossible(quote) else { throw .init(.wild, "outside of what the network takes at all") }
+    guard Self.isPossible(quote) else {
+      throw .init(.wild, "out of range: prices must be from 0.001 to 1,000,000 and volatilities from 0.01 to 20")
+    }
     let known = Self.reference(state.last, reference, now: now)
     if let known, !Self.isNear(quote, known, Self.jumpMax, Self.volatilityJumpMax), !Self.confirms(quote, &state) {
-      throw .init(.wild, "far from \(Decimal.format(known.price, scale: Decimal.moneyScale)), the last known")
+      throw .init(
+        .wild,
+        "outlier: too far from the last known quote (price \(Decimal.format(known.price, scale: Decimal.moneyScale)))")
     }
     state.candidate = nil
     state.last = quote

@@ -80,7 +80,7 @@ public enum ObservationLine {
       throw malformed("expiry is missing or not ISO 8601")
     }
     guard let list = line["volatilities"]?.array, list.count == SurfaceQuote.pillars.count else {
-      throw malformed("volatilities are missing or not \(SurfaceQuote.pillars.count)")
+      throw malformed("volatilities must be a list of \(SurfaceQuote.pillars.count) numbers")
     }
     var volatilities: [Int64] = []
     for entry in list { volatilities.append(try decimal(entry, "volatility")) }
@@ -93,7 +93,7 @@ public enum ObservationLine {
 
   /// A decimal string, or a JSON number whose shortest text is one.
   private static func decimal(_ value: JSONValue?, _ name: String) throws(ObservationRefusal) -> Int64 {
-    guard let text = number(value) else { throw malformed("\(name) is missing or no decimal") }
+    guard let text = number(value) else { throw malformed("\(name) is missing or not a decimal number") }
     guard let parsed = Decimal.parse(text, scale: Decimal.moneyScale), parsed > 0 else {
       throw malformed(
         "\(name) \"\(printable(String(text.prefix(40))))\" is not a positive decimal with at most 6 places")

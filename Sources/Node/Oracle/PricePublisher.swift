@@ -144,7 +144,7 @@ public final class PricePublisher: @unchecked Sendable {
   private func warn(_ document: FeedDocument) {
     guard let first = document.refused.first, let unsaid = refusals.next(at: Clock.monotonic) else { return }
     log.warning(
-      "line of the price feeder refused",
+      "refused a line from the price feeder",
       metadata: [
         "reason": "\(first.reason)", "detail": "\(first.message)", "others": "\(document.refused.count - 1)",
         "unsaid": "\(unsaid)",
@@ -161,14 +161,17 @@ public final class PricePublisher: @unchecked Sendable {
         throw ObservationFault(description: "expiry \"\(entry.expiry.prefix(40))\" is not ISO 8601")
       }
       guard entry.volatilities.count == SurfaceQuote.pillars.count else {
-        throw ObservationFault(description: "a surface has \(SurfaceQuote.pillars.count) volatilities")
+        throw ObservationFault(
+          description: "a surface needs \(SurfaceQuote.pillars.count) volatilities, found \(entry.volatilities.count)")
       }
       return SurfaceQuote(
         underlying: try underlying(entry.underlying), expiry: expiry, forward: try decimal(entry.forward, "forward"),
         volatilities: try entry.volatilities.map { try decimal($0, "volatility") })
     }
     guard surfaces.count <= Limits.maxSurfacesPerObservation, prices.count <= Limits.maxUnderlyings else {
-      throw ObservationFault(description: "too many prices or surfaces")
+      throw ObservationFault(
+        description: "too many prices (\(prices.count), limit \(Limits.maxUnderlyings)) or surfaces "
+          + "(\(surfaces.count), limit \(Limits.maxSurfacesPerObservation))")
     }
     try await host.loop.submit { [self] in given = (prices, surfaces) }.get()
   }

@@ -31,7 +31,7 @@ struct APIError: Error {
   }
 
   static func notFound(
-    _ what: String, hint: String = "Check the spelling; `novation query instrument` lists what is traded."
+    _ what: String, hint: String = "Check the spelling; `novation query instrument` lists the instruments."
   ) -> APIError {
     .init(.notFound, "notFound", what, hint: hint)
   }
@@ -41,13 +41,14 @@ struct APIError: Error {
   }
 
   static let noQuorum = APIError(
-    .serviceUnavailable, "noQuorum", "no quorum of validators answered, so this node cannot promise a current state",
+    .serviceUnavailable, "noQuorum",
+    "no quorum of validators answered, so this node cannot guarantee an up-to-date read",
     hint:
-      "Read with consistency=local to accept an older state, or ask again when `novation status` shows enough peers."
+      "Read with consistency=local to accept a possibly stale state, or retry when `novation status` shows enough peers."
   )
   static let busy = APIError(
-    .tooManyRequests, "slowDown", "this node holds as much unfinished work as it may",
-    hint: "Wait a moment and send again; the same client id is safe to repeat.")
+    .tooManyRequests, "slowDown", "this node has reached its limit of pending work",
+    hint: "Retry in a moment; reusing the same client ID is safe.")
 }
 
 enum APIResponse {
@@ -62,7 +63,7 @@ enum APIResponse {
   static func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) -> Response {
     guard let data = try? encoder.encode(value) else {
       return text(
-        "{\"error\":{\"code\":\"internal\",\"message\":\"answer cannot be encoded\",\"hint\":\"\"}}",
+        "{\"error\":{\"code\":\"internal\",\"message\":\"the response cannot be encoded\",\"hint\":\"\"}}",
         .internalServerError)
     }
     var buffer = ByteBufferAllocator().buffer(capacity: data.count + 1)
@@ -118,7 +119,7 @@ struct FrontMiddleware: RouterMiddleware {
       return APIResponse.error(.busy)
     } catch is CancellationError {
       return APIResponse.error(
-        APIError(.serviceUnavailable, "stopping", "the node is stopping", hint: "Ask another node."))
+        APIError(.serviceUnavailable, "stopping", "the node is stopping", hint: "Use another node."))
     } catch {
       log.error("a request failed", metadata: ["path": "\(request.uri.path.prefix(200))", "reason": "\(error)"])
       return APIResponse.error(APIError(.internalServerError, "internal", "\(error)", hint: "See the node's log."))

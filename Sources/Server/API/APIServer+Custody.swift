@@ -17,7 +17,7 @@ extension APIServer {
   func withdrawals(_ request: Request) async throws -> Response {
     let text = request.uri.queryParameters["from"] ?? "0"
     guard let first = UInt64(text) else {
-      throw APIError.malformed("from \"\(text.prefix(40))\" is not a number", hint: "Use the number of a withdrawal.")
+      throw APIError.malformed("from \"\(text.prefix(40))\" is not a number", hint: "Use a withdrawal number.")
     }
     let sources = sources
     return APIResponse.json(

@@ -30,19 +30,19 @@ extension APIServer {
     let from = try height(query["from"], "from") ?? first
     let to = try height(query["to"], "to") ?? .max
     guard from <= to || query["from"] == nil else {
-      throw APIError.malformed("from \(from) is above to \(to)", hint: "Ask from the lower height to the higher one.")
+      throw APIError.malformed("from (\(from)) is greater than to (\(to))", hint: "Swap the two heights.")
     }
     let last = min(head, to)
     guard from >= first else {
       throw APIError(
-        .gone, "pruned", "this ledger begins with height \(first); what was before is gone",
-        hint: "Ask from \(first) on, or ask a node with ledger.history = \"full\".")
+        .gone, "pruned", "this ledger starts at height \(first); earlier blocks were pruned",
+        hint: "Start at height \(first), or use a node with ledger.history = \"full\".")
     }
     var account: AccountID?
     if let text = query["account"] {
       guard let id = AccountID(hex: String(text)) else {
         throw APIError.malformed(
-          "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "An account is its public key.")
+          "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
       }
       account = id
     }
@@ -50,7 +50,7 @@ extension APIServer {
     guard types.isSubset(of: Self.eventTypes) else {
       throw APIError.malformed(
         "unknown type in \"\(types.sorted().joined(separator: ",").prefix(80))\"",
-        hint: "Use some of \(Self.eventTypes.sorted().joined(separator: ", ")).")
+        hint: "Choose from \(Self.eventTypes.sorted().joined(separator: ", ")).")
     }
     var document = EventsDocument(
       events: [], from: from, to: from.subtracting(1) ?? 0, next: nil, first: first, head: head, height: head,
@@ -79,11 +79,11 @@ extension APIServer {
     guard let bytes = try host.store.events(at: height) else {
       throw APIError(
         .gone, "noEvents", "block \(height) was stored by a version that did not keep events",
-        hint: "Ask from a later height on, or ask another node.")
+        hint: "Start at a later height, or use another node.")
     }
     guard let happened = try? WireReader.decode(BlockEvents.self, from: bytes) else {
       throw StoreError(
-        .damaged, "The events of block \(height) in the ledger are damaged.", advice: "Run novation doctor.")
+        .damaged, "The events of block \(height) in the ledger are damaged.", advice: "Run `novation doctor`.")
     }
     return happened
   }

@@ -14,15 +14,16 @@ extension APIServer {
     // Not as a read of the state: that undoes speculation, and a feeder comes many times a second.
     guard try await host.readSpeculative({ $0.index != nil }) else {
       throw APIError(
-        .conflict, "notValidator", "this node is no validator, so it signs no prices",
-        hint: "Give the socket of a validator.")
+        .conflict, "notValidator", "this node is not a validator, so it cannot sign prices",
+        hint: "Use a validator's socket.")
     }
     let buffer = try await request.readBody(limit: Int(limits.requestBody))
     let lines = buffer.readableBytesView.split(separator: UInt8(ascii: "\n")).map { Array($0) }
       .filter { line in line.contains { $0 != 0x20 && $0 != 0x09 && $0 != 0x0d } }
     guard lines.count <= Self.feedLinesMax else {
       throw APIError(
-        .contentTooLarge, "tooLarge", "\(lines.count) lines, above \(Self.feedLinesMax)", hint: "Send fewer at a time.")
+        .contentTooLarge, "tooLarge", "\(lines.count) lines; the limit is \(Self.feedLinesMax)",
+        hint: "Send fewer at a time.")
     }
     return APIResponse.json(try await publisher.take(lines))
   }

@@ -41,8 +41,8 @@ extension APIServer {
   private func missing(_ what: String) -> APIError {
     let first = (try? host.store.firstHeight()) ?? 0
     return .notFound(
-      "\(what) is not in this node's ledger, which has the blocks \(first) to \(storedHeight)",
-      hint: "Older blocks are with nodes that keep the full history; what is newer is not final yet.")
+      "\(what) is not in this node's ledger, which has blocks \(first) to \(storedHeight)",
+      hint: "For older blocks, use a node with full history. Newer blocks are not final yet.")
   }
 
   func block(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
@@ -51,17 +51,17 @@ extension APIServer {
     let base = info.genesis.base
     if height == base {
       guard !options.wantsProof else {
-        throw APIError.malformed("the first block has no proof", hint: "Its hash is the chain id; leave proof out.")
+        throw APIError.malformed("the first block has no proof", hint: "Its hash is the chain ID; omit proof.")
       }
       return APIResponse.json(genesisBlock(base))
     }
     if height < base {
-      throw APIError.notFound("block \(height) is of the chain that this one goes on from, which ended before \(base)")
+      throw APIError.notFound("block \(height) belongs to the predecessor chain; this chain starts at height \(base)")
     }
     try await reachLedger(options, isFound: height <= storedHeight)
     guard let stored = try host.store.block(at: height) else { throw missing("block \(height)") }
     guard let proposal = try? WireReader.decode(Proposal.self, from: stored.proposal) else {
-      throw StoreError(.damaged, "Block \(height) in the ledger is damaged.", advice: "Run novation doctor.")
+      throw StoreError(.damaged, "Block \(height) in the ledger is damaged.", advice: "Run `novation doctor`.")
     }
     var document = BlockDocument(
       height: stored.height, hash: stored.hash.hex, parent: proposal.header.parentHash.hex,
@@ -183,7 +183,7 @@ extension APIServer {
   }
 
   private func damagedCertificate(_ height: Height) -> StoreError {
-    StoreError(.damaged, "Certificate \(height) in the ledger is damaged.", advice: "Run novation doctor.")
+    StoreError(.damaged, "Certificate \(height) in the ledger is damaged.", advice: "Run `novation doctor`.")
   }
 
   /// The receipt's way to the certificate of exactly its height; without one the certificate of a later height, which

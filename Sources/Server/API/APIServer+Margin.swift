@@ -19,11 +19,11 @@ extension APIServer {
     do {
       document = try JSONText.read(strictly: Array(buffer.readableBytesView))
     } catch {
-      throw APIError.malformed("not a question about margin: \(error)", hint: WhatIf.hint)
+      throw APIError.malformed("invalid what-if request: \(error)", hint: WhatIf.hint)
     }
     guard let account = AccountID(hex: document.account) else {
       throw APIError.malformed(
-        "account \"\(document.account.prefix(80))\" is not 64 hex digits", hint: "An account is its public key.")
+        "account \"\(document.account.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
     }
     let terms = info.genesis.market.underlyings
     let question = try WhatIf(document, underlyings: terms)
@@ -43,7 +43,7 @@ extension APIServer {
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
         guard let greeks = replica.clearing.greeks(id) else {
-          throw APIError.notFound("there is no instrument \(name), or no price of it")
+          throw APIError.notFound("there is no instrument \(name), or it has no price yet")
         }
         return InstrumentGreeksDocument(
           greeks: GreeksDocument(greeks, underlyings: terms), height: point.height, stateRoot: point.stateRoot,
@@ -55,7 +55,7 @@ extension APIServer {
     let text = context.text("id")
     guard let id = AccountID(hex: text) else {
       throw APIError.malformed(
-        "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "An account is its public key.")
+        "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
     }
     let terms = info.genesis.market.underlyings
     return APIResponse.json(

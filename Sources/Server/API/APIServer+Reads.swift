@@ -55,14 +55,14 @@ extension APIServer {
   static func tooOld(_ height: Height, _ wanted: Height) -> APIError {
     APIError(
       .serviceUnavailable, "tooOld", "this node is at height \(height), below \(wanted)",
-      hint: "Ask again in a moment or ask another node.")
+      hint: "Retry in a moment, or use another node.")
   }
 
   func account(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let text = context.text("id")
     guard let id = AccountID(hex: text) else {
       throw APIError.malformed(
-        "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "An account is its public key.")
+        "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
     }
     let terms = info.genesis.market.underlyings
     let only = try request.uri.queryParameters["instrument"].map { try instrumentID(String($0)) }
@@ -166,7 +166,7 @@ extension APIServer {
   func order(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let text = context.text("id")
     guard let id = OrderID(text) else {
-      throw APIError.malformed("order \"\(text.prefix(40))\" is not a number", hint: "Use the id of a receipt.")
+      throw APIError.malformed("order \"\(text.prefix(40))\" is not a number", hint: "Use the order ID from a receipt.")
     }
     let terms = info.genesis.market.underlyings
     return try await answer(
@@ -175,7 +175,7 @@ extension APIServer {
         guard let view = replica.clearing.order(id) else {
           throw APIError.notFound(
             "there is no open order \(id)",
-            hint: "One that is filled or cancelled stands in its receipt, its trades in `novation export statement`.")
+            hint: "For a filled or cancelled order, see its receipt; `novation export statement` lists its trades.")
         }
         return OrderReadDocument(
           order: OrderDocument(view, underlyings: terms), account: view.account.hex, height: point.height,

@@ -26,13 +26,15 @@ extension APIServer {
   func refusal(_ request: Request) async throws -> Response {
     let query = request.uri.queryParameters
     guard let signer = query["signer"].flatMap({ PublicKey(hex: String($0)) }) else {
-      throw APIError.malformed("signer is no public key", hint: "Give the 64 hexadecimal digits of a validator's key.")
+      throw APIError.malformed(
+        "signer is not a valid public key", hint: "Give the 64 hexadecimal digits of a validator's key.")
     }
     guard let bytes = query["action"].flatMap({ Hex.decode(String($0)) }),
       let action = try? WireReader.decode(Action.self, from: bytes)
     else {
       throw APIError.malformed(
-        "action is no action", hint: "Give the canonical bytes of a change's proposal, approval or withdrawal as hex.")
+        "action cannot be decoded",
+        hint: "Give the canonical bytes of a change's proposal, approval or withdrawal as hex.")
     }
     return APIResponse.json(
       try await read(try ReadOptions(request)) { [host] replica, point in
@@ -67,7 +69,7 @@ extension APIServer {
     guard let peer = Ed25519.agreementKey(of: new.key).flatMap(host.observer) else {
       return (
         "notConnected",
-        "The node of \(new.name) is not connected with this one: start it as a validator, and let it reach this one."
+        "The node of \(new.name) is not connected to this node: start it as a validator and check that it can reach this node."
       )
     }
     guard let held = replica.progress(of: peer), held + lag < replica.finalHeight else { return nil }

@@ -33,7 +33,7 @@ extension APIServer {
       // Nobody hears what becomes of it, so it is not taken where nothing can.
       if wait == .accepted, try await !isInQuorum() {
         throw APIError(
-          .serviceUnavailable, "noQuorum", "too few validators are connected, so nothing becomes final",
+          .serviceUnavailable, "noQuorum", "too few validators are connected to finalise transactions",
           hint: "Send it again when `novation status` shows enough peers: the same bytes execute at most once.")
       }
     } catch {
@@ -85,21 +85,21 @@ extension APIServer {
       let oldest = try? host.store.block(at: first), oldest.timestamp > earliest
     else { return nil }
     return
-      "This node's history does not reach back to its lifetime. If it was sent before, ask a node with more history whether it executed, before you sign a new one."
+      "This node's history does not cover the transaction's validity period. If you sent it earlier, check on a node with more history whether it executed before you sign a new one."
   }
 
   private static func unknown(_ hash: Digest) -> APIError {
     APIError(
       .serviceUnavailable, "unknown", "the transaction was not final in time; it may still become final",
-      hint: "Ask /v1/transactions/\(hash.hex) or send the same bytes again: they execute at most once.")
+      hint: "Query /v1/transactions/\(hash.hex) or send the same bytes again: they execute at most once.")
   }
 
   private static func error(_ refusal: Refusal) -> APIError {
     guard case .noLane = refusal else { return .busy }
     return APIError(
       .serviceUnavailable, "noLane",
-      "this node puts nothing on the chain now: it is an observer and no validator is connected, or it has just started",
-      hint: "Send it to another node, or again in a moment: the same bytes execute at most once.")
+      "this node cannot accept transactions now: it is an observer and no validator is connected, or it has just started",
+      hint: "Use another node, or retry in a moment: the same bytes execute at most once.")
   }
 
   /// A client id was used before: what the transaction did that used it, if that asked for the same. Nil when it did not, or
@@ -148,8 +148,8 @@ extension APIServer {
     }
     guard transaction.chain == info.chain else {
       throw APIError.malformed(
-        "the transaction was signed for chain \(transaction.chain.hex), this is \(info.chain.hex)",
-        hint: "Take the chain id from /v1/status.")
+        "the transaction was signed for chain \(transaction.chain.hex), but this is chain \(info.chain.hex)",
+        hint: "Take the chain ID from /v1/status.")
     }
     guard input.signatureValid else {
       throw APIError.malformed(
@@ -164,8 +164,10 @@ extension APIServer {
     let drawn = Nonce.time(of: transaction.nonce)
     guard drawn > now - Limits.nonceLifetime, drawn < now + Limits.nonceAhead else {
       throw APIError(
-        .conflict, "nonce", "the nonce was drawn at \(ISO8601.format(drawn)), outside the accepted window",
-        hint: "Draw it from the present time; check this machine's clock."
+        .conflict, "nonce",
+        "the nonce's timestamp \(ISO8601.format(drawn)) is outside the accepted window of "
+          + "\(Limits.nonceLifetime / Duration64.second) s before to \(Limits.nonceAhead / Duration64.second) s after \(ISO8601.format(now))",
+        hint: "Create the nonce from the current time, and check the client's clock."
           + (prunedHint(nonceTime: drawn).map { " " + $0 } ?? ""))
     }
   }
@@ -181,7 +183,7 @@ extension APIServer {
   private static func checkSize(_ count: Int) throws(APIError) {
     guard count > TransactionCheck.bytesMax else { return }
     throw APIError(
-      .contentTooLarge, "tooLarge", "the transaction has \(count) bytes, above \(TransactionCheck.bytesMax)",
+      .contentTooLarge, "tooLarge", "the transaction has \(count) bytes; the limit is \(TransactionCheck.bytesMax)",
       hint: "Split the batch.")
   }
 
@@ -192,7 +194,8 @@ extension APIServer {
     let essence: String = MediaType.essence(of: field) ?? ""
     guard let type = [MediaType.bytes, MediaType.json].first(where: { essence.hasPrefix($0) }) else {
       throw APIError.malformed(
-        "content type \"\(field.prefix(80))\"", hint: "Send application/octet-stream or application/json.")
+        "content type \"\(field.prefix(80))\" is not supported",
+        hint: "Send application/octet-stream or application/json.")
     }
     if type == MediaType.bytes, let length = request.declaredLength { try Self.checkSize(length) }
     let buffer: ByteBuffer = try await request.readBody(limit: Int(limits.requestBody))

@@ -186,7 +186,7 @@ struct APIServer: Sendable {
       if replica.isBehind { return "this node is catching up" }
       guard host.isInQuorum(replica) else { return "too few validators are connected" }
       let readiness: CommitteeReadiness = replica.readiness(at: Clock.monotonic)
-      guard readiness.isInSync else { return "this node has not heard yet how far the network is" }
+      guard readiness.isInSync else { return "this node does not know the network's height yet" }
       // SHARE-6: a rolling restart must not go on to the next validator.
       if readiness.ownShare == .missing { return ShareReport.missingShare }
       return NodeWarnings.standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat)
@@ -229,11 +229,13 @@ struct ReadOptions {
     wantsProof = try query.flag("proof")
     guard !wantsProof || hasProof else {
       throw .malformed(
-        "there is no proof of this",
-        hint: "Accounts, blocks, transactions, and single orders, instruments and withdrawals have one; leave it out.")
+        "this resource has no proof",
+        hint:
+          "Accounts, blocks, transactions, and single orders, instruments and withdrawals have proofs; omit proof here."
+      )
     }
     guard !wantsProof || consistency != .speculative else {
-      throw .malformed("a speculative read has no proof", hint: "What is not final is not certified; leave proof out.")
+      throw .malformed("a speculative read has no proof", hint: "Only final state is certified; omit proof.")
     }
   }
 }

@@ -43,33 +43,34 @@ struct ChangeReport {
     case .add(let new):
       ("add", "add \(new.name) (\(new.key.hex)) at \(SocketAddressText(host: new.host, port: new.port))")
     case .remove(let key): ("remove", "remove \(name(key))")
-    case .replaceKey(let key, let new): ("replaceKey", "replace the identity key of \(name(key)) by \(new.hex)")
+    case .replaceKey(let key, let new): ("replaceKey", "replace the identity key of \(name(key)) with \(new.hex)")
     case .address(let key, let host, let port):
-      ("address", "\(name(key)) moves to \(SocketAddressText(host: host, port: port))")
-    case .data(let key, _): ("data", "what the operator of \(name(key)) says of it")
-    case .upgrade(let upgrade): ("upgrade", "version \(upgrade.version) of the protocol from block \(upgrade.from) on")
+      ("address", "move \(name(key)) to \(SocketAddressText(host: host, port: port))")
+    case .data(let key, _): ("data", "update the operator data of \(name(key))")
+    case .upgrade(let upgrade): ("upgrade", "upgrade to protocol version \(upgrade.version) at block \(upgrade.from)")
     case .parameter(let new): ("parameter", "set \(new.parameter.name) to \(new.value)")
     }
   }
 
   private func standing(of record: ChangeRecord) -> (state: String, reason: String) {
     if record.scheduledAt != nil {
-      if keys.pending != nil { return ("ready", "\(boundary), where its shares begin to sign") }
+      if keys.pending != nil { return ("ready", "\(boundary), when the new shares take effect") }
       return ("scheduled", "shares for the new set: \(phase)")
     }
     let upgrade: Upgrade? = if case .upgrade(let upgrade) = record.change { upgrade } else { nil }
     guard record.approvedAt == nil else {
       if let upgrade { return ("approved", "block \(upgrade.from)") }
       if case .parameter = record.change { return ("approved", "the next block") }
-      guard keys.active != nil else { return ("approved", "the group's first key") }
+      guard keys.active != nil else { return ("approved", "the first group key") }
       if keys.replacement.strikes > 0 { return ("approved", "a successful resharing, or a new group key") }
-      return ("approved", "\(boundary), where shares for the new set begin to be made")
+      return ("approved", "\(boundary), when resharing for the new set starts")
     }
     let silent = members.filter { !record.approvals.contains($0.key) }.map(\.name)
     let missing = max(1, quorum - (members.count - silent.count))
     let until = upgrade.map { ", before block \($0.lapse(proposedAt: record.proposedAt))" } ?? ""
     return (
-      "open", "\(missing) more \(missing == 1 ? "approval" : "approvals") of \(silent.joined(separator: ", "))\(until)"
+      "open",
+      "\(missing) more \(missing == 1 ? "approval" : "approvals") from \(silent.joined(separator: ", "))\(until)"
     )
   }
 
@@ -80,13 +81,13 @@ struct ChangeReport {
   }
 
   private var phase: String {
-    guard let running = keys.running else { return "\(boundary), where they are tried again" }
+    guard let running = keys.running else { return "\(boundary), when resharing is retried" }
     let missing = running.awaited?.map(nameOfNew).joined(separator: ", ") ?? ""
     switch running.phase {
-    case .keys: return "encryption keys of \(missing)"
-    case .dealing: return "dealings of the present validators"
-    case .complaints: return "acknowledgements of \(missing)"
-    case .life: return "proofs of \(missing) that they hold their shares"
+    case .keys: return "encryption keys from \(missing)"
+    case .dealing: return "dealings from the current validators"
+    case .complaints: return "acknowledgements from \(missing)"
+    case .life: return "proofs from \(missing) that they hold their shares"
     case .done, .failed: return "the end of the key generation"
     }
   }

@@ -86,38 +86,42 @@ struct NodeFigures: Sendable {
 
   private func renderConsensus(_ text: inout PrometheusText) {
     text.add(.gauge("novation_height", "Height of the last final, executed block."), Double(height))
-    text.add(.gauge("novation_view", "Present view."), Double(view))
-    text.add(.gauge("novation_certified_height", "Height whose state a quorum signed."), Double(provenHeight))
+    text.add(.gauge("novation_view", "Current view."), Double(view))
+    text.add(.gauge("novation_certified_height", "Latest height whose state a quorum signed."), Double(provenHeight))
     text.add(.gauge("novation_stored_height", "Height up to which the ledger is durable."), Double(storedHeight))
     text.add(.gauge("novation_validator", "1 on a validator of the committee, 0 on an observer."), isValidator ? 1 : 0)
     text.add(.gauge("novation_syncing", "1 while the node catches up."), isBehind ? 1 : 0)
-    text.add(.gauge("novation_amnesiac", "1 while votes are withheld since the journal was lost."), isAmnesiac ? 1 : 0)
-    text.add(.gauge("novation_protocol_version", "Version of the protocol in force."), Double(protocolVersion))
     text.add(
-      .gauge("novation_outdated", "1 while an upgrade is decided that this program is too old for."), isOutdated ? 1 : 0
+      .gauge("novation_amnesiac", "1 while votes are withheld because the journal was lost."), isAmnesiac ? 1 : 0)
+    text.add(.gauge("novation_protocol_version", "Active protocol version."), Double(protocolVersion))
+    text.add(
+      .gauge("novation_outdated", "1 while this program is too old for a scheduled upgrade."), isOutdated ? 1 : 0
     )
-    text.add(.gauge("novation_timer_delay_seconds", "Estimate of the network's delay."), Double(delay) / 1e9)
+    text.add(.gauge("novation_timer_delay_seconds", "Estimated network delay."), Double(delay) / 1e9)
     text.add(.counter("novation_views_entered_total", "Views entered since start."), Double(consensus.viewsEntered))
     text.add(.counter("novation_views_skipped_total", "Nullified views."), Double(consensus.viewsNullified))
     text.add(
       .counter("novation_blocks_final_total", "Blocks that became final since start."), Double(consensus.blocksFinal))
     text.add(
-      .counter("novation_fast_final_total", "Certificates of the two-delay path."), Double(consensus.fastFinals))
+      .counter("novation_fast_final_total", "Finality certificates from the fast path (two message delays)."),
+      Double(consensus.fastFinals))
     text.add(
-      .counter("novation_slow_final_total", "Certificates of the three-delay path."), Double(consensus.slowFinals))
+      .counter("novation_slow_final_total", "Finality certificates from the slow path (three message delays)."),
+      Double(consensus.slowFinals))
     text.add(.counter("novation_proposals_total", "Blocks this node proposed."), Double(consensus.proposalsMade))
     text.add(
-      .counter("novation_standstills_total", "Times that everything was sent again for want of progress."),
+      .counter("novation_standstills_total", "Retransmissions triggered by a stall."),
       Double(consensus.standstills))
-    text.add(.counter("novation_rollbacks_total", "Speculative blocks undone."), Double(counters.rollbacks))
+    text.add(.counter("novation_rollbacks_total", "Speculative blocks rolled back."), Double(counters.rollbacks))
     text.add(
-      .counter("novation_caught_up_blocks_total", "Blocks fetched from peers whole."), Double(counters.caughtUpBlocks))
+      .counter("novation_caught_up_blocks_total", "Blocks fetched from peers during catch-up."),
+      Double(counters.caughtUpBlocks))
   }
 
   private func renderNetwork(_ text: inout PrometheusText) {
     text.add(.gauge("novation_peers", "Validators connected."), Double(connected.count { $0 }))
     text.add(
-      .gauge("novation_peer_connected", "1 where the session with the validator is up; this node itself has none."),
+      .gauge("novation_peer_connected", "1 while the validator is connected; there is no session to this node itself."),
       connected.enumerated().map { ([("validator", "\($0)")], $1 ? 1 : 0) })
     renderTraffic(
       .counter("novation_peer_messages_total", "Messages by validator, direction and kind."), { Double($0.messages) },
@@ -126,12 +130,13 @@ struct NodeFigures: Sendable {
       .counter("novation_peer_bytes_total", "Bytes of messages, before encryption, by validator, direction and kind."),
       { Double($0.bytes) }, &text)
     text.add(
-      .counter("novation_malformed_messages_total", "Messages that did not decode."), Double(counters.malformedMessages)
+      .counter("novation_malformed_messages_total", "Messages that could not be decoded."),
+      Double(counters.malformedMessages)
     )
     text.add(.gauge("novation_observers", "Observers connected to this node."), Double(observers))
     text.add(
       .gauge(
-        "novation_follows_observer", "1 where another observer sends this node its blocks, and no validator does."),
+        "novation_follows_observer", "1 while this node receives blocks from an observer and from no validator."),
       followsObserver ? 1 : 0)
     text.add(
       .counter("novation_observer_bytes_total", "Bytes of messages, before encryption, of all observers by direction."),
@@ -141,18 +146,18 @@ struct NodeFigures: Sendable {
       ])
     text.add(
       .counter(
-        "novation_observer_messages_refused_total", "Messages that observers may not send, or beyond their allowance."),
+        "novation_observer_messages_refused_total", "Observer messages refused as forbidden or over the rate limit."),
       Double(counters.observerMessagesRefused))
     text.add(
       .counter(
-        "novation_observer_transactions_total", "Transactions that observers handed in, by what became of them."),
+        "novation_observer_transactions_total", "Transactions submitted by observers, by outcome."),
       [
         ([("event", "accepted")], Double(counters.observerTransactions)),
         ([("event", "refused")], Double(counters.observerTransactionsRefused)),
       ])
     text.add(
       .counter(
-        "novation_observers_dismissed_total", "Observers whose session was ended for what they sent or left unread."),
+        "novation_observers_dismissed_total", "Observers disconnected for misbehaving or reading too slowly."),
       Double(counters.observersDismissed))
     text.add(.gauge("novation_streams", "Open event streams."), Double(streams))
   }
@@ -180,27 +185,29 @@ struct NodeFigures: Sendable {
       ("dropped", lanes.dropped), ("fetched", lanes.fetched),
     ]
     text.add(
-      .counter("novation_lane_batches_total", "Batches by what became of them."),
+      .counter("novation_lane_batches_total", "Lane batches by outcome."),
       batches.map { ([("event", $0)], Double($1)) })
-    text.add(.counter("novation_lane_acks_total", "Acknowledgements given."), Double(lanes.acks))
-    text.add(.counter("novation_lane_proofs_total", "Proofs of availability made."), Double(lanes.proofs))
-    text.add(.counter("novation_lane_forks_total", "Lanes seen to fork: an owner signed twice."), Double(lanes.forks))
+    text.add(.counter("novation_lane_acks_total", "Batch acknowledgements sent."), Double(lanes.acks))
+    text.add(.counter("novation_lane_proofs_total", "Availability proofs created."), Double(lanes.proofs))
+    text.add(
+      .counter("novation_lane_forks_total", "Lane forks detected: the owner signed conflicting batches."),
+      Double(lanes.forks))
   }
 
   private func renderEngine(_ text: inout PrometheusText) {
-    text.add(.counter("novation_transactions_total", "Transactions of the chain."), Double(totals.transactions))
-    text.add(.counter("novation_actions_total", "Actions of the chain."), Double(totals.actions))
-    text.add(.counter("novation_trades_total", "Trades of the chain."), Double(totals.nextTrade - 1))
+    text.add(.counter("novation_transactions_total", "Transactions since genesis."), Double(totals.transactions))
+    text.add(.counter("novation_actions_total", "Actions since genesis."), Double(totals.actions))
+    text.add(.counter("novation_trades_total", "Trades since genesis."), Double(totals.nextTrade - 1))
     text.add(.counter("novation_volume_contracts_total", "Contracts traded."), Double(totals.volume) / 1000)
     text.add(.counter("novation_turnover_usd_total", "Premium turnover in whole USD."), Double(totals.turnover))
     text.add(.gauge("novation_accounts", "Accounts."), Double(sizes.accounts))
     text.add(.gauge("novation_instruments", "Instruments."), Double(sizes.instruments))
     text.add(.gauge("novation_open_orders", "Resting orders."), Double(sizes.openOrders))
-    text.add(.gauge("novation_open_interest_contracts", "Contracts held long."), Double(openInterest) / 1000)
+    text.add(.gauge("novation_open_interest_contracts", "Open interest in contracts."), Double(openInterest) / 1000)
     text.add(
-      .gauge("novation_books", "Books by how many sides have orders."),
+      .gauge("novation_books", "Order books by the number of sides with orders."),
       books.enumerated().map { ([("sides", "\($0)")], Double($1)) })
-    text.add(.counter("novation_margin_calls_total", "Margin calls of the chain."), Double(totals.marginCalls))
+    text.add(.counter("novation_margin_calls_total", "Margin calls since genesis."), Double(totals.marginCalls))
     text.add(
       .counter("novation_liquidations_total", "Accounts liquidated, in whole or part."), Double(totals.liquidations))
     text.add(.gauge("novation_accounts_in_liquidation", "Accounts in liquidation now."), Double(inLiquidation))
@@ -216,14 +223,15 @@ struct NodeFigures: Sendable {
 
   private func renderMoney(_ text: inout PrometheusText) {
     text.add(.gauge("novation_insurance_fund_usd", "Insurance fund."), Double(funds.insurance) / 1e6)
-    text.add(.gauge("novation_house_capital_usd", "Capital of the house."), Double(funds.houseCapital) / 1e6)
-    text.add(.gauge("novation_default_fund_usd", "Default fund of the members."), Double(funds.defaultFund) / 1e6)
+    text.add(
+      .gauge("novation_house_capital_usd", "The clearing house's own capital."), Double(funds.houseCapital) / 1e6)
+    text.add(.gauge("novation_default_fund_usd", "The members' default fund."), Double(funds.defaultFund) / 1e6)
     text.add(
       .gauge(
-        "novation_default_fund_required_usd", "What the default fund should be, by the two largest stress losses."),
+        "novation_default_fund_required_usd", "Required default fund, based on the two largest stress losses."),
       Double(funds.required) / 1e6)
     text.add(
-      .gauge("novation_claims_usd", "Gains that were cut and are not paid back yet."), Double(funds.claims) / 1e6)
+      .gauge("novation_claims_usd", "Haircuts of gains that are not yet repaid."), Double(funds.claims) / 1e6)
     text.add(.gauge("novation_journal_bytes", "Size of the vote journal."), Double(journalBytes))
   }
 }
@@ -241,9 +249,10 @@ extension APIServer {
         usage.maximum = Int(outlook.forecast.limitBytes)
         usage.map = min(usage.map, usage.maximum)
       }
-      text.add(.gauge("novation_ledger_bytes", "Pages of the ledger's file."), Double(usage.used))
-      text.add(.gauge("novation_ledger_map_bytes", "Map of the ledger, which grows by itself."), Double(usage.map))
-      text.add(.gauge("novation_ledger_map_max_bytes", "How far the map may grow."), Double(usage.maximum))
+      text.add(.gauge("novation_ledger_bytes", "Bytes used in the ledger's file."), Double(usage.used))
+      text.add(.gauge("novation_ledger_map_bytes", "Current size of the ledger's memory map."), Double(usage.map))
+      text.add(
+        .gauge("novation_ledger_map_max_bytes", "Maximum size of the ledger's memory map."), Double(usage.maximum))
     }
     text.add(
       .counter("novation_log_lines_dropped_total", "Log lines that standard error did not accept, since start."),

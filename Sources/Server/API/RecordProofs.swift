@@ -113,8 +113,8 @@ extension APIServer {
 
   static func notCertified(_ height: Height) -> APIError {
     APIError(
-      .serviceUnavailable, "notCertified", "height \(height) has no certificate of its own (yet)",
-      hint: "Ask again in a moment.")
+      .serviceUnavailable, "notCertified", "height \(height) has no certificate of its own yet",
+      hint: "Retry in a moment.")
   }
 
   /// Adds the certificate of exactly the height at which the records were read; nil if there is none.

@@ -47,7 +47,7 @@ struct ResolvingListener: Service {
         }
         if loggedAt.map({ Clock.monotonic - $0 >= Duration64.minute }) ?? true {
           loggedAt = Clock.monotonic
-          log.warning("the read-only listener waits for its address", metadata: ["reason": "\(error)"])
+          log.warning("the read-only listener is waiting for its address", metadata: ["reason": "\(error)"])
         }
       }
       try await Task.sleep(for: .milliseconds(500))

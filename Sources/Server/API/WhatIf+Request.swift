@@ -46,7 +46,7 @@ extension WhatIf {
 
   private static func instrument(_ name: String, _ underlyings: [UnderlyingTerms]) throws(APIError) -> InstrumentID {
     guard let id = InstrumentName.parse(name, underlyings: underlyings) else {
-      throw .malformed("\"\(name.prefix(80))\" names no instrument", hint: Self.hint)
+      throw .malformed("\"\(name.prefix(80))\" is not a valid instrument name", hint: Self.hint)
     }
     return id
   }
@@ -54,14 +54,14 @@ extension WhatIf {
   private static func decimal(_ text: String?, _ name: String, _ scale: Int) throws(APIError) -> Int64? {
     guard let text else { return nil }
     guard let value = Decimal.parse(text, scale: scale) else {
-      throw .malformed("\(name) \"\(text.prefix(40))\" is no decimal with at most \(scale) places", hint: Self.hint)
+      throw .malformed("\(name) \"\(text.prefix(40))\" is not a decimal with at most \(scale) places", hint: Self.hint)
     }
     return value
   }
 
   static let hint = "See WhatIf in docs/openapi.yaml."
   static let tooMany = APIError.malformed(
-    "more than \(itemsMax) positions and orders, or two moves of one underlying", hint: "Ask about fewer at a time.")
+    "more than \(itemsMax) positions and orders, or two moves of one underlying", hint: "Split the request.")
 }
 
 extension APIError {
@@ -71,13 +71,20 @@ extension APIError {
     case .noAccount: self = .noAccount(account)
     case .tooManyItems: self = WhatIf.tooMany
     case .noInstrument(let id):
-      self = .malformed("\(name(id)) is not listed, has expired, or is a combo, which nobody holds", hint: WhatIf.hint)
-    case .noPrice(let id): self = .malformed("\(name(id)) has no price yet", hint: "Ask again in a second.")
+      self = .malformed(
+        "\(name(id)) is not listed, has expired, or is a combo, which is held as its legs", hint: WhatIf.hint)
+    case .noPrice(let id): self = .malformed("\(name(id)) has no price yet", hint: "Retry in a second.")
     case .badQuantity(let id):
-      self = .malformed("the quantity of \(name(id)) is zero or beyond what an account may have", hint: WhatIf.hint)
+      self = .malformed(
+        "the quantity of \(name(id)) is zero, above \(lots(Limits.maxOrderQuantity)) contracts, or exceeds the account's position limit",
+        hint: WhatIf.hint)
     case .badPrice(let id):
-      self = .malformed("the price of \(name(id)) is out of range or no multiple of 0.001", hint: WhatIf.hint)
-    case .badCash: self = .malformed("cash is beyond what an account may have", hint: WhatIf.hint)
+      self = .malformed(
+        "the price of \(name(id)) must be a multiple of 0.001, at most 1,000,000, and positive except for a combo",
+        hint: WhatIf.hint)
+    case .badCash:
+      self = .malformed(
+        "cash exceeds \(money(Limits.maxTransfer)) USD or the account's balance limit", hint: WhatIf.hint)
     case .badMove:
       self = .malformed(
         "a move is out of range: spot from -0.99 to 9, volatility at most 5, days from 0 to 365", hint: WhatIf.hint)

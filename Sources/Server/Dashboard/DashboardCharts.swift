@@ -8,7 +8,7 @@ enum DashboardCharts {
   /// Bars: how long blocks took to be final.
   static func histogram(_ counts: HistogramCounts) -> String {
     let total = counts.counts.reduce(0, +)
-    guard total > 0 else { return HTML.nothing("No block became final yet.") }
+    guard total > 0 else { return HTML.nothing("No final blocks yet.") }
     let labels = counts.bounds.map(label) + ["more"]
     let used = counts.counts.indices.filter { counts.counts[$0] > 0 }
     let shown = max(0, (used.first ?? 0) - 1)...min(counts.counts.count - 1, (used.last ?? 0) + 1)

@@ -29,7 +29,7 @@ struct DashboardPage {
       <div class=two>\(HTML.section("funds", "Margin and funds", funds))\(HTML.section("trades", "Latest trades", trades))</div>
       \(HTML.section("liquidations", "Liquidations", liquidations))</main>
       <footer id=foot><p>Height \(status.height) of chain <code>\(status.chainId)</code>, state root
-      <code>\(status.stateRoot)</code>. Every number is of this final state, by the word of one node: prove it with
+      <code>\(status.stateRoot)</code>. All figures come from this final state as reported by one node. Verify them with
       <code>novation query --proof</code> and <code>novation verify</code>. <a href="/metrics">Metrics</a></p></footer>
       <script nonce=\(nonce)>\(DashboardAssets.script)</script></body></html>
 
@@ -75,7 +75,7 @@ struct DashboardPage {
     let rows = data.peers.enumerated().map { index, peer -> [HTML.Cell] in
       let state =
         peer.isOwn
-        ? HTML.Cell("this node") : peer.isConnected ? HTML.Cell("connected", "good") : HTML.Cell("away", "bad")
+        ? HTML.Cell("this node") : peer.isConnected ? HTML.Cell("connected", "good") : HTML.Cell("disconnected", "bad")
       let share = data.blocksCounted > 0 ? "\(peer.led * 100 / data.blocksCounted)%" : "-"
       return [
         .init("\(index)"), .init(peer.name), state,
@@ -86,9 +86,9 @@ struct DashboardPage {
     return HTML.table(
       [
         .init(title: "#", style: "n"), .init(title: "Name"), .init(title: "State"),
-        .init(title: "Last heard", style: "n"),
-        .init(title: "Led", style: "n"), .init(title: "Address"),
-      ], rows, caption: "Share of the last \(data.blocksCounted) blocks that each proposed")
+        .init(title: "Last seen", style: "n"),
+        .init(title: "Proposed", style: "n"), .init(title: "Address"),
+      ], rows, caption: "Each validator's share of the last \(data.blocksCounted) blocks")
   }
 
   // MARK: Markets
@@ -109,7 +109,7 @@ struct DashboardPage {
 
   private func chains(of symbol: String, _ surfaces: [FeedView]) -> String {
     let listed = data.instruments.prefix(Self.instrumentsMax).filter { $0.underlying == symbol && $0.state != .settled }
-    guard !listed.isEmpty else { return HTML.nothing("Nothing is listed.") }
+    guard !listed.isEmpty else { return HTML.nothing("No instruments are listed.") }
     let expiries = Set(listed.map(\.expiry)).sorted()
     return expiries.enumerated().map { place, expiry in
       let series = listed.filter { $0.expiry == expiry }
@@ -124,7 +124,7 @@ struct DashboardPage {
   }
 
   private func quote(_ view: InstrumentView) -> String {
-    "\(price(view.bestBid)) / \(price(view.bestAsk)), mark \(price(view.markPrice)), open \(HTML.contracts(view.openInterest))"
+    "\(price(view.bestBid)) / \(price(view.bestAsk)), mark \(price(view.markPrice)), open interest \(HTML.contracts(view.openInterest))"
   }
 
   private func price(_ value: Price?) -> String { value.map { HTML.usd($0) } ?? "-" }
@@ -161,13 +161,13 @@ struct DashboardPage {
       ("Insurance fund", HTML.usd(funds.insurance)), ("House capital", HTML.usd(funds.houseCapital)),
       ("Default fund, \(funds.members.count) members", HTML.usd(funds.defaultFund)),
       ("Default fund required", HTML.usd(funds.required)),
-      ("Claims not yet paid back", HTML.usd(funds.claims)), ("Deposited, all time", HTML.usd(data.totals.deposits)),
+      ("Outstanding claims", HTML.usd(funds.claims)), ("Deposited, all time", HTML.usd(data.totals.deposits)),
       ("Margin calls, all time", HumanText.count(Int64(data.totals.marginCalls))),
       ("Accounts in liquidation", "\(data.inLiquidation.count)"),
     ]
     return HTML.table(
       [.init(title: ""), .init(title: "", style: "n")], rows.map { [.init($0.0), .init($0.1)] },
-      caption: "What stands behind the market, in USD")
+      caption: "Funds that back the market, in USD")
   }
 
   private var trades: String {
@@ -203,7 +203,7 @@ struct DashboardPage {
     return HTML.table(
       [
         .init(title: "Account"), .init(title: "Stage"), .init(title: "Equity", style: "n"),
-        .init(title: "Must keep", style: "n"), .init(title: "On the certified prices of"),
+        .init(title: "Maintenance margin", style: "n"), .init(title: "Certified prices"),
       ], rows, caption: "Newest first, since this node started")
   }
 

@@ -42,14 +42,14 @@ public struct NodeProcess: Sendable {
     while let disk = DiskBudget(home: configuration.node.home), disk.free < disk.neededToStart(history: history) {
       if turns % 30 == 0 {
         log.warning(
-          "waiting for room on the disk",
+          "waiting for disk space",
           metadata: [
             "home": "\(configuration.node.home)", "free": "\(DiskSpace.text(disk.free))",
             "needed": "\(DiskSpace.text(disk.neededToStart(history: history)))",
           ])
       }
       turns += 1
-      notifier.send("STATUS=waiting for room on the disk\nEXTEND_TIMEOUT_USEC=30000000")
+      notifier.send("STATUS=waiting for disk space\nEXTEND_TIMEOUT_USEC=30000000")
       try await Task.sleep(for: .seconds(2))
     }
   }
@@ -78,7 +78,8 @@ public struct NodeProcess: Sendable {
       ledger: ledger, genesis: genesis, keepsFormer: configuration.ledger.history == .full)
     if let former {
       log.notice(
-        "the ledger begins anew with a state; the blocks before are kept aside", metadata: ["aside": "\(former)"])
+        "the ledger now starts from the synced state; earlier blocks were moved aside", metadata: ["aside": "\(former)"]
+      )
     }
     let life = Life(began: Clock.wall, bootId: SecureRandom.uint64() >> 2)
     let works = try setup.open(ledger, identity: identity, life: life, metrics, log)
@@ -100,7 +101,7 @@ public struct NodeProcess: Sendable {
     try await loop.flatSubmit { host.start(network: network) }.get()
     publisher.start()
     log.info(
-      "node serves",
+      "node started",
       metadata: [
         "chain": "\(genesis.chain)", "height": "\(works.height)",
         "listen": "\(configuration.network.listen)", "socket": "\(configuration.api.socket)",
@@ -127,12 +128,12 @@ public struct NodeProcess: Sendable {
     ProcessLog.flush()
     guard NodeSignals.prepareForExec() else { return }
     // The service manager takes it for a running one, and waits for its signs of life meanwhile.
-    notifier.send("STATUS=starting again\nWATCHDOG_USEC=\(Self.longestOpening(ledger) / 1000)")
+    notifier.send("STATUS=restarting\nWATCHDOG_USEC=\(Self.longestOpening(ledger) / 1000)")
     // The former ledger, which would keep its room on the disk.
     _ = linux_close_on_exec(3)
     socket.keepAcrossExec()
     execv("/proc/self/exe", CommandLine.unsafeArgv)
-    throw NodeError("cannot start again by itself (\(String(cString: strerror(errno)))): start the node")
+    throw NodeError("cannot restart automatically (\(String(cString: strerror(errno)))): start the node manually")
   }
 
   private func serve(
@@ -164,7 +165,7 @@ public struct NodeProcess: Sendable {
     do {
       try await ServiceGroup(configuration: settings).run()
     } catch is CancellationError {
-      log.info("connections that were still open are cut")
+      log.info("closed the remaining connections")
     }
   }
 

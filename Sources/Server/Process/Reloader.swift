@@ -16,12 +16,12 @@ struct Reloader: Sendable {
     do {
       fresh = try NodeConfiguration.load(from: path)
     } catch {
-      return log.error("the configuration is left as it is", metadata: ["reason": "\(error)"])
+      return log.error("reload failed; keeping the current configuration", metadata: ["reason": "\(error)"])
     }
     level.set(fresh.log.level)
     let waiting = fresh.changes(from: running).filter { $0 != "log.level" }
     log.notice(
-      "configuration read again",
+      "configuration reloaded",
       metadata: [
         "log.level": "\(fresh.log.level.rawValue)",
         "needs a restart": "\(waiting.isEmpty ? "nothing" : waiting.joined(separator: " "))",

@@ -11,7 +11,7 @@ struct ShareLog {
   mutating func note(_ report: ShareReport, in log: Logger) {
     defer { last = report }
     let conditions: [(before: String?, now: String?, cleared: String)] = [
-      (last?.missingShareWarning, report.missingShareWarning, "this validator no longer lacks its share"),
+      (last?.missingShareWarning, report.missingShareWarning, "this validator has its share again"),
       (last?.noSpareWarning, report.noSpareWarning, "there is a spare share holder again"),
       (last?.staleCertificatesWarning, report.staleCertificatesWarning, "certificates are current again"),
     ]

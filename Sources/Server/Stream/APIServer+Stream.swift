@@ -44,15 +44,15 @@ extension APIServer {
     case .full: throw tooManyStreams(streamsMax)
     case .ahead(let last):
       throw APIError(
-        .serviceUnavailable, "tooOld", "this node is at height \(last)",
-        hint: "Ask again in a moment or ask another node.")
+        .serviceUnavailable, "tooOld", "the requested height is ahead of this node, which is at height \(last)",
+        hint: "Retry in a moment, or use another node.")
     }
   }
 
   private func tooManyStreams(_ most: Int) -> APIError {
     APIError(
-      .tooManyRequests, "tooManyStreams", "\(most) event streams are open, or too many of them read the past",
-      hint: "Wait or close one, ask another node, or raise limits.streams.")
+      .tooManyRequests, "tooManyStreams", "\(most) event streams are open, or too many are replaying history",
+      hint: "Wait, close a stream, use another node, or raise limits.streams.")
   }
 
   private func response(

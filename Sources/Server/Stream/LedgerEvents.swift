@@ -50,7 +50,7 @@ struct LedgerEvents: Sendable {
     guard let proposal = try? WireReader.decode(Proposal.self, from: stored.proposal),
       let happened = try? WireReader.decode(BlockEvents.self, from: bytes)
     else {
-      throw StoreError(.damaged, "Block \(height) in the ledger is damaged.", advice: "Run novation doctor.")
+      throw StoreError(.damaged, "Block \(height) in the ledger is damaged.", advice: "Run `novation doctor`.")
     }
     return StreamBlock(
       hash: stored.hash, header: proposal.header, stateRoot: stored.stateRoot, transactions: stored.transactions.count,
@@ -59,7 +59,7 @@ struct LedgerEvents: Sendable {
 
   private static func gone(_ first: Height) -> APIError {
     APIError(
-      .gone, "gone", "events of heights below \(first) are not kept here any more",
-      hint: "Ask a node with ledger.history = \"full\", or begin anew: without from, books begin with snapshots.")
+      .gone, "gone", "events below height \(first) have been pruned",
+      hint: "Use a node with ledger.history = \"full\", or omit from to start with book snapshots.")
   }
 }

@@ -26,7 +26,7 @@ struct StreamRequest: Sendable {
     guard !topics.isEmpty, topics.isSubset(of: StreamTopics.names) else {
       throw .malformed(
         "unknown topic in \"\(topics.sorted().joined(separator: ",").prefix(80))\"",
-        hint: "Use some of \(StreamTopics.names.sorted().joined(separator: ", ")).")
+        hint: "Choose from \(StreamTopics.names.sorted().joined(separator: ", ")).")
     }
     var instruments: [InstrumentID] = []
     for name in (query["instruments"] ?? "").split(separator: ",") {
@@ -36,11 +36,11 @@ struct StreamRequest: Sendable {
       if !instruments.contains(id) { instruments.append(id) }
       guard instruments.count <= StreamTopics.instrumentsMax else {
         throw .malformed(
-          "more than \(StreamTopics.instrumentsMax) instruments", hint: "Leave instruments out to hear of all.")
+          "more than \(StreamTopics.instrumentsMax) instruments", hint: "Omit instruments to receive all of them.")
       }
     }
     guard !topics.contains("greeks") || !instruments.isEmpty else {
-      throw .malformed("greeks are told of named instruments only", hint: "Add instruments=NAME,NAME.")
+      throw .malformed("the greeks topic needs a list of instruments", hint: "Add instruments=NAME,NAME.")
     }
     return StreamTopics(topics: topics, instruments: instruments)
   }
@@ -50,8 +50,8 @@ struct StreamRequest: Sendable {
     guard let text = request.uri.queryParameters["consistency"] else { return false }
     guard text == "local" || text == "speculative" else {
       throw .malformed(
-        "a stream cannot be \"\(text.prefix(40))\"",
-        hint: "Use speculative to hear of blocks before they are final, or leave consistency out.")
+        "consistency \"\(text.prefix(40))\" is not supported for streams",
+        hint: "Use speculative to receive blocks before they are final, or omit consistency.")
     }
     return text == "speculative"
   }
@@ -63,7 +63,8 @@ struct StreamRequest: Sendable {
       let parts = last.split(separator: ".", omittingEmptySubsequences: false)
       guard last.utf8.count <= 80, let height = parts.first.flatMap({ Height($0) }), height < ordinalLimit else {
         throw .malformed(
-          "Last-Event-ID \"\(last.prefix(40))\" is no id of an event", hint: "Leave it out to begin now.")
+          "Last-Event-ID \"\(last.prefix(40))\" is not a valid event ID",
+          hint: "Omit it to start at the current height.")
       }
       return parts.count == 1 ? (height + 1, nil) : (height, last)
     }

@@ -173,7 +173,7 @@ import Testing
 
   @Test(arguments: [
     ("[\n", "name of a section"), ("[[ =]]", "name of a section"), ("[über]", "name of a section"),
-    ("a = [1, }", "found '}'"), ("a = [\u{2028}]", "not ASCII"), ("a = 2026-01-05T:00:00", "date"),
+    ("a = [1, }", "found '}'"), ("a = [\u{2028}]", "non-ASCII"), ("a = 2026-01-05T:00:00", "date"),
     ("a = ['\\', '''x'''', }", "found '}'"), (String(repeating: "a.", count: 20) + "a = 1", "nested"),
   ])
   func whatWouldEndTheParserIsRefusedBefore(text: String, reason: String) throws {

@@ -35,14 +35,16 @@ import Testing
     )
     #expect(NodeWarnings.connections(connected: 3, validators: 4, quorum: 3, isObserver: true) == nil)
     #expect(
-      NodeWarnings.connections(connected: 0, validators: 4, quorum: 3, isObserver: true)?.contains("nothing new")
+      NodeWarnings.connections(connected: 0, validators: 4, quorum: 3, isObserver: true)?.contains("no new blocks")
         == true)
   }
 
   /// f is 0 below four: then nobody is left to prove anything to who forgot.
   @Test func whoForgotItsVotesHearsWhatWillBe() {
     #expect(NodeWarnings.returnToVoting(validators: 3).contains("Halt and resume"))
-    #expect(NodeWarnings.returnToVoting(validators: 4) == "it votes again when others prove that this is safe")
+    #expect(
+      NodeWarnings.returnToVoting(validators: 4)
+        == "it resumes voting once the other validators prove that this is safe")
   }
 
   @Test func whoIsTooOldForAnUpgradeIsSaid() {
@@ -56,6 +58,6 @@ import Testing
     #expect(unready(2, 1, 2, 2)?.hasSuffix(": v1") == true)
     #expect(
       unready(2, 1, 2, nil)?.hasSuffix(
-        ": v1, v3 (not connected); without a quorum that is, the network stands still there") == true)
+        ": v1, v3 (not connected); the network will stall at that block unless a quorum upgrades") == true)
   }
 }
