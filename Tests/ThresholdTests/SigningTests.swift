@@ -1,5 +1,6 @@
 // Plans, refusals, aggregation and blame: rules T1 to T6.
 
+import Curve
 import Primitives
 import Sodium
 import Testing
