@@ -75,7 +75,7 @@ public struct BlockExecutor {
   /// Balances and positions are added up at every multiple of `sumsEvery`.
   public mutating func fault(at height: Height, sumsEvery: Height) -> String? {
     if height.isMultiple(of: max(1, sumsEvery)), let broken = clearing.checkSums().first {
-      return "INV-\(broken.invariant) is broken at height \(height): \(broken.detail)"
+      return "invariant INV-\(broken.invariant) is violated at height \(height): \(broken.detail)"
     }
     return prematureRecords(at: height)
   }

@@ -48,7 +48,7 @@ public struct GenesisValidator: Hashable, Sendable, WireCodable {
     guard port == 0 else { return }
     port = try reader.read()
     data = try OperatorData(from: &reader)
-    guard data != OperatorData() else { throw reader.invalid("data that say nothing") }
+    guard data != OperatorData() else { throw reader.invalid("empty operator details") }
   }
 }
 
@@ -129,10 +129,10 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     // One of the two, told apart by its length: no version with parameters is as long as a resume point.
     if reader.remaining > 0, reader.remaining != ResumePoint.encodedBytes {
       (resume, version) = (nil, try reader.read())
-      guard version != 1 else { throw reader.invalid("a version that is left out") }
+      guard version != 1 else { throw reader.invalid("explicit default version") }
       guard reader.remaining > 0 else { return }
       parameters = try reader.readArray(limit: Parameter.allCases.count)
-      guard !parameters.isEmpty else { throw reader.invalid("an empty list of parameters") }
+      guard !parameters.isEmpty else { throw reader.invalid("empty parameter list") }
     } else {
       (resume, version) = (reader.remaining > 0 ? try ResumePoint(from: &reader) : nil, 1)
     }
@@ -141,25 +141,29 @@ public struct Genesis: Hashable, Sendable, WireCodable {
   /// What is wrong with it, as a sentence; nil if a network can start from it.
   public func fault() -> String? {
     if name.isEmpty { return "the network has no name" }
-    if validators.isEmpty { return "there is no validator" }
-    if validators.map(\.key) != market.validators { return "the market's validators are not the network's" }
+    if validators.isEmpty { return "there are no validators; add them with `novation genesis add`" }
+    if validators.map(\.key) != market.validators { return "the market's validators differ from the network's" }
     for (place, validator) in validators.enumerated() {
       if validator.host.isEmpty || validator.port == 0 { return "validator \(validator.name) has no address" }
-      if !validator.data.isWithinBounds { return "what validator \(validator.name) says of itself is too long" }
+      if !validator.data.isWithinBounds {
+        return "an operator detail of validator \(validator.name) exceeds \(OperatorData.bytesMax) bytes"
+      }
       // A rule that takes one of them out could not let it in again (V3).
       if let other = validators[..<place].first(where: { $0.host == validator.host && $0.port == validator.port }) {
         return "validators \(other.name) and \(validator.name) have the same address"
       }
       if Ed25519.agreementKey(of: validator.key) == nil {
-        return "the key of validator \(validator.name) is not a usable Ed25519 key"
+        return "the key of validator \(validator.name) is not a valid Ed25519 key"
       }
     }
-    if let resume, resume.height == 0 || resume.committee == 0 { return "it goes on from a chain that had not begun" }
+    if let resume, resume.height == 0 || resume.committee == 0 {
+      return "resume.height and resume.committee must be above zero"
+    }
     if version == 0 || (resume != nil && version != 1) {
-      return "the protocol's version is not 1 or more, or not that of the chain that it goes on from"
+      return "the protocol version is \(version), but must be at least 1, and omitted when resuming a chain"
     }
     if resume != nil, !market.accounts.isEmpty || !market.listings.isEmpty {
-      return "accounts and instruments come with the state that it goes on from"
+      return "a resumed chain takes its accounts and instruments from the exported state: remove them"
     }
     return parametersFault ?? keys.fault() ?? market.fault()
   }
@@ -167,7 +171,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
   private var parametersFault: String? {
     for (place, given) in parameters.enumerated() {
       let (name, since) = (given.parameter.name, given.parameter.terms.since)
-      if resume != nil { return "the parameter \(name) comes with the state that it goes on from: remove it" }
+      if resume != nil { return "a resumed chain takes the parameter \(name) from the exported state: remove it" }
       guard ProtocolRules(version: version).includes(since) else {
         return "the parameter \(name) needs protocol version \(since), but the genesis has version \(version)"
       }

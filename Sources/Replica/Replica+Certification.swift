@@ -104,7 +104,7 @@ extension Replica {
     share: [UInt8], of voter: ValidatorIndex, root: Digest, block: Digest, view: View, into effects: inout [Effect]
   ) {
     guard certifier.take(share: share, of: voter, root: root, block: block, view: view) else {
-      return effects.append(.report(voter, "a signature share that is no number"))
+      return effects.append(.report(voter, "a malformed signature share"))
     }
     certify(block, into: &effects)
   }

@@ -34,7 +34,7 @@ extension Replica {
     guard observerService.isConnected(observer) else { return }
     guard observerService.admitMessage(from: observer, at: now.monotonic) else {
       counters.observerMessagesRefused &+= 1
-      return strike(observer, 1, "sends too much", into: &effects)
+      return strike(observer, 1, "exceeds its rate limit", into: &effects)
     }
     guard let kind = bytes.first,
       role.isObserver ? PeerMessage.isForNeighbours(kind) : PeerMessage.isForValidators(kind)
@@ -44,7 +44,7 @@ extension Replica {
       // Nor does one that is a validator by now, where this node is the one that has not come so far.
       let mayChange = committee.epoch > 0 || isCommitteeOver || system.finalKeys.successors != nil
       guard !mayChange || !PeerMessage.isOfCommittee(bytes.first ?? 0) else { return }
-      return strike(observer, Audience.strikesOfForbidden, "sends what only validators may", into: &effects)
+      return strike(observer, Audience.strikesOfForbidden, "sends validator-only messages", into: &effects)
     }
     // N8: what a former source still had on its way is not worth decoding.
     guard !PeerMessage.kindsOfBlocks.contains(kind) || observerService.overlay.isSource(observer) else { return }
@@ -173,7 +173,8 @@ extension Replica {
     guard let input else { return }
     guard input.signatureValid else {
       counters.observerTransactionsRefused &+= 1
-      return strike(observer, Audience.strikesOfForbidden, "hands in forged transactions", into: &effects)
+      return strike(
+        observer, Audience.strikesOfForbidden, "submits transactions with invalid signatures", into: &effects)
     }
     if role.isObserver {
       if follower.admitRelay(of: input.hash, at: now.monotonic) { passOn(bytes, from: observer, into: &effects) }

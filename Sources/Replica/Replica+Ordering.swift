@@ -48,7 +48,8 @@ extension Replica {
       if case .badRelay = fault { peers.chargeFalseRelay(to: peer, at: now.monotonic) }
       effects.append(.report(peer, "\(fault)"))
     case .diverged(let height, let ours, let theirs):
-      effects.append(.halt("state at height \(height) is \(ours.hex) here, but \(theirs.hex) at a quorum"))
+      effects.append(
+        .halt("state divergence at height \(height): this node has \(ours.hex), but a quorum has \(theirs.hex)"))
     case .evidence(let evidence):
       notice(evidence)
       effects.append(.report(evidence.culprit, "equivocation"))

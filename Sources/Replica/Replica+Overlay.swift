@@ -47,7 +47,7 @@ extension Replica {
     case .accepted(let contacts): observerService.stepOverlay(.learned(contacts), at: now, into: &effects)
     case .refused(let contacts):
       observerService.stepOverlay(.learned(contacts), at: now, into: &effects)
-      effects.append(.dismiss(peer, "the validator has no place for another observer"))
+      effects.append(.dismiss(peer, "the validator has no free observer slot"))
     case .neighbor, .shuffle, .shuffled: break
     }
   }

@@ -83,7 +83,7 @@ extension Replica {
         if case .answer = message { counters.repairsAnswered &+= 1 }
         effects.append(.send(to: peer, bound(.repair(message))))
       case .broadcast(let message): effects.append(.broadcast(bound(.repair(message))))
-      case .blame(let peer): effects.append(.report(peer, "a wrong contribution to a share repair"))
+      case .blame(let peer): effects.append(.report(peer, "an invalid contribution to a share repair"))
       case .restored:
         effects.append(.keepSecrets(certifier.keeper.contents))
         counters.sharesRepaired &+= 1

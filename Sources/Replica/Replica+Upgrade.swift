@@ -16,7 +16,7 @@ extension Upgrade {
   /// Why a node stands still, and what to do.
   public func haltReason(on newest: ProtocolVersion) -> String {
     demand(on: newest)
-      + ": install a newer novation and start it again; nothing is lost, and the node goes on where it stopped"
+      + ": install a newer novation and restart it; nothing is lost, and the node resumes where it stopped"
   }
 }
 

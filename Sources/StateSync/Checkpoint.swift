@@ -44,10 +44,10 @@ public struct Checkpoint: Sendable, WireCodable {
     let (header, root) = (proposal.header, manifest.root)
     let block = header.hash(chain: committee.chain)
     guard header.view > 0, proposal.cutMatchesHeader, history.root == header.historyRoot else {
-      return "the parts of a checkpoint do not fit together"
+      return "an inconsistent checkpoint"
     }
     guard votes.kind == .state, votes.block == block, votes.stateRoot == root else {
-      return "the votes of a checkpoint are for another block or state"
+      return "a checkpoint whose votes are for another block or state"
     }
     if let voters = voters(knowing: committee) {
       return votes.verify(committee: voters, scheme: scheme) ? nil : "a checkpoint without the votes of a quorum"
@@ -144,7 +144,7 @@ extension Checkpoint {
       let earlier = try Self.earlierHistory(in: store)
     else { throw Self.refused("There is no certified block to make a checkpoint of.") }
     guard manifest.root == head.stateRoot else {
-      throw Self.refused("The manifest is not that of the state after block \(head.height).")
+      throw Self.refused("The manifest does not match the state after block \(head.height).")
     }
     var pieces = Pieces(archive: archive, count: manifest.subtrees.count)
     var failure: StoreError?

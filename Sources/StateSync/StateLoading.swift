@@ -38,7 +38,7 @@ public struct StateLoading: Sendable {
     isOver = false
     if let head = try store.head() {
       guard head.height == checkpoint.height, head.stateRoot == checkpoint.manifest.root else {
-        throw StoreError(.damaged, "The ledger that was to be made of a fetched state holds another one.")
+        throw StoreError(.damaged, "The ledger created for the fetched state contains a different state.")
       }
       isOver = true
     }

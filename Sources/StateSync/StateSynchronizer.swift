@@ -299,7 +299,7 @@ public struct StateSynchronizer {
     switch fetch?.take(bytes, for: query, from: peer, chain: chain, scheme: scheme, at: now) {
     case nil, .nothing: break
     case .chunk: effects.append(.keep(query, bytes ?? []))
-    case .lie: effects.append(.refuse(peer, "sent a chunk that is not of its manifest"))
+    case .lie: effects.append(.refuse(peer, "sent a chunk that does not match its manifest"))
     case .forgery:
       let source: ValidatorIndex? = fetch?.source
       fetch = nil

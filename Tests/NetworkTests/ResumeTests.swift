@@ -155,7 +155,7 @@ extension NetworkTests {
       }
       let genesis = ["--genesis", "\(directory)/genesis.json"]
       let forged = verify("forged", genesis)
-      #expect(forged.code == 1 && forged.error.contains("another state"), forged.summary)
+      #expect(forged.code == 1 && forged.error.contains("do not match the block or the records"), forged.summary)
       try whole.prefix(whole.count / 2).write(to: URL(fileURLWithPath: directory + "/cut"))
       #expect(verify("cut", genesis).code == 1)
       let own = verify("state", ["--config", "\(directory)/node0/novation.toml"])

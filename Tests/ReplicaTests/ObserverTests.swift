@@ -264,7 +264,7 @@ import Wire
     // The fourth is the last.
     say(cluster, .blocks([]), from: observer, to: 0)
     cluster.run(for: 100_000_000)
-    #expect(cluster.nodes[observer].dismissals == ["sends what only validators may"])
+    #expect(cluster.nodes[observer].dismissals == ["sends validator-only messages"])
     #expect(cluster.nodes[0].replica?.observers == 0)
     trade(cluster, 3)
     let goal = cluster.heights[0] - 2
@@ -282,7 +282,7 @@ import Wire
     for number in 0..<2000 { say(cluster, .readProbe(nonce: UInt64(number)), from: flooding, to: 1) }
     cluster.run(for: Self.second)
     #expect(cluster.nodes[noisy].dismissals == ["sends malformed messages"])
-    #expect(cluster.nodes[flooding].dismissals == ["sends too much"])
+    #expect(cluster.nodes[flooding].dismissals == ["exceeds its rate limit"])
     let height = cluster.heights[0]
     #expect(cluster.run(for: 10 * Self.second) { cluster.heights.allSatisfy { $0 > height } })
   }
@@ -353,7 +353,7 @@ import Wire
     forged[forged.count - 1] ^= 1
     for _ in 0..<4 { say(cluster, .transaction(forged), from: observer, to: 1) }
     cluster.run(for: Self.second)
-    #expect(cluster.nodes[observer].dismissals == ["hands in forged transactions"])
+    #expect(cluster.nodes[observer].dismissals == ["submits transactions with invalid signatures"])
     #expect(counters(cluster, 1)?.observerTransactions == 0)
   }
 }

@@ -191,7 +191,7 @@ extension Cluster {
     #expect(cluster.repairs(6))
     #expect(asked == (helper == .down ? 0 : 1))
     let blamed = cluster.nodes[6].reports.filter { $0.hasSuffix("share repair") }
-    #expect(blamed == (helper == .lying ? ["2: a wrong contribution to a share repair"] : []))
+    #expect(blamed == (helper == .lying ? ["2: an invalid contribution to a share repair"] : []))
   }
 
   @Test func `SHARE-2 a helper answers at most four requests of a peer in a second`() throws {

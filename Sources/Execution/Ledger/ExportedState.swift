@@ -172,34 +172,38 @@ public struct ExportedState: Sendable, WireCodable {
   /// R2: what keeps it from being the certified state of its chain, as a sentence; nil where it is.
   public func fault(anchor: Anchor, scheme: SignatureScheme) -> String? {
     let (root, block) = (root(), block)
-    guard height > 0 else { return "it is the state of a genesis" }
+    guard height > 0 else { return "it is a genesis state" }
     guard votes.kind == .state, votes.block == block, votes.stateRoot == root else {
-      return "the votes are for another block or another state than the records: the root of these is \(root.hex)"
+      return "the votes do not match the block or the records, whose root is \(root.hex)"
     }
     switch anchor {
     case .genesis(let genesis):
-      guard genesis.chain == chain else { return "it is a state of chain \(chain.hex), and the genesis of another one" }
+      guard genesis.chain == chain else {
+        return "the state belongs to chain \(chain.hex), but the genesis is for another chain"
+      }
       // VER-3: an upgrade gives the validators of the genesis a later number.
       let committee = Committee(chain: chain, epoch: votes.epoch, keys: genesis.committee.keys)
       guard votes.epoch == genesis.committee.epoch || committee.setHash == proposal.header.validatorSetHash else {
-        return "it was certified by a later committee than that of the genesis, which cannot say who that is: give the "
-          + "group key, or a ledger of your own"
+        return """
+          it was certified by a later committee, which the genesis cannot identify: give --group-key, or --config \
+          of a ledger that you trust
+          """
       }
       guard votes.verify(committee: committee, scheme: scheme) else {
-        return "the votes are not those of a quorum of the genesis's validators"
+        return "the votes are not from a quorum of the genesis's validators"
       }
     case .groupKey(let key):
       guard let group, group.headerHash == block, group.stateRoot == root else {
-        return "it holds no signature of the group on this state: give the genesis, or a ledger of your own"
+        return "it has no group signature for this state: give --genesis, or --config of a ledger that you trust"
       }
-      guard group.verify(chain: chain, groupKey: key) else { return "the signature is not that of this group key" }
+      guard group.verify(chain: chain, groupKey: key) else { return "the signature is invalid for this group key" }
     case .ledger(let trusted, let trustedRoot):
       guard trusted == block, trustedRoot == root else {
-        return "the ledger holds another block or state at height \(height)"
+        return "the ledger has a different block or state at height \(height)"
       }
       guard let keys = committeeKeys(votes.epoch),
         votes.verify(committee: Committee(chain: chain, epoch: votes.epoch, keys: keys), scheme: scheme)
-      else { return "the votes are not those of a quorum of committee \(votes.epoch)" }
+      else { return "the votes are not from a quorum of committee \(votes.epoch)" }
     }
     return nil
   }

@@ -13,14 +13,16 @@ extension LedgerState {
     _ exported: ExportedState, into store: any LedgerStore, genesis: Genesis, scheme: SignatureScheme
   ) throws(StoreError) {
     guard let point = genesis.resume else {
-      throw StoreError(.otherChain, "The genesis does not go on from another chain.")
+      throw StoreError(.otherChain, "The genesis does not resume another chain.")
     }
     guard exported.resumePoint == point else {
       throw StoreError(
         .otherChain,
-        "The exported state is that of chain \(exported.chain.hex) after block \(exported.height) with the root "
-          + "\(exported.root().hex); the genesis goes on from chain \(point.chain.hex) after block \(point.height) with "
-          + "the root \(point.stateRoot.hex).")
+        """
+        The exported state is from chain \(exported.chain.hex) at block \(exported.height) with root \
+        \(exported.root().hex), but the genesis resumes chain \(point.chain.hex) at block \(point.height) with \
+        root \(point.stateRoot.hex).
+        """)
     }
     guard try store.head() == nil else { throw StoreError(.invalidCommit, "The ledger is not empty.") }
     var state = ClearingHouse(restoring: genesis.market, chain: genesis.chain)

@@ -33,8 +33,8 @@ public struct LedgerState: Sendable {
   ) throws(StoreError) {
     if genesis.resume != nil, try store.head() == nil {
       throw StoreError(
-        .missing, "This genesis goes on from the state of another chain, and the ledger is empty.",
-        advice: "Put the exported state in place: novation restore --state FILE.")
+        .missing, "This genesis resumes another chain, but the ledger is empty.",
+        advice: "Load the exported state: novation restore --state FILE.")
     }
     self.genesis = genesis.block
     if let head = try store.head() {
