@@ -35,32 +35,32 @@ struct Novation: AsyncParsableCommand {
     version: NodeProcess.version,
     groupedSubcommands: [
       CommandGroup(
-        name: "Trade:",
+        name: "Trade",
         subcommands: [
           OrderCommand.self, CancelCommand.self, ComboCommand.self, QuoteCommand.self, RFQCommand.self,
           LeaseCommand.self, SubmitCommand.self, AccountCommand.self, TransferCommand.self,
           WithdrawCommand.self, LiquidationCommand.self, FundCommand.self, KeyCommand.self,
         ]),
       CommandGroup(
-        name: "Query:",
+        name: "Query",
         subcommands: [
           StatusCommand.self, TopCommand.self, BookCommand.self, TradesCommand.self, ChainCommand.self,
           QueryCommand.self, ReliabilityCommand.self, PriceCommand.self, VerifyCommand.self, ExportCommand.self,
         ]),
       CommandGroup(
-        name: "Operate:",
+        name: "Operate",
         subcommands: [
           InitCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self, AttestCommand.self,
           OracleCommand.self,
         ]),
       CommandGroup(
-        name: "Maintenance:",
+        name: "Maintenance",
         subcommands: [
           DoctorCommand.self, BackupCommand.self, SnapshotCommand.self, RestoreCommand.self, PruneCommand.self,
           ExportStateCommand.self, ManualCommand.self,
         ]),
       CommandGroup(
-        name: "Develop:",
+        name: "Develop",
         subcommands: [DevnetCommand.self, ReplayCommand.self, BenchCommand.self, SimulateCommand.self]),
     ])
 }

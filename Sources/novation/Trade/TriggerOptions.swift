@@ -7,11 +7,14 @@ import Primitives
 struct TriggerOptions: ParsableArguments {
   enum SourceArgument: String, ExpressibleByArgument, CaseIterable { case mark, index }
 
-  @Option(help: "Stop price in USD: place the order when the price moves this far against the position it closes.")
+  @Option(help: "Stop price in USD: place the order when the price falls to it (sell) or rises to it (buy).")
   var stop: MoneyArgument?
-  @Option(help: "Take-profit price in USD: place the order when the price moves this far in the position's favour.")
+  @Option(help: "Take-profit price in USD: place the order when the price rises to it (sell) or falls to it (buy).")
   var takeProfit: MoneyArgument?
-  @Option(help: "Reference price for --stop and --take-profit: the instrument's mark or the underlying's index.")
+  @Option(
+    help:
+      "Price that triggers watch: mark, or the underlying's index (directions reverse for a put)."
+  )
   var trigger = SourceArgument.mark
   @Flag(
     help:
