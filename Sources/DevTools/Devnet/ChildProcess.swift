@@ -69,11 +69,13 @@ enum ChildProcess {
     return String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 
-  /// A TCP port of the loopback interface that is free now.
-  static func freePort() -> UInt16? {
-    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+  /// Reserves a free TCP port of the loopback interface until this process ends. The socket stays bound without listening,
+  /// so a node can listen on the port, but the kernel assigns it to nobody else before the node starts.
+  static func reservePort() -> UInt16? {
+    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     guard descriptor >= 0 else { return nil }
-    defer { close(descriptor) }
+    var enabled: Int32 = 1
+    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &enabled, socklen_t(MemoryLayout<Int32>.size))
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     address.sin_addr.s_addr = in_addr_t(0x7f00_0001).bigEndian
@@ -81,10 +83,13 @@ enum ChildProcess {
     let bound = withUnsafePointer(to: &address) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { bind(descriptor, $0, length) }
     }
-    guard bound == 0 else { return nil }
     let named = withUnsafeMutablePointer(to: &address) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { getsockname(descriptor, $0, &length) }
     }
-    return named == 0 ? UInt16(bigEndian: address.sin_port) : nil
+    guard bound == 0, named == 0 else {
+      close(descriptor)
+      return nil
+    }
+    return UInt16(bigEndian: address.sin_port)
   }
 }

@@ -106,7 +106,7 @@ public struct Devnet: Sendable {
       try FileAccess.makeDirectory(layout.home(node), mode: 0o700)
       let file = KeyFile.clear(key, name: layout.name(node))
       try FileAccess.write(Array(file.text().utf8), to: layout.identity(node), mode: 0o600, isNew: true)
-      guard let port = freePort(besides: ports) else { throw DevnetError("no free TCP port on 127.0.0.1") }
+      let port: UInt16 = try reservePort()
       ports.append(port)
       guard node < options.validators else { continue }
       validators.append(.init(name: "node\(node)", key: key.publicKey.hex, address: "127.0.0.1:\(port)"))
@@ -144,8 +144,7 @@ public struct Devnet: Sendable {
     for node in nodes {
       var listener: String?
       if options.hasDashboard {
-        guard let port = freePort(besides: ports) else { throw DevnetError("no free TCP port on 127.0.0.1") }
-        ports.append(port)
+        let port: UInt16 = try reservePort()
         listener = "127.0.0.1:\(port)"
       }
       listeners.append(listener)
@@ -186,11 +185,11 @@ public struct Devnet: Sendable {
   /// A validator serves this many observers by default.
   private static let observersMax = 64
 
-  private static func freePort(besides taken: [UInt16]) -> UInt16? {
-    for _ in 0..<100 {
-      if let port = ChildProcess.freePort(), !taken.contains(port) { return port }
+  private static func reservePort() throws(DevnetError) -> UInt16 {
+    guard let port = ChildProcess.reservePort() else {
+      throw DevnetError("no TCP port is free on 127.0.0.1; stop other networks, or raise `ulimit -n`")
     }
-    return nil
+    return port
   }
 
   private static func writeConfiguration(
