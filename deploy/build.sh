@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
 # Builds the executable and leaves it, stripped and fully static, at .build/novation. The first build compiles every
-# dependency and takes minutes; later ones take what changed.
+# dependency and takes minutes; later ones take what changed. `--with-tests` builds the tests too.
 source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
 deploy/dev/dependencies.sh
 
+products=(--product novation)
+[ "${1:-}" != --with-tests ] || products=(--build-tests)
 say "building novation ($(swift --version 2>/dev/null | sed -n 's/^Swift version \([^ ]*\).*/Swift \1/p'))"
-swift build "${swift_flags[@]}" --product novation
+swift build "${swift_flags[@]}" "${products[@]}"
 
-built="$(swift build "${swift_flags[@]}" --show-bin-path)/novation"
+built=.build/release/novation
 # The bugs that tests compile in on purpose (Mutant.swift) have one variable.
 if nm "$built" | grep '6MutantO6active' >/dev/null; then refuse "$built was built with NOVATION_MUTANTS"; fi
 stripped=.build/novation.stripped

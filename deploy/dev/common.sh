@@ -20,14 +20,6 @@ refuse() {
 # Tests and executable share one configuration, so that each file is compiled once for both.
 swift_flags=(-c release)
 
-# One build for the executable and the tests, which keeps both processors busy.
-build_tests() {
-  deploy/dev/dependencies.sh
-  say "building the executable and the tests"
-  swift build "${swift_flags[@]}" --build-tests
-  deploy/build.sh
-}
-
 # run_tests BUILD_FOLDER [OPTION...]. With NOVATION_STRICT_SKIPS set, an unexpected skip is a failure.
 run_tests() {
   NOVATION_EXECUTABLE="$PWD/.build/novation" deploy/dev/run-tests.py "$1/release/novationPackageTests.xctest" \

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# What the quick suite leaves out: the suites that use `TestVolume` at their full volume, and the mutants.
+# What the quick suite leaves out: the suites that use `TestVolume` or `cover`, at their full volume, and the mutants.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-build_tests
+deploy/build.sh --with-tests
 # The mutants need a build of their own. Much of it uses one processor, so it overlaps the tests.
 export NOVATION_TEST_FULL=1
 NOVATION_MUTANTS=1 nice swift build --scratch-path .build/mutants "${swift_flags[@]}" --build-tests \
@@ -11,7 +11,7 @@ building=$!
 trap 'kill "$building" 2>/dev/null || true' EXIT
 
 say "testing at full volume"
-mapfile -t files < <(grep -rlE 'TestVolume\.' Tests/*Tests --include '*Tests.swift')
+mapfile -t files < <(grep -rlE 'TestVolume\.|= cover\(' Tests/*Tests --include '*Tests.swift')
 suites=$(for file in "${files[@]}"; do
   target=${file#Tests/}
   sed -nE "s|.*struct (\w+Tests)\b.*|^${target%%/*}\\\\.(\\\\w+/)?\1/|p" "$file"

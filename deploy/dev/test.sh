@@ -3,7 +3,7 @@
 #   deploy/dev/test.sh --filter ConsensusTests
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-build_tests
+deploy/build.sh --with-tests
 scripts=()
 if [ $# -eq 0 ]; then
   scripts=(--script Tests/System/test-package.sh)
