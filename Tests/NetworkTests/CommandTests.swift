@@ -642,7 +642,7 @@ extension NetworkTests {
       let nothing = devnet.ask(["query", "instrument", ""])
       #expect(nothing.code == 2, nothing.summary)
       let stranger = devnet.ask(["query", "account", String(repeating: "7", count: 64)])
-      #expect(stranger.code == 1 && stranger.error.contains("first deposit"), stranger.summary)
+      #expect(stranger.code == 1 && stranger.error.contains("Deposit to the account first"), stranger.summary)
     }
 
     @Test func watchingEndsWithItsReader() throws {

@@ -56,7 +56,9 @@ extension NetworkTests {
           #expect(Moment.wait(30) { api("node0").status["groupKey"].text.count == 64 })
           groupKey = api("node0").status["groupKey"].text
         case 2:
-          #expect(result.output.contains("nothing was sent") && result.output.contains("Change 1."), result.summary)
+          #expect(
+            result.output.contains("nothing was sent") && result.output.contains("Change 1 needs approval"),
+            result.summary)
           #expect(result.output.contains("add node4") && result.output.contains("block "), result.summary)
         case 3:
           #expect(Moment.wait(30) { api("node4").status["index"].integer == 4 }, logs())

@@ -2,12 +2,11 @@
 
 import Primitives
 import Simulator
-import TestSupport
 import Testing
 
 @Suite struct StateSyncSimulationTests {
   @Test func s1s4s5StatesAreAdoptedDespiteCrashesLiarsAndCommitteeChanges() {
-    let reports: [SimulationReport] = cover(.stateSync, seeds: TestVolume.choose(quick: 4, full: 8)) { seed in
+    let reports: [SimulationReport] = cover(.stateSync, seeds: 8) { seed in
       // A change of the validators takes two epochs.
       .stateSync(seed: seed, validators: 4, duration: (seed % 4 == 3 ? 120 : 40) * Duration64.second)
     }

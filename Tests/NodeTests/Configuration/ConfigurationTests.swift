@@ -124,7 +124,7 @@ import Testing
     ),
     ("node = 3", "1: node: expected a section [node]"),
     (
-      "[log]\nlevel = \"info\"\nlevels = 3", "3: log.levels: unknown key; [log] has level, format"
+      "[log]\nlevel = \"info\"\nlevels = 3", "3: log.levels: unknown key; [log] accepts level, format"
     ),
     (
       "[node]\nhome = '''\n[network]\nmax_peers = 0\n'''\nrole = 1",
@@ -135,11 +135,11 @@ import Testing
     ),
     (
       "[consensus]\nminimum_delay = \"2s\"\nmaximum_delay = \"1s\"",
-      "2: consensus.minimum_delay: expected at most maximum_delay"
+      "2: consensus.minimum_delay: expected at most maximum_delay (\"1s\"), found \"2s\""
     ),
     (
       "[limits]\npeer_message = \"64MiB\"\npeer_queue = \"1MiB\"",
-      "3: limits.peer_queue: expected at least peer_message"
+      "3: limits.peer_queue: expected at least peer_message (\"64MiB\"), found \"1MiB\""
     ),
   ]
 
@@ -155,7 +155,7 @@ import Testing
   @Test func unknownSectionNamesTheKnown() {
     #expect(
       problems("[nod]\nhome = \"x\"") == [
-        "/etc/novation/novation.toml:1: nod: unknown section; there are "
+        "/etc/novation/novation.toml:1: nod: unknown section; expected one of "
           + "[node] [identity] [network] [api] [consensus] [ledger] [limits] [log]"
       ])
   }
@@ -192,7 +192,7 @@ import Testing
   }
 
   @Test func bytesAfterNULAreNotIgnored() {
-    #expect(problems("[node]\n\u{0}[bad]") == ["/etc/novation/novation.toml:2: contains a NUL byte"])
+    #expect(problems("[node]\n\u{0}[bad]") == ["/etc/novation/novation.toml:2: contains a NUL byte; remove it"])
   }
 
   @Test func socketPathHasTheSystemsLimit() {

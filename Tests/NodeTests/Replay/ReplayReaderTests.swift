@@ -66,8 +66,10 @@ import Testing
     (Chain.row(strike: "abc"), "strike"), (Chain.row(bid: "nan"), "bid_price"), (Chain.row(mark: "-1"), "mark_price"),
     (Chain.row(time: "yesterday"), "timestamp"), (Chain.row(type: "straddle"), "option_type"),
     (Chain.row(strike: "90000"), "contradicts"), (Chain.row(name: "BTC-31FEB26-1-C"), "instrument_name"),
-    (Chain.row(currency: "btc"), "currency"), (Chain.row(future: "0"), "futures_price"), ("1,2,3", "13 fields"),
-    (Chain.row(comment: "\"open"), "13 fields"), (Chain.row(time: "1678-01-01T00:00:00Z"), "before 1970"),
+    (Chain.row(currency: "btc"), "currency"), (Chain.row(future: "0"), "futures_price"),
+    ("1,2,3", "13 comma-separated fields"),
+    (Chain.row(comment: "\"open"), "13 comma-separated fields"),
+    (Chain.row(time: "1678-01-01T00:00:00Z"), "before 1970"),
   ])
   func namesFileAndLineOfABadRow(row: String, reason: String) throws {
     let directory = try ScratchDirectory()

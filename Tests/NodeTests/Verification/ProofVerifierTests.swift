@@ -66,8 +66,8 @@ import Wire
     // Whoever prints a document can make a key of its own.
     #expect(Set(report.unproven.map(\.field)) == ["groupKey", "signature", "message"])
     for (document, part) in [
-      (fixture.certificate(voters: [0, 1]), "fewer than 3 valid signatures"),
-      (fixture.certificate(voters: [0, 1, 3], forging: true), "fewer than 3 valid signatures"),
+      (fixture.certificate(voters: [0, 1]), "fewer than 3 valid validator signatures"),
+      (fixture.certificate(voters: [0, 1, 3], forging: true), "fewer than 3 valid validator signatures"),
       (whole.replacing("votes", "1", "publicKey", with: "00"), "votes.1.publicKey"),
       (whole.replacing("votes", with: []), "votes has 0 entries in the document but 3"),
       (whole.replacing("certificate", with: "00"), "certificate is not a valid quorum certificate"),
