@@ -66,7 +66,7 @@ public struct WithdrawalsDocument: Codable, Sendable {
   }
 }
 
-/// The engine lists by it what is missing (rules E1 to E4).
+/// The engine lists by it what is missing (rules LIST-1 to LIST-4).
 public struct ListingRuleDocument: Codable, Sendable {
   public var underlying: String
   public var days: Int

@@ -1,5 +1,5 @@
-// Who may begin a handshake with this node, asked before anything is computed for it: rule O7. A handshake costs the side that
-// is dialled up to a millisecond, and a connection costs whoever opens it nothing.
+// Who may begin a handshake with this node, asked before anything is computed for it: rule OBS-7. A handshake costs the
+// side that is dialled up to a millisecond, and a connection costs whoever opens it nothing.
 //
 // WireGuard (Donenfeld, NDSS 2017, section 5.3) has whoever knocks return a cookie first, to show that its address is its own.
 // Over TCP the address has been shown by then: a forged one gets no further than the kernel.

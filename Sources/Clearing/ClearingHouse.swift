@@ -32,7 +32,8 @@ public struct ClearingHouse: Sendable {
   /// Resting orders of its own account that the newest order cancelled, for the receipt; at most
   /// `Limits.maxFillsPerOrder`.
   var prevented: [OrderOutcome] = []
-  /// C5: of orders of a combo's legs, what they give the newest order at most; where one stands twice, the last counts.
+  /// SPREAD-5: of orders of a combo's legs, what they give the newest order at most; where one stands twice, the last
+  /// counts.
   var comboLimits: [OrderLimit] = []
 
   /// The state at genesis. Then call `sealGenesis`.

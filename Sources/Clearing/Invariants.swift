@@ -236,7 +236,7 @@ extension ClearingHouse {
   private static let longestLiquidation: UInt64 = 10_000
 
   /// INV-4: who owes is in liquidation, and the house acts on it. INV-22: nobody is in it for ever, but who holds nothing any
-  /// more and owes what nobody can pay (S9).
+  /// more and owes what nobody can pay (STAGE-9).
   private mutating func checkDebtors() -> [Violation] {
     guard genesis.liquidation.isOn else { return [] }
     var found: [Violation] = []

@@ -33,7 +33,7 @@ public enum Limits {
   public static let maxInstruments = 20_000
   public static let maxListingsPerAction = 1_024
   public static let maxExpiriesPerUnderlying = 64
-  /// E4: instruments that rules list in one block.
+  /// LIST-4: instruments that rules list in one block.
   public static let maxListedByRule = 256
   public static let maxAccounts = 4_000_000
   public static let maxOpenOrders = 20_000
@@ -69,9 +69,9 @@ public enum Limits {
   /// Keys that an account lets sign for it.
   public static let maxDelegations = 16
   public static let maxPendingWithdrawals = 100_000
-  /// O5: of all accounts of one owner.
+  /// CUSTODY-5: of all accounts of one owner.
   public static let maxWithdrawalsOfOwner: UInt32 = 16
-  /// O2: how long a validator's word about money elsewhere counts. Real time.
+  /// CUSTODY-2: how long a validator's word about money elsewhere counts. Real time.
   public static let attestationLifetime: Timestamp = 24 * Duration64.hour
   /// Highest number of a sub-account.
   public static let maxSubAccounts: SubAccountNumber = 32
@@ -99,8 +99,8 @@ public enum Limits {
   public static let maxComboRatio: Int64 = 10
   /// Orders that one trade takes from the book of one leg.
   public static let maxComboMakers = 8
-  /// C5: how often an order for a combo finds that one for a leg gives less than it shows. Each time all of them are gone
-  /// through again.
+  /// SPREAD-5: how often an order for a combo finds that one for a leg gives less than it shows. Each time all of them
+  /// are gone through again.
   public static let maxComboLimits = 8
   /// Attempts of resting combos at the books of their legs in one block, and combos that have all of theirs in it whatever
   /// the others do.

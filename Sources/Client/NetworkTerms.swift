@@ -43,8 +43,8 @@ public struct NetworkTerms: Sendable {
     return id
   }
 
-  /// What says that money came in, or with amount 0 that none did: a validator's word (O2), or the booking of a custodian that
-  /// keeps the money alone. Either way the number counts once.
+  /// What says that money came in, or with amount 0 that none did: a validator's word (CUSTODY-2), or the booking of a
+  /// custodian that keeps the money alone. Either way the number counts once.
   public func deposit(
     _ amount: Amount, for account: AccountID, number: UInt64, source: String?
   ) throws(CommandFailure) -> Action {

@@ -5,16 +5,16 @@ public import Sodium
 public import Wire
 
 public enum CertificateKind: UInt8, Sendable, Hashable {
-  /// Q votes notarize(block), first or fallback (C5).
+  /// Q votes notarize(block), first or fallback (CONS-5).
   case notarization = 1
-  /// Q votes nullify, first or fallback (C6).
+  /// Q votes nullify, first or fallback (CONS-6).
   case nullification = 2
-  /// QF first votes notarize(block) (C7). Proves the notarization as well.
+  /// QF first votes notarize(block) (CONS-7). Proves the notarization as well.
   case fastFinal = 3
-  /// Q Finalize votes for the block, whatever their roots (C8).
+  /// Q Finalize votes for the block, whatever their roots (CONS-8).
   case final = 4
-  /// Q Finalize or Attest votes for the block with one root (C8). Proves finality as well: one of its honest voters knew
-  /// the block to be final, or Q - f honest validators sent Finalize.
+  /// Q Finalize or Attest votes for the block with one root (CONS-8). Proves finality as well: one of its honest voters
+  /// knew the block to be final, or Q - f honest validators sent Finalize.
   case state = 5
 }
 

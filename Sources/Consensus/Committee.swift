@@ -24,7 +24,7 @@ public enum ConsensusLimits {
   public static let viewsRetained: UInt64 = 32
   /// Missing proposals that are asked for at the same time.
   public static let fetches = 64
-  /// Execution may lag order by this many heights (C15).
+  /// Execution may lag order by this many heights (CONS-15).
   public static let executionLag: UInt64 = 16
   /// Own votes sent again at one standstill.
   public static let votesResent = 256
@@ -84,7 +84,7 @@ public struct Committee: Sendable {
     order = Self.rotation(of: keys.count, seed: setHash)
   }
 
-  /// C12: round robin in an order that depends on the epoch record alone.
+  /// CONS-12: round robin in an order that depends on the epoch record alone.
   public func leader(of view: View) -> ValidatorIndex { order[Int(view % UInt64(order.count))] }
 
   /// A shuffle (Fisher and Yates) seeded by the epoch record.

@@ -1,4 +1,4 @@
-// C1, C5-C8: certificates, gathered from votes or received, and the views they open.
+// CONS-1, CONS-5 to CONS-8: certificates, gathered from votes or received, and the views they open.
 
 import Primitives
 
@@ -6,14 +6,14 @@ extension Consensus {
   /// Gathers whatever certificates the tally of a view now supports.
   mutating func formCertificates(in view: View, _ now: Moment, _ effects: inout [Effect]) {
     guard let state = views[view] else { return }
-    // C4: votes count for a block only while its leader-signed header is held.
+    // CONS-4: votes count for a block only while its leader-signed header is held.
     for block in state.blocks where block.$header != nil {
       if block.$finality == nil, !block.isFinal {
         formOrder(view, block, state, now, &effects)
       }
       if block.$stateProof == nil { formState(view, block, state, now, &effects) }
     }
-    // C6: nullified.
+    // CONS-6: nullified.
     if state.$nullification == nil {
       if rules.isQuorum(state.count { $0.hasBallot(for: nil) }) {
         complete(.nullification, view, nil, state.ballots(for: nil), now, &effects)
@@ -26,18 +26,18 @@ extension Consensus {
   ) {
     let hash = block.hash
     if rules.isFastQuorum(state.count { $0.$first?.value.block == hash }) {
-      // C7: fast final. Its votes are a notarization as well.
+      // CONS-7: fast final. Its votes are a notarization as well.
       complete(.fastFinal, view, hash, state.firsts(for: hash), now, &effects)
     } else if rules.isQuorum(state.count { $0.$finalize?.value.block == hash }) {
-      // C8: final.
+      // CONS-8: final.
       complete(.final, view, hash, state.finalizes(for: hash), now, &effects)
     } else if block.$notarization == nil, rules.isQuorum(state.count { $0.hasBallot(for: hash) }) {
-      // C5: notarised.
+      // CONS-5: notarised.
       complete(.notarization, view, hash, state.ballots(for: hash), now, &effects)
     }
   }
 
-  /// C8: the state is final when Q agree on the root.
+  /// CONS-8: the state is final when Q agree on the root.
   private mutating func formState(
     _ view: View, _ block: BlockState, _ state: ViewState, _ now: Moment, _ effects: inout [Effect]
   ) {
@@ -59,7 +59,7 @@ extension Consensus {
     }
   }
 
-  /// C8: whoever completes a certificate broadcasts it.
+  /// CONS-8: whoever completes a certificate broadcasts it.
   private mutating func complete(
     _ kind: CertificateKind, _ view: View, _ block: Digest?, root: Digest = .zero, _ votes: [Vote], _ now: Moment,
     _ effects: inout [Effect]
@@ -104,13 +104,13 @@ extension Consensus {
     guard isNews(certificate) else { return }
     effects.append(.persist(.certificate(certificate)))
     let opens = certificate.view >= view
-    // C5, C6: broadcast once. See READINGS in Consensus.swift for the relay of what opens a view.
+    // CONS-5, CONS-6: broadcast once. See READINGS in Consensus.swift for the relay of what opens a view.
     if completed || opens { effects.append(.broadcast(.certificate(certificate))) }
     install(certificate)
     if certificate.kind == .nullification { statistics.viewsNullified += 1 }
     if certificate.kind == .fastFinal { statistics.fastFinals += 1 }
     if certificate.kind == .final { statistics.slowFinals += 1 }
-    // C1: a certificate of a view >= v - 1 opens view v, however far it is.
+    // CONS-1: a certificate of a view >= v - 1 opens view v, however far it is.
     if opens { enter(certificate.view + 1, by: certificate, now, &effects) }
     markDirty(from: certificate.view)
   }
@@ -140,7 +140,7 @@ extension Consensus {
     if certificate.kind == .state, certificate.view > ($stateTarget?.value.view ?? 0) { stateTarget = certificate }
   }
 
-  /// C1: into a later view.
+  /// CONS-1: into a later view.
   mutating func enter(_ next: View, by certificate: Certificate?, _ now: Moment, _ effects: inout [Effect]) {
     guard next > view else { return }
     view = next

@@ -1,4 +1,4 @@
-// C9: the votes after the first one, which keep a view from getting stuck without endangering a fast final block.
+// CONS-9: the votes after the first one, which keep a view from getting stuck without endangering a fast final block.
 
 import Primitives
 
@@ -6,7 +6,7 @@ extension Consensus {
   mutating func castFallbacks(in view: View, _ now: Moment, _ effects: inout [Effect]) {
     guard mayVote(in: view), view > highestFinalView, let state = views[view] else { return }
     let own = own(in: view)
-    // C9: after the first vote, with no Finalize sent and no certificate of the view held.
+    // CONS-9: after the first vote, with no Finalize sent and no certificate of the view held.
     let isOpen = own.$finalize == nil && !state.isCertified || Mutant.has(.fallbackAfterFinalize)
     guard let first = own.first, isOpen, own.$attest == nil else { return }
     // Fewer first votes than these allow nothing.
@@ -24,11 +24,11 @@ extension Consensus {
     for (number, hash) in blocks.enumerated() where allowed.contains(.block(number + 1)) {
       guard own.ballot(for: hash) == nil, let block = state.block(hash) else { continue }
       if block.$proposal == nil { want(hash, view) }
-      // C9: omission and lateness never block a fallback.
+      // CONS-9: omission and lateness never block a fallback.
       let readiness = readiness(of: block, now)
       guard readiness == .ready || readiness == .objectionable else { continue }
-      // C14: a timestamp ahead of the clock delays it. Else a leader alone could get a block notarised that is stamped a
-      // year ahead, and nothing could be built on that for a year.
+      // CONS-14: a timestamp ahead of the clock delays it. Else a leader alone could get a block notarised that is
+      // stamped a year ahead, and nothing could be built on that for a year.
       guard let timestamp = block.header?.header.timestamp else { continue }
       guard timestamp <= now.wall else {
         waitForClock(timestamp, now)

@@ -1,4 +1,4 @@
-// C7, C8: what is final, told to the host once a block and oldest first.
+// CONS-7, CONS-8: what is final, told to the host once a block and oldest first.
 
 import Primitives
 import Sodium
@@ -73,7 +73,7 @@ extension Consensus {
     effects.append(.final(block: hash, block.finality ?? target))
   }
 
-  /// C8: Q signed the state after this block; everything below is the host's from now on.
+  /// CONS-8: Q signed the state after this block; everything below is the host's from now on.
   private mutating func settleState(
     _ proof: Certificate, _ hash: Digest, _ now: Moment, _ effects: inout [Effect]
   ) {
@@ -88,13 +88,13 @@ extension Consensus {
     for old in views.prune(below: keep) { viewOf[old] = nil }
     fetches.removeAll { $0.view <= header.view }
     lastBlocks.removeAll { $0.view < header.view }
-    // C15: a vote may have waited for this root.
+    // CONS-15: a vote may have waited for this root.
     if branchAwaited != nil { markDirty(view) }
   }
 
   /// The host executed a block.
   mutating func executed(_ hash: Digest, _ root: Digest, _ share: [UInt8], _ effects: inout [Effect]) {
-    // C15: a leader that lagged behind is asked again.
+    // CONS-15: a leader that lagged behind is asked again.
     wantProposalSent = nil
     if hash == lastFinal.hash { lastFinal.root = root }
     guard let view = viewOf[hash], let block = held(hash) else { return }
@@ -162,8 +162,8 @@ extension Consensus {
   }
 
   /// Of a block that its certificate proves. Its name does not cover its leader's signature, so whoever gave it here may
-  /// have put a false one under it. Others would hold that against this node (O8, O9): it is left out, and the proposal
-  /// not passed on.
+  /// have put a false one under it. Others would hold that against this node (OBS-8, OBS-9): it is left out, and the
+  /// proposal not passed on.
   static func provenProposal(_ proposal: Proposal, _ committee: Committee, _ scheme: SignatureScheme) -> Proposal {
     var proposal = proposal
     if !proposal.signedHeader.verify(committee: committee, scheme: scheme) { proposal.signature = .zero }

@@ -1,5 +1,5 @@
 // ASYNC-10 (docs/spec/liveness.md): a committee's last block always becomes final and gets its state certificate, although nobody
-// executes the void blocks above it (E1).
+// executes the void blocks above it (RECONF-1).
 
 public import Primitives
 
@@ -35,7 +35,7 @@ extension Consensus {
     return nil
   }
 
-  /// Whether a hand-over decides if a child of `parent` is due (C13); nil where the host's work decides.
+  /// Whether a hand-over decides if a child of `parent` is due (CONS-13); nil where the host's work decides.
   ///
   /// Void blocks are due until the last block is final, and so is a new committee's first block. Waiting for a heartbeat there
   /// would add a second for each leader.
@@ -85,7 +85,8 @@ extension Consensus {
     index != nil && !halted && !amnesia.isActive && lastBlocks.contains { $0.view == view && isFinal($0.hash) }
   }
 
-  /// Sends this node's state votes for last blocks again until one is certified. Void views count as progress, so C11 would not.
+  /// Sends this node's state votes for last blocks again until one is certified. Void views count as progress, so
+  /// CONS-11 would not.
   mutating func resendLastBlockVotes(_ now: Moment, _ effects: inout [Effect]) {
     guard let at = lastBlockResend.at, at <= now.monotonic else { return }
     let open: [LastBlock] = lastBlocks.filter { $0.view > head.view }

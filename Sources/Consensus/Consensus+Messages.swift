@@ -89,7 +89,7 @@ extension Consensus {
 
   // MARK: Evidence
 
-  /// C4: two headers in one view prove that its leader is Byzantine; everybody must know both.
+  /// CONS-4: two headers in one view prove that its leader is Byzantine; everybody must know both.
   private mutating func noteEvidence(in view: View, _ effects: inout [Effect]) {
     guard let state = views[view], state.$evidence == nil, state.blocks.count > 1 else { return }
     let headers = state.blocks.compactMap(\.header).filter { $0.signature != .zero }.prefix(2)
@@ -148,7 +148,7 @@ extension Consensus {
     guard vote.epoch == committee.epoch, Int(vote.voter) < committee.n, vote.voter != index, vote.isWellFormed,
       vote.view <= view + ConsensusLimits.viewWindow
     else { return }
-    // The channel proves who sent it: a slow voter is not a silent one (C1).
+    // The channel proves who sent it: a slow voter is not a silent one (CONS-1).
     if peer == vote.voter { noteActivity(peer, vote.view) }
     guard vote.view > head.view else {
       // The state is settled without it, but its share may be the one that the signature on it lacks.
@@ -163,7 +163,7 @@ extension Consensus {
     let isFinal = place.map { views.states[$0].isFinal } ?? false
     guard !record.holds(vote), isUseful(vote, record, isFinal: isFinal) else { return }
     guard Mutant.has(.voteUnverified) || vote.verify(committee: committee, scheme: scheme) else {
-      // Or the others would wait for it as a leader, as long as it forges (C1).
+      // Or the others would wait for it as a leader, as long as it forges (CONS-1).
       if peer == vote.voter { peers[Int(peer)].activeView = 0 }
       return effects.append(.report(peer, forgery("vote", inNameOf: vote.voter, from: peer)))
     }
@@ -181,7 +181,7 @@ extension Consensus {
     {
       delay.add(now.monotonic - received.monotonic, leader: committee.leader(of: vote.view))
     }
-    // C4: the voter must have the header.
+    // CONS-4: the voter must have the header.
     if let block = vote.block, held(block)?.$header == nil {
       want(block, vote.view, content: false, from: peer)
     }

@@ -1,10 +1,10 @@
-// C2, C13: leading a view.
+// CONS-2, CONS-13: leading a view.
 
 import Primitives
 import Sodium
 
 extension Consensus {
-  /// C2: the notarised block of the highest view such that every view between it and `view` is nullified.
+  /// CONS-2: the notarised block of the highest view such that every view between it and `view` is nullified.
   func parent(for view: View) -> Digest? {
     var candidate = view
     while candidate > head.view + 1 {
@@ -41,22 +41,22 @@ extension Consensus {
     guard state?.proposed == nil, !(state?.isCertified ?? false), state?.voters[Int(index)].$first == nil else {
       return
     }
-    // C13: nothing to order is worth a heartbeat only.
+    // CONS-13: nothing to order is worth a heartbeat only.
     guard hasWork || now.monotonic >= enteredAt + settings.heartbeat else { return }
     guard let parent = parent(for: view), let header = header(parent) else {
-      // C2 needs certificates this node jumped over.
+      // CONS-2 needs certificates this node jumped over.
       noteGap(from: head.view + 1, through: view - 1, now)
       return
     }
     guard parent == head.hash || proposal(parent) != nil else { return want(parent, header.view) }
-    // C14: the timestamp must not lie ahead of the clock.
+    // CONS-14: the timestamp must not lie ahead of the clock.
     guard now.wall > header.timestamp else { return waitForClock(header.timestamp + 1, now) }
     if let asked = wantProposalSent, asked == (view, parent) { return }
     wantProposalSent = (view, parent)
     effects.append(.wantProposal(view: view, parent: header, parentHash: parent))
   }
 
-  /// C2: once per view; the header's hash is journaled first.
+  /// CONS-2: once per view; the header's hash is journaled first.
   mutating func propose(
     view: View, parent: Digest, cut: [UInt8], executedHeight: Height, executedRoot: Digest, historyRoot: Digest,
     frostPlan: [UInt8], _ now: Moment, _ effects: inout [Effect]
@@ -71,7 +71,7 @@ extension Consensus {
       return
     }
     let height = parentHeader.height + 1
-    // C15: leaders stop while executed state lags order; asked again when more is executed.
+    // CONS-15: leaders stop while executed state lags order; asked again when more is executed.
     guard executedHeight < height, mayName(executedHeight, over: parent, at: height) else { return }
     let header = Header(
       epoch: committee.epoch, view: view, height: height, parentHash: parent, parentView: parentHeader.view,
@@ -103,7 +103,7 @@ extension Consensus {
     return state?.notarization ?? state?.finality ?? highestFinal.flatMap { $0.block == block ? $0 : nil }
   }
 
-  /// C1: time to order starts when there is something to order.
+  /// CONS-1: time to order starts when there is something to order.
   mutating func setWork(_ work: Bool, _ now: Moment) {
     hasWork = work
     workSince = work ? (workSince ?? now.monotonic) : nil

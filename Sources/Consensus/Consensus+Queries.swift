@@ -14,7 +14,7 @@ extension Consensus {
   }
 
   public var isAmnesiac: Bool { amnesia.isActive }
-  /// No vote at or below this view but those already cast (C10).
+  /// No vote at or below this view but those already cast (CONS-10).
   public var voteFloor: View { floor }
   public var lastFinalHeight: Height { lastFinal.height }
   public var lastFinalView: View { lastFinal.view }
@@ -25,7 +25,7 @@ extension Consensus {
   public var currentDelay: Instant { delay.current(nonFinalViews: nonFinalViews) }
   /// The same for what is asked for and sent again, which need not wait for the slowest network that there may be.
   var repairDelay: Instant { delay.current(nonFinalViews: min(nonFinalViews, DelayEstimate.patience)) }
-  /// When the current view was entered, and when its leader proposes even without work (C13).
+  /// When the current view was entered, and when its leader proposes even without work (CONS-13).
   public var viewEntryTime: Instant { enteredAt }
   public var heartbeatTime: Instant { enteredAt + settings.heartbeat }
   public var leader: ValidatorIndex { committee.leader(of: view) }
@@ -36,7 +36,7 @@ extension Consensus {
     return place(of: hash).flatMap { views.states[$0.state].blocks[$0.block].proposal }
   }
 
-  /// The block a leader of the current view would build on; nil while a nullification between is missing (C2).
+  /// The block a leader of the current view would build on; nil while a nullification between is missing (CONS-2).
   public var parentCandidate: Digest? { parent(for: view) }
 
   /// A certificate of a view >= `view` - 1: proof that `view` was entered. The highest one held.
@@ -75,7 +75,7 @@ extension Consensus {
     return reached > highestFinalView ? reached - highestFinalView : 0
   }
 
-  /// Roots of the last final blocks, for the committee that succeeds this one (C15).
+  /// Roots of the last final blocks, for the committee that succeeds this one (CONS-15).
   public var recentRoots: [(height: Height, root: Digest)] { finalRoots }
 
   /// The number of this start of the node.

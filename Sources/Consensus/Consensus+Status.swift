@@ -1,4 +1,4 @@
-// C11: telling each other where we stand, helping those behind, and breaking a standstill.
+// CONS-11: telling each other where we stand, helping those behind, and breaking a standstill.
 
 import Primitives
 
@@ -63,7 +63,7 @@ extension Consensus {
     for answer in answers { effects.append(.send(to: peer, answer)) }
   }
 
-  /// C11: nothing for max(10 D, 2 s).
+  /// CONS-11: nothing for max(10 D, 2 s).
   mutating func standstill(_ now: Moment, _ effects: inout [Effect]) {
     standstillAt = now.monotonic + standstillPatience
     statistics.standstills += 1

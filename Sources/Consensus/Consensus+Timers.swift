@@ -1,5 +1,5 @@
-// C1: when a node stops waiting. D follows the measured delay of votes; no timer ever decides anything but a nullify
-// before the first vote.
+// CONS-1: when a node stops waiting. D follows the measured delay of votes; no timer ever decides anything but a
+// nullify before the first vote.
 
 import Primitives
 
@@ -20,15 +20,15 @@ struct Resend: Sendable {
 }
 
 extension Consensus {
-  /// tProp of C1: 2 D after there is something to order, or after the heartbeat of an idle network; at once if the leader
-  /// will not propose.
+  /// tProp of CONS-1: 2 D after there is something to order, or after the heartbeat of an idle network; at once if the
+  /// leader will not propose.
   var proposalDeadline: Instant {
     if leaderIsHopeless { return enteredAt }
     let start = min(workSince ?? .max, enteredAt + settings.heartbeat)
     return max(start, enteredAt) + 2 * currentDelay
   }
 
-  /// C1: the leader sent nullify itself, or was silent for `skip` views while Q others were active.
+  /// CONS-1: the leader sent nullify itself, or was silent for `skip` views while Q others were active.
   private var leaderIsHopeless: Bool {
     let leader = Int(committee.leader(of: view))
     if let place = views.place(of: view), let first = views.states[place].voters[leader].$first,
@@ -54,7 +54,7 @@ extension Consensus {
       markDirty(from: head.view)
     }
     if let at = resend.at, at <= time {
-      // C1, tCert: changes no vote.
+      // CONS-1, tCert: changes no vote.
       resend.fire(at: time)
       resendVotes(of: view, &effects)
       wantMissingHeaders(of: view)
@@ -85,7 +85,7 @@ extension Consensus {
     effects.append(.timer(at: next))
   }
 
-  /// C14: evaluates the view again when the wall clock has reached this.
+  /// CONS-14: evaluates the view again when the wall clock has reached this.
   mutating func waitForClock(_ timestamp: Timestamp, _ now: Moment) {
     let wait = min(max(timestamp.subtracting(now.wall) ?? .max, 0), Duration64.minute)
     let at = now.monotonic + wait

@@ -7,7 +7,7 @@ enum Readiness: Equatable {
   case ready
   /// Something is missing that may still come.
   case waiting
-  /// Late, or it leaves somebody out: no first vote, but no obstacle to a fallback (C9).
+  /// Late, or it leaves somebody out: no first vote, but no obstacle to a fallback (CONS-9).
   case objectionable
   /// Objectively wrong.
   case invalid
@@ -25,21 +25,21 @@ extension Consensus {
     guard isObjectivelyValid(header, parent: parent) else { return .invalid }
     guard block.$proposal != nil else { return .waiting }
     if block.verdict == .invalid { return .invalid }
-    // C15: a root beyond the lag is wrong unless the block is void, which only the execution of its branch tells.
+    // CONS-15: a root beyond the lag is wrong unless the block is void, which only the execution of its branch tells.
     guard mayName(header.executedHeight, over: header.parentHash, at: header.height) else {
       let isKnown: Bool =
         header.parentHash == head.hash || held(header.parentHash)?.root != nil
         || lastBlock(atOrBelow: header.parentHash) != nil
       return isKnown ? .invalid : awaitBranch(of: header)
     }
-    // C15: a vote for a root that others can refute could leave a view without any quorum, so an unknown one is waited
-    // for like data: by own execution or by the certificate of that state.
+    // CONS-15: a vote for a root that others can refute could leave a view without any quorum, so an unknown one is
+    // waited for like data: by own execution or by the certificate of that state.
     if let root = root(at: header.executedHeight, below: header.parentHash) {
       guard root == header.executedRoot || Mutant.has(.executedRootUnchecked) else { return .invalid }
     } else if header.executedHeight > rootsKnownFrom {
       return awaitBranch(of: header)
     }
-    // C3: the parent is notarised, and every view between is nullified.
+    // CONS-3: the parent is notarised, and every view between is nullified.
     let isLinked = Mutant.has(.viewsBetweenUnchecked) || nullifications(from: header.parentView, to: header.view) != nil
     guard isNotarized(header.parentHash), isLinked else {
       noteGap(from: header.parentView, through: header.view - 1, now)
@@ -51,15 +51,16 @@ extension Consensus {
     return omits || isLate(block, now) ? .objectionable : .ready
   }
 
-  /// C15: a header names a state at most 16 heights below its own. ASYNC-10: a void block may name the last block's.
+  /// CONS-15: a header names a state at most 16 heights below its own. ASYNC-10: a void block may name the last
+  /// block's.
   func mayName(_ executedHeight: Height, over parent: Digest, at height: Height) -> Bool {
     if executedHeight + ConsensusLimits.executionLag >= height { return true }
     guard let last = lastBlock(atOrBelow: parent) else { return false }
     return last.allowsUnlimitedVoidBlocks && last.height == executedHeight
   }
 
-  /// ASYNC-10: the host follows the highest notarised block, but a proposal may build on another one. A parent that C3 allows
-  /// descends from every final block (Lemma 3), so it can always be executed.
+  /// ASYNC-10: the host follows the highest notarised block, but a proposal may build on another one. A parent that
+  /// CONS-3 allows descends from every final block (Lemma 3), so it can always be executed.
   private mutating func awaitBranch(of header: Header) -> Readiness {
     if branchAwaited == nil, header.view == view, isNotarized(header.parentHash),
       nullifications(from: header.parentView, to: header.view) != nil,
@@ -79,7 +80,7 @@ extension Consensus {
     if committee.protocolRules.marksHeaders, !Mutant.has(.headerVersionUnchecked) {
       guard header.extensionSlot == Header.extensionSlot(under: committee.protocolRules) else { return false }
     }
-    // C14: time never runs backwards.
+    // CONS-14: time never runs backwards.
     guard header.timestamp > parent.timestamp || Mutant.has(.timestampUnchecked) else { return false }
     return header.executedHeight < header.height
   }

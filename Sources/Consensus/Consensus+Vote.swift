@@ -1,4 +1,4 @@
-// C3: the first vote. C5, C8: Finalize and Attest. C10: what is never cast.
+// CONS-3: the first vote. CONS-5, CONS-8: Finalize and Attest. CONS-10: what is never cast.
 
 import Primitives
 
@@ -24,7 +24,7 @@ extension Consensus {
     if view == self.view && !state.isCertified {
       castOnTime(state, now, &effects)
     } else if view < self.view, view > highestFinalView {
-      // C3: late, for a notarised block: without this, early Byzantine votes starve finality.
+      // CONS-3: late, for a notarised block: without this, early Byzantine votes starve finality.
       for block in state.blocks where block.$notarization != nil {
         guard block.$proposal != nil, case .available? = block.verdict else { continue }
         guard readiness(of: block, now) != .invalid else { continue }
@@ -33,13 +33,13 @@ extension Consensus {
     }
   }
 
-  /// C3: the first valid header of the current view; nullify for an invalid one or when time is up.
+  /// CONS-3: the first valid header of the current view; nullify for an invalid one or when time is up.
   private mutating func castOnTime(_ state: ViewState, _ now: Moment, _ effects: inout [Effect]) {
     for block in state.blocks where block.$header != nil {
       switch readiness(of: block, now) {
       case .ready:
         guard let timestamp = block.header?.header.timestamp else { continue }
-        // C14: one ahead of the clock waits.
+        // CONS-14: one ahead of the clock waits.
         guard timestamp <= now.wall else {
           waitForClock(timestamp, now)
           continue
@@ -52,7 +52,7 @@ extension Consensus {
     if now.monotonic >= proposalDeadline { cast(.first, in: state.view, for: nil, now, &effects) }
   }
 
-  /// C5: Finalize after a first notarize and nothing else. C8: Attest for a block known to be final otherwise.
+  /// CONS-5: Finalize after a first notarize and nothing else. CONS-8: Attest for a block known to be final otherwise.
   mutating func castState(in view: View, _ now: Moment, _ effects: inout [Effect]) {
     guard mayVote(in: view) || mayAttestLastBlock(in: view), !hasVotedOnState(in: view), let state = views[view] else {
       return
@@ -78,7 +78,7 @@ extension Consensus {
   ) {
     guard let index, mayVote(in: view) || kind == .attest && mayAttestLastBlock(in: view) else { return }
     let own = own(in: view)
-    // C10: the callers have checked; a vote that gets here against the rule is a bug of ours, and is not cast.
+    // CONS-10: the callers have checked; a vote that gets here against the rule is a bug of ours, and is not cast.
     let allowed =
       switch kind {
       case .first: own.isEmpty
@@ -90,7 +90,7 @@ extension Consensus {
           && own.$finalize == nil && own.$attest == nil
       case .attest: own.$finalize == nil && own.$attest == nil
       }
-    assert(allowed, "C10: \(kind) in view \(view)")
+    assert(allowed, "CONS-10: \(kind) in view \(view)")
     guard allowed else { return }
     let vote = Vote(
       kind: kind, epoch: committee.epoch, view: view, block: block, stateRoot: root, frostShare: share, voter: index

@@ -2,19 +2,22 @@
 // one validator's (or observer's) pure state machine.
 //
 // SPECIFICATION. n validators, at most f = floor((n-1)/3) Byzantine, partial synchrony. A view has one leader. Order is
-// final after two message delays when n - p validators vote, after three otherwise. Rules C1-C15 stand as numbers at
-// their code; docs/spec/protocol.md has them in full, with liveness.
-//   C1 enter, timers: +Timers         C2, C13 propose: +Propose      C3, C10 first vote, casting: +Vote
-//   C4 headers, evidence: +Messages   C5-C8 certificates: +Certificates, +Finality
-//   C9 fallback: +Fallback, VoteRules C11 standstill: +Status        C12 leaders: Committee
-//   C14, C15 validity: +Validity      amnesia, restart: +Recovery
-//   ASYNC-10 void blocks: +LastBlock  TUNE-5 D: DelayEstimate        TIME-1 old timestamps: +Backdating
+// final after two message delays when n - p validators vote, after three otherwise. Rules CONS-1 to CONS-15 stand as
+// numbers at their code; docs/spec/protocol.md has them in full, with liveness.
+//   CONS-1 enter, timers: +Timers                  CONS-2, CONS-13 propose: +Propose
+//   CONS-3, CONS-10 first vote, casting: +Vote     CONS-4 headers, evidence: +Messages
+//   CONS-5 to CONS-8 certificates: +Certificates, +Finality
+//   CONS-9 fallback: +Fallback, VoteRules          CONS-11 standstill: +Status
+//   CONS-12 leaders: Committee                     CONS-14, CONS-15 validity: +Validity
+//   amnesia, restart: +Recovery                    ASYNC-10 void blocks: +LastBlock
+//   TUNE-5 D: DelayEstimate                        TIME-1 old timestamps: +Backdating
 //
 // SAFETY, per view. If h is fast-final, at most p honest and f Byzantine validators first-voted otherwise. Each fallback
-// threshold of C9 is one above what those can muster (f+p without known equivocation, f+p-1 non-leaders with it), so no
-// honest validator whose first vote was h casts another vote; everybody else is f+p < Q. Hence neither a nullification
-// nor another notarization exists in the view, and by C2 every later block descends from h. If h is final by Q Finalize
-// votes, Q-f honest validators cast nothing else and the remaining n-(Q-f) < Q. Nothing here depends on time.
+// threshold of CONS-9 is one above what those can muster (f+p without known equivocation, f+p-1 non-leaders with it),
+// so no honest validator whose first vote was h casts another vote; everybody else is f+p < Q. Hence neither a
+// nullification nor another notarization exists in the view, and by CONS-2 every later block descends from h. If h is
+// final by Q Finalize votes, Q-f honest validators cast nothing else and the remaining n-(Q-f) < Q. Nothing here
+// depends on time.
 //
 // READINGS of the specification where it leaves a choice:
 //  - A certificate that proves more serves as one that proves less: a fast final or final block is notarised.
@@ -54,7 +57,7 @@ public struct Consensus: Sendable {
   @Boxed var stateTarget: Certificate?
   /// Where the last walk down from `finalTarget` ended.
   var finalityGap: FinalityGap?
-  /// Roots of final blocks by height, the last few (C15).
+  /// Roots of final blocks by height, the last few (CONS-15).
   var finalRoots: [(height: Height, root: Digest)] = []
   /// Height of the ledger's head at the start: the states before it may be unknown for good, so they are not waited for.
   let rootsKnownFrom: Height
@@ -72,17 +75,17 @@ public struct Consensus: Sendable {
   /// Those of them whose turn it is; kept for its memory.
   private var evaluating: [View] = []
 
-  // C1: timers of the current view.
+  // CONS-1: timers of the current view.
   var enteredAt: Instant = 0
   var hasWork = false
   var workSince: Instant?
   var wantProposalSent: (view: View, parent: Digest)?
   var resend = Resend()
-  /// Waiting for the clock to reach a header's timestamp (C14), or for the end of a grace period (TIME-1).
+  /// Waiting for the clock to reach a header's timestamp (CONS-14), or for the end of a grace period (TIME-1).
   var clockWait: Instant?
-  /// TIME-1: when C9 first allowed a fallback to a late block of the current view.
+  /// TIME-1: when CONS-9 first allowed a fallback to a late block of the current view.
   var graceSince: Instant?
-  /// Last moment at which anything advanced (C11).
+  /// Last moment at which anything advanced (CONS-11).
   var progressAt: Instant = 0
   var standstillAt: Instant = 0
   var statusAt: Instant = 0
@@ -94,7 +97,7 @@ public struct Consensus: Sendable {
   var fetches: [Fetch] = []
   var certificateGap: CertificateGap?
 
-  // C10 and amnesia.
+  // CONS-10 and amnesia.
   var floor: View = 0
   var amnesia: Amnesia = .none
   /// This node must not vote any more: its state or its finality contradicts the others'.
@@ -206,7 +209,7 @@ public struct Consensus: Sendable {
   mutating func markDirty(from view: View) { dirty.mark(from: view, of: views) }
 
   /// A state root has become known. Besides the state vote of its own view, only ballots above the highest final view wait for one
-  /// (C15). So the views far below that are left out, of which a lagging validator holds thousands.
+  /// (CONS-15). So the views far below that are left out, of which a lagging validator holds thousands.
   mutating func markDirty(awaitingRootFrom view: View) {
     let recent: View = highestFinalView.subtracting(Self.viewsEvaluatedBelowFinal) ?? 0
     if view < recent { markDirty(view) }

@@ -1,14 +1,14 @@
 // Which two votes of one validator prove that it is not honest.
 //
-// - Two first votes of different choices: one first vote a view (C10).
+// - Two first votes of different choices: one first vote a view (CONS-10).
 // - Two Finalize of different blocks or roots: a Finalize is sent once, byte for byte, root included.
-// - A Finalize and a first vote for something else, and a Finalize and any fallback: C5 asks for a first vote for the block
-//   and nothing else before, C10 forbids everything after.
+// - A Finalize and a first vote for something else, and a Finalize and any fallback: CONS-5 asks for a first vote for
+//   the block and nothing else before, CONS-10 forbids everything after.
 //
 // An honest validator has made each vote durable before it is sent, re-sends the stored bytes after a restart, and casts
 // nothing at or below its floor after amnesia, so it signs none of these pairs. Nothing else is one: fallbacks for
-// different choices are allowed (C9), a fallback that repeats the first vote changes nothing, and an Attest may leave
-// before it is durable, so that it says nothing about its sender's memory.
+// different choices are allowed (CONS-9), a fallback that repeats the first vote changes nothing, and an Attest may
+// leave before it is durable, so that it says nothing about its sender's memory.
 
 import Primitives
 

@@ -1,5 +1,5 @@
-// D, the estimate of a message delay that the timers of C1 use (TUNE-5 of docs/spec/liveness.md). It is local to a node and
-// decides only when the node stops waiting.
+// D, the estimate of a message delay that the timers of CONS-1 use (TUNE-5 of docs/spec/liveness.md). It is local to a
+// node and decides only when the node stops waiting.
 
 public import Primitives
 

@@ -12,7 +12,7 @@ public struct Header: WireCodable, Hashable, Sendable {
   public var parentHash: Digest
   public var parentView: View
   public var cutHash: Digest
-  /// Height whose state is `executedRoot`: at least height - 16 (C15).
+  /// Height whose state is `executedRoot`: at least height - 16 (CONS-15).
   public var executedHeight: Height
   public var executedRoot: Digest
   public var timestamp: Timestamp
@@ -101,7 +101,7 @@ public struct Header: WireCodable, Hashable, Sendable {
   }
 }
 
-/// A leader-signed header: enough to count votes for it (C4) and to prove equivocation.
+/// A leader-signed header: enough to count votes for it (CONS-4) and to prove equivocation.
 public struct SignedHeader: WireCodable, Hashable, Sendable {
   public var header: Header
   public var signature: Signature
@@ -179,7 +179,7 @@ public struct Proposal: WireCodable, Hashable, Sendable {
     Self.hash(ofCut: cut) == header.cutHash && Self.hash(ofPlan: frostPlan) == header.frostPlanHash
   }
 
-  /// T3: the plan is the one that the header commits to.
+  /// TSS-3: the plan is the one that the header commits to.
   public var planMatchesHeader: Bool { Self.hash(ofPlan: frostPlan) == header.frostPlanHash }
 
   public var signedHeader: SignedHeader { SignedHeader(header: header, signature: signature) }

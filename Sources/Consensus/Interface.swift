@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// Time as the host sees it: the monotonic clock drives timers, the wall clock only C14.
+/// Time as the host sees it: the monotonic clock drives timers, the wall clock only CONS-14.
 public struct Moment: Sendable, Hashable {
   public var monotonic: Instant
   public var wall: Timestamp
@@ -15,21 +15,21 @@ public struct Moment: Sendable, Hashable {
 
 /// All times in nanoseconds.
 public struct ConsensusSettings: Sendable {
-  /// A leader with nothing to order waits this long (C13).
+  /// A leader with nothing to order waits this long (CONS-13).
   public var heartbeat: Instant = Duration64.second
   /// Bounds of D.
   public var delayMin: Instant = 10 * Duration64.millisecond
   public var delayMax: Instant = Duration64.second
   /// D before enough votes were measured.
   public var delayInitial: Instant = 200 * Duration64.millisecond
-  /// Views of silence after which a leader is not waited for (C1).
+  /// Views of silence after which a leader is not waited for (CONS-1).
   public var skip: UInt64 = 8
-  /// C14: a header this far behind the clock is not voted for first.
+  /// CONS-14: a header this far behind the clock is not voted for first.
   public var latenessMax: Timestamp = 2 * Duration64.second
   /// TIME-1: the least time that a fallback to a late block waits.
   public var graceMin: Instant = 500 * Duration64.millisecond
   public var statusInterval: Instant = Duration64.second
-  /// C11: the least time without progress that counts as standstill.
+  /// CONS-11: the least time without progress that counts as standstill.
   public var standstillMin: Instant = 2 * Duration64.second
   /// Bytes a peer may pull each second.
   public var answerBytesPerSecond: Int64 = 8 << 20
@@ -103,7 +103,8 @@ extension Consensus {
     /// The session with a peer is up.
     case connected(ValidatorIndex)
     case tick
-    /// The host holds something to order that the cut of `parentCandidate` lacks (C1, C13). Stays until told otherwise.
+    /// The host holds something to order that the cut of `parentCandidate` lacks (CONS-1, CONS-13). Stays until told
+    /// otherwise.
     case work(Bool)
     /// The answer to `.wantProposal`.
     indirect case proposalContent(
@@ -114,11 +115,11 @@ extension Consensus {
     /// The block and all its ancestors were executed. `frostShare`: this node's share of the signature on the state
     /// after it, for its Finalize or Attest; empty where it has none.
     indirect case executed(block: Digest, stateRoot: Digest, frostShare: [UInt8] = [])
-    /// This block ends the committee (E1): said after `.executed`, and again when the host knows it to be final. `rulesAfter`
-    /// are those in force once it is executed.
+    /// This block ends the committee (RECONF-1): said after `.executed`, and again when the host knows it to be final.
+    /// `rulesAfter` are those in force once it is executed.
     indirect case lastBlock(Proposal, stateRoot: Digest, isFinal: Bool, rulesAfter: ProtocolRules)
     /// The state after the final block of this height, from execution or the ledger: for blocks that came through
-    /// catch-up or before a restart, which headers may still name (C15).
+    /// catch-up or before a restart, which headers may still name (CONS-15).
     case finalRoot(height: Height, stateRoot: Digest)
     /// The host fetched and verified final blocks up to this one.
     indirect case caughtUp(Proposal, Certificate)

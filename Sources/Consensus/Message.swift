@@ -6,9 +6,9 @@ public import Wire
 
 /// Proof that a validator broke a rule that no honest one can break.
 public enum Evidence: WireCodable, Hashable, Sendable {
-  /// Two headers of one view, signed by its leader (C4).
+  /// Two headers of one view, signed by its leader (CONS-4).
   case headers(SignedHeader, SignedHeader)
-  /// Two votes of one view that no honest validator casts both (C10).
+  /// Two votes of one view that no honest validator casts both (CONS-10).
   case votes(Vote, Vote)
 
   public var view: View {
@@ -26,7 +26,7 @@ public enum Evidence: WireCodable, Hashable, Sendable {
     }
   }
 
-  /// Two first votes: the pair that C4 and C9 know of.
+  /// Two first votes: the pair that CONS-4 and CONS-9 know of.
   var isOfFirstVotes: Bool {
     if case .votes(let a, let b) = self { a.kind == .first && b.kind == .first } else { false }
   }
@@ -204,13 +204,13 @@ public indirect enum ConsensusMessage: WireCodable, Hashable, Sendable {
 
 /// What must survive a crash.
 public indirect enum JournalEntry: WireCodable, Hashable, Sendable {
-  /// The header this leader proposed in the view (C2): it never proposes another there.
+  /// The header this leader proposed in the view (CONS-2): it never proposes another there.
   case proposed(View, Digest)
   case vote(Vote)
   case certificate(Certificate)
   /// Header and cut of a block this node voted for or proposed.
   case proposal(Proposal)
-  /// No vote at or below this view (C10).
+  /// No vote at or below this view (CONS-10).
   case floor(View)
   /// Votes may have been forgotten (true), or it is safe again to vote above the floor (false).
   case amnesiac(Bool)

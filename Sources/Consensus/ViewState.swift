@@ -7,7 +7,7 @@ struct BlockState: Sendable {
   let hash: Digest
   @Boxed var header: SignedHeader?
   @Boxed var proposal: Proposal?
-  /// When the header came first: the origin of vote delays, and the clock reading C14 judges by.
+  /// When the header came first: the origin of vote delays, and the clock reading CONS-14 judges by.
   var received: Moment?
   var verdict: DataVerdict?
   /// Notarization, or any certificate that proves one.
@@ -38,7 +38,7 @@ struct VoterRecord: Sendable {
   @Boxed var attest: Vote?
   /// Two first votes are known; the second counts for nothing.
   var equivocated = false
-  /// Other votes that contradict each other are known. They count: C5 to C9 allow for them.
+  /// Other votes that contradict each other are known. They count: CONS-5 to CONS-9 allow for them.
   var contradicted = false
 
   var isEmpty: Bool { $first == nil && fallbacks.isEmpty && $finalize == nil && $attest == nil }
@@ -97,7 +97,7 @@ struct ViewState: Sendable {
   var blocks: [BlockState] = []
   var voters: [VoterRecord]
   @Boxed var nullification: Certificate?
-  /// Hash of the header this node proposed here (C2).
+  /// Hash of the header this node proposed here (CONS-2).
   var proposed: Digest?
   @Boxed var evidence: Evidence?
   /// TUNE-5
@@ -138,16 +138,16 @@ struct ViewState: Sendable {
     return count
   }
 
-  /// First or fallback votes for `block` (nil: nullify), one a voter (C5, C6).
+  /// First or fallback votes for `block` (nil: nullify), one a voter (CONS-5, CONS-6).
   func ballots(for block: Digest?) -> [Vote] { voters.compactMap { $0.ballot(for: block) } }
 
-  /// First votes for `block` (C7).
+  /// First votes for `block` (CONS-7).
   func firsts(for block: Digest) -> [Vote] { voters.compactMap { $0.$first?.value.block == block ? $0.first : nil } }
 
-  /// Finalize votes for `block`, any root (C8).
+  /// Finalize votes for `block`, any root (CONS-8).
   func finalizes(for block: Digest) -> [Vote] { voters.compactMap { $0.finalize?.block == block ? $0.finalize : nil } }
 
-  /// Finalize or Attest votes for `block` with this root (C8).
+  /// Finalize or Attest votes for `block` with this root (CONS-8).
   func stateVotes(for block: Digest, root: Digest) -> [Vote] {
     voters.compactMap { voter in
       if let vote = voter.finalize, vote.block == block, vote.stateRoot == root { return vote }
@@ -155,7 +155,7 @@ struct ViewState: Sendable {
     }
   }
 
-  /// Each validator's first vote as the rules count it: by place among the known headers (C4), and those blocks.
+  /// Each validator's first vote as the rules count it: by place among the known headers (CONS-4), and those blocks.
   func choices() -> (firsts: [Choice], blocks: [Digest]) {
     // A header without first votes matters only as proof of equivocation: colluders could otherwise name more than the
     // rules count.

@@ -7,11 +7,11 @@ public import Wire
 public enum VoteKind: UInt8, Sendable, Hashable {
   /// First vote of the view: notarize(block) or nullify. At most one a view.
   case first = 1
-  /// After the first vote, by C9: each choice at most once.
+  /// After the first vote, by CONS-9: each choice at most once.
   case fallback = 2
-  /// The order is final and this is the state after the block (C5).
+  /// The order is final and this is the state after the block (CONS-5).
   case finalize = 3
-  /// The block is known to be final and this is the state after it (C8).
+  /// The block is known to be final and this is the state after it (CONS-8).
   case attest = 4
 
   var carriesRoot: Bool { self == .finalize || self == .attest }

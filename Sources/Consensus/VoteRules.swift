@@ -1,5 +1,5 @@
-// The thresholds of C5-C9 as pure functions of counted votes. The state machine and the exhaustive model in the tests
-// decide through this one type.
+// The thresholds of CONS-5 to CONS-9 as pure functions of counted votes. The state machine and the exhaustive model in
+// the tests decide through this one type.
 
 import Primitives
 
@@ -55,20 +55,21 @@ public struct VoteRules: Sendable, Hashable {
     self.fastQuorum = fastQuorum - (mutation == .fastQuorumMinusOne || Mutant.has(.fastQuorumOneSmaller) ? 1 : 0)
   }
 
-  /// C5, C6: Q distinct voters, first or fallback. C8: Q distinct Finalize.
+  /// CONS-5, CONS-6: Q distinct voters, first or fallback. CONS-8: Q distinct Finalize.
   public func isQuorum(_ voters: Int) -> Bool { voters >= quorum }
 
-  /// C7: QF distinct first votes.
+  /// CONS-7: QF distinct first votes.
   public func isFastQuorum(_ firstVoters: Int) -> Bool { firstVoters >= fastQuorum }
 
-  /// False but for a mutant: after a first notarize, a timer never makes a node nullify (C3).
+  /// False but for a mutant: after a first notarize, a timer never makes a node nullify (CONS-3).
   public var timerNullifiesAfterNotarize: Bool {
     mutation == .nullifyAfterNotarize || Mutant.has(.nullifyAfterNotarize)
   }
 
-  /// C9: the fallback votes allowed to a validator whose first vote was `own`, by what it has counted.
+  /// CONS-9: the fallback votes allowed to a validator whose first vote was `own`, by what it has counted.
   /// - Parameters:
-  ///   - firsts: each validator's first vote (own included); a vote for a block whose header is unknown is none (C4).
+  ///   - firsts: each validator's first vote (own included); a vote for a block whose header is unknown is none
+  ///     (CONS-4).
   ///   - blocks: leader-signed headers known of the view.
   public func fallbacks(firsts: [Choice], blocks: Int, leader: Int, own: Choice) -> ChoiceSet {
     guard own >= 0, blocks < 63 else { return [] }
@@ -76,7 +77,7 @@ public struct VoteRules: Sendable, Hashable {
     var voters = 0
     var byBlock = [Int](repeating: 0, count: blocks + 1)
     for (voter, choice) in firsts.enumerated() where choice >= 0 && Int(choice) <= blocks {
-      // C9: a leader with two headers is provably Byzantine, and so one fewer unknown liar is left.
+      // CONS-9: a leader with two headers is provably Byzantine, and so one fewer unknown liar is left.
       if blocks > 1 && voter == leader { continue }
       voters += 1
       if choice == 0 { nullify += 1 } else { byBlock[Int(choice)] += 1 }

@@ -5,7 +5,7 @@ public import Primitives
 
 /// What executing a block gave.
 public struct ExecutedBlock: Sendable {
-  /// E1: another committee orders what follows.
+  /// RECONF-1: another committee orders what follows.
   public var endsCommittee = false
   /// The validators, or what is known of them, are others after it.
   public var changesMembers = false

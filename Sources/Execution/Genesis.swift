@@ -60,7 +60,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
   public var market: MarketGenesis
   /// Epochs and windows of key generation.
   public var keys: KeyScheduleSettings
-  /// R3: the chain whose state this one begins with; nil for a market that is founded.
+  /// RESUME-3: the chain whose state this one begins with; nil for a market that is founded.
   public var resume: ResumePoint?
   /// V10: of the protocol; what goes on from another chain has that chain's, and says 1 here.
   public var version: ProtocolVersion
@@ -90,7 +90,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
   /// Height of the block that stands for it.
   public var base: Height { resume.map { $0.height + 1 } ?? 0 }
 
-  /// R3: the block that stands for it where that is not at height 0: notarised and final by definition.
+  /// RESUME-3: the block that stands for it where that is not at height 0: notarised and final by definition.
   public var block: Proposal? {
     resume.map { Proposal.genesis(chain: chain, height: base, timestamp: $0.timestamp) }
   }

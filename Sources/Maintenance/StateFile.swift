@@ -1,5 +1,5 @@
 // The state of a chain that stands still, as a file: made from a stopped node's ledger, checked by anybody, and put in the
-// place of a ledger under a genesis that goes on from it (R1 to R4).
+// place of a ledger under a genesis that goes on from it (RESUME-1 to RESUME-4).
 
 import Consensus
 public import Execution
@@ -75,7 +75,7 @@ public enum StateFile {
     }
   }
 
-  /// R1: writes the newest state of a stopped node's ledger, after holding it against its certificate.
+  /// RESUME-1: writes the newest state of a stopped node's ledger, after holding it against its certificate.
   public static func export(configurationPath: String, to path: String) throws -> StateReport {
     let node = try NodeSetup(configurationPath: configurationPath)
     let store = try openLedger(of: node)
@@ -97,7 +97,7 @@ public enum StateFile {
     }
   }
 
-  /// R2: by each of what is given; at least one.
+  /// RESUME-2: by each of what is given; at least one.
   public static func verify(
     _ bytes: [UInt8], name: String, chain: Digest, genesis: Genesis?, groupKey: PublicKey?, configurationPath: String?
   ) throws -> StateReport {
@@ -127,9 +127,10 @@ public enum StateFile {
     return StateReport(state, checkedBy: checks.map(\.0).joined(separator: ", "))
   }
 
-  /// R3: makes the ledger of a stopped node begin with the state that its genesis goes on from. What was there is kept
-  /// beside it; gives the height and root of the block that stands for the genesis, that path, and whether the node may
-  /// have voted on the new chain already: then it has no journal, and votes when its peers prove that this is safe.
+  /// RESUME-3: makes the ledger of a stopped node begin with the state that its genesis goes on from. What was there is
+  /// kept beside it; gives the height and root of the block that stands for the genesis, that path, and whether the
+  /// node may have voted on the new chain already: then it has no journal, and votes when its peers prove that this is
+  /// safe.
   ///
   /// `isNew`: the operator knows that the new chain has made no block yet.
   public static func restore(

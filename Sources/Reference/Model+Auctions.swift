@@ -1,4 +1,4 @@
-// States of instruments, bands and call auctions: rules A1 to A5 and B1 to B3.
+// States of instruments, bands and call auctions: rules PHASE-1 to PHASE-5 and B1 to B3.
 
 import Clearing
 import Governance
@@ -74,12 +74,12 @@ extension Model {
 
   private func isFresh(_ id: InstrumentID) -> Bool { priceAge(id).map { $0 <= 3 * Self.second } ?? false }
 
-  /// A3: by the bytes of their numbers, the lowest of which is first.
+  /// PHASE-3: by the bytes of their numbers, the lowest of which is first.
   private var auctionsInOrder: [InstrumentID] {
     state.auctions.keys.sorted { $0.raw.byteSwapped < $1.raw.byteSwapped }
   }
 
-  /// A4: new instruments, with their first fresh mark.
+  /// PHASE-4: new instruments, with their first fresh mark.
   mutating func openPending() {
     for id in auctionsInOrder
     where state.instruments[id]?.state == .pending && state.values[id] != nil && isFresh(id) {
@@ -87,7 +87,7 @@ extension Model {
     }
   }
 
-  /// A4: what stands on the feed.
+  /// PHASE-4: what stands on the feed.
   mutating func callAfterOutage(of series: Series) {
     guard genesis.trading.outageAuction > 0 else { return }
     let ids = state.instruments.filter { $0.value.state == .open }.keys.filter {
@@ -99,7 +99,7 @@ extension Model {
     }
   }
 
-  /// A5.
+  /// PHASE-5.
   mutating func setState(_ id: InstrumentID, _ new: InstrumentState) throws(Rejection) {
     guard let old = state.instruments[id]?.state else { throw Rejection(.unknownInstrument) }
     guard !old.isOver, !new.isOver, state.combos[id] == nil else { throw Rejection(.instrumentNotOpen) }
@@ -122,7 +122,7 @@ extension Model {
 
   // MARK: End
 
-  /// A3.
+  /// PHASE-3.
   mutating func endAuctions() {
     for id in auctionsInOrder {
       guard let auction = state.auctions[id], auction.until <= state.timestamp, isFresh(id) else { continue }
@@ -173,8 +173,8 @@ extension Model {
     }
   }
 
-  /// A2: what trades and what is left over changes only at the prices of orders, so these and their neighbours are all that
-  /// has to be looked at, beside the mark.
+  /// PHASE-2: what trades and what is left over changes only at the prices of orders, so these and their neighbours are
+  /// all that has to be looked at, beside the mark.
   private func callPrice(_ id: InstrumentID) -> Price? {
     guard let (bid, ask) = crossing(id, at: nil) else { return nil }
     let tick = state.instruments[id]?.tick ?? 1

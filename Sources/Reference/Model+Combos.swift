@@ -1,4 +1,4 @@
-// Combos: rules C1 to C6.
+// Combos: rules SPREAD-1 to SPREAD-6.
 
 import Clearing
 import Primitives
@@ -34,7 +34,7 @@ extension Model {
 
   func contracts(_ legs: [ComboLeg]) -> Int64 { legs.reduce(0) { $0 + abs($1.ratio) } }
 
-  /// C3: of a combo the sum of its legs'. Nil while one has no mark.
+  /// SPREAD-3: of a combo the sum of its legs'. Nil while one has no mark.
   func value(of id: InstrumentID) -> Valuation? {
     guard let combo = state.combos[id] else { return state.values[id] }
     var sum = Valuation()
@@ -48,7 +48,7 @@ extension Model {
     return sum
   }
 
-  // MARK: C1
+  // MARK: SPREAD-1
 
   mutating func createCombo(_ legs: [ComboLeg], _ account: AccountID) throws(Rejection) {
     let lot = try lot(legs)
@@ -82,7 +82,7 @@ extension Model {
     return lot
   }
 
-  /// C6.
+  /// SPREAD-6.
   mutating func retireCombos() {
     for (id, combo) in state.combos.sorted(by: { $0.key < $1.key }) {
       let orders = state.orders.values.filter { $0.instrument == id }.sorted { $0.id < $1.id }
@@ -95,7 +95,7 @@ extension Model {
     }
   }
 
-  // MARK: C2
+  // MARK: SPREAD-2
 
   func checkTerms(_ order: PlaceOrder, _ combo: Combo) throws(Rejection) {
     guard areOpen(combo.legs) else { throw Rejection(.instrumentNotOpen) }
@@ -108,7 +108,7 @@ extension Model {
     legs.allSatisfy { state.instruments[$0.instrument]?.state == .open }
   }
 
-  // MARK: C4
+  // MARK: SPREAD-4
 
   /// Lets an order for a combo trade. Why it stopped, if what is left may not rest.
   mutating func matchCombo(_ taker: inout Order) -> CancelReason? {
@@ -203,7 +203,7 @@ extension Model {
     state.outcome.fills += trades.map { report($0) }
   }
 
-  // MARK: C5
+  // MARK: SPREAD-5
 
   /// What a combo costs, or brings, at the best prices of its legs' books; nil if one has none, and for a contract.
   func impliedPrice(_ id: InstrumentID, _ side: Side, _ most: [Most] = []) -> Price? {

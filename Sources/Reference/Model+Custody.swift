@@ -1,4 +1,5 @@
-// Money from and to elsewhere by the word of validators, and listing by rules: O1 to O8 and E1 to E4.
+// Money from and to elsewhere by the word of validators, and listing by rules: CUSTODY-1 to CUSTODY-8 and LIST-1 to
+// LIST-4.
 
 import Clearing
 import Governance
@@ -71,7 +72,7 @@ extension Model {
 
   // MARK: Out
 
-  /// O5, O6: from when and until when it may be paid.
+  /// CUSTODY-5, CUSTODY-6: from when and until when it may be paid.
   mutating func payable(_ amount: Amount, _ owner: AccountID) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
     guard let custody = genesis.custody else { return (state.timestamp, .max) }
     let doublings = protocolRules.delaysWithdrawalsAcrossAccounts ? state.withdrawals.count / 10_000 : 0
@@ -112,7 +113,7 @@ extension Model {
       .reduce(0) { $0 + $1.amount }
   }
 
-  /// O6.
+  /// CUSTODY-6.
   mutating func authoriseWithdrawals() {
     guard let custody = genesis.custody else { return }
     let due = state.withdrawals.filter { number, pending in

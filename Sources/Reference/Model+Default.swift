@@ -1,4 +1,4 @@
-// Who pays for an account without equity: rules L9 to L11, and the default fund.
+// Who pays for an account without equity: rules LIQ-9 to LIQ-11, and the default fund.
 
 import Clearing
 import Primitives
@@ -17,7 +17,7 @@ struct Claim: Equatable {
 }
 
 extension Model {
-  // MARK: L9
+  // MARK: LIQ-9
 
   /// Layers 2 to 6.
   mutating func cover(_ debtor: AccountID) {
@@ -68,7 +68,7 @@ extension Model {
     }
   }
 
-  // MARK: L10
+  // MARK: LIQ-10
 
   mutating func tearUp(_ debtor: AccountID) {
     guard state.passes > 0 else { return }
@@ -119,7 +119,7 @@ extension Model {
     }
   }
 
-  // MARK: L11
+  // MARK: LIQ-11
 
   mutating func cutGains(for debtor: AccountID) {
     guard state.cash(debtor) < 0, state.passes > 0 else { return }
@@ -153,7 +153,7 @@ extension Model {
 
   // MARK: Members
 
-  /// L13: what those in liquidation lack to their initial margins, against what pays before the members do.
+  /// LIQ-13: what those in liquidation lack to their initial margins, against what pays before the members do.
   func mayLossesReachMembers() -> Bool {
     func cash(_ account: SystemAccount) -> Int128 { Int128(max(0, state.cash(account.id))) }
     let first = cash(.houseCapital) + cash(.insurance) + cash(.defaultFund) / 100

@@ -1,4 +1,4 @@
-// Who is liquidated, when the house may act on it, and how far it goes: rules L1 to L3.
+// Who is liquidated, when the house may act on it, and how far it goes: rules LIQ-1 to LIQ-3.
 
 import Clearing
 import Primitives
@@ -12,7 +12,7 @@ struct Liquidation: Equatable {
   /// Turns with equity, and without.
   var turns: UInt32 = 0
   var insolventTurns: UInt32 = 0
-  /// What others paid for it, and whether the members were asked once more (L9).
+  /// What others paid for it, and whether the members were asked once more (LIQ-9).
   var covered: Amount = 0
   var isAssessed = false
 }
@@ -30,7 +30,7 @@ extension Model {
 
   func isCured(_ account: Requirement) -> Bool { account.equity >= 0 && !isBelow(rules.buffer, account) }
 
-  // MARK: L1
+  // MARK: LIQ-1
 
   /// After a completed round.
   mutating func watch(_ id: AccountID, _ now: Requirement) {
@@ -38,7 +38,7 @@ extension Model {
     let known = state.liquidations[id]
     guard now.equity < now.maintenance else {
       if known?.stage == .warned { state.liquidations[id] = nil }
-      // L9: in the block of the prices, before its commands.
+      // LIQ-9: in the block of the prices, before its commands.
       if let known, known.covered > 0, isCured(now), isPricedAfresh(portfolio(id)) { end(id, now) }
       return
     }
@@ -48,7 +48,7 @@ extension Model {
     state.liquidations[id] = entry
   }
 
-  // MARK: L2
+  // MARK: LIQ-2
 
   mutating func liquidate() {
     (state.drawn, state.passes, bids) = (0, 4, [:])
@@ -97,15 +97,15 @@ extension Model {
     }
   }
 
-  // MARK: L3
+  // MARK: LIQ-3
 
   private mutating func takeTurn(_ id: AccountID) {
     guard var entry = state.liquidations[id] else { return }
     let now = requirement(portfolio(id))
-    // L1: until the house has acted the maintenance margin is enough.
+    // LIQ-1: until the house has acted the maintenance margin is enough.
     let hasActed = entry.turns > 0 || entry.insolventTurns > 0
     guard !isCured(now), hasActed || now.equity < now.maintenance else { return end(id, now) }
-    // S2.
+    // STAGE-2.
     let triggers = state.triggers.filter { $0.value.account == id }.keys.sorted()
     for order in state.ordersOf(id) { remove(order, .liquidation) }
     for trigger in triggers { drop(trigger, .liquidation) }

@@ -159,7 +159,7 @@ extension Model {
   }
 
   /// Rule 22 and Z3: options short if all sells fill, and what is not lent on those long if all buys do. What is held covers
-  /// nothing of a combo (C3).
+  /// nothing of a combo (SPREAD-3).
   private func options(
     _ portfolio: Portfolio, _ orders: [Order], _ underlying: UnderlyingID
   ) -> (short: Int128, haircut: Int128) {
@@ -248,7 +248,7 @@ extension Model {
 
   // MARK: Orders
 
-  /// Lots held and ordered, of combos with all their contracts (C2).
+  /// Lots held and ordered, of combos with all their contracts (SPREAD-2).
   func gross(_ portfolio: Portfolio) -> Quantity {
     portfolio.positions.values.reduce(0) { $0 + abs($1.quantity) }
       + portfolio.orders.reduce(0) { $0 + $1.remaining * contracts($1.instrument) }

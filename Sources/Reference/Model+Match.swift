@@ -14,7 +14,7 @@ struct Deal {
   var maker: AccountID
   var takerOrder: OrderID = 0
   var makerOrder: OrderID = 0
-  /// Both pay as makers (A2).
+  /// Both pay as makers (PHASE-2).
   var isAuction = false
 }
 

@@ -77,7 +77,7 @@ extension Model {
     guard amount > 0, amount <= 1_000_000_000_000_000_000, amount <= state.cash(account) else {
       throw Rejection(.badAmount)
     }
-    // L9
+    // LIQ-9
     if let debt = state.liquidations[account]?.covered, debt > 0 { throw Rejection(.insufficientMargin) }
     let portfolio = portfolio(account)
     guard isPricedAfresh(portfolio) else { throw Rejection(.stalePrice) }

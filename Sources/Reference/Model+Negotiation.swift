@@ -1,4 +1,4 @@
-// Quotes on request: rules R1 to R5.
+// Quotes on request: rules RFQ-1 to RFQ-5.
 
 import Clearing
 import Primitives
@@ -22,7 +22,7 @@ extension Model {
       parts.append(try trade(use, taker))
     }
     for party in [taker] + uses.map(\.quote.maker) { try checkItems(party) }
-    // R4.
+    // RFQ-4.
     for party in [taker] + uses.map(\.quote.maker) where !isCovered(party) { throw Rejection(.insufficientMargin) }
     let event = NegotiatedTradeEvent(
       taker: taker, takerSide: first.side == .buy ? .sell : .buy, legs: first.legs, parts: parts)
@@ -30,7 +30,7 @@ extension Model {
     state.outcome.fills += parts.flatMap(\.trades).map { report($0) }
   }
 
-  /// R1.
+  /// RFQ-1.
   private func lotOfPackage(_ legs: [ComboLeg]) throws(Rejection) -> Quantity {
     guard legs.count == 1 else { return try lot(legs) }
     guard legs[0].ratio == 1, !isCombo(legs[0].instrument) else { throw Rejection(.badTerms) }
@@ -38,7 +38,7 @@ extension Model {
     return instrument.lot
   }
 
-  /// R2, R3.
+  /// RFQ-2, RFQ-3.
   private mutating func admit(_ use: QuoteUse, _ lot: Quantity, _ taker: AccountID) throws(Rejection) {
     let quote = use.quote
     guard quote.chain == chain else { throw Rejection(.wrongChain) }
@@ -67,7 +67,7 @@ extension Model {
     guard state.quoteNumbers.insert(number).inserted else { throw Rejection(.nonceUsed) }
   }
 
-  /// R5, C4.
+  /// RFQ-5, SPREAD-4.
   private mutating func trade(_ use: QuoteUse, _ taker: AccountID) throws(Rejection) -> NegotiatedPart {
     let quote = use.quote
     guard quote.price % 1_000 == 0, abs(Int128(quote.price)) <= Int128(Self.maxPrice),

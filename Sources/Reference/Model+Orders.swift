@@ -128,7 +128,7 @@ extension Model {
 
   // MARK: Terms
 
-  /// Rule 11, A1 and B1. An order that slides has its price afterwards.
+  /// Rule 11, PHASE-1 and B1. An order that slides has its price afterwards.
   private func checkTerms(_ order: inout PlaceOrder, _ account: AccountID) throws(Rejection) {
     let id = order.instrument
     guard let instrument = state.instruments[id] else { throw Rejection(.unknownInstrument) }
@@ -216,7 +216,8 @@ extension Model {
     report(order, placed, place)
   }
 
-  /// Made smaller without a trade: of an iceberg what is hidden goes first, and a trigger that is linked gets as small (T6).
+  /// Made smaller without a trade: of an iceberg what is hidden goes first, and a trigger that is linked gets as small
+  /// (TRIG-6).
   mutating func shrink(_ order: Order, to quantity: Quantity) {
     var order = order
     order.quantity -= order.remaining - quantity
@@ -328,7 +329,7 @@ extension InstrumentState {
   /// Orders can be amended.
   var isTrading: Bool { [.open, .auction, .postOnly, .reduceOnly].contains(self) }
 
-  /// A1.
+  /// PHASE-1.
   func takes(_ order: PlaceOrder) -> Bool {
     switch self {
     case .open, .reduceOnly: order.timeInForce != .auctionOnly

@@ -1,4 +1,4 @@
-// Slices of positions in liquidation, traded on the book: rules L4 and L5.
+// Slices of positions in liquidation, traded on the book: rules LIQ-4 and LIQ-5.
 
 import Clearing
 import Primitives
@@ -85,7 +85,7 @@ extension Model {
     state.nextOrder += 1
     state.outcome.fills = []
     _ = match(&order)
-    // L5.
+    // LIQ-5.
     let (rules, id) = (genesis.liquidation, order.instrument)
     let lots = Int128(order.quantity - order.remaining)
     var fee = openIndex(id) * lots * Int128(rules.fee) / (1_000 * Self.million)

@@ -1,4 +1,4 @@
-// Positions in liquidation that go to others at the mark, for a reward: rules L6 to L8.
+// Positions in liquidation that go to others at the mark, for a reward: rules LIQ-6 to LIQ-8.
 
 import Clearing
 import Primitives
@@ -6,7 +6,7 @@ import Primitives
 extension Model {
   private var rules: LiquidationParameters { genesis.liquidation }
 
-  // MARK: L6
+  // MARK: LIQ-6
 
   /// For everything that the account holds.
   func reward(_ entry: Liquidation, _ now: Requirement) -> Int128 {
@@ -36,7 +36,7 @@ extension Model {
     return min(Self.million, max(1, (missing * Self.million + gained - 1) / gained))
   }
 
-  // MARK: L7
+  // MARK: LIQ-7
 
   mutating func bid(_ bid: LiquidationBid, _ bidder: AccountID) throws(Rejection) {
     let debtor = bid.account
@@ -99,7 +99,7 @@ extension Model {
     return true
   }
 
-  // MARK: L8
+  // MARK: LIQ-8
 
   mutating func offerBackstop(_ limit: Amount, _ account: AccountID) throws(Rejection) {
     guard (0...1_000_000_000_000_000_000).contains(limit) else { throw Rejection(.badAmount) }

@@ -1,4 +1,4 @@
-// Triggers and linked orders: rules T1 to T7.
+// Triggers and linked orders: rules TRIG-1 to TRIG-7.
 
 import Clearing
 import Primitives
@@ -14,7 +14,7 @@ extension Model {
     add([trigger], account, place)
   }
 
-  /// T6 and T7.
+  /// TRIG-6 and TRIG-7.
   mutating func placeLinked(_ linked: LinkedOrders, _ place: UInt16, _ account: AccountID) throws(Rejection) {
     let (triggers, isGuarded) = (linked.triggers, linked.kind == .oneTriggersOther)
     let orders = triggers.map(\.order) + [linked.order].compactMap { $0 }
@@ -42,7 +42,7 @@ extension Model {
     add(triggers, account, place, lots: lots, parent: placed.rests ? placed.order.id : 0, linked.kind)
   }
 
-  /// T2. The order's state, price and risk are looked at when it is placed.
+  /// TRIG-2. The order's state, price and risk are looked at when it is placed.
   private func check(_ trigger: TriggerOrder, _ account: AccountID, beside others: Int) throws(Rejection) {
     let order = trigger.order
     guard let instrument = state.instruments[order.instrument] else { throw Rejection(.unknownInstrument) }
@@ -147,7 +147,7 @@ extension Model {
 
   // MARK: Fire
 
-  /// T4. (The generator never has a thousand due at once.)
+  /// TRIG-4. (The generator never has a thousand due at once.)
   mutating func fireTriggers() {
     var due: [(id: OrderID, price: Price)] = []
     for (id, trigger) in state.triggers.sorted(by: { $0.key < $1.key }) where canFire(trigger) {

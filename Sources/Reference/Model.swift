@@ -10,9 +10,9 @@ public struct Model: Sendable {
   public let genesis: MarketGenesis
   public let chain: Digest
   var state = State()
-  /// Bids of each owner in this block, refused ones too (L7).
+  /// Bids of each owner in this block, refused ones too (LIQ-7).
   var bids: [AccountID: Int] = [:]
-  /// No share leaves the default fund in this block (L13).
+  /// No share leaves the default fund in this block (LIQ-13).
   var isFundHeld = false
 
   static let second: Int64 = 1_000_000_000
@@ -289,7 +289,7 @@ public struct Model: Sendable {
     case .lease(let span): try lease(span, account)
     case .createCombo(let legs): try createCombo(legs, account)
     case .negotiate(let uses):
-      // R2: of all actions up to this one, refused ones too.
+      // RFQ-2: of all actions up to this one, refused ones too.
       let quotes = transaction.actions.prefix(Int(place) + 1).reduce(0) { sum, action in
         if case .negotiate(let uses) = action { sum + uses.count } else { sum }
       }

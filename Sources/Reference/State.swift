@@ -58,7 +58,7 @@ struct Order: Equatable {
   var lots: Quantity { side == .buy ? remaining : -remaining }
 }
 
-/// C1.
+/// SPREAD-1.
 struct Combo: Equatable {
   var legs: [ComboLeg]
   /// When it was made, or when its last order came to rest.
@@ -66,7 +66,7 @@ struct Combo: Equatable {
   var maker: AccountID
 }
 
-/// T1: an order that waits for a price.
+/// TRIG-1: an order that waits for a price.
 struct Trigger: Equatable {
   var account: AccountID
   /// What it would place now.
@@ -77,7 +77,8 @@ struct Trigger: Equatable {
   var placed: Timestamp
   /// The trigger that goes when this one fires; 0 for none.
   var partner: OrderID = 0
-  /// The open order that it is linked to; 0 for none. It guards what that one fills (T7), or does what that one does not (T6).
+  /// The open order that it is linked to; 0 for none. It guards what that one fills (TRIG-7), or does what that one
+  /// does not (TRIG-6).
   var parent: OrderID = 0
   var kind = LinkKind.oneCancelsOther
 }
@@ -188,10 +189,10 @@ struct State: Sendable {
   var auctions: [InstrumentID: Auction] = [:]
   var leases: [AccountID: Lease] = [:]
   var delegations: [AccountID: [PublicKey: Delegation]] = [:]
-  /// At the beginning of the block (R3).
+  /// At the beginning of the block (RFQ-3).
   var delegationsBefore: [AccountID: [PublicKey: Delegation]] = [:]
   var liquidations: [AccountID: Liquidation] = [:]
-  /// What the insurance fund paid for positions in this block (L6).
+  /// What the insurance fund paid for positions in this block (LIQ-6).
   var drawn: Int128 = 0
   /// Times that it may still go through all positions, to tear up or to cut gains.
   var passes = 0
@@ -199,7 +200,7 @@ struct State: Sendable {
   var fundShares: [AccountID: FundShare] = [:]
   var claims: [UInt64: Claim] = [:]
   var nextClaim: UInt64 = 1
-  /// T4, L2: no trigger fires, and nobody is liquidated, before this time.
+  /// TRIG-4, LIQ-2: no trigger fires, and nobody is liquidated, before this time.
   var graces: [UnderlyingID: Timestamp] = [:]
   var deposits: [Digest: DepositDone] = [:]
   var withdrawals: [UInt64: PendingWithdrawal] = [:]

@@ -55,7 +55,7 @@ public enum Effect: Sendable {
   case publish(to: [ValidatorIndex], [UInt8])
   /// End the session with an observer; with a validator, and leave it alone for a while.
   indirect case dismiss(ValidatorIndex, String)
-  /// O8: read nothing of what this validator sends until then. The replica would not listen to it.
+  /// OBS-8: read nothing of what this validator sends until then. The replica would not listen to it.
   case rest(ValidatorIndex, until: Instant)
   /// Open a session with another observer, or answer with `.overlay(.unreachable)`.
   indirect case dial(Contact)
@@ -69,18 +69,18 @@ public enum Effect: Sendable {
   case rewriteJournal([JournalRecord])
   /// Read final blocks from the ledger, starting here, and answer with `.loaded`.
   case loadBlocks(for: ValidatorIndex, from: Height)
-  /// S2: cut the state after the ledger's newest block, which has this manifest, into a checkpoint, in place of the oldest
-  /// of two. The next commit waits only until a view of the ledger was taken.
+  /// CKPT-2: cut the state after the ledger's newest block, which has this manifest, into a checkpoint, in place of the
+  /// oldest of two. The next commit waits only until a view of the ledger was taken.
   /// SYNC-2: without a manifest the host makes it of the ledger's records.
   indirect case makeCheckpoint(StateManifest?)
   /// Read a part of a checkpoint that is served, or the newest one, and answer with `.stateLoaded`.
   indirect case loadState(for: ValidatorIndex, StateQuery)
-  /// S4: keep a part of the state that is fetched, and answer with `.stateKept`. `Checkpoint.place` begins another state
-  /// and ends what was kept of the former.
+  /// CKPT-4: keep a part of the state that is fetched, and answer with `.stateKept`. `Checkpoint.place` begins another
+  /// state and ends what was kept of the former.
   indirect case keepState(StateQuery, [UInt8])
-  /// S5: everything of this state is kept. Make a ledger of it, and start this node again from there.
+  /// CKPT-5: everything of this state is kept. Make a ledger of it, and start this node again from there.
   indirect case adoptState(Checkpoint)
-  /// The transaction of this ticket is final and executed. `isFast`: finality rests on first votes alone (C7).
+  /// The transaction of this ticket is final and executed. `isFast`: finality rests on first votes alone (CONS-7).
   indirect case receipt(ticket: UInt64, Receipt, isFast: Bool)
   /// The transaction of this ticket was not taken, and this node has not passed it on before (ANSWER-1). Or a read was not.
   case refused(ticket: UInt64, Refusal)
@@ -100,7 +100,7 @@ public enum Effect: Sendable {
   case committee(index: ValidatorIndex?, [Validator])
   /// Nodes that have a place among the observers before all others, in the place of those before.
   case expect(Set<NodeKey>)
-  /// Nonces were discarded (T4), and what they came from must not be used again: answer with `.seed`.
+  /// Nonces were discarded (TSS-4), and what they came from must not be used again: answer with `.seed`.
   case needSeed
   /// Step again at this time at the latest; replaces the previous request.
   case wake(at: Instant)

@@ -1,4 +1,4 @@
-// Linearizable reads (consensus.md, 'Linearizable reads'): one round of questions serves every read that waited for
+// Linearizable reads (docs/spec/protocol.md): one round of questions serves every read that waited for
 // it, so their cost does not grow with the number of readers.
 
 import Primitives

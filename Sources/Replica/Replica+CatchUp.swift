@@ -21,8 +21,8 @@ extension Replica {
     return top <= finalHeight && catchUp.honest(f: committee.f) > finalHeight + Self.far
   }
 
-  /// What is not asked for again. E2: the last block of a committee is not done with before its state is certified, and
-  /// whoever has gone over says no more about it than its ledger does.
+  /// What is not asked for again. RECONF-2: the last block of a committee is not done with before its state is
+  /// certified, and whoever has gone over says no more about it than its ledger does.
   private var takenHeight: Height { isCommitteeOver ? committed : finalHeight }
 
   mutating func askForBlocks(at now: Instant, into effects: inout [Effect]) {
@@ -52,7 +52,7 @@ extension Replica {
       return refuse("blocks: \(fault)", of: peer, at: now.monotonic, into: &effects)
     }
     let lastHash = last.proposal.header.hash(chain: chain)
-    // O2: Q validators say that this block is final, and with it all that its hash stands for.
+    // OBS-2: Q validators say that this block is final, and with it all that its hash stands for.
     let claimed = ownProof(of: last) ?? last.descendantProof?.certificate(above: lastHash, chain: chain)  // BOUND-3
     guard let finality = claimed, finality.provesFinality,
       finality.verify(committee: committee, scheme: scheme) || Mutant.has(.blocksUnproven)
@@ -93,7 +93,7 @@ extension Replica {
     ordering.stepConsensus(.caughtUp(last.proposal, role.isObserver ? proof : finality), at: now)
   }
 
-  /// A certificate beside blocks that are proven without it: an honest node would have left it out (O9, N6).
+  /// A certificate beside blocks that are proven without it: an honest node would have left it out (OBS-9, OVERLAY-6).
   private mutating func blameForForgery(_ peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]) {
     if isObserver(peer) {
       observerService.stepOverlay(.forged(peer), at: now, into: &effects)
@@ -102,9 +102,9 @@ extension Replica {
     }
   }
 
-  /// The certificate of a block that names it. That of its state proves that it is final as well (C8): the last block of a
-  /// ledger always has one, while its own finality may have come with a descendant, and where the network stands still that
-  /// one does not come. It is all that an observer needs.
+  /// The certificate of a block that names it. That of its state proves that it is final as well (CONS-8): the last
+  /// block of a ledger always has one, while its own finality may have come with a descendant, and where the network
+  /// stands still that one does not come. It is all that an observer needs.
   private func ownProof(of block: FinalBlock) -> Certificate? {
     let hash = block.proposal.header.hash(chain: chain)
     let state = block.stateCertificate.flatMap { $0.kind == .state && $0.block == hash ? $0 : nil }
@@ -152,7 +152,7 @@ extension Replica {
   }
 
   /// The height that the network has reached. Where no validator has room for this node, it knows that by its neighbours
-  /// alone (N2).
+  /// alone (OVERLAY-2).
   public var networkHeight: Height {
     guard role.isObserver else { return validatorHeight }
     return max(validatorHeight, catchUp.isTold ? certifier.highestCertified : observerService.overlay.provenHeight)

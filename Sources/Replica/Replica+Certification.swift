@@ -23,7 +23,7 @@ extension Replica {
   /// Whether this node holds a share that signs.
   public var holdsShare: Bool { keyEpoch.map { certifier.signer(of: $0) != nil } ?? false }
 
-  /// A new step: T4 asks for new nonces where the machine may have been restored from a snapshot of its memory.
+  /// A new step: TSS-4 asks for new nonces where the machine may have been restored from a snapshot of its memory.
   mutating func watchClock(_ now: Moment, into effects: inout [Effect]) {
     if certifier.hasClockJumped(at: now) { discardNonces(into: &effects) }
   }
@@ -45,19 +45,19 @@ extension Replica {
     guard peers.endSession(with: peer) else { return }
     certifier.forgetNonces(of: peer)
     repair.resetSession(with: peer)
-    // T4: a machine that comes back from a snapshot finds all its sessions dead.
+    // TSS-4: a machine that comes back from a snapshot finds all its sessions dead.
     if committee.n > 1, !peers.isAnyConnected { discardNonces(into: &effects) }
   }
 
   // MARK: Plans and shares
 
-  /// T2: the plan for a block that this node proposes.
+  /// TSS-2: the plan for a block that this node proposes.
   mutating func signingPlan(for view: View) -> [UInt8] {
     guard let active = system.finalKeys.active else { return [] }
     return certifier.plan(for: view, keys: active)?.wireBytes ?? []
   }
 
-  /// T1, T3: this node's share for the block it has executed, if its plan names the node. Empty otherwise.
+  /// TSS-1, TSS-3: this node's share for the block it has executed, if its plan names the node. Empty otherwise.
   mutating func share(for block: Block, root: Digest) -> [UInt8] {
     let header = block.header
     guard !block.proposal.frostPlan.isEmpty, header.view.saturatingAdding(Certifier.patience) > consensus.view,
@@ -73,7 +73,8 @@ extension Replica {
     return certifier.beginRound(statement, in: header.view, plan: plan, keys: keys, maySign: !consensus.isAmnesiac)
   }
 
-  /// Q others settled the state before this node had executed the block, so it casts no vote (C10): its share goes alone.
+  /// Q others settled the state before this node had executed the block, so it casts no vote (CONS-10): its share goes
+  /// alone.
   mutating func sendLateShare(of block: Block, into effects: inout [Effect]) {
     guard let (root, bytes) = block.share, !bytes.isEmpty, let index, consensus.isStateSettled(in: block.header.view),
       !consensus.hasVotedOnState(in: block.header.view)
@@ -109,7 +110,7 @@ extension Replica {
     certify(block, into: &effects)
   }
 
-  /// T6: the certificate of a block whose shares are all there, or who spoiled it.
+  /// TSS-6: the certificate of a block whose shares are all there, or who spoiled it.
   mutating func certify(_ block: Digest, into effects: inout [Effect]) {
     guard let certificate = certifier.finishRound(for: block, activeEpoch: keyEpoch, into: &effects) else { return }
     keep(certificate, into: &effects)

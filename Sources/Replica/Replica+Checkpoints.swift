@@ -1,4 +1,4 @@
-// What a node does for others who begin with a state: rule S2.
+// What a node does for others who begin with a state: rule CKPT-2.
 
 import Clearing
 import Consensus
@@ -9,10 +9,11 @@ import StateSync
 import Threshold
 
 extension Replica {
-  /// S2: somebody wants a checkpoint.
+  /// CKPT-2: somebody wants a checkpoint.
   mutating func wantCheckpoint(at now: Instant) { checkpoints.request(committed: committed, at: now) }
 
-  /// S2: the place in `finalChain` at which the next commit is to end so that a checkpoint can be made; nil for none.
+  /// CKPT-2: the place in `finalChain` at which the next commit is to end so that a checkpoint can be made; nil for
+  /// none.
   func checkpointPlace(through last: Int) -> Int? {
     guard checkpoints.isWanted else { return nil }
     let needsSignature: Bool = isCuttingAtSignedBlock
@@ -22,8 +23,8 @@ extension Replica {
     }
   }
 
-  /// S2: whether a checkpoint is wanted of the state after this block. Its manifest is taken from the state tree when that is
-  /// in this state: to hash all records of the ledger anew takes as long as to read them.
+  /// CKPT-2: whether a checkpoint is wanted of the state after this block. Its manifest is taken from the state tree
+  /// when that is in this state: to hash all records of the ledger anew takes as long as to read them.
   func mayCut(_ block: Block) -> Bool {
     checkpoints.isWanted && (isCuttingAtSignedBlock || CheckpointSchedule.isScheduled(block.history))
   }
@@ -33,14 +34,14 @@ extension Replica {
     checkpoints.needsSignedBlock(highestCertified: certifier.highestCertified, finalHeight: finalHeight)
   }
 
-  /// S2: the ledger ends where a checkpoint is to be made.
+  /// CKPT-2: the ledger ends where a checkpoint is to be made.
   mutating func makeCheckpoint(at height: Height, now: Instant, into effects: inout [Effect]) {
     guard let manifest = checkpoints.finishCommit(through: height, at: now) else { return }
     effects.append(.makeCheckpoint(manifest))
   }
 
   /// Somebody has asked for the newest checkpoint, and the host has answered with `offer`. Cuts or requests another one where
-  /// the schedule of S2 would leave that node without a usable state.
+  /// the schedule of CKPT-2 would leave that node without a usable state.
   private mutating func renewCheckpoint(after offer: [UInt8]?, at now: Instant, into effects: inout [Effect]) {
     let signed: Height = certifier.highestCertified
     // SYNC-2. The genesis has no state certificate, so no checkpoint either.

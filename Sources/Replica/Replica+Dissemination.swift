@@ -71,8 +71,8 @@ extension Replica {
     return joining == .unknown
   }
 
-  /// D1, E4: what has lost its place goes into the lane again, as there is room. It is not refused, for it may yet be ordered
-  /// where it was; the engine executes nothing twice (D8).
+  /// D1, RECONF-4: what has lost its place goes into the lane again, as there is room. It is not refused, for it may
+  /// yet be ordered where it was; the engine executes nothing twice (D8).
   mutating func sealStranded(at now: Moment, into effects: inout [Effect]) {
     guard mempool.nextStranded != nil else { return }
     while let bytes = mempool.nextStranded, lanes.canAccept(bytes: bytes.count) {
@@ -100,8 +100,8 @@ extension Replica {
     effects.append(.verify(batch: hash, batch.transactions, rules))
   }
 
-  /// C2: what this leader proposes over `parent`. Nothing while execution lags too far behind order (C15): the request
-  /// stays open and is answered when execution has caught up.
+  /// CONS-2: what this leader proposes over `parent`. Nothing while execution lags too far behind order (CONS-15): the
+  /// request stays open and is answered when execution has caught up.
   mutating func propose(in view: View, over parent: Digest, at now: Moment) {
     proposals.request(in: view, over: parent)
     insertAncestors(through: parent)
@@ -126,7 +126,7 @@ extension Replica {
         historyRoot: parentBlock.history.root, frostPlan: last == nil ? signingPlan(for: view) : []), at: now)
   }
 
-  /// C3: a verdict on a proposed block: at once, or when the data has come.
+  /// CONS-3: a verdict on a proposed block: at once, or when the data has come.
   mutating func validate(_ hash: Digest, _ proposal: Proposal, at now: Moment) {
     guard insert(hash, proposal) else { return ordering.stepConsensus(.verdict(block: hash, .invalid), at: now) }
     guard proposals.awaitVerdict(on: hash, leader: { ordering.consensus.proposal($0)?.header.leader }) else { return }

@@ -1,7 +1,7 @@
 // What this node has noticed of others' misbehaviour goes to the engine, in a transaction of its own (rule J8).
 //
-// Everybody notices, for evidence is gossiped (C4). So that not all of them report, each waits for its turn: the validator
-// after the offender goes first, and the others only where the state does not know the offence by then.
+// Everybody notices, for evidence is gossiped (CONS-4). So that not all of them report, each waits for its turn: the
+// validator after the offender goes first, and the others only where the state does not know the offence by then.
 
 import Clearing
 import Consensus

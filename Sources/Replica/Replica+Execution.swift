@@ -1,5 +1,5 @@
 // Execution follows the chain that agreement builds: notarised blocks are executed at once so that Finalize votes can
-// carry the state root (C5), and undone when another block takes their place.
+// carry the state root (CONS-5), and undone when another block takes their place.
 
 public import Clearing
 public import Consensus
@@ -85,7 +85,7 @@ extension Replica {
   private mutating func executeOne(_ hash: Digest, at now: Moment, into effects: inout [Effect]) -> Bool {
     guard var block = blocks[hash], let parent = blocks[block.header.parentHash] else { return false }
     let header = block.header
-    // E1: what a committee orders above its last block is void.
+    // RECONF-1: what a committee orders above its last block is void.
     if parent.executed?.endsCommittee == true { return false }
     // V14
     if clearing.nextProtocolVersion > settings.newestVersion { return false }

@@ -1,5 +1,6 @@
 // Following the chain as an observer: one validator at a time feeds this node with final blocks, which it takes for what
-// their certificates prove (O2) and executes itself; who feeds nothing, or what is not proven, is left for the next (O4).
+// their certificates prove (OBS-2) and executes itself; who feeds nothing, or what is not proven, is left for the next
+// (OBS-4).
 
 import Clearing
 import Consensus
@@ -14,7 +15,7 @@ extension Replica {
   /// The highest height known here to be final.
   var orderedHeight: Height { blocks.orderedHeight ?? max(committed, finalHeight) }
 
-  /// O4: asks for what follows, of whoever feeds this node.
+  /// OBS-4: asks for what follows, of whoever feeds this node.
   mutating func follow(at now: Instant, into effects: inout [Effect]) {
     guard role.isObserver, !sparesValidators(at: now, into: &effects) else { return }
     let ordered: Height = orderedHeight
@@ -32,7 +33,7 @@ extension Replica {
       && !blocks.finalChain.contains { blocks[$0]?.stateCertificate != nil }
   }
 
-  /// O5: a client's transaction, to the validators, or to neighbours where none is connected.
+  /// OBS-5: a client's transaction, to the validators, or to neighbours where none is connected.
   mutating func forward(
     _ bytes: [UInt8], _ hash: Digest, ticket: UInt64, at now: Moment, into effects: inout [Effect]
   ) {

@@ -33,7 +33,7 @@ extension Replica {
     for message in party.messages(running) {
       let bytes = KeyMessageEnvelope.encode(message)
       guard role.isValidator else {
-        // E4: who is to become a validator speaks through those who are.
+        // RECONF-4: who is to become a validator speaks through those who are.
         certifier.noteSpoken(in: running.phaseNumber, at: height)
         sendThroughValidators(bytes, into: &effects)
         continue

@@ -69,7 +69,8 @@ extension Replica {
   mutating func takeOwn(
     _ blocks: [FinalBlock], from peer: ValidatorIndex, at now: Moment, into effects: inout [Effect]
   ) {
-    // E1: what the next committee ordered is for a node of that one. First of all, since the last vote list stays.
+    // RECONF-1: what the next committee ordered is for a node of that one. First of all, since the last vote list
+    // stays.
     let own = Array(blocks.prefix { $0.proposal.header.epoch == committee.epoch })
     // Nothing of it: not answered, so that the question is not asked again at once.
     if !own.isEmpty { take(sparingVoteLists(own), from: peer, at: now, into: &effects) }

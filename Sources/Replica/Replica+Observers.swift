@@ -15,7 +15,7 @@ import Wire
 extension Replica {
   /// Observers that are connected.
   public var observers: Int { observerService.count }
-  /// Whether another observer sends this one the final blocks (N8).
+  /// Whether another observer sends this one the final blocks (OVERLAY-8).
   public var followsObserver: Bool { observerService.overlay.hasSource }
 
   /// The last block that an observer has, as far as it asks this node for more.
@@ -29,7 +29,7 @@ extension Replica {
     if let newest = certifier.newest { effects.append(.send(to: observer, .certificate(newest))) }
   }
 
-  /// O1: the cheap checks first. The first byte of a message is its kind.
+  /// OBS-1: the cheap checks first. The first byte of a message is its kind.
   mutating func hear(_ bytes: [UInt8], from observer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
     guard observerService.isConnected(observer) else { return }
     guard observerService.admitMessage(from: observer, at: now.monotonic) else {
@@ -40,13 +40,13 @@ extension Replica {
       role.isObserver ? PeerMessage.isForNeighbours(kind) : PeerMessage.isForValidators(kind)
     else {
       counters.observerMessagesRefused &+= 1
-      // E3: one that was a validator and has not heard of the change yet means no harm, and has to hear of it.
+      // RECONF-3: one that was a validator and has not heard of the change yet means no harm, and has to hear of it.
       // Nor does one that is a validator by now, where this node is the one that has not come so far.
       let mayChange = committee.epoch > 0 || isCommitteeOver || system.finalKeys.successors != nil
       guard !mayChange || !PeerMessage.isOfCommittee(bytes.first ?? 0) else { return }
       return strike(observer, Audience.strikesOfForbidden, "sends validator-only messages", into: &effects)
     }
-    // N8: what a former source still had on its way is not worth decoding.
+    // OVERLAY-8: what a former source still had on its way is not worth decoding.
     guard !PeerMessage.kindsOfBlocks.contains(kind) || observerService.overlay.isSource(observer) else { return }
     guard let message = try? PeerMessage(bytes, newestVersion: settings.newestVersion) else {
       counters.malformedMessages &+= 1
@@ -86,14 +86,14 @@ extension Replica {
 
   // MARK: Blocks
 
-  /// O3: answers from the ledger whoever asked for blocks that it holds.
+  /// OBS-3: answers from the ledger whoever asked for blocks that it holds.
   mutating func serveObservers(at now: Instant, into effects: inout [Effect]) {
     observerService.serve(committed: committed, at: now, into: &effects)
   }
 
-  /// N8: final blocks with a certified state go from memory to whoever has everything below them, encoded once for all who wait
-  /// at one height. From a validator when they are in its ledger, for till then most have the group's certificate; from an
-  /// observer as they have come, so that nobody down the line waits for its execution or its disk.
+  /// OVERLAY-8: final blocks with a certified state go from memory to whoever has everything below them, encoded once
+  /// for all who wait at one height. From a validator when they are in its ledger, for till then most have the group's
+  /// certificate; from an observer as they have come, so that nobody down the line waits for its execution or its disk.
   mutating func passOn(through height: Height = .max, at now: Instant, into effects: inout [Effect]) {
     guard
       let last = blocks.finalChain.lastIndex(where: { hash in
@@ -136,7 +136,7 @@ extension Replica {
 
   // MARK: Transactions
 
-  /// O5: bounded before anything is verified; the host checks the signature elsewhere.
+  /// OBS-5: bounded before anything is verified; the host checks the signature elsewhere.
   private mutating func takeIn(
     _ transaction: [UInt8], from observer: ValidatorIndex, at now: Moment, into effects: inout [Effect]
   ) {

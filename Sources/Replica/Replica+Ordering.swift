@@ -22,7 +22,7 @@ extension Replica {
   private mutating func perform(_ effect: Consensus.Effect, at now: Moment, into effects: inout [Effect]) {
     switch effect {
     case .persist(let entry): persist(.consensus(entry), into: &effects)
-    // What an observer's machine would say is for nobody (O1).
+    // What an observer's machine would say is for nobody (OBS-1).
     case .send where role.isObserver: break
     case .broadcast where role.isObserver: break
     case .send(let peer, let message): effects.append(.send(to: peer, bound(.consensus(message))))

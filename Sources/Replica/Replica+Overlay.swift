@@ -1,5 +1,6 @@
-// What the overlay (N1 to N9 of docs/spec/protocol.md) asks for, in terms of a replica: its neighbours are peers whose numbers
-// lie above the validators'. They are served as validators serve observers, by `ObserverService` and `Replica+Observers`.
+// What the overlay (OVERLAY-1 to OVERLAY-9 of docs/spec/protocol.md) asks for, in terms of a replica: its neighbours
+// are peers whose numbers lie above the validators'. They are served as validators serve observers, by
+// `ObserverService` and `Replica+Observers`.
 
 import Clearing
 import Execution
@@ -9,12 +10,12 @@ import Sodium
 import Threshold
 
 extension Replica {
-  /// O6: whoever is to be a validator, or may become one, has a place here, however many observers there are.
+  /// OBS-6: whoever is to be a validator, or may become one, has a place here, however many observers there are.
   mutating func expectValidators(at now: Instant, into effects: inout [Effect]) {
     observerService.expect(clearing.expectedValidators, at: now, into: &effects)
   }
 
-  /// N9
+  /// OVERLAY-9
   mutating func sparesValidators(at now: Instant, into effects: inout [Effect]) -> Bool {
     let ordered = orderedHeight
     let isFull = ordered >= finalHeight + Feed.unexecutedMax || ordered >= committed + Height(settings.uncommittedMax)
@@ -52,7 +53,7 @@ extension Replica {
     }
   }
 
-  /// N7: the cheap checks first. Nobody is to blame while the group's key is not known here.
+  /// OVERLAY-7: the cheap checks first. Nobody is to blame while the group's key is not known here.
   mutating func hear(
     _ certificate: GroupCertificate, fromNeighbour peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
   ) {

@@ -1,4 +1,5 @@
-// Tells consensus whether a block is due (C1, C13): what is waiting comes from here, the decision from `BlockPacer`.
+// Tells consensus whether a block is due (CONS-1, CONS-13): what is waiting comes from here, the decision from
+// `BlockPacer`.
 
 import Clearing
 import Consensus
@@ -38,7 +39,7 @@ extension Replica {
   private var isProcedureUnderWay: Bool {
     if checkpoints.isWanted { return true }
     let keys: KeySchedule = system.finalKeys
-    // T10: the windows of the first key are the time that validators have to start.
+    // TSS-10: the windows of the first key are the time that validators have to start.
     guard keys.active != nil else { return false }
     return keys.isKeyInDoubt || certifier.highestCertified + 8 < finalHeight
       || clearing.nextValidators != nil || clearing.changes.contains { $0.record.scheduledAt != nil }

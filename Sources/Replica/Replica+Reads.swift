@@ -33,7 +33,7 @@ extension Replica {
     _ = reads.answer(nonce, from: Int(peer), view: view, quorum: committee.quorum)
   }
 
-  /// An observer's rounds keep within what validators allow it (O3).
+  /// An observer's rounds keep within what validators allow it (OBS-3).
   var readPause: Instant { role.isObserver ? 10 * Duration64.millisecond : 0 }
 
   /// Asks everybody, and itself: it may have been amnesiac when the round began.
@@ -46,7 +46,7 @@ extension Replica {
   mutating func serveReads(at now: Moment, into effects: inout [Effect]) {
     if let nonce = reads.begin(at: now.monotonic, pause: readPause) { ask(nonce, into: &effects) }
     var ready: [UInt64] = []
-    // E2: what a former committee answers says nothing of what the new one has decided meanwhile.
+    // RECONF-2: what a former committee answers says nothing of what the new one has decided meanwhile.
     if !isCommitteeOver { reads.release(upTo: finalView, into: &ready) }
     for ticket in ready { effects.append(.readReady(ticket: ticket)) }
   }

@@ -1,14 +1,15 @@
-// One committee hands over to the next: rules E1 to E5 of docs/spec/protocol.md.
+// One committee hands over to the next: rules RECONF-1 to RECONF-5 of docs/spec/protocol.md.
 //
-// E1  The last block of a committee is the one whose execution makes another one the committee. What the old one orders
-//     above it is void: nobody executes it.
-// E2  The new committee starts from that block as from a genesis, with empty lanes, in the view after the block's, once
-//     the block is final, its state is certified and both are in the ledger. Views, heights and history are counted on.
-// E3  Votes, lanes and nonces are of one committee and say so; who hears another's drops them, and greets whoever comes
-//     over later.
-// E4  What this node's clients handed in and the old committee has not ordered goes into the new lanes.
-// E5  The journal begins anew with the committee's number. A node that finds the journal of a later committee than its
-//     ledger's is an observer until it has come there: what it may have said before is not remembered.
+// RECONF-1  The last block of a committee is the one whose execution makes another one the committee. What the old one
+//           orders above it is void: nobody executes it.
+// RECONF-2  The new committee starts from that block as from a genesis, with empty lanes, in the view after the
+//           block's, once the block is final, its state is certified and both are in the ledger. Views, heights and
+//           history are counted on.
+// RECONF-3  Votes, lanes and nonces are of one committee and say so; who hears another's drops them, and greets whoever
+//           comes over later.
+// RECONF-4  What this node's clients handed in and the old committee has not ordered goes into the new lanes.
+// RECONF-5  The journal begins anew with the committee's number. A node that finds the journal of a later committee
+//           than its ledger's is an observer until it has come there: what it may have said before is not remembered.
 
 import Clearing
 import Consensus
@@ -25,15 +26,15 @@ import Wire
 extension Replica {
   var laneChain: Digest { Committee.laneChain(chain, committee.epoch) }
 
-  /// E1: another committee orders what follows the last final block.
+  /// RECONF-1: another committee orders what follows the last final block.
   var isCommitteeOver: Bool { blocks.finalTip.endsCommittee }
 
-  /// E3: for this committee's eyes.
+  /// RECONF-3: for this committee's eyes.
   func bound(_ message: PeerMessage) -> PeerMessage {
     committee.epoch == 0 ? message : .bound(committee.epoch, message)
   }
 
-  /// E3: what a message says to this committee; nil for another one's.
+  /// RECONF-3: what a message says to this committee; nil for another one's.
   mutating func unbound(
     _ message: PeerMessage, from peer: ValidatorIndex, at now: Moment, into effects: inout [Effect]
   ) -> PeerMessage? {
@@ -62,7 +63,8 @@ extension Replica {
     greet(peer, into: &effects)
   }
 
-  /// E2: becomes a node of the committee that the state names, where the ledger has come to the last block of the former.
+  /// RECONF-2: becomes a node of the committee that the state names, where the ledger has come to the last block of the
+  /// former.
   mutating func succeedIfDue(at now: Moment, into effects: inout [Effect]) {
     guard isCommitteeOver, committed == finalHeight, !commits.isCommittingBlocks,
       let last = blocks[blocks.finalTip.hash],
@@ -85,7 +87,8 @@ extension Replica {
     resubmit(left, at: now, into: &effects)
   }
 
-  /// E2, E5: chooses the role in the new committee, and begins its journal, consensus and lanes after the block `last`.
+  /// RECONF-2, RECONF-5: chooses the role in the new committee, and begins its journal, consensus and lanes after the
+  /// block `last`.
   private mutating func takeRole(after last: Block, stateRoot: Digest, into effects: inout [Effect]) {
     // What it may have forgotten it may have said in views that the former committee has not come to.
     let mayForget: Bool = consensus.isAmnesiac || consensus.voteFloor > last.header.view
@@ -104,7 +107,7 @@ extension Replica {
       recoveredLanes: next.remembered.lanes, recentRoots: consensus.recentRoots, bootId: consensus.bootNumber)
   }
 
-  /// E3: resets everything that is kept by peer number.
+  /// RECONF-3: resets everything that is kept by peer number.
   private mutating func renumberPeers(formerKeys: [PublicKey], at now: Instant) {
     peers.changeCommittee(from: formerKeys, to: clearing.validators, epoch: committee.epoch)
     certifier.succeed(index: index, validators: committee.n)
@@ -116,7 +119,7 @@ extension Replica {
     observerService.changeCommittee(validators: committee.n, isValidator: role.isValidator, at: now)
   }
 
-  /// E4
+  /// RECONF-4
   private mutating func resubmit(_ transactions: [[UInt8]], at now: Moment, into effects: inout [Effect]) {
     for bytes in transactions { mempool.release(TransactionCheck.hash(of: bytes)) }  // ANSWER-1
     guard role.isObserver else {

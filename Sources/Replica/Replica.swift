@@ -24,7 +24,7 @@ import Threshold
 public struct Replica {
   public let settings: ReplicaSettings
   let identity: NodeIdentity
-  /// Who orders the next block. Another one takes over at the end of an epoch (E1).
+  /// Who orders the next block. Another one takes over at the end of an epoch (RECONF-1).
   public internal(set) var committee: Committee
   var role: Role
 

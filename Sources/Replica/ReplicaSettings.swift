@@ -20,13 +20,14 @@ public struct ReplicaSettings: Sendable {
   public var observerCommitPauseMax: Instant = Duration64.second
   /// Blocks above the last committed one after which the replica stops executing until the ledger has caught up.
   public var uncommittedMax = 512
-  /// What a validator may have of the ledger and of states in a second (O10).
+  /// What a validator may have of the ledger and of states in a second (OBS-10).
   public var answerBytesPerSecond: Int64 = 64 << 20
-  /// Observers served at once (O3).
+  /// Observers served at once (OBS-3).
   public var observersMax = 64
-  /// S3: how this node comes to the present when it is behind.
+  /// CKPT-3: how this node comes to the present when it is behind.
   public var catchUpBy = CatchUpBy.blocks
-  /// S1: a group key confirmed out of band, for a node whose own state names none or one that has been replaced since.
+  /// CKPT-1: a group key confirmed out of band, for a node whose own state names none or one that has been replaced
+  /// since.
   public var groupKey: PublicKey?
   public var overlay = OverlaySettings()
   /// H4: measures round trips to the other validators, and tells the chain once an epoch whom it found late.
@@ -43,7 +44,7 @@ public struct ReplicaSettings: Sendable {
   /// V14: the newest version of the protocol that this node runs.
   public var newestVersion = newestProtocolVersion
 
-  /// S2: records of a chunk at most, on average; one number for a whole network.
+  /// CKPT-2: records of a chunk at most, on average; one number for a whole network.
   public var recordsPerChunk = StateManifest.recordsPerChunk
 
   public init() {

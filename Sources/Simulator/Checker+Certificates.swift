@@ -39,7 +39,7 @@ extension Checker {
     }
     facts[key] = fact
     guard let final = fact.final else { return }
-    // C7, C8: what the safety argument promises of a view whose block its own votes made final.
+    // CONS-7, CONS-8: what the safety argument promises of a view whose block its own votes made final.
     if fact.isFinalByItself {
       if fact.isNullified { simulation.violate("a view with a final block is not nullified", who) }
       if fact.notarized.count > 1 { simulation.violate("nothing is notarised beside a final block", who) }
@@ -97,8 +97,8 @@ extension Checker {
     }
   }
 
-  /// C9, in a view whose leader showed one header: no more first votes can have been counted than have left machines, and
-  /// one of each validator whose votes are not known here.
+  /// CONS-9, in a view whose leader showed one header: no more first votes can have been counted than have left
+  /// machines, and one of each validator whose votes are not known here.
   func checkThreshold(of vote: Vote, _ who: String, _ simulation: Simulation) {
     guard let committee = committees[vote.epoch] else { return }
     let sizes = Sizes(n: committee.keys.count)

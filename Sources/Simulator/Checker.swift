@@ -122,7 +122,7 @@ struct Checker {
 
   // MARK: Committees
 
-  /// E1, E2: one committee a number, each the next of one that was there.
+  /// RECONF-1, RECONF-2: one committee a number, each the next of one that was there.
   mutating func learns(_ committee: Committee, from host: SimulatedHost, _ simulation: Simulation) {
     if let known = committees[committee.epoch] {
       if known.keys != committee.keys {
@@ -150,7 +150,7 @@ struct Checker {
     epoch < seats.count && Int(voter) < seats[Int(epoch)].count ? seats[Int(epoch)][Int(voter)] : nil
   }
 
-  /// What an epoch's committee certifies above its last block is void (E1).
+  /// What an epoch's committee certifies above its last block is void (RECONF-1).
   func isVoid(_ view: View, of epoch: Epoch) -> Bool {
     guard let last = finals.last, last.epoch > epoch else { return false }
     return view > finals.last { $0.epoch == epoch }?.view ?? 0
@@ -190,7 +190,7 @@ struct Checker {
     }
   }
 
-  /// C3, C9, C10 as far as they show on the wire, across restarts.
+  /// CONS-3, CONS-9, CONS-10 as far as they show on the wire, across restarts.
   private mutating func sees(_ vote: Vote, from host: SimulatedHost, _ simulation: Simulation) {
     host.noteVote(in: vote.view, of: vote.epoch)
     requireWritten(vote, by: host, simulation)
@@ -258,7 +258,7 @@ struct Checker {
     }
   }
 
-  /// C2.
+  /// CONS-2.
   private mutating func sees(_ proposal: Proposal, from host: SimulatedHost, _ simulation: Simulation) {
     let view = proposal.header.view
     host.noteVote(in: view, of: proposal.header.epoch)

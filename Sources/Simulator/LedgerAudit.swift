@@ -22,7 +22,7 @@ struct LedgerAudit {
     for host in simulation.honest {
       let first: Height = (try? host.store.firstHeight()) ?? 0
       for height in stride(from: max(1, first), through: acknowledged, by: 1) {
-        // S5: the block of an adopted state has no transactions.
+        // CKPT-5: the block of an adopted state has no transactions.
         guard let stored = try? host.store.block(at: height), let known = simulation.checker.entry(at: height),
           stored.hash == known.hash, stored.stateRoot == known.root,
           height == first || stored.transactions == known.transactions

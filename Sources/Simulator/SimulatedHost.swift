@@ -138,7 +138,8 @@ final class SimulatedHost {
   /// With this block on its disk nothing that it may have forgotten counts any more.
   var safeFrom: Height?
   var highestVote: View = 0
-  /// The latest vote, and the latest that may be forgotten. A committee starts below the void views of its predecessor (E2).
+  /// The latest vote, and the latest that may be forgotten. A committee starts below the void views of its predecessor
+  /// (RECONF-2).
   private(set) var latestVote: (epoch: Epoch, view: View) = (0, 0)
   private(set) var latestForgotten: (epoch: Epoch, view: View) = (0, 0)
   /// Own votes on its disk, and the records of the write that is under way.

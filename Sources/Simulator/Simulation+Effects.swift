@@ -162,7 +162,7 @@ extension Simulation {
   }
 
   private func noteFault(_ effect: Effect, at host: SimulatedHost) {
-    // O8, O9: whoever signs or passes on what is forged is not heard any more.
+    // OBS-8, OBS-9: whoever signs or passes on what is forged is not heard any more.
     if options.joiners == 0, case .report(let peer, let reason) = effect, hostsOf.indices.contains(Int(peer)),
       let other = hostsOf[Int(peer)].first, hosts[other].isHonest,
       reason.hasPrefix("badSignature") || reason.hasPrefix("badRelay")

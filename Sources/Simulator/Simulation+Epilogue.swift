@@ -48,7 +48,7 @@ extension Simulation {
     return nil
   }
 
-  /// T2, T7: every honest validator gets the group's signature on a new block.
+  /// TSS-2, TSS-7: every honest validator gets the group's signature on a new block.
   private func uncertified(above height: Height) -> Debt? {
     guard options.epochBlocks > 0 else { return nil }
     let validators = honest.filter { $0.process?.replica.index != nil }

@@ -105,7 +105,7 @@ extension Simulation {
   private func judge(_ healing: Healing) {
     var healing = healing
     let live = honest.compactMap { host in host.process.map { (host, $0) } }
-    // C14: after clocks were set back nobody can propose before one has come to the time of the chain again.
+    // CONS-14: after clocks were set back nobody can propose before one has come to the time of the chain again.
     if let time = checker.finals.last?.timestamp, honest.allSatisfy({ $0.clock.wall(at: now) < time }) {
       healing.view = highestView
     }

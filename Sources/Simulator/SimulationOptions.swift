@@ -45,7 +45,7 @@ public struct SimulationOptions: Sendable {
   public var strangers: [StrangerKind] = []
   /// Validators that never start.
   public var absent: Set<Int> = []
-  /// A leader with nothing to order waits this long (C13), and D before votes were measured (C1).
+  /// A leader with nothing to order waits this long (CONS-13), and D before votes were measured (CONS-1).
   public var heartbeat: Instant = Duration64.second
   public var delayInitial: Instant = 200 * Duration64.millisecond
   /// Journal bytes after which a replica rewrites it.
@@ -54,7 +54,7 @@ public struct SimulationOptions: Sendable {
   /// identities sign with the stand-in.
   public var epochBlocks: UInt64 = 0
   /// Machines that follow at first and may become validators, and the mean pause between two decisions of the operators
-  /// about who is one (V1 to V8, E1 to E5; 0: never); with one adversary at most, and without twins.
+  /// about who is one (V1 to V8, RECONF-1 to RECONF-5; 0: never); with one adversary at most, and without twins.
   public var joiners = 0
   public var changeEvery: Instant = 0
   /// Else operators only nominate standbys: a validator is replaced for its health only while nothing else is decided (H8).

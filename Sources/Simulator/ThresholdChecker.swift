@@ -58,8 +58,9 @@ struct ThresholdChecker {
     return try? WireReader.decode(SigningPlan.self, from: proposal.frostPlan)
   }
 
-  /// T3: shares of one nonce on two messages or in two sessions are two equations about it and the secret share. Three of
-  /// them give the secret away, two already tie it down, so a second one is a violation whether or not a key follows.
+  /// TSS-3: shares of one nonce on two messages or in two sessions are two equations about it and the secret share.
+  /// Three of them give the secret away, two already tie it down, so a second one is a violation whether or not a key
+  /// follows.
   private mutating func collect(
     _ share: [UInt8], _ root: Digest, of block: Digest, in view: View, by validator: ValidatorIndex,
     _ simulation: Simulation
@@ -80,7 +81,7 @@ struct ThresholdChecker {
     if uses.count > Self.usesMax { uses.removeAll(keepingCapacity: true) }
   }
 
-  /// T1: a certificate is under the group key of its height, and only of what everybody executed.
+  /// TSS-1: a certificate is under the group key of its height, and only of what everybody executed.
   mutating func sees(
     _ certificate: GroupCertificate, executed: Checker.FinalEntry?, key: PublicKey?, _ who: String,
     _ simulation: Simulation

@@ -1,8 +1,9 @@
 // The certified state after one block, in chunks: what a node begins with that does not execute every block before it.
 //
-// S1  A checkpoint is a block, the votes or the group's signature on the state after it, the history before it, and the
-//     manifest of the state. All of it is proven by a committee or a group key that the node knows.
-// S2  Nodes make one at a height that is the same for all, so that many can serve its chunks; the two newest are kept.
+// CKPT-1  A checkpoint is a block, the votes or the group's signature on the state after it, the history before it, and
+//         the manifest of the state. All of it is proven by a committee or a group key that the node knows.
+// CKPT-2  Nodes make one at a height that is the same for all, so that many can serve its chunks; the two newest are
+//         kept.
 
 import Clearing
 public import Consensus
@@ -38,8 +39,8 @@ public struct Checkpoint: Sendable, WireCodable {
 
   public var height: Height { proposal.header.height }
 
-  /// S1: what keeps it from being a certified state of the chain, as a sentence; nil where it is. Where only the group key
-  /// proves it, the votes are to be held against the committee in the state (`committeeChunk`).
+  /// CKPT-1: what keeps it from being a certified state of the chain, as a sentence; nil where it is. Where only the
+  /// group key proves it, the votes are to be held against the committee in the state (`committeeChunk`).
   public func fault(committee: Committee, groupKey: PublicKey?, scheme: SignatureScheme) -> String? {
     let (header, root) = (proposal.header, manifest.root)
     let block = header.hash(chain: committee.chain)
@@ -127,8 +128,8 @@ public struct Checkpoint: Sendable, WireCodable {
 extension Checkpoint {
   private static func refused(_ message: String) -> StoreError { StoreError(.inconsistent, message) }
 
-  /// S2: cuts the state after the newest block of `store`, which has this manifest, into `archive`, which is empty. The store
-  /// must not go on before `begun` is called, which happens once, also where this fails.
+  /// CKPT-2: cuts the state after the newest block of `store`, which has this manifest, into `archive`, which is empty.
+  /// The store must not go on before `begun` is called, which happens once, also where this fails.
   public init(
     of store: any LedgerStore, manifest: StateManifest, into archive: any StateArchive,
     chunkBytesMax: Int = Self.chunkBytesMax, begun: () -> Void
@@ -167,7 +168,7 @@ extension Checkpoint {
     try archive.append(wireBytes, to: Self.place)
   }
 
-  /// S5: fills a store from an archive that holds every chunk; see `StateLoading`.
+  /// CKPT-5: fills a store from an archive that holds every chunk; see `StateLoading`.
   public func load(
     _ archive: any StateArchive, into store: any LedgerStore, chain: Digest, bytesMax: Int = StateLoading.bytesMax
   ) throws(StoreError) {

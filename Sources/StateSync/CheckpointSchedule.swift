@@ -1,4 +1,4 @@
-// Decides when a node cuts a checkpoint for others (S2, SYNC-2 and SYNC-3).
+// Decides when a node cuts a checkpoint for others (CKPT-2, SYNC-2 and SYNC-3).
 
 public import Ledger
 public import Primitives
@@ -14,7 +14,7 @@ public struct CheckpointSchedule {
 
   public init() {}
 
-  /// S2: somebody wants a checkpoint.
+  /// CKPT-2: somebody wants a checkpoint.
   public mutating func request(committed: Height, at now: Instant) {
     isWanted = made.map { committed > $0.height + Checkpoint.renewal && now - $0.at >= Checkpoint.pause } ?? true
   }
@@ -25,7 +25,7 @@ public struct CheckpointSchedule {
     renewal.needsSignature && highestCertified + 4 * Checkpoint.interval > finalHeight
   }
 
-  /// S2: whether the last block of `history` is one at which all nodes may cut.
+  /// CKPT-2: whether the last block of `history` is one at which all nodes may cut.
   public static func isScheduled(_ history: HistoryTree) -> Bool { history.count % Checkpoint.interval == 1 }
 
   /// A commit up to `height` begins. `manifest` is nil unless a checkpoint is to follow it.

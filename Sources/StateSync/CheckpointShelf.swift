@@ -14,7 +14,7 @@ public struct CheckpointShelf: Sendable {
     var divided: Set<UInt32>
   }
 
-  /// S2: so that whoever has begun with one can finish while the next is fetched by others.
+  /// CKPT-2: so that whoever has begun with one can finish while the next is fetched by others.
   public static let kept = 2
   /// Blocks that a pruned history keeps longer, at most, for those who begin with a checkpoint.
   private static let blocksKeptLonger: Height = 2 * Checkpoint.age

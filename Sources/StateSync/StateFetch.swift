@@ -31,7 +31,7 @@ public struct StateQuery: Hashable, Sendable, WireCodable {
   }
 }
 
-/// S4: what of a checkpoint is here, what is asked of whom, and who is not asked.
+/// CKPT-4: what of a checkpoint is here, what is asked of whom, and who is not asked.
 struct StateFetch {
   /// Without an answer for this long the question goes to somebody else.
   static let patience: Instant = 5 * Duration64.second
@@ -153,7 +153,7 @@ struct StateFetch {
     case forgery
   }
 
-  /// S4: holds an answer against the manifest.
+  /// CKPT-4: holds an answer against the manifest.
   mutating func take(
     _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, chain: Digest, scheme: SignatureScheme,
     at now: Instant

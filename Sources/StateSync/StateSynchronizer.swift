@@ -1,5 +1,6 @@
-// Decides when a lagging node fetches a state instead of executing blocks, which one, and from whom (rules S1 and S3 to S6
-// of docs/spec/protocol.md). The node keeps executing blocks meanwhile, and whichever finishes first counts.
+// Decides when a lagging node fetches a state instead of executing blocks, which one, and from whom (rules CKPT-1 and
+// CKPT-3 to CKPT-6 of docs/spec/protocol.md). The node keeps executing blocks meanwhile, and whichever finishes first
+// counts.
 
 public import Consensus
 public import Ledger
@@ -12,7 +13,7 @@ import Wire
 public struct StateSynchronizer {
   /// Whoever has not offered a checkpoint is asked for one this often.
   private static let pause: Instant = Duration64.second
-  /// S3: whoever executes blocks is watched for so long before it is told that a state is the sooner.
+  /// CKPT-3: whoever executes blocks is watched for so long before it is told that a state is the sooner.
   private static let trial: Instant = 5 * Duration64.second
   /// Fewer missing blocks are executed where somebody has them, and whoever is not even so far behind is not told by a liar
   /// that they are gone.
@@ -65,7 +66,7 @@ public struct StateSynchronizer {
   private var trust: SyncTrust = SyncTrust()
   /// How often the time for a state was too short though nobody alone is to blame: it is doubled each time.
   private var extensions: Int = 0
-  /// S5: the host has everything, and will start this node again from it.
+  /// CKPT-5: the host has everything, and will start this node again from it.
   private var isOver: Bool = false
 
   public init(
@@ -106,7 +107,7 @@ public struct StateSynchronizer {
     fetch?.forget(neighbour)
   }
 
-  /// S5: goes on with what an earlier start of this node had fetched.
+  /// CKPT-5: goes on with what an earlier start of this node had fetched.
   public mutating func resume(_ checkpoint: Checkpoint, in archive: any StateArchive, committed: Height, pin: KeyPin?) {
     guard catchUpBy != .blocks, checkpoint.height > committed,
       checkpoint.fault(committee: committee, groupKey: trustedSigner(of: checkpoint, pin: pin), scheme: scheme) == nil
@@ -124,7 +125,7 @@ public struct StateSynchronizer {
     trust.follow(successions, from: pin, now: now, scheme: scheme)
   }
 
-  /// S1: the trusted group key, if it signed the checkpoint.
+  /// CKPT-1: the trusted group key, if it signed the checkpoint.
   private func trustedSigner(of checkpoint: Checkpoint, pin: KeyPin?) -> PublicKey? {
     guard let pin else { return nil }
     let key: PublicKey = trust.key(own: pin, configured: configuredKey)
@@ -136,7 +137,7 @@ public struct StateSynchronizer {
 
   // MARK: - When
 
-  /// S3, S4: looks whether a state is wanted, and goes on with it; at each tick.
+  /// CKPT-3, CKPT-4: looks whether a state is wanted, and goes on with it; at each tick.
   public mutating func tick(_ node: SyncContext, at now: Instant, into effects: inout [SyncEffect]) {
     guard isActive else { return }
     if let fetch {
@@ -162,13 +163,13 @@ public struct StateSynchronizer {
     askForCheckpoints(of: node.givers, at: now, into: &effects)
   }
 
-  /// S3: at most f of those who could give the next block have not said that they lack it. So whoever gives blocks may be a
-  /// liar who gives them little by little.
+  /// CKPT-3: at most f of those who could give the next block have not said that they lack it. So whoever gives blocks
+  /// may be a liar who gives them little by little.
   private func areBlocksGone(at givers: [ValidatorIndex]) -> Bool {
     givers.count { !lacking.contains($0) } <= liarsMax(among: givers) && givers.contains(where: lacking.contains)
   }
 
-  /// S3
+  /// CKPT-3
   private mutating func isStateWanted(_ node: SyncContext, at now: Instant) -> Bool {
     let missing = node.networkHeight.subtracting(node.finalHeight) ?? 0
     if missing <= Self.goneMin { lacking = [] }
@@ -210,8 +211,8 @@ public struct StateSynchronizer {
     for peer in asked { effects.append(.ask(peer, .newest)) }
   }
 
-  /// S3: takes note of a checkpoint that proves itself and is of use. What is not better than the best one known is not
-  /// looked at.
+  /// CKPT-3: takes note of a checkpoint that proves itself and is of use. What is not better than the best one known is
+  /// not looked at.
   public mutating func consider(
     _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, pin: KeyPin?, at now: Instant,
     into effects: inout [SyncEffect]
@@ -249,8 +250,8 @@ public struct StateSynchronizer {
     effects.append(.refuse(peer, "offered \(fault)"))
   }
 
-  /// S3: what more than f offer alike is honest: not an old state, and not one whose chunks nobody else has. Only where there
-  /// is none for a while the highest has to do.
+  /// CKPT-3: what more than f offer alike is honest: not an old state, and not one whose chunks nobody else has. Only
+  /// where there is none for a while the highest has to do.
   private mutating func beginWithBest(_ node: SyncContext, at now: Instant, into effects: inout [SyncEffect]) {
     guard let search, let offer = search.best,
       offer.isShared || now - search.since >= Self.longestStart

@@ -1,4 +1,4 @@
-// The group key under which a node accepts a checkpoint of a committee that it does not know (S1, REKEY-3).
+// The group key under which a node accepts a checkpoint of a committee that it does not know (CKPT-1, REKEY-3).
 
 import Primitives
 import Sodium

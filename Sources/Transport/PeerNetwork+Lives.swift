@@ -1,4 +1,4 @@
-// One life for a key (L1 to L6): who has the place of a peer's key, and whether this node may speak for its own.
+// One life for a key (DUP-1 to DUP-6): who has the place of a peer's key, and whether this node may speak for its own.
 
 import Clearing
 import Governance
@@ -35,7 +35,7 @@ extension PeerNetwork {
     }
   }
 
-  /// L3, L4: what the peers have said so far.
+  /// DUP-3, DUP-4: what the peers have said so far.
   func judge() {
     guard index != nil, configuration.life != nil, !stopped else { return }
     let before = lives.own.standing
@@ -71,7 +71,7 @@ extension PeerNetwork {
     tellUp(session, as: peer)
   }
 
-  /// L1: whether another life of the key that a new session has keeps its place. Then the new one is told so.
+  /// DUP-1: whether another life of the key that a new session has keeps its place. Then the new one is told so.
   func keepsPlace(_ old: PeerSession, against new: PeerSession) -> Bool {
     // One that is not read is not silent.
     let silence = max(0, Clock.monotonic - max(old.heardAt, old.restsUntil))

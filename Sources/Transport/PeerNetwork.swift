@@ -37,7 +37,7 @@ public struct PeerNetworkConfiguration {
   /// Largest message and largest unsent backlog of one peer, in bytes.
   public var messageBytesMax: Int
   public var backlogBytesMax: Int
-  /// Which start of the node this is (L1); nil for one that need not wait for its place.
+  /// Which start of the node this is (DUP-1); nil for one that need not wait for its place.
   public var life: Life?
   /// V15: of the protocol.
   public var newestVersion: ProtocolVersion
@@ -66,9 +66,9 @@ public protocol PeerNetworkDelegate: AnyObject {
   func peerConnected(_ peer: ValidatorIndex)
   func peerDisconnected(_ peer: ValidatorIndex)
   func peerMessage(_ message: [UInt8], from peer: ValidatorIndex)
-  /// L3: this node may speak for its key; once, and before it hears of any peer.
+  /// DUP-3: this node may speak for its key; once, and before it hears of any peer.
   func mayWork()
-  /// L4: another life of this node's key goes on, and this one must not. A sentence for the operator.
+  /// DUP-4: another life of this node's key goes on, and this one must not. A sentence for the operator.
   func mustStop(_ reason: String)
   /// Told after `peerConnected` of a node that is no validator. The port is 0 where it dialled this node.
   func observerConnected(_ peer: ValidatorIndex, _ contact: Contact, isDialled: Bool)
@@ -107,8 +107,8 @@ public final class PeerNetwork: @unchecked Sendable {
   var keys: [AgreementPublicKey?] = []
   var sessions: [PeerSession?] = []
   private var dirty: [Int] = []
-  /// O7. Connections from elsewhere in their handshake, by place; those dialled from here are not counted: where many
-  /// validators are unreachable they would leave no room for anybody.
+  /// OBS-7. Connections from elsewhere in their handshake, by place; those dialled from here are not counted: where
+  /// many validators are unreachable they would leave no room for anybody.
   private var gate = HandshakeGate(at: Clock.monotonic)
   private var guests = [PeerSession?](repeating: nil, count: HandshakeGate.places)
   /// Dialling since the last session, by the key of the one who is dialled.
@@ -139,7 +139,7 @@ public final class PeerNetwork: @unchecked Sendable {
   private var failures = LogLimit()
   /// When it is to be said that somebody cannot be reached.
   private var unreached: [AgreementPublicKey: Instant] = [:]
-  /// L3, L4.
+  /// DUP-3, DUP-4.
   var lives: LifeGuard
   var strangers = LogLimit()
   /// Sessions that were refused and are left open for a moment, so that what they were told arrives.
@@ -305,7 +305,7 @@ public final class PeerNetwork: @unchecked Sendable {
     judge()
   }
 
-  /// O6: from now on these have a place, and somebody else has none where there are too few.
+  /// OBS-6: from now on these have a place, and somebody else has none where there are too few.
   public func expect(_ nodes: Set<AgreementPublicKey>) {
     expected = nodes
     tellGate()
@@ -393,7 +393,7 @@ public final class PeerNetwork: @unchecked Sendable {
     session.fail(reason)
   }
 
-  /// O8: what the peer sends waits in the kernel until then, and in time with the peer.
+  /// OBS-8: what the peer sends waits in the kernel until then, and in time with the peer.
   public func rest(_ peer: Int, until end: Instant) {
     guard sessions.indices.contains(peer), let session = sessions[peer] else { return }
     session.restsUntil = end
@@ -603,7 +603,7 @@ public final class PeerNetwork: @unchecked Sendable {
     // The newest session of a life wins: the old one of a peer that crashed may look open for minutes.
     take(session, as: peer)
     if let old {
-      // T4 counts the sessions that are lost, those that another one replaces among them.
+      // TSS-4 counts the sessions that are lost, those that another one replaces among them.
       if old.isUp { delegate?.peerDisconnected(ValidatorIndex(peer)) }
       old.peer = nil
       old.isUp = false
@@ -640,7 +640,7 @@ public final class PeerNetwork: @unchecked Sendable {
     return free ?? (expected.contains(key) ? clearedPlace() : nil)
   }
 
-  /// O3: one machine can make any number of keys, but not of addresses.
+  /// OBS-3: one machine can make any number of keys, but not of addresses.
   private func hasRoom(for session: PeerSession) -> Bool {
     guard let group = group(of: session) else { return true }
     return sessions.dropFirst(validatorCount).count { $0.map { self.group(of: $0) == group } ?? false }
@@ -651,7 +651,7 @@ public final class PeerNetwork: @unchecked Sendable {
     NodeAddress(session.channel.remoteAddress, port: 0)?.group
   }
 
-  /// O6: of the last observer that dialled this node and is neither expected nor named.
+  /// OBS-6: of the last observer that dialled this node and is neither expected nor named.
   private func clearedPlace() -> Int? {
     let place = observerKeys.indices.last { place in
       guard let key = observerKeys[place], let session = sessions[validatorCount + place] else { return false }

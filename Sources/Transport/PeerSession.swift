@@ -23,18 +23,18 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   /// Whose session it is on the other side, and what was heard of it last; set when the handshake is over.
   var other = LifeState(Life(began: 0, bootId: 0), .confirmed)
   private(set) var heardAt: Instant = 0
-  /// O8: until then nothing of it is read.
+  /// OBS-8: until then nothing of it is read.
   var restsUntil: Instant = 0
   /// Of the protocol, that the other side runs; set when the handshake is over.
   var newestVersion: ProtocolVersion = 1
-  /// L1: the other side gave this node the place of its key.
+  /// DUP-1: the other side gave this node the place of its key.
   var isTaken = false
   /// The delegate knows of it, and may be sent what comes.
   var isUp = false
   let openedAt = Clock.monotonic
   /// Life messages never reach the replica, which judges all others: an honest side says a few when something changes.
   private var lifeMessages = Allowance(perSecond: 4, burst: 32, at: 0)
-  /// Twice what O1 lets pass before the replica, which hears of it a turn later, ends the session.
+  /// Twice what OBS-1 lets pass before the replica, which hears of it a turn later, ends the session.
   private var observerMessages = Allowance(perSecond: 256, burst: 1024, at: 0)
   private var secure: SecureChannel
   private var deadline: Scheduled<Void>?

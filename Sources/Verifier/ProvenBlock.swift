@@ -19,7 +19,7 @@ extension ProofVerifier {
     var header = certified.header
     var roots = [header.height: certified.stateRoot]
     for place in headers.indices.reversed() {
-      // C15: a final block names the state after an earlier one.
+      // CONS-15: a final block names the state after an earlier one.
       roots[header.executedHeight] = header.executedRoot
       let parent: Header = try CertifiedState.decode(["header": headers[place]], "header", "header")
       guard parent.hash(chain: chain) == header.parentHash else {

@@ -1,4 +1,4 @@
-// A printed withdrawal, verified: the authorisation by which whoever keeps the money pays it (rule O7).
+// A printed withdrawal, verified: the authorisation by which whoever keeps the money pays it (rule CUSTODY-7).
 
 import APIModel
 import Clearing

@@ -1,4 +1,4 @@
-// O7: who may begin a handshake.
+// OBS-7: who may begin a handshake.
 
 import Channel
 import Primitives

@@ -23,9 +23,9 @@ import Wire
     market.result.events.compactMap { if case .trade(let trade) = $0.kind { trade } else { nil } }
   }
 
-  // MARK: A1
+  // MARK: PHASE-1
 
-  @Test func `A1: each state takes what the table says`() {
+  @Test func `PHASE-1: each state takes what the table says`() {
     let order = PlaceOrder(instrument: call, side: .buy, quantity: 100, price: usd(1_000))
     func place(_ state: InstrumentState, _ change: (inout PlaceOrder) -> Void) -> RejectionCode? {
       let market = Market()
@@ -54,7 +54,7 @@ import Wire
     }
   }
 
-  @Test func `A1: cancels go in every state, and amends where orders are taken`() {
+  @Test func `PHASE-1: cancels go in every state, and amends where orders are taken`() {
     for state in [InstrumentState.auction, .pending, .postOnly, .reduceOnly, .cancelOnly, .halted] {
       let market = Market()
       let id = market.order(Market.alice, .buy, call, 200, at: 1_000)?.id ?? 0
@@ -66,10 +66,10 @@ import Wire
     }
   }
 
-  // MARK: A2
+  // MARK: PHASE-2
 
   /// The documents' example.
-  @Test func `A2: everybody trades at the price that trades most`() {
+  @Test func `PHASE-2: everybody trades at the price that trades most`() {
     let market = Market()
     _ = set(market, .auction)
     market.order(Market.alice, .buy, call, 500, at: 2_100)
@@ -95,7 +95,7 @@ import Wire
 
   /// Every price on the tick, tried, on both sides of the mark of 2,505.
   @Test(arguments: [1, 2, 3, 4] as [UInt64])
-  func `A2: the price is the best of all prices by the rule`(_ seed: UInt64) {
+  func `PHASE-2: the price is the best of all prices by the rule`(_ seed: UInt64) {
     var random = SeededRandom(seed: seed)
     for _ in 0..<40 {
       let market = Market(funds: 100_000_000)
@@ -144,9 +144,9 @@ import Wire
     }
   }
 
-  // MARK: A3
+  // MARK: PHASE-3
 
-  @Test func `A3: an auction waits for fresh prices, and only then ends`() {
+  @Test func `PHASE-3: an auction waits for fresh prices, and only then ends`() {
     let market = Market()
     market.order(Market.alice, .buy, call, 100, at: 2_000)
     _ = set(market, .auction)
@@ -160,7 +160,7 @@ import Wire
     #expect(state(market) == .open && market.position(Market.alice, call) == 100)
   }
 
-  @Test func `A3: who lacks margin or has nothing to reduce falls out, and the rest finds its price`() {
+  @Test func `PHASE-3: who lacks margin or has nothing to reduce falls out, and the rest finds its price`() {
     let market = Market(funds: 30_000)
     market.order(Market.alice, .buy, call, 100, at: 2_000)
     market.order(Market.bob, .sell, call, 100, at: 2_000)
@@ -179,7 +179,7 @@ import Wire
     #expect(market.account(Market.alice)?.orders.isEmpty == true)
   }
 
-  @Test func `A3: own orders do not trade with each other`() {
+  @Test func `PHASE-3: own orders do not trade with each other`() {
     let cases: [(SelfTradePrevention, [Quantity])] = [
       (.cancelMaker, [300]), (.cancelTaker, [200]), (.cancelBoth, []), (.decrement, [100]),
     ]
@@ -197,7 +197,7 @@ import Wire
     }
   }
 
-  @Test func `A3: an auction-only order leaves with the auction, quotes count for their protection`() {
+  @Test func `PHASE-3: an auction-only order leaves with the auction, quotes count for their protection`() {
     let market = Market()
     market.act(Market.bob, .protect(Protection(underlying: 0, window: 60 * second, quantity: 200)))
     _ = set(market, .auction)
@@ -213,9 +213,9 @@ import Wire
     #expect(market.account(Market.bob)?.orders.isEmpty == true)
   }
 
-  // MARK: A4, A5
+  // MARK: PHASE-4, PHASE-5
 
-  @Test func `A4: a new instrument opens with an auction after its first fresh mark`() {
+  @Test func `PHASE-4: a new instrument opens with an auction after its first fresh mark`() {
     let market = Market(priced: false, trading: Self.rules { $0.openingAuction = 2 * second })
     #expect(market.house.tables.instruments[call]?.state == .pending)
     market.block([])
@@ -230,7 +230,7 @@ import Wire
     #expect(state(market) == .open && market.position(Market.alice, call) == 100)
   }
 
-  @Test func `A4: after 60 s without prices trading begins with an auction`() {
+  @Test func `PHASE-4: after 60 s without prices trading begins with an auction`() {
     let market = Market(trading: Self.rules { $0.outageAuction = 2 * second })
     market.price(after: 60 * second)
     #expect(state(market) == .open)
@@ -241,7 +241,7 @@ import Wire
     #expect(state(market) == .open)
   }
 
-  @Test func `A5: a book that is crossed opens through an auction only`() {
+  @Test func `PHASE-5: a book that is crossed opens through an auction only`() {
     let market = Market()
     _ = set(market, .auction)
     market.order(Market.alice, .buy, call, 100, at: 2_000)
@@ -261,7 +261,7 @@ import Wire
     }
   }
 
-  @Test func `A5: an auction-only order does not outlive an auction that the authority breaks off`() {
+  @Test func `PHASE-5: an auction-only order does not outlive an auction that the authority breaks off`() {
     for states in [[InstrumentState.postOnly], [.reduceOnly], [.halted, .open], [.cancelOnly, .postOnly]] {
       let market = Market()
       _ = set(market, .auction)

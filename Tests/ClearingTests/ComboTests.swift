@@ -24,9 +24,9 @@ import Wire
 
   func mark(_ market: Market, _ id: InstrumentID) -> Price { market.house.instrument(id)?.markPrice ?? 0 }
 
-  // MARK: C1
+  // MARK: SPREAD-1
 
-  @Test func `C1: legs of one underlying, ascending, in ratios up to ten without a common divisor`() {
+  @Test func `SPREAD-1: legs of one underlying, ascending, in ratios up to ten without a common divisor`() {
     let market = Market()
     let ether = Market.option(4_000, underlying: 1)
     func leg(_ id: InstrumentID, _ ratio: Int64) -> ComboLeg { ComboLeg(instrument: id, ratio: ratio) }
@@ -46,7 +46,7 @@ import Wire
     #expect(market.act(Market.authority, .setState(combo, .halted)).rejection == .instrumentNotOpen)
   }
 
-  @Test func `C1: a combo that an undone transaction made leaves nothing behind`() {
+  @Test func `SPREAD-1: a combo that an undone transaction made leaves nothing behind`() {
     let market = Market()
     let legs = [ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: high, ratio: -1)]
     let before = market.state()
@@ -60,9 +60,9 @@ import Wire
     #expect(market.house.combos().map(\.id) == [combo])
   }
 
-  // MARK: C2 to C4
+  // MARK: SPREAD-2 to SPREAD-4
 
-  @Test func `C4: two orders for a combo trade every leg in one event, at prices that add up`() {
+  @Test func `SPREAD-4: two orders for a combo trade every leg in one event, at prices that add up`() {
     let market = Market()
     spread(market)
     let price = (mark(market, low) - mark(market, high)) / 1_000_000 + 200
@@ -81,7 +81,7 @@ import Wire
     #expect(market.house.combos().first?.volume == 300)
   }
 
-  @Test func `C4: no leg trades beyond its band`() {
+  @Test func `SPREAD-4: no leg trades beyond its band`() {
     var rules = TradingRules()
     rules.bandOfIndex = 20_000
     let market = Market(trading: rules)
@@ -93,7 +93,9 @@ import Wire
   }
 
   /// A bid above what the legs may trade at met every seller, and ended each of them.
-  @Test(arguments: [Side.buy, .sell]) func `C4: who gives more than a leg may trade at keeps nobody out`(_ side: Side) {
+  @Test(arguments: [Side.buy, .sell]) func `SPREAD-4: who gives more than a leg may trade at keeps nobody out`(
+    _ side: Side
+  ) {
     var rules = TradingRules()
     rules.bandOfIndex = 20_000
     let market = Market(trading: rules)
@@ -116,7 +118,7 @@ import Wire
     #expect(market.account(Market.carol)?.orders.count == 1)
   }
 
-  @Test func `C2: prices may be negative, quantities count with all legs`() {
+  @Test func `SPREAD-2: prices may be negative, quantities count with all legs`() {
     let market = Market()
     create(market, [ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: high, ratio: -3)])
     #expect(market.order(Market.alice, .buy, combo, 100, at: -500)?.state == .open)
@@ -149,7 +151,7 @@ import Wire
     #expect(market.order(Market.alice, .buy, combo, 100, at: 1_000_000)?.state == .open)
   }
 
-  @Test func `C3: the margin of a spread is the spread's, not that of its legs`() {
+  @Test func `SPREAD-3: the margin of a spread is the spread's, not that of its legs`() {
     let market = Market(funds: 12_000)
     spread(market)
     // Naked it needs more than there is; as a spread it can lose no more than 10,000 less its price.
@@ -164,7 +166,7 @@ import Wire
   }
 
   /// Section 2.6 for combos: largest loss over scenarios and subsets, each subset tried by filling it.
-  @Test func `C3: worst case of combo orders covers every subset of fills`() {
+  @Test func `SPREAD-3: worst case of combo orders covers every subset of fills`() {
     for subset in 0..<4 {
       let market = Market(funds: 100_000)
       spread(market)
@@ -177,10 +179,10 @@ import Wire
     }
   }
 
-  // MARK: C5
+  // MARK: SPREAD-5
 
   /// The documents' example.
-  @Test func `C5: orders for the legs serve a combo`() {
+  @Test func `SPREAD-5: orders for the legs serve a combo`() {
     let market = Market()
     spread(market)
     market.order(Market.bob, .sell, low, 200, at: 2_100)
@@ -202,7 +204,7 @@ import Wire
     #expect(market.position(Market.alice, high) == -500)
   }
 
-  @Test func `C5: whole ratios only, and the better of both books`() {
+  @Test func `SPREAD-5: whole ratios only, and the better of both books`() {
     let market = Market()
     create(market, [ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: high, ratio: -2)])
     market.order(Market.bob, .sell, low, 1_000, at: 2_000)
@@ -238,7 +240,7 @@ import Wire
     #expect(trades(market).isEmpty)
   }
 
-  @Test func `C5: own orders for the legs do not serve`() {
+  @Test func `SPREAD-5: own orders for the legs do not serve`() {
     for (rule, left) in [(SelfTradePrevention.cancelMaker, 1), (.cancelTaker, 2), (.cancelBoth, 0)] {
       let market = Market()
       spread(market)
@@ -316,7 +318,7 @@ import Wire
     #expect(abs(market.position(Market.bob, low)) + abs(market.position(Market.bob, high)) <= 800)
   }
 
-  @Test func `C5, INV-10: reduce-only orders of one leg close no more than there is`() {
+  @Test func `SPREAD-5, INV-10: reduce-only orders of one leg close no more than there is`() {
     let market = Market()
     spread(market)
     market.order(Market.carol, .sell, low, 500, at: 2_000)
@@ -334,7 +336,7 @@ import Wire
   }
 
   /// Bob had the best prices of both legs, of which he could trade one: nobody could trade the combo against the books.
-  @Test func `C5: what a maker may not trade beside the other legs is passed over`() {
+  @Test func `SPREAD-5: what a maker may not trade beside the other legs is passed over`() {
     let limits = [
       Protection(underlying: 0, window: 60 * second, trades: 1),
       Protection(underlying: 0, window: 60 * second, quantity: 100),
@@ -360,7 +362,7 @@ import Wire
   }
 
   /// What one of them could not give all of kept the others behind it out.
-  @Test func `C5: a maker gives as much as it may, and those behind it the rest`() {
+  @Test func `SPREAD-5: a maker gives as much as it may, and those behind it the rest`() {
     let market = Market()
     spread(market)
     market.act(Market.bob, .protect(Protection(underlying: 0, window: 60 * second, quantity: 300)))
@@ -372,7 +374,7 @@ import Wire
     #expect(market.position(Market.bob, low) == -300 && market.position(Market.carol, low) == -200)
   }
 
-  @Test func `C5: reduce-only, protection and the band hold in every leg`() {
+  @Test func `SPREAD-5: reduce-only, protection and the band hold in every leg`() {
     var rules = TradingRules()
     rules.bandOfIndex = 20_000
     let market = Market(trading: rules)
@@ -411,7 +413,7 @@ import Wire
   }
 
   /// Each of them made the engine go through all of them again.
-  @Test(arguments: [8, 9]) func `C5: eight orders that give less than they show are passed over`(_ count: Int) {
+  @Test(arguments: [8, 9]) func `SPREAD-5: eight orders that give less than they show are passed over`(_ count: Int) {
     let (market, others) = surplus(count)
     market.order(Market.carol, .sell, low, 10, at: 2_100)
     create(market, [ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: others[0], ratio: -1)])
@@ -419,7 +421,7 @@ import Wire
   }
 
   /// They use up all attempts of a block, and come first.
-  @Test func `C5: orders that cannot trade keep nobody out`() {
+  @Test func `SPREAD-5: orders that cannot trade keep nobody out`() {
     let (market, others) = surplus(9)
     for other in others {
       for ratio in 1...10 as ClosedRange<Int64> {
@@ -437,9 +439,9 @@ import Wire
     #expect(market.position(Market.alice, others[0]) == 10)
   }
 
-  // MARK: C6
+  // MARK: SPREAD-6
 
-  @Test func `C6: a combo goes with its first leg, and when nobody uses it`() {
+  @Test func `SPREAD-6: a combo goes with its first leg, and when nobody uses it`() {
     let market = Market()
     spread(market)
     market.order(Market.alice, .buy, combo, 100, at: 1_000)

@@ -1,4 +1,4 @@
-// Money from and to elsewhere: rules O1 to O8.
+// Money from and to elsewhere: rules CUSTODY-1 to CUSTODY-8.
 
 import Clearing
 import Governance
@@ -42,7 +42,7 @@ import Wire
 
   // MARK: In
 
-  @Test func `O1 O2: a quorum's word brings money in, and nobody's alone`() {
+  @Test func `CUSTODY-1 CUSTODY-2: a quorum's word brings money in, and nobody's alone`() {
     let market = market()
     let before = market.account(Market.bob)?.cash ?? 0
     let deposit = Deposit(account: bob, amount: usd(7), reference: .zero)
@@ -62,7 +62,7 @@ import Wire
     #expect(market.house.source(0).received == usd(14))
   }
 
-  @Test func `O3: a number is executed once, in any order, within reach`() {
+  @Test func `CUSTODY-3: a number is executed once, in any order, within reach`() {
     let market = market()
     let before = market.account(Market.bob)?.cash ?? 0
     #expect(say(market, word(65)) == [.outOfTurn, .outOfTurn, .outOfTurn])
@@ -82,7 +82,7 @@ import Wire
     #expect(market.house.tables.attestations.count == 0)
   }
 
-  @Test func `O2 O3: another committee counts its own words, and repeats nothing`() {
+  @Test func `CUSTODY-2 CUSTODY-3: another committee counts its own words, and repeats nothing`() {
     let market = market()
     let before = market.account(Market.bob)?.cash ?? 0
     _ = say(market, word(1))
@@ -107,7 +107,7 @@ import Wire
     #expect(market.account(Market.bob)?.cash == before + usd(14))
   }
 
-  @Test func `O2: a word counts for a day`() {
+  @Test func `CUSTODY-2: a word counts for a day`() {
     let market = market()
     let before = market.account(Market.bob)?.cash ?? 0
     _ = say(market, word(1), by: 0..<2)
@@ -118,7 +118,7 @@ import Wire
     #expect(market.account(Market.bob)?.cash == before + usd(7))
   }
 
-  @Test func `O4: what cannot be taken stays open until it is closed`() {
+  @Test func `CUSTODY-4: what cannot be taken stays open until it is closed`() {
     let market = market()
     let reserved = word(1, for: SystemAccount.fees.id)
     #expect(say(market, reserved, by: 0..<4) == [nil, nil, .badAmount, .badAmount])
@@ -139,7 +139,7 @@ import Wire
 
   func payment(_ number: UInt64, _ paid: Bool) -> Action { .attest(.payment(withdrawal: number, paid: paid)) }
 
-  @Test func `O7 O8: authorised at once, paid once, by a quorum's word`() throws {
+  @Test func `CUSTODY-7 CUSTODY-8: authorised at once, paid once, by a quorum's word`() throws {
     let market = market()
     #expect(market.act(Market.alice, .withdraw(amount: 1, destination: [1], source: 2)).rejection == .unknownSource)
     #expect(withdraw(market, 50) == nil)
@@ -153,7 +153,7 @@ import Wire
     #expect(market.house.statistics.withdrawals == usd(50) && market.house.source(1).paid == usd(50))
   }
 
-  @Test func `O8: what was not paid comes back once`() {
+  @Test func `CUSTODY-8: what was not paid comes back once`() {
     let market = market()
     let before = market.account(Market.alice)?.cash
     #expect(withdraw(market, 50) == nil)
@@ -165,7 +165,7 @@ import Wire
     #expect(market.house.statistics.withdrawals == 0)
   }
 
-  @Test func `O6: a large one waits, and can be taken back until then`() {
+  @Test func `CUSTODY-6: a large one waits, and can be taken back until then`() {
     let market = market()
     let before = market.account(Market.alice)?.cash
     // Two small ones are a large one.
@@ -181,7 +181,7 @@ import Wire
     #expect(say(market, payment(3, true)) == [nil, nil, nil])
   }
 
-  @Test func `O5: the limit of an owner's day; what comes back on it does not count`() {
+  @Test func `CUSTODY-5: the limit of an owner's day; what comes back on it does not count`() {
     let market = market()
     #expect(withdraw(market, 501) == .dailyLimit)
     #expect(withdraw(market, 500) == nil)
@@ -195,7 +195,7 @@ import Wire
 
   /// Whoever asked for all of a day at its beginning, and took it back at its end, kept everybody in for nothing.
   @Test(arguments: [1, 2] as [ProtocolVersion])
-  func `O6: what can be taken back is in nobody's way, and half of a day is for what does not wait`(
+  func `CUSTODY-6: what can be taken back is in nobody's way, and half of a day is for what does not wait`(
     version: ProtocolVersion
   ) throws {
     let market = market(version: version)
@@ -224,7 +224,7 @@ import Wire
   }
 
   /// Another request has the number of an undone one, and was authorised a second time when the time of that came.
-  @Test func `O6: an undone request leaves nothing behind that another could be taken for`() throws {
+  @Test func `CUSTODY-6: an undone request leaves nothing behind that another could be taken for`() throws {
     let market = market()
     let large = Action.withdraw(amount: usd(100), destination: [1])
     market.act(Market.alice, large, .transfer(to: bob, amount: .max), mode: .allOrNothing)
@@ -238,7 +238,7 @@ import Wire
     #expect(market.act(Market.bob, .cancelWithdrawal(number: 1)).rejection == .notDue)
   }
 
-  @Test func `O5: a place costs an amount that is missed`() {
+  @Test func `CUSTODY-5: a place costs an amount that is missed`() {
     var terms = Self.terms()
     terms.least = usd(10)
     let market = market(terms)
@@ -246,7 +246,7 @@ import Wire
     #expect(withdraw(market, 10) == nil)
   }
 
-  @Test func `O5: one owner cannot fill the list of withdrawals`() {
+  @Test func `CUSTODY-5: one owner cannot fill the list of withdrawals`() {
     let market = Market()
     market.act(
       Market.alice, .openSubAccount(1), .transfer(to: AccountID(subAccount: 1, of: AccountID(Market.alice)), amount: 9))
@@ -333,7 +333,7 @@ import Wire
 
   // MARK: Genesis
 
-  @Test func `O1: a genesis without sources keeps its bytes, one with them is read back`() throws {
+  @Test func `CUSTODY-1: a genesis without sources keeps its bytes, one with them is read back`() throws {
     let old = Market.genesis()
     var new = old
     new.custody = Self.terms()
@@ -343,7 +343,7 @@ import Wire
     #expect(Array(new.wireBytes.dropFirst(4).prefix(old.wireBytes.count)) == old.wireBytes)
   }
 
-  @Test func `O1: terms that make no sense are refused`() {
+  @Test func `CUSTODY-1: terms that make no sense are refused`() {
     for change in [
       { $0.sources = [] }, { $0.sources = ["bank", "bank"] }, { $0.sources = ["Bank"] }, { $0.accountDaily = -1 },
       { $0.lifetime = 1 }, { $0.delay = .max },

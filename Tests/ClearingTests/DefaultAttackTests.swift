@@ -23,8 +23,7 @@ import Testing
   /// In the second between expiry and settlement nothing could change hands, and the reward was paid all the same.
   /// Under version 2 it takes a far larger rise, of which only the last 27 of 89 seconds count (MARK-1).
   @Test(arguments: [(1, 115_000), (2, 202_000)] as [(ProtocolVersion, Int64)])
-  func `L7: nobody is paid for positions that wait for their settlement`(version: ProtocolVersion, index: Int64) throws
-  {
+  func `LIQ-7: nobody is paid for positions that await settlement`(version: ProtocolVersion, index: Int64) throws {
     let market = Market(Market.genesis(funds: 30_000, liquidation: tests.rules()), version: version)
     market.checks = false
     market.time = Market.friday - 90 * second
@@ -44,7 +43,7 @@ import Testing
   }
 
   @Test(arguments: [InstrumentState.auction, .postOnly, .reduceOnly, .halted])
-  func `L7, L10, INV-22: positions change hands in whatever state trading is`(_ state: InstrumentState) throws {
+  func `LIQ-7, LIQ-10, INV-22: positions change hands in whatever state trading is`(_ state: InstrumentState) throws {
     let market = tests.short(tests.rules(insurance: 10_000))
     let level = tests.callLevel(market)
     tests.enrich(market, Market.carol, 1_000_000)
@@ -57,7 +56,7 @@ import Testing
   }
 
   /// A millionth was a whole lot of every position: all of the hedge, and a tenth of what it hedged.
-  @Test func `L7, INV-11: no bid takes the hedge away`() throws {
+  @Test func `LIQ-7, INV-11: no bid takes the hedge away`() throws {
     let (sold, hedge) = (Market.option(110_000), Market.option(90_000))
     let market = Market(funds: 30_000, liquidation: tests.rules())
     tests.enrich(market, Market.bob, 1_000_000)
@@ -80,7 +79,7 @@ import Testing
   // MARK: Backstop
 
   /// A lot was taken where a thousandth of one was offered for.
-  @Test func `L8: nobody in the backstop takes more than the offer`() throws {
+  @Test func `LIQ-8: nobody in the backstop takes more than the offer`() throws {
     let market = tests.short(tests.rules())
     tests.enrich(market, Market.carol, 5_000_000)
     #expect(market.act(Market.carol, .backstop(limit: usd(1_000))).status == .executed)
@@ -99,7 +98,7 @@ import Testing
   }
 
   /// A part of a lot would have cured her, so nobody took anything, and the other side was closed instead.
-  @Test func `L8, L10: where the backstop can take the last lot nobody is torn up`() {
+  @Test func `LIQ-8, LIQ-10: where the backstop can take the last lot nobody is torn up`() {
     let market = tests.short(tests.rules(), lots: 100)
     tests.enrich(market, Market.carol, 5_000_000)
     #expect(market.act(Market.carol, .backstop(limit: usd(1_000_000))).status == .executed)
@@ -111,7 +110,7 @@ import Testing
   }
 
   @Test(arguments: [0, 1_000_000] as [Int64])
-  func `L8: the backstop takes over for a reward, and for none it does not`(_ insurance: Int64) throws {
+  func `LIQ-8: the backstop takes over for a reward, and for none it does not`(_ insurance: Int64) throws {
     let market = tests.short(tests.rules(insurance: insurance))
     tests.enrich(market, Market.carol, 5_000_000)
     market.act(Market.carol, .backstop(limit: usd(1_000_000)))
@@ -127,7 +126,7 @@ import Testing
   }
 
   /// A debt that gains did not cover took them again in each round, and so the winners' own money.
-  @Test func `L11: no gain is cut twice`() {
+  @Test func `LIQ-11: no gain is cut twice`() {
     let market = tests.expired(tests.rules(), gaining: 50)
     var cut: Amount = 0
     for _ in 0..<5 {
@@ -142,7 +141,7 @@ import Testing
 
   /// One lot of an underlying that validators disagree about, and nothing else its owner held was liquidated.
   @Test(arguments: [1, 200_000] as [Quantity])
-  func `L2: an index in doubt protects its holder only as far as it matters`(_ lots: Quantity) {
+  func `LIQ-2: an index in doubt protects its holder only as far as it matters`(_ lots: Quantity) {
     let ether = Market.option(4_000, underlying: 1)
     let market = Market(funds: 40_000, liquidation: tests.rules())
     for trader in [Market.bob, Market.carol] { tests.enrich(market, trader, 5_000_000) }
@@ -163,7 +162,7 @@ import Testing
   }
 
   /// Whoever bid for a debtor got the other positions at a mark that validators no longer agreed about, and the whole reward.
-  @Test func `L2, L6, L7: what has no fresh price changes hands when it has one again`() throws {
+  @Test func `LIQ-2, LIQ-6, LIQ-7: what has no fresh price changes hands when it has one again`() throws {
     let ether = Market.option(4_000, underlying: 1)
     let market = Market(funds: 40_000, liquidation: tests.rules())
     for trader in [Market.bob, Market.carol] { tests.enrich(market, trader, 5_000_000) }
@@ -196,7 +195,7 @@ import Testing
   }
 
   /// Who was short by prices that validators did not agree about was sold out at good ones, unless there was the whole buffer.
-  @Test func `L1, Y5: nobody is liquidated who was below the margin in doubtful rounds only`() {
+  @Test func `LIQ-1, Y5: nobody is liquidated who was below the margin in doubtful rounds only`() {
     let market = tests.short(tests.rules())
     let covered = tests.callLevel(market) - 500
     market.price(covered)
@@ -220,7 +219,7 @@ import Testing
   }
 
   /// Orders and stops were cancelled before anybody looked whether that was still needed.
-  @Test func `L1, S2: who was paid in time keeps the orders`() {
+  @Test func `LIQ-1, STAGE-2: who was paid in time keeps the orders`() {
     let market = tests.short(tests.rules())
     tests.enrich(market, Market.bob, 100_000)
     market.order(Market.alice, .buy, call, 100, at: 10)
@@ -261,7 +260,7 @@ import Testing
   }
 
   /// Thirty-two accounts had their turn in a block, however little they held: who owed much hid behind many who owed little.
-  @Test func `L2: two hundred small accounts are looked at in one block`() {
+  @Test func `LIQ-2: two hundred small accounts are looked at in one block`() {
     var genesis = Market.genesis(funds: 30_000, liquidation: tests.rules())
     let small = (0..<200).map { key(1_000 + UInt64($0)) }
     genesis.accounts += small.map { FundedAccount(account: AccountID($0), amount: usd(3_000)) }
@@ -275,13 +274,13 @@ import Testing
   }
 
   /// Sixty-four who take a part of six hundred positions each.
-  @Test func `L8: the backstop moves only so many positions in a block`() {
+  @Test func `LIQ-8: the backstop moves only so many positions in a block`() {
     let moved = moves(lots: 100)
     #expect(moved.contains { $0 > 10_000 } && moved.allSatisfy { $0 < 32_768 + 600 })
   }
 
   /// The part of each was less than a lot of every position, and nothing was left for who could take more.
-  @Test func `L8: the backstop takes over what does not divide into lots for all of it`() {
+  @Test func `LIQ-8: the backstop takes over what does not divide into lots for all of it`() {
     #expect(moves(lots: 50).contains { $0 > 0 })
   }
 
@@ -301,7 +300,7 @@ import Testing
   }
 
   /// Of more positions than a block tears up, the holders of the first ones paid for all.
-  @Test func `L10: who is torn up later pays the same`() {
+  @Test func `LIQ-10: who is torn up later pays the same`() {
     let count = Limits.maxTornInstruments + 2
     let (market, sold) = seller(of: (0..<count).map { 100_000 + 100 * Int64($0) }, [.call], funds: 300_000)
     trade(market, sold.dropLast(2), to: Market.bob)
@@ -320,7 +319,7 @@ import Testing
   }
 
   /// Half of her positions were torn up when the price came back. In that block she could send away what the fund had paid.
-  @Test func `L9: what others paid for an account comes back before it can leave`() throws {
+  @Test func `LIQ-9: what others paid for an account comes back before it can leave`() throws {
     let strikes = (0..<2 * Limits.maxTornInstruments).map { 100_000 + 10 * Int64($0) }
     let (market, sold) = seller(of: strikes, [.call], funds: 316_000, insurance: 1_000_000)
     trade(market, sold, to: Market.bob)
@@ -343,7 +342,7 @@ import Testing
   }
 
   /// What somebody bid for and could not carry was moved and taken back, thousands of positions, and left none for others.
-  @Test func `Rule 5, L7: bids without margin do not keep everybody busy`() {
+  @Test func `Rule 5, LIQ-7: bids without margin do not keep everybody busy`() {
     let (market, sold) = seller(of: (0..<300).map { 85_000 + 100 * $0 }, [.call, .put], funds: 2_000_000)
     trade(market, sold, to: Market.bob)
     let poor = key(77)

@@ -1,4 +1,4 @@
-// L12: how large the default fund should be.
+// LIQ-12: how large the default fund should be.
 
 import Clearing
 import Primitives
@@ -19,7 +19,7 @@ import Testing
     #expect(market.order(Market.carol, .buy, call, 1_000, at: 2_500)?.state == .filled)
   }
 
-  @Test func `L12: the fund should cover the two who lose most in the same tail`() {
+  @Test func `LIQ-12: the fund should cover the two who lose most in the same tail`() {
     let market = market()
     #expect(market.house.funds().required == 0 && market.house.funds().coverage == nil)
     sell(market, Market.alice)
@@ -37,7 +37,7 @@ import Testing
     #expect(abs((market.house.funds().coverage ?? 0) - 500_000) <= 1)
   }
 
-  @Test func `L12: accounts of an owner count together, and none pays for another`() {
+  @Test func `LIQ-12: accounts of an owner count together, and none pays for another`() {
     let market = market()
     #expect(market.act(Market.carol, .transfer(to: AccountID(Market.alice), amount: usd(500_000))).status == .executed)
     var required: [Int64] = []

@@ -153,7 +153,7 @@ import Testing
     #expect(market.position(Market.bob, call) == 1_000 && market.position(Market.carol, call) == 500)
   }
 
-  @Test func `C5: a combo takes of a leg's icebergs what the book shows`() throws {
+  @Test func `SPREAD-5: a combo takes of a leg's icebergs what the book shows`() throws {
     let market = Market()
     let wing = Market.option(110_000)
     let legs = [ComboLeg(instrument: call, ratio: 1), ComboLeg(instrument: wing, ratio: -1)]

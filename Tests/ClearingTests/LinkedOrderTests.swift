@@ -24,7 +24,7 @@ import Wire
 
   // MARK: One cancels the other
 
-  @Test func `T6: of two triggers the one that fires cancels the other`() {
+  @Test func `TRIG-6: of two triggers the one that fires cancels the other`() {
     let setup = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 9_000, at: 94_000)
     let pair = LinkedOrders(
@@ -41,7 +41,7 @@ import Wire
     #expect(setup.position(Market.alice) == 6_000)
   }
 
-  @Test func `T6: two triggers that a block reaches together trade once`() {
+  @Test func `TRIG-6: two triggers that a block reaches together trade once`() {
     let setup = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 9_000, at: 94_000)
     let pair = LinkedOrders(
@@ -54,7 +54,7 @@ import Wire
     #expect(setup.fired.count == 1 && setup.position(Market.alice) == 6_000)
   }
 
-  @Test func `T6: what the order fills its trigger no longer sells`() {
+  @Test func `TRIG-6: what the order fills its trigger no longer sells`() {
     let setup = TriggerMarket()
     let (order, stop) = exit(setup)
     setup.market.order(Market.carol, .buy, future, 1_500, at: 105_000)
@@ -67,7 +67,7 @@ import Wire
     #expect(setup.position(Market.alice) == 6_000)
   }
 
-  @Test func `T6: the trigger that fires takes the rest of the order with it, before it is judged`() {
+  @Test func `TRIG-6: the trigger that fires takes the rest of the order with it, before it is judged`() {
     // Margin for one of the two, not for both.
     let setup = TriggerMarket(funds: 300_000)
     let (order, stop) = exit(setup)
@@ -79,7 +79,7 @@ import Wire
     #expect(setup.position(Market.alice) == 6_000)
   }
 
-  @Test func `T6: an order that trades as it comes is linked with the rest, or not at all`() {
+  @Test func `TRIG-6: an order that trades as it comes is linked with the rest, or not at all`() {
     let setup = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 1_000, at: 105_000)
     let (_, stop) = exit(setup)
@@ -93,7 +93,7 @@ import Wire
     #expect(outcome.orders.map(\.state) == [.filled] && setup.triggers().isEmpty)
   }
 
-  @Test func `T6: cancelling one leaves the other by itself`() {
+  @Test func `TRIG-6: cancelling one leaves the other by itself`() {
     let setup = TriggerMarket()
     let (order, stop) = exit(setup)
     setup.market.act(Market.alice, .cancel(.order(order)))
@@ -106,7 +106,7 @@ import Wire
     #expect(setup.market.house.order(kept)?.remaining == 5_000)
   }
 
-  @Test func `T6: a linked order can be made smaller, and its trigger follows; else it is not amended`() {
+  @Test func `TRIG-6: a linked order can be made smaller, and its trigger follows; else it is not amended`() {
     let setup = TriggerMarket()
     let (order, stop) = exit(setup)
     func amend(_ quantity: Quantity, _ price: Int64) -> RejectionCode? {
@@ -123,7 +123,7 @@ import Wire
         == .unknownOrder)
   }
 
-  @Test func `T6: decrementing self-trade prevention shrinks both`() {
+  @Test func `TRIG-6: decrementing self-trade prevention shrinks both`() {
     let setup = TriggerMarket()
     let (order, stop) = exit(setup)
     var own = limit(.buy, 1_000, at: 105_000)
@@ -148,7 +148,7 @@ import Wire
     return setup.market.act(signer, .linked(linked)).orders.map(\.id)
   }
 
-  @Test func `T7: what is bought is guarded, and nothing before it is bought`() {
+  @Test func `TRIG-7: what is bought is guarded, and nothing before it is bought`() {
     let setup = TriggerMarket()
     let ids = entry(setup)
     #expect(setup.triggers(Market.carol).map(\.order.quantity) == [0, 0])
@@ -167,7 +167,7 @@ import Wire
     #expect(setup.market.house.order(ids[0]) == nil && setup.triggers(Market.carol).isEmpty)
   }
 
-  @Test func `T7: an entry that goes unfilled takes its guards with it; a filled part keeps them`() {
+  @Test func `TRIG-7: an entry that goes unfilled takes its guards with it; a filled part keeps them`() {
     let setup = TriggerMarket()
     var ids = entry(setup)
     setup.market.act(Market.carol, .cancel(.order(ids[0])))
@@ -179,7 +179,7 @@ import Wire
     #expect(setup.triggers(Market.carol).map(\.parent) == [nil, nil])
   }
 
-  @Test func `T7: an immediate entry is guarded as far as it filled`() {
+  @Test func `TRIG-7: an immediate entry is guarded as far as it filled`() {
     let setup = TriggerMarket()
     #expect(entry(setup, force: .ioc).count == 1)
     #expect(setup.triggers(Market.carol).isEmpty)
@@ -190,7 +190,7 @@ import Wire
 
   // MARK: Attacks
 
-  @Test func `T6, T7: parts that do not fit each other are refused`() {
+  @Test func `TRIG-6, TRIG-7: parts that do not fit each other are refused`() {
     let setup = TriggerMarket()
     let order = limit(.sell, 1_000, at: 105_000)
     let stop = Setup.stop(.sell, 1_000, at: 90_000, level: 95_000)
@@ -213,7 +213,7 @@ import Wire
     for linked in bad { #expect(setup.market.act(Market.alice, .linked(linked)).rejection == .badTrigger) }
   }
 
-  @Test func `T6: one part that is refused refuses all, and nothing is left`() {
+  @Test func `TRIG-6: one part that is refused refuses all, and nothing is left`() {
     let setup = TriggerMarket()
     let before = setup.market.house.statistics.nextOrder
     let stop = Setup.stop(.sell, 1_000, at: 90_000, level: 95_000, client: 1)

@@ -64,7 +64,7 @@ import Wire
 
   // MARK: Beginning
 
-  @Test func `L1: one round below maintenance only warns, the next confirms`() {
+  @Test func `LIQ-1: one round below maintenance only warns, the next confirms`() {
     let market = short(rules())
     let level = callLevel(market)
     #expect(record(market)?.stage == .warned)
@@ -77,7 +77,7 @@ import Wire
     #expect(stages(market) == [.book])
   }
 
-  @Test func `L1: switched off, a margin call stops at reducing orders`() {
+  @Test func `LIQ-1: switched off, a margin call stops at reducing orders`() {
     let market = short(.off)
     for _ in 0..<9 { market.price(125_000) }
     #expect(market.account(Market.alice)?.margin.mode == .marginCall)
@@ -85,7 +85,7 @@ import Wire
     #expect(market.position(Market.alice, call) == -1_000)
   }
 
-  @Test func `L2: no liquidation on a stale price, nor in the grace after an outage`() {
+  @Test func `LIQ-2: no liquidation on a stale price, nor in the grace after an outage`() {
     let market = short(rules())
     let level = callLevel(market)
     market.price(level)
@@ -103,7 +103,7 @@ import Wire
     #expect(stages(market) == [.book])
   }
 
-  @Test func `L3: the evidence names prices that stand in the state of its height`() throws {
+  @Test func `LIQ-3: the evidence names prices that stand in the state of its height`() throws {
     let market = short(rules())
     let level = callLevel(market)
     market.price(level)
@@ -127,7 +127,7 @@ import Wire
 
   // MARK: Book
 
-  @Test func `L4: orders go, then slices trade within the band until the buffer is there`() throws {
+  @Test func `LIQ-4: orders go, then slices trade within the band until the buffer is there`() throws {
     let market = short(rules())
     let level = callLevel(market)
     let mark = try #require(market.house.instrument(call)?.markPrice) / 1_000_000
@@ -150,8 +150,7 @@ import Wire
   }
 
   @Test(arguments: [125_000, 10_000] as [Int64])
-  func `L5: slices pay half a percent of the index to the insurance fund, or a part of the premium`(_ cap: Int64) throws
-  {
+  func `LIQ-5: slices pay the insurance fund half a percent of the index, or part of the premium`(_ cap: Int64) throws {
     var rules = rules()
     rules.feeCap = cap
     let market = short(rules)
@@ -171,7 +170,7 @@ import Wire
     #expect((ofIndex < ofPremium) == (cap == 125_000))
   }
 
-  @Test func `L3: nobody hides behind as many orders and triggers as there can be`() {
+  @Test func `LIQ-3: nobody hides behind as many orders and triggers as there can be`() {
     let market = short(rules(), funds: 40_000)
     let ether = [4_000, 5_000].map { Market.option($0, underlying: 1) }
     market.act(Market.authority, .list([Listing(instrument: ether[1], tick: 10_000, lot: 1)]))
@@ -191,7 +190,7 @@ import Wire
     #expect(market.account(Market.alice)?.orders.isEmpty == true && market.house.triggers(of: alice).isEmpty)
   }
 
-  @Test func `L4: the hedge of a spread is not sold before what it hedges`() throws {
+  @Test func `LIQ-4: the hedge of a spread is not sold before what it hedges`() throws {
     let market = Market(funds: 30_000, liquidation: rules())
     let wing = Market.option(110_000)
     enrich(market, Market.carol, 5_000_000)
@@ -210,7 +209,7 @@ import Wire
 
   // MARK: Auction and backstop
 
-  @Test func `L6, L7: a bidder with margin takes a share at the mark for the reward`() throws {
+  @Test func `LIQ-6, LIQ-7: a bidder with margin takes a share at the mark for the reward`() throws {
     let market = short(rules())
     let level = callLevel(market)
     let bid = LiquidationBid(account: alice, share: 1_000_000, leastReward: 0)
@@ -236,8 +235,7 @@ import Wire
     #expect(record(market) == nil)
   }
 
-  @Test func `L6, L7: a bid is paid what it asks for, or refused, also when the fund has given its part of the block`()
-  {
+  @Test func `LIQ-6, LIQ-7: a bid is paid what it asks for, or refused, also when the fund is at its block limit`() {
     let market = short(rules(insurance: 10_000))
     for bidder in [Market.bob, Market.carol] { enrich(market, bidder, 5_000_000) }
     for _ in 0..<16 { market.price(160_000) }
@@ -258,7 +256,7 @@ import Wire
     #expect(paid.map(\.0) == [AccountID(Market.carol)] && paid.map(\.1) == [usd(1_000)])
   }
 
-  @Test func `L7: the bids of one owner leave room for those of others`() {
+  @Test func `LIQ-7: the bids of one owner leave room for those of others`() {
     let market = short(rules())
     for bidder in [Market.bob, Market.carol] { enrich(market, bidder, 5_000_000) }
     for _ in 0..<16 { market.price(160_000) }
@@ -271,7 +269,7 @@ import Wire
     #expect(market.position(Market.alice, call) == -100)
   }
 
-  @Test func `L8: the backstop takes over below a third of the margin`() throws {
+  @Test func `LIQ-8: the backstop takes over below a third of the margin`() throws {
     let market = short(rules())
     enrich(market, Market.carol, 5_000_000)
     #expect(market.act(Market.carol, .backstop(limit: usd(100_000))).status == .executed)
@@ -287,7 +285,7 @@ import Wire
     #expect((market.account(Market.alice)?.margin.equity ?? -1) >= 0)
   }
 
-  @Test func `L8: who offers nothing keeps nobody out of the backstop`() {
+  @Test func `LIQ-8: who offers nothing keeps nobody out of the backstop`() {
     let market = short(rules())
     let idle = (0...Limits.maxBackstops).map { key(1_000 + UInt64($0)) }
     for (place, account) in idle.enumerated() { enrich(market, account, 10 + Int64(place)) }
@@ -329,7 +327,7 @@ import Wire
     return layers
   }
 
-  @Test func `L9: layers pay in order and only as much as is missing`() throws {
+  @Test func `LIQ-9: layers pay in order and only as much as is missing`() throws {
     let market = short(rules(insurance: 10_000, capital: 3_000))
     enrich(market, Market.carol, 1_000_000)
     market.act(Market.carol, .fund(amount: usd(5_000)))
@@ -350,7 +348,7 @@ import Wire
     #expect(cash(market, .insurance) == 0 && cash(market, .defaultFund) == 0)
   }
 
-  @Test func `L9: a large fund leaves the later layers alone`() throws {
+  @Test func `LIQ-9: a large fund leaves the later layers alone`() throws {
     let market = short(rules(insurance: 100_000, capital: 100_000))
     let bob = try #require(market.account(Market.bob)?.cash)
     let layers = gap(market)
@@ -360,7 +358,7 @@ import Wire
     #expect(market.account(Market.alice)?.cash == 0)
   }
 
-  @Test func `L10: deleveraging is pro rata among gains, never beyond flat, never into a loss (INV-13)`() throws {
+  @Test func `LIQ-10: deleveraging is pro rata among gains, never beyond flat, never into a loss (INV-13)`() throws {
     let market = Market(funds: 60_000, liquidation: rules())
     market.order(Market.alice, .sell, call, 2_000, at: 2_000)
     market.order(Market.bob, .buy, call, 1_500, at: 2_000)
@@ -402,7 +400,9 @@ import Wire
     return market
   }
 
-  @Test func `L11: gains are cut last and to the unit, who holds nothing is untouched, claims are paid first`() throws {
+  @Test func `LIQ-11: gains are cut last and to the unit, who holds nothing is untouched, claims are paid first`()
+    throws
+  {
     let market = expired(rules(insurance: 5_000, capital: 1_000))
     #expect(market.house.instrument(call)?.state == .settled)
     let debt = -(market.account(Market.alice)?.cash ?? 0)
@@ -463,7 +463,7 @@ import Wire
 
   /// One account with a thousandth of the fund's size kept everybody's shares in it.
   @Test(arguments: [true, false])
-  func `L13: dust in liquidation holds no shares, and nobody flees a loss that may reach them`(_ isDust: Bool) {
+  func `LIQ-13: dust in liquidation holds no shares, and nobody flees a loss that may reach them`(_ isDust: Bool) {
     var rules = rules(insurance: 1_000)
     rules.fundNotice = second
     let market = short(rules, lots: isDust ? 100 : 1_000, funds: isDust ? 3_000 : 30_000)
@@ -475,7 +475,7 @@ import Wire
     #expect(left.rejection == (isDust ? nil : .fundLocked))
   }
 
-  @Test func `L13: a contribution stays for the notice`() {
+  @Test func `LIQ-13: a contribution stays for the notice`() {
     let market = short(rules())
     enrich(market, Market.carol, 10_000)
     #expect(market.act(Market.carol, .fund(amount: usd(1_000))).status == .executed)

@@ -1,4 +1,4 @@
-// Listing by a calendar and a ladder: rules E1 to E4.
+// Listing by a calendar and a ladder: rules LIST-1 to LIST-4.
 
 import Clearing
 import Primitives
@@ -15,7 +15,7 @@ import Testing
     return rule
   }
 
-  @Test func `E2: days, Fridays, and the last ones of months and quarters`() throws {
+  @Test func `LIST-2: days, Fridays, and the last ones of months and quarters`() throws {
     var rule = rule()
     let wednesday = try time("2026-03-25T09:00:00Z")
     let thursday = try time("2026-03-26T08:00:00Z")
@@ -37,7 +37,7 @@ import Testing
     #expect(rule.expiries(after: wednesday).count == 20)
   }
 
-  @Test func `E3: distances of 1, 2 and 5 times a power of ten`() {
+  @Test func `LIST-3: distances of 1, 2 and 5 times a power of ten`() {
     var rule = rule()
     for (index, distance) in [(101_300, 2_000), (99_999, 1_000), (250_000, 5_000), (4_000, 50), (50, 1)]
       as [(Int64, Int64)]
@@ -60,7 +60,7 @@ import Testing
     market.result.events.count { if case .listed = $0.kind { true } else { false } }
   }
 
-  @Test func `E1 E4: what is missing is listed every hour, as the index moves`() {
+  @Test func `LIST-1 LIST-4: what is missing is listed every hour, as the index moves`() {
     // An hour of the market in each second.
     let market = Market(rate: 3_600)
     #expect(market.act(Market.alice, .setListingRule(rule())).rejection == .notAuthorized)
@@ -90,7 +90,7 @@ import Testing
     #expect(listed(market) == 0)
   }
 
-  @Test func `E4: settled ones leave, so that their number stays within bounds`() {
+  @Test func `LIST-4: settled ones leave, so that their number stays within bounds`() {
     let market = Market(rate: 3_600)
     market.checks = false
     market.act(Market.authority, .setListingRule(rule()))
@@ -108,7 +108,7 @@ import Testing
     #expect(market.house.checkInvariants().isEmpty)
   }
 
-  @Test func `E4: bounded in a block, and by the rule's limit`() {
+  @Test func `LIST-4: bounded in a block, and by the rule's limit`() {
     let market = Market()
     var rule = rule()
     (rule.days, rule.strikes, rule.step) = (14, 20, 1_000)
@@ -123,7 +123,7 @@ import Testing
     #expect(listed(market) == 10)
   }
 
-  @Test func `E1: rules that cannot be listed by are refused`() {
+  @Test func `LIST-1: rules that cannot be listed by are refused`() {
     for change in [
       { $0.days = 15 }, { $0.weeks = 13 }, { $0.hour = 24 }, { $0.strikes = 51 }, { $0.step = 0 }, { $0.step = .max },
       { $0.tick = 1 }, { $0.lot = 0 }, { $0.limit = .max }, { $0.strikes = 0 }, { $0.futureLot = 1 },

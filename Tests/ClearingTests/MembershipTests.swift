@@ -196,7 +196,7 @@ import Wire
     #expect(market.house.refusal(of: .cancel(.all), by: validators[0]) == nil, "of other actions nothing is said")
   }
 
-  @Test func `O6: whoever is to come in is expected, by key`() {
+  @Test func `OBS-6: whoever is to come in is expected, by key`() {
     #expect(propose(.add(new(201))) == nil && market.house.expectedValidators.isEmpty)
     #expect(approve(1, by: 1) == nil && approve(1, by: 2) == nil)
     #expect(market.house.expectedValidators == [key(201)])

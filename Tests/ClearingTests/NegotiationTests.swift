@@ -39,7 +39,7 @@ import Wire
 
   // MARK: What is traded
 
-  @Test func `R5: one instrument changes hands at the quote's price, in one event`() {
+  @Test func `RFQ-5: one instrument changes hands at the quote's price, in one event`() {
     let market = Market()
     #expect(take(market, use(quote(market, one(low), 500, at: 2_300), 300)) == nil)
     #expect(market.position(Market.alice, low) == 300 && market.position(Market.bob, low) == -300)
@@ -53,7 +53,7 @@ import Wire
   }
 
   /// The documents' example.
-  @Test func `R5: a spread from two makers, all legs with both or nothing`() {
+  @Test func `RFQ-5: a spread from two makers, all legs with both or nothing`() {
     let market = Market()
     let bob = quote(market, spread, 400, at: 1_800, by: Market.bob, .sell)
     let carol = quote(market, spread, 1_000, at: 1_850, by: Market.carol, .sell)
@@ -62,7 +62,7 @@ import Wire
     #expect(market.position(Market.bob, low) == -400 && market.position(Market.carol, high) == 200)
     let event = parts(market)[0]
     #expect(event.parts.map(\.price) == [usd(1_800), usd(1_850)] && event.trades.count == 4)
-    // Legs trade at their marks, what is missing is on the first one (C4).
+    // Legs trade at their marks, what is missing is on the first one (SPREAD-4).
     #expect(event.parts[0].trades.map(\.price) == [mark(market, high) + usd(1_800), mark(market, high)])
     // One of them cannot: nobody trades, and the other quote is still good.
     let more = quote(market, spread, 400, at: 1_800, by: Market.bob, .sell)
@@ -76,7 +76,7 @@ import Wire
     #expect(take(market, use(more)) == nil)
   }
 
-  @Test func `R5: the taker may be the seller, prices of packages may be negative`() {
+  @Test func `RFQ-5: the taker may be the seller, prices of packages may be negative`() {
     let market = Market()
     let legs = [ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: high, ratio: -3)]
     #expect(take(market, use(quote(market, legs, 100, at: -500, by: Market.bob, .buy))) == nil)
@@ -87,7 +87,7 @@ import Wire
     #expect(take(market, use(fraction)) == .badPrice)
   }
 
-  @Test func `R5: nothing trades outside the band`() {
+  @Test func `RFQ-5: nothing trades outside the band`() {
     var rules = TradingRules()
     rules.bandOfIndex = 5_000
     let market = Market(trading: rules)
@@ -98,7 +98,7 @@ import Wire
 
   // MARK: What binds whom
 
-  @Test func `R2: a quote is for its taker, its chain and its quantity`() {
+  @Test func `RFQ-2: a quote is for its taker, its chain and its quantity`() {
     let market = Market()
     let good = quote(market, one(low), 500, at: 2_300)
     func refused(_ change: (inout FirmQuote) -> Void) -> RejectionCode? {
@@ -125,7 +125,7 @@ import Wire
     #expect(take(market, use(good)) == nil)
   }
 
-  @Test func `R3: a quote counts once, also after a restart, and its number is nobody's nonce`() {
+  @Test func `RFQ-3: a quote counts once, also after a restart, and its number is nobody's nonce`() {
     let market = Market()
     let good = quote(market, one(low), 500, at: 2_300)
     #expect(take(market, use(good, 100), use(good, 100)) == .nonceUsed)
@@ -157,7 +157,7 @@ import Wire
     #expect(take(market, use(high)) == .nonceOutOfWindow)
   }
 
-  @Test func `R3: what an undone transaction used is good again`() {
+  @Test func `RFQ-3: what an undone transaction used is good again`() {
     let market = Market()
     let good = quote(market, one(low), 500, at: 2_300)
     let before = market.house.tables.positions.count
@@ -169,7 +169,7 @@ import Wire
     #expect(take(market, use(good)) == nil)
   }
 
-  @Test func `R2: a transaction uses eight quotes at most`() {
+  @Test func `RFQ-2: a transaction uses eight quotes at most`() {
     let market = Market()
     let quotes = (0..<9).map { _ in use(quote(market, one(low), 100, at: 2_300)) }
     let transaction = market.transaction(
@@ -181,7 +181,7 @@ import Wire
   }
 
   /// Signatures are verified of the first eight: what stands after them is used by nobody, whatever became of those before.
-  @Test func `R2: quotes of refused actions count, so none is used whose signature nobody has verified`() {
+  @Test func `RFQ-2: quotes of refused actions count, so none is used whose signature nobody has verified`() {
     let market = Market()
     let (bot, forged) = (key(77), use(quote(market, one(low), 100, at: 1)))
     let terms = Delegation(key: bot, scope: .trade, until: 1_000, underlyings: [0])
@@ -211,7 +211,7 @@ import Wire
     return first
   }
 
-  @Test func `R2, U2: a sub-account answers by the key of its owner`() {
+  @Test func `RFQ-2, U2: a sub-account answers by the key of its owner`() {
     let market = Market()
     var answer = quote(market, one(low), 500, at: 2_300)
     answer.maker = AccountID(subAccount: 1, of: AccountID(Market.bob))
@@ -227,7 +227,7 @@ import Wire
     #expect(market.house.account(first)?.cash ?? 0 > usd(201_000) && market.account(Market.bob)?.cash == before)
     #expect(market.position(Market.bob, low) == 0)
     #expect(take(market, use(answer)) == .nonceUsed)
-    // R4: it has nothing but its own money.
+    // RFQ-4: it has nothing but its own money.
     var large = quote(market, one(low), 50_000, at: 2_300)
     large.maker = first
     #expect(take(market, use(large)) == .insufficientMargin)
@@ -268,7 +268,7 @@ import Wire
   }
 
   /// The cancels of a block come first, and a revocation is among them.
-  @Test func `R3: revoking the key that signed is no last look`() {
+  @Test func `RFQ-3: revoking the key that signed is no last look`() {
     let market = Market()
     let bot = key(77)
     let terms = Delegation(key: bot, scope: .trade, until: 1_000)
@@ -291,7 +291,7 @@ import Wire
 
   // MARK: Risk
 
-  @Test func `R4: every party has its initial margin afterwards, or nothing happens (INV-9)`() {
+  @Test func `RFQ-4: every party has its initial margin afterwards, or nothing happens (INV-9)`() {
     let market = Market(funds: 12_000)
     let naked = quote(market, one(low), 1_000, at: 2_000, by: Market.bob, .sell)
     #expect(take(market, use(naked)) == .insufficientMargin)
@@ -305,7 +305,7 @@ import Wire
   }
 
   /// Else a restarted node, which remembers nothing, would judge the maker otherwise than the others.
-  @Test func `R4: a maker that a trade would have covered is not covered when the trade is undone (INV-9)`() {
+  @Test func `RFQ-4: a maker that a trade would have covered is not covered when the trade is undone (INV-9)`() {
     let market = Market(funds: 24_000)
     let future = Market.future()
     market.order(Market.bob, .buy, future, 1_000, at: 100_000)
@@ -324,7 +324,7 @@ import Wire
     #expect((market.account(Market.bob)?.margin.excess ?? -1) >= 0)
   }
 
-  @Test func `R1: prices must be fresh and the instruments open`() {
+  @Test func `RFQ-1: prices must be fresh and the instruments open`() {
     let market = Market()
     let good = quote(market, one(low), 100, at: 2_300)
     market.time += 4 * second
@@ -373,7 +373,7 @@ import Wire
     #expect(Action.negotiate([]).orderClass == .rest)
   }
 
-  @Test func `R2: the signature covers everything but itself`() {
+  @Test func `RFQ-2: the signature covers everything but itself`() {
     let market = Market()
     let good = quote(market, spread, 400, at: 1_800)
     let changes: [(inout FirmQuote) -> Void] = [

@@ -117,7 +117,7 @@ import Testing
 
   /// A tenth of a contract in an expiry without good prices once kept the house from all that its owner held.
   @Test(arguments: [true, false])
-  func `L2: an expiry in doubt protects its holder only as far as it matters`(_ isLittle: Bool) {
+  func `LIQ-2: an expiry in doubt protects its holder only as far as it matters`(_ isLittle: Bool) {
     let monday = Market.friday + 3 * Duration64.day
     let other = Market.option(120_000, expiry: monday)
     var genesis = Market.genesis(funds: 35_000, liquidation: LiquidationParameters())

@@ -184,7 +184,7 @@ import Testing
     #expect(market.account(Market.bob)?.orders.count == 2)
   }
 
-  @Test func `T3, rule 30: those with most triggers give way`() {
+  @Test func `TRIG-3, rule 30: those with most triggers give way`() {
     let (market, keys) = crowd(196)
     let order = PlaceOrder(instrument: future, side: .sell, quantity: 1, price: usd(1), reduceOnly: true)
     let stop = Action.trigger(TriggerOrder(order: order, source: .mark, condition: .atOrBelow, level: usd(50_000)))

@@ -156,7 +156,7 @@ import Testing
     #expect(far == near && far.equity > usd(21_000))
   }
 
-  @Test func `MARK-1, L4, L5: a late slice costs the open share of its limit and its fee`() {
+  @Test func `MARK-1, LIQ-4, LIQ-5: a late slice costs the open share of its limit and its fee`() {
     let market: Market = market(left: 91)
     let spare: Amount = market.account(Market.alice)?.margin.excess ?? 0
     #expect(market.act(Market.alice, .transfer(to: AccountID(Market.bob), amount: spare)).rejection == nil)

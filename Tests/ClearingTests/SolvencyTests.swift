@@ -1,4 +1,4 @@
-// Proof of solvency (N1, N2, INV-20).
+// Proof of solvency (SOLV-1, SOLV-2, INV-20).
 
 import Clearing
 import Ledger
@@ -14,7 +14,7 @@ import Testing
     return record.includes(id, cash: cash ?? market.house.account(id)?.cash ?? 0, by: path)
   }
 
-  @Test func `N1, INV-20: what is owed is what came in, in every block`() {
+  @Test func `SOLV-1, INV-20: what is owed is what came in, in every block`() {
     #expect(market.house.solvency?.owed == usd(3_000_000) && market.house.solvency?.held == usd(3_000_000))
     market.act(Market.carol, .withdraw(amount: usd(400_000), destination: [1]))
     // Set aside, and still owed.
@@ -27,7 +27,7 @@ import Testing
     #expect(isIncluded(new) && !isIncluded(new, cash: usd(6)))
   }
 
-  @Test func `N2: every holder finds its balance in the sum, and none another one`() {
+  @Test func `SOLV-2: every holder finds its balance in the sum, and none another one`() {
     market.order(Market.alice, .sell, call, 500, at: 2_000)
     market.order(Market.bob, .buy, call, 500, at: 2_000)
     for signer in [Market.alice, Market.bob, Market.carol] {
@@ -39,7 +39,7 @@ import Testing
     #expect(!isIncluded(AccountID(key(99))))
   }
 
-  @Test func `N1: what is owed beyond what is held is what accounts below zero owe`() {
+  @Test func `SOLV-1: what is owed beyond what is held is what accounts below zero owe`() {
     let future = Market.future()
     market.order(Market.alice, .sell, future, 1_000, at: 100_000)
     market.order(Market.bob, .buy, future, 1_000, at: 100_000)

@@ -53,7 +53,7 @@ final class TriggerMarket {
   let future = TriggerMarket.future
   typealias Setup = TriggerMarket
 
-  @Test func `T1, T4: a stop fires with the block that moves the mark, and not before`() {
+  @Test func `TRIG-1, TRIG-4: a stop fires with the block that moves the mark, and not before`() {
     let setup = TriggerMarket()
     let id = setup.place(Setup.stop(.sell, 4_000, at: 94_000, level: 95_000))
     setup.market.order(Market.carol, .buy, future, 4_000, at: 94_500)
@@ -70,7 +70,7 @@ final class TriggerMarket {
     #expect(setup.fired.isEmpty)
   }
 
-  @Test func `T1: a take-profit fires above, and its order rests under its number`() {
+  @Test func `TRIG-1: a take-profit fires above, and its order rests under its number`() {
     let setup = TriggerMarket()
     let id = setup.place(Setup.stop(.sell, 1_000, at: 106_000, level: 105_000, .atOrAbove, force: .gtc, client: 7))
     setup.market.price(105_000)
@@ -82,7 +82,7 @@ final class TriggerMarket {
     #expect(setup.market.house.order(id) == nil)
   }
 
-  @Test func `T1: a trigger on the index sells a put that gains when it falls`() {
+  @Test func `TRIG-1: a trigger on the index sells a put that gains when it falls`() {
     let setup = TriggerMarket()
     let put = Market.option(100_000, .put)
     setup.market.order(Market.bob, .sell, put, 500, at: 3_000)
@@ -96,7 +96,7 @@ final class TriggerMarket {
     #expect(setup.fired == [id] && setup.market.position(Market.alice, put) == 0)
   }
 
-  @Test func `T2: what cannot be placed, or would fire at once, is refused`() {
+  @Test func `TRIG-2: what cannot be placed, or would fire at once, is refused`() {
     let setup = TriggerMarket()
     let good = Setup.stop(.sell, 1_000, at: 94_000, level: 95_000)
     func refusal(_ change: (inout TriggerOrder) -> Void) -> RejectionCode? {
@@ -128,13 +128,13 @@ final class TriggerMarket {
     #expect(setup.triggers().count == 1)
   }
 
-  @Test func `T2: before a mark there is nothing to watch`() {
+  @Test func `TRIG-2: before a mark there is nothing to watch`() {
     let market = Market(priced: false)
     let outcome = market.act(Market.alice, .trigger(Setup.stop(.sell, 1_000, at: 94_000, level: 95_000)))
     #expect(outcome.rejection == .noMark)
   }
 
-  @Test func `T3: an account has at most 256 triggers`() {
+  @Test func `TRIG-3: an account has at most 256 triggers`() {
     let setup = TriggerMarket()
     let stop = Action.trigger(Setup.stop(.sell, 1, at: 94_000, level: 95_000))
     setup.market.submit(setup.market.transaction(Market.alice, Array(repeating: stop, count: 300)))
@@ -154,7 +154,7 @@ final class TriggerMarket {
     #expect((try? WireReader.decode(TransactionOutcome.self, from: outcome.wireBytes)) == outcome)
   }
 
-  @Test func `T3, U1: sub-accounts bring their owner no more triggers`() {
+  @Test func `TRIG-3, U1: sub-accounts bring their owner no more triggers`() {
     let setup = TriggerMarket()
     let stop = Action.trigger(Setup.stop(.sell, 1, at: 94_000, level: 95_000))
     setup.market.act(Market.alice, .openSubAccount(1))
@@ -173,7 +173,7 @@ final class TriggerMarket {
     #expect(place(251, sub) == 1)
   }
 
-  @Test func `T3: triggers cost no margin, and go with every cancel that fits`() {
+  @Test func `TRIG-3: triggers cost no margin, and go with every cancel that fits`() {
     let setup = TriggerMarket()
     let before = setup.market.account(Market.alice)?.margin
     let selectors: [(CancelSelector, Bool)] = [
@@ -195,7 +195,7 @@ final class TriggerMarket {
     }
   }
 
-  @Test func `T3: a trigger goes with its time, with its instrument, and with its owner's liquidation`() {
+  @Test func `TRIG-3: a trigger goes with its time, with its instrument, and with its owner's liquidation`() {
     let setup = TriggerMarket()
     var timed = Setup.stop(.sell, 1_000, at: 94_000, level: 95_000, force: .gtt)
     timed.order.goodTill = setup.market.time + 5 * second
@@ -210,7 +210,7 @@ final class TriggerMarket {
     #expect(setup.triggers().isEmpty && setup.cancelled == [.expiry])
   }
 
-  @Test func `T3: a lease ends triggers that could open something, not those that only close`() {
+  @Test func `TRIG-3: a lease ends triggers that could open something, not those that only close`() {
     let setup = TriggerMarket()
     setup.place(Setup.stop(.sell, 1_000, at: 94_000, level: 95_000))
     let closing = setup.place(Setup.stop(.sell, 1_000, at: 94_000, level: 95_000, reduceOnly: true))
@@ -219,7 +219,7 @@ final class TriggerMarket {
     #expect(setup.triggers().map(\.id) == [closing])
   }
 
-  @Test func `T3: a liquidated account loses its triggers with its orders`() {
+  @Test func `TRIG-3: a liquidated account loses its triggers with its orders`() {
     let setup = TriggerMarket(funds: 200_000, liquidation: LiquidationParameters())
     setup.place(Setup.stop(.sell, 1_000, at: 70_000, level: 75_000))
     for _ in 0..<4 { setup.market.price(84_000) }
@@ -229,7 +229,7 @@ final class TriggerMarket {
 
   // MARK: Firing
 
-  @Test func `T4: triggers fire after cancels and post-only orders and before all that takes`() {
+  @Test func `TRIG-4: triggers fire after cancels and post-only orders and before all that takes`() {
     let setup = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 1_000, at: 94_000)
     let kept = setup.place(Setup.stop(.sell, 1_000, at: 90_000, level: 95_000))
@@ -263,7 +263,7 @@ final class TriggerMarket {
     #expect(trades.map(\.price) == [usd(94_500), usd(94_000)])
   }
 
-  @Test func `T4: triggers of one block fire in the order of their numbers, whatever their levels`() {
+  @Test func `TRIG-4: triggers of one block fire in the order of their numbers, whatever their levels`() {
     let setup = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 3_000, at: 90_000)
     let ids = [91_000, 95_000, 93_000].map {
@@ -273,7 +273,7 @@ final class TriggerMarket {
     #expect(setup.fired == ids)
   }
 
-  @Test func `T4: at most 1024 triggers fire in a block, and many old ones do not keep others waiting`() {
+  @Test func `TRIG-4: at most 1024 triggers fire in a block, and many old ones do not keep others waiting`() {
     let setup = TriggerMarket()
     let stop = Setup.stop(.sell, 1, at: 90_000, level: 95_000)
     for signer in [Market.bob, Market.authority] + Market.validators {
@@ -290,7 +290,7 @@ final class TriggerMarket {
   }
 
   /// Also where nobody is liquidated.
-  @Test(arguments: [true, false]) func `T4: nothing fires on a stale price or in the grace after an outage`(
+  @Test(arguments: [true, false]) func `TRIG-4: nothing fires on a stale price or in the grace after an outage`(
     isLiquidated: Bool
   ) {
     let setup = TriggerMarket(liquidation: isLiquidated ? LiquidationParameters() : .off)
@@ -318,7 +318,7 @@ final class TriggerMarket {
     #expect(setup.fired.count == 1)
   }
 
-  @Test func `T4: a trigger waits while its instrument does not take its order`() {
+  @Test func `TRIG-4: a trigger waits while its instrument does not take its order`() {
     let setup = TriggerMarket()
     let id = setup.place(Setup.stop(.sell, 1_000, at: 90_000, level: 95_000))
     for state in [InstrumentState.halted, .cancelOnly, .postOnly] {
@@ -334,7 +334,7 @@ final class TriggerMarket {
     #expect(setup.fired == [id])
   }
 
-  @Test func `T5: an order that is not covered when it fires is refused, with an event`() {
+  @Test func `TRIG-5: an order that is not covered when it fires is refused, with an event`() {
     let setup = TriggerMarket(funds: 250_000)
     let id = setup.place(Setup.stop(.sell, 90_000_000, at: 94_000, level: 95_000, force: .gtc, client: 5))
     setup.market.price(95_000)
@@ -343,7 +343,7 @@ final class TriggerMarket {
     #expect(setup.market.account(Market.alice)?.orders.isEmpty == true)
   }
 
-  @Test func `T5: fill-or-kill that finds too little leaves nothing behind`() {
+  @Test func `TRIG-5: fill-or-kill that finds too little leaves nothing behind`() {
     let setup = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 500, at: 94_000)
     setup.place(Setup.stop(.sell, 1_000, at: 90_000, level: 95_000, force: .fok))
@@ -369,7 +369,7 @@ final class TriggerMarket {
     #expect(setup.rejected == [.notReducing, .notReducing])
   }
 
-  @Test func `T5: a trigger that a damaged record leaves off the lot size fires in whole lots`() {
+  @Test func `TRIG-5: a trigger that a damaged record leaves off the lot size fires in whole lots`() {
     let setup: TriggerMarket = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 5_000, at: 94_000)
     setup.place(Setup.stop(.sell, 1_050, at: 90_000, level: 95_000, reduceOnly: true))

@@ -1,4 +1,4 @@
-// TIME-1: a block with an old timestamp and the fallback of C9.
+// TIME-1: a block with an old timestamp and the fallback of CONS-9.
 
 import Consensus
 import Primitives

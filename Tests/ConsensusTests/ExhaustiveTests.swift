@@ -126,18 +126,18 @@ private struct Model {
       moves.append(copy)
     }
     if local.first == 0 {
-      // C3: any header it was shown, or nullify when time is up.
+      // CONS-3: any header it was shown, or nullify when time is up.
       for choice in 0...UInt8(blocks) { add { $0.first = choice + 1 } }
       return moves
     }
     guard local.final == 0 else { return [] }
-    // C9 (whether it holds a certificate is left open: more behaviour, not less).
+    // CONS-9 (whether it holds a certificate is left open: more behaviour, not less).
     var allowed = fallbacks(counts, own: local.first - 1)
     if rules.timerNullifiesAfterNotarize, local.first > 1 { allowed |= 1 }
     for choice in 0...UInt8(blocks) where allowed & (1 << choice) != 0 && !local.backs(choice) {
       add { $0.fallbacks |= 1 << choice }
     }
-    // C5: a notarization may have reached it.
+    // CONS-5: a notarization may have reached it.
     if local.first > 1, local.fallbacks == 0 {
       let block = local.first - 1
       if rules.isQuorum(state.count { $0.backs(block) } + f) { add { $0.final = block } }

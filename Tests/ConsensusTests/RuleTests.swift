@@ -54,8 +54,8 @@ private let second = Duration64.second
     #expect(bench.certificates(.nullification).isEmpty)
   }
 
-  /// O9: a block that came by catching up is proven by its certificate. Whoever is given its proposal next looks at the
-  /// leader's signature, which that does not prove.
+  /// OBS-9: a block that came by catching up is proven by its certificate. Whoever is given its proposal next looks at
+  /// the leader's signature, which that does not prove.
   @Test func o9AProposalGoesOnWithItsLeadersSignatureOrNotAtAll() throws {
     var maker = Bench()
     let proposal = maker.proposal(view: 1)
@@ -214,7 +214,7 @@ private let second = Duration64.second
     #expect(proclaimed.count == 1)
   }
 
-  /// C10: whatever pair of votes no honest validator casts is proclaimed once, in whatever order it comes.
+  /// CONS-10: whatever pair of votes no honest validator casts is proclaimed once, in whatever order it comes.
   @Test(arguments: [false, true]) func c10ContradictoryVotesAreProclaimedOnce(finalizeFirst: Bool) {
     let block = Digest(words: (1, 2, 3, 4))
     let rivals: [(VoteKind, Digest?, Digest)] = [
@@ -235,7 +235,7 @@ private let second = Duration64.second
     }
   }
 
-  /// C5, C8, C9: what an honest validator may cast in one view is no evidence.
+  /// CONS-5, CONS-8, CONS-9: what an honest validator may cast in one view is no evidence.
   @Test func c10HonestVotesProclaimNothing() {
     var bench = Bench()
     let block = Digest(words: (1, 2, 3, 4))
@@ -270,10 +270,10 @@ private let second = Duration64.second
     #expect(bench.finals.isEmpty)
     for voter in bench.others.prefix(4) { bench.hear(.finalize, voter, 1, hash, root: Digest(words: (5, 5, 5, 5))) }
     #expect(bench.finals.isEmpty)
-    // C7: the sixth first vote.
+    // CONS-7: the sixth first vote.
     bench.hear(.first, bench.others[4], 1, hash)
     #expect(bench.finals == [hash])
-    // C8: the fifth vote for one root, by Attest.
+    // CONS-8: the fifth vote for one root, by Attest.
     bench.hear(.attest, bench.others[4], 1, hash, root: Digest(words: (5, 5, 5, 5)))
     #expect(bench.node.lastStateFinalHeight == 1)
     // A root that differs from Q others' stops this node.
@@ -303,7 +303,7 @@ private let second = Duration64.second
     #expect(bench.votes.map(\.kind) == [.first])
     bench.hear(.first, bench.others[3], 1, nil)
     #expect(bench.votes.map(\.kind) == [.first, .fallback])
-    // C10: never Finalize after a fallback, though the block is notarised.
+    // CONS-10: never Finalize after a fallback, though the block is notarised.
     for voter in bench.others.suffix(4) { bench.hear(.fallback, voter, 1, bench.hash(proposal)) }
     bench.step(.executed(block: bench.hash(proposal), stateRoot: .zero))
     #expect(!bench.votes.contains { $0.kind == .finalize })

@@ -75,7 +75,7 @@ import Wire
     #expect(node.refused == [1] && node.overlay.links == [2, 4])
   }
 
-  /// O6, also where the neighbours of its group of addresses have all the places that they may.
+  /// OBS-6, also where the neighbours of its group of addresses have all the places that they may.
   @Test func n2_whoIsToBeAValidatorIsNotRefused() {
     var node = Peer(isValidator: true, acceptedMax: 2)
     node.step(.expected([Self.key(4)]))

@@ -10,8 +10,8 @@ import Testing
   private static let seconds = ProcessInfo.processInfo.environment["NOVATION_OVERLAY_SECONDS"].flatMap(Int.init) ?? 25
   private static let limit = 6 * OverlayNetwork.medianLatency
 
-  /// N7, N8: certificates reach 99.9 % of the observers in time, with 20 % of these replaced in an hour in a long run, and the
-  /// same number in a minute in a short one.
+  /// OVERLAY-7, OVERLAY-8: certificates reach 99.9 % of the observers in time, with 20 % of these replaced in an hour
+  /// in a long run, and the same number in a minute in a short one.
   @Test func certificatesReachEverybodyAndBodiesComeOnce() {
     var network = OverlayNetwork(observers: 1000, seed: 1)
     network.loss = 5
@@ -29,7 +29,7 @@ import Testing
     #expect(network.behind(seconds: 5).count <= 1)
   }
 
-  /// N3: the half without validators hears nothing for a minute, and everything within 30 s of the end of it.
+  /// OVERLAY-3: the half without validators hears nothing for a minute, and everything within 30 s of the end of it.
   @Test func halvesMergeAfterAPartition() {
     var network = OverlayNetwork(observers: 300, seed: 2)
     network.loss = 5

@@ -575,7 +575,7 @@ extension NetworkTests {
       }
     }
 
-    /// T9: besides the group's signature there are the validators' own, for whoever knows their keys.
+    /// TSS-9: besides the group's signature there are the validators' own, for whoever knows their keys.
     @Test func aCertificateNamesItsVotes() {
       let certificate = devnet.ask(["query", "certificate", "latest", "--votes"])
       expectKeys(

@@ -45,7 +45,7 @@ extension NetworkTests {
       return try #require(address.split(separator: ":").last.flatMap { UInt16($0) })
     }
 
-    /// O7: each connection looks like the beginning of a handshake, which would cost a Diffie-Hellman each.
+    /// OBS-7: each connection looks like the beginning of a handshake, which would cost a Diffie-Hellman each.
     @Test func aFloodOfHandshakesKeepsNobodyOut() throws {
       let (first, second) = (try port(of: 0), try port(of: 1))
       let future = try devnet.future()

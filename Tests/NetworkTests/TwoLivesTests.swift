@@ -1,4 +1,5 @@
-// L1 to L6 on real processes: a copy of a validator, started beside it, does not get its place; after its end it does.
+// DUP-1 to DUP-6 on real processes: a copy of a validator, started beside it, does not get its place; after its end it
+// does.
 
 import Foundation
 import Glibc

@@ -71,7 +71,8 @@ import Wire
     #expect(blocks.values.allSatisfy { $0.count == 1 }, sourceLocation: location)
   }
 
-  /// C14: the leader votes for a header stamped a year ahead; with its vote and the nullifications a fallback is open.
+  /// CONS-14: the leader votes for a header stamped a year ahead; with its vote and the nullifications a fallback is
+  /// open.
   @Test func c14_aHeaderFromTheFutureIsNotNotarisedByFallbacks() {
     let cluster = Cluster(seed: 21)
     let liar = Int(committee(cluster).leader(of: 1))
@@ -91,7 +92,7 @@ import Wire
     expectAgreement(cluster)
   }
 
-  /// C15: a lie about the root reaches one validator before it has executed that height, the others after.
+  /// CONS-15: a lie about the root reaches one validator before it has executed that height, the others after.
   @Test func c15_aWrongRootDoesNotSplitTheVotersForGood() {
     let cluster = Cluster(seed: 22)
     let committee = committee(cluster)
@@ -163,7 +164,7 @@ import Wire
     expectAgreement(cluster)
   }
 
-  /// O8: a false signature costs as much as a true one, so few of one validator are checked.
+  /// OBS-8: a false signature costs as much as a true one, so few of one validator are checked.
   @Test func o8_whoForgesSignaturesIsSoonNotHeard() throws {
     let cluster = Cluster(seed: 25)
     let ticket = cluster.submit(transfer(cluster), to: 0)
@@ -194,7 +195,7 @@ import Wire
     expectAgreement(cluster)
   }
 
-  /// C1: nobody waits for a leader that is silent. One that only sends what it did not sign is no better.
+  /// CONS-1: nobody waits for a leader that is silent. One that only sends what it did not sign is no better.
   @Test func c1_whoForgesVotesIsNotWaitedFor() throws {
     /// Virtual time for as many transfers, while validator 3 is gone and somebody speaks in its name or does not.
     func duration(isForging: Bool) throws -> Instant {
@@ -204,7 +205,7 @@ import Wire
       for round in 0..<40 {
         // By then the others know that it is silent.
         if round == 15 { began = cluster.now }
-        // So few that it is heard all the time (O8).
+        // So few that it is heard all the time (OBS-8).
         if isForging, round >= 12 {
           let view = try #require(cluster.nodes[0].replica?.consensus.view)
           var vote = firstVote(cluster, 3, view + 1, Digest(words: (UInt64(round), 7, 7, 7)))
@@ -220,7 +221,7 @@ import Wire
     #expect(try duration(isForging: true) < 2 * duration(isForging: false))
   }
 
-  /// O8: certificates in a proposal are not under its leader's signature, so whoever passes it on may be honest.
+  /// OBS-8: certificates in a proposal are not under its leader's signature, so whoever passes it on may be honest.
   @Test func o8_whoPassesOnAProposalIsNotHeldToBeItsForger() throws {
     let donor = Cluster(seed: 26)
     let made = donor.submit(transfer(donor), to: 0)
@@ -257,7 +258,7 @@ import Wire
     expectAgreement(cluster)
   }
 
-  /// O9: forgeries that one passes on are checked as long as they are few; what it says itself goes on to count.
+  /// OBS-9: forgeries that one passes on are checked as long as they are few; what it says itself goes on to count.
   @Test func o9_whoPassesOnForgeriesIsSoonNotHeardOfOthers() throws {
     let cluster = Cluster(seed: 28)
     let ticket = cluster.submit(transfer(cluster), to: 0)
@@ -293,7 +294,8 @@ import Wire
     expectAgreement(cluster)
   }
 
-  /// O9: a ledger may end with a block that is final through the next one. Whoever answers with it has forged nothing.
+  /// OBS-9: a ledger may end with a block that is final through the next one. Whoever answers with it has forged
+  /// nothing.
   @Test func o9_anAnswerThatEndsBelowItsProofCostsNothing() throws {
     let cluster = clusterWithABeginner(seed: 30)
     var first = try #require(block(cluster, of: 0, at: 1))
@@ -344,7 +346,7 @@ import Wire
     #expect(next == sizes.count && answers < 9)
   }
 
-  /// O10: however much a validator asks for, it is given its share, and goes on to be given it.
+  /// OBS-10: however much a validator asks for, it is given its share, and goes on to be given it.
   @Test func o10_answersToAValidatorHaveALimit() {
     var settings = ReplicaSettings()
     settings.answerBytesPerSecond = 200_000

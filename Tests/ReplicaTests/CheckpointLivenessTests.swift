@@ -88,7 +88,7 @@ import Threshold
     #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
     #expect(cluster.run(for: 300 * Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     outrunHistory(cluster)
-    // No signature share arrives for the blocks at which S2 cuts, as if a faulty validator led them all.
+    // No signature share arrives for the blocks at which CKPT-2 cuts, as if a faulty validator led them all.
     cluster.forge = { [unowned cluster] message, from, _ in
       switch message {
       case .bound(let epoch, .consensus(.vote(var vote))):

@@ -97,7 +97,7 @@ final class Cluster {
   /// So few that a small state has many chunks.
   static let recordsPerChunk = 8
 
-  /// S3: of nodes that start from now on.
+  /// CKPT-3: of nodes that start from now on.
   var catchUpBy = CatchUpBy.blocks
   var trustedGroupKey: PublicKey?
 

@@ -33,7 +33,7 @@ import Wire
   }
 
   /// Two of seven stop. At these heights one of the other five gets the proposal only after it has voted to nullify, so the block
-  /// is notarised through C9 with four Finalize votes at most.
+  /// is notarised through CONS-9 with four Finalize votes at most.
   private func keepFromFinality(_ heights: Range<Height>, _ cluster: Cluster) {
     for node in [5, 6] { cluster.crash(node) }
     cluster.heldBack = { [unowned cluster] message, _, to in
@@ -64,7 +64,7 @@ import Wire
     return false
   }
 
-  /// 1: the last block alone. 18: the void blocks as well, beyond the 16 heights of C15.
+  /// 1: the last block alone. 18: the void blocks as well, beyond the 16 heights of CONS-15.
   @Test(arguments: [1, 18] as [Height])
   func `ASYNC-10: an activation block that is notarised but not final does not halt the upgrade`(run: Height) throws {
     let cluster: Cluster = network(validators: 7)

@@ -75,10 +75,10 @@ import Wire
     let pairs = [
       // The same vote, sent again after a restart; and with another share, which is not signed.
       (vote(.first, 1), vote(.first, 1)), (vote(.finalize, 1, share: [1]), vote(.finalize, 1, share: [2])),
-      // C5, C9: a first vote and its Finalize; a first vote and fallbacks; two fallbacks.
+      // CONS-5, CONS-9: a first vote and its Finalize; a first vote and fallbacks; two fallbacks.
       (vote(.first, 1), vote(.finalize, 1)), (vote(.first, 1), vote(.fallback, nil)),
       (vote(.first, nil), vote(.fallback, 1)), (vote(.fallback, nil), vote(.fallback, 1)),
-      // C8: known to be final though it voted otherwise.
+      // CONS-8: known to be final though it voted otherwise.
       (vote(.first, nil), vote(.attest, 1)), (vote(.fallback, nil), vote(.attest, 1)),
       (vote(.attest, 1), vote(.attest, 1)), (vote(.attest, 1), vote(.finalize, 1)),
       // Different views, and different validators.
@@ -131,7 +131,7 @@ import Wire
     #expect(judge(header(1), header(2)) == EvidenceVerdict(offender: leader, place: 9, versions: [2]))
     #expect(judge(header(1), header(1)) == nil, "the same, sent again")
     #expect(judge(header(1), header(2, view: 9 + 4)) == nil, "its next view")
-    // C12, E2: views are counted on, so it may lead this view in two committees.
+    // CONS-12, RECONF-2: views are counted on, so it may lead this view in two committees.
     let former = Committee(chain: Self.chain, epoch: 1, keys: Self.keys)
     #expect(judge(header(1), header(2, in: former)) == nil)
     #expect(judge(header(1, in: former), header(2, in: former)) == nil, "the report says another committee")
@@ -161,7 +161,7 @@ import Wire
     #expect(judge(batch(1, of: 1), batch(2, of: 1)) == nil, "lanes begin anew with each committee")
   }
 
-  /// As rule E3 has it: what batches of a committee's lanes are signed for.
+  /// As rule RECONF-3 has it: what batches of a committee's lanes are signed for.
   func lanes(of committee: Epoch) -> Digest {
     guard committee > 0 else { return Self.chain }
     var writer = WireWriter()

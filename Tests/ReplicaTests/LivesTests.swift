@@ -1,4 +1,4 @@
-// L1 to L6: one life for a key.
+// DUP-1 to DUP-6: one life for a key.
 
 import Consensus
 import Primitives
@@ -39,7 +39,7 @@ private let second = Duration64.second
     #expect(life.verdict(among: keys, at: second) == .work)
   }
 
-  /// L4: as many as may be Byzantine stop nobody, at work or not; one more honest one decides.
+  /// DUP-4: as many as may be Byzantine stop nobody, at work or not; one more honest one decides.
   @Test func liarsStopNobody() {
     for n in 4...31 {
       let (keys, rules) = (keys(n), VoteRules(n: n))
@@ -55,7 +55,7 @@ private let second = Duration64.second
           life.note(most, silence: 0, from: PublicKey(words: (UInt64(stranger), 0, 0, 0)), at: 2 * second)
         }
         #expect(life.verdict(among: keys, at: 2 * second) == (atWork ? .work : .wait), "n = \(n)")
-        // The honest ones let it work in spite of them (A2).
+        // The honest ones let it work in spite of them (QUORUM-2).
         for peer in keys.dropFirst(1 + rules.f) { life.taken(by: peer) }
         #expect(life.verdict(among: keys, at: 2 * second) == .work, "n = \(n)")
       }
@@ -103,7 +103,7 @@ private let second = Duration64.second
     #expect(life.verdict(among: keys, at: 10 * second) == .work)
   }
 
-  /// L3: a validator alone works in the end, but yields to a life that a quorum has given the place.
+  /// DUP-3: a validator alone works in the end, but yields to a life that a quorum has given the place.
   @Test func patienceEndsButGivesNoStanding() {
     let keys = keys(4)
     var life = LifeGuard(younger, at: 0)
@@ -138,8 +138,8 @@ private let second = Duration64.second
     #expect(throws: WireError.self) { try WireReader.decode(LifeMessage.self, from: negative) }
   }
 
-  /// L5 as a whole: two lives among peers whose links come and go. Never do both stop; never are both confirmed by peers
-  /// that hear both; and when all links are there for a while, one is left and works.
+  /// DUP-5 as a whole: two lives among peers whose links come and go. Never do both stop; never are both confirmed by
+  /// peers that hear both; and when all links are there for a while, one is left and works.
   @Test(arguments: [1, 2, 3, 4, 6, 7, 9, 10, 13]) func oneOfTwoGoesOn(_ n: Int) {
     guard n > 1 else { return }
     var worked = [0, 0]

@@ -1,4 +1,4 @@
-// Observers that follow each other: rules N7 and N8, with whole replicas.
+// Observers that follow each other: rules OVERLAY-7 and OVERLAY-8, with whole replicas.
 
 import Clearing
 import Consensus
@@ -145,7 +145,8 @@ import Wire
     #expect(try heights(&replica, end + 1).allSatisfy { $0 > sent })
   }
 
-  /// O3: a small question costs a node megabytes only so often. What a stranger has had comes from the ledger in the end.
+  /// OBS-3: a small question costs a node megabytes only so often. What a stranger has had comes from the ledger in the
+  /// end.
   @Test func o3_whoAsksAgainAndAgainIsServedFromTheLedger() throws {
     let cluster = chain(1, seed: 77)
     let (node, first) = try holder(cluster, transfers: 300)

@@ -1,4 +1,4 @@
-// Nodes that follow without a vote, beside honest and lying validators; rules O1 to O5.
+// Nodes that follow without a vote, beside honest and lying validators; rules OBS-1 to OBS-5.
 
 import Clearing
 import Consensus
@@ -105,7 +105,7 @@ import Wire
     return (cluster, node)
   }
 
-  /// O2, for observers and for validators that were away: nothing that a peer sends as final is taken but for the
+  /// OBS-2, for observers and for validators that were away: nothing that a peer sends as final is taken but for the
   /// signatures of a quorum on the hash of its last block. Each forgery differs in one respect from what is taken.
   @Test(arguments: [true, false]) func o2_blocksWithoutAValidCertificateAreRefused(observes: Bool) throws {
     let (cluster, node) = beginner(seed: 44, observes: observes)
@@ -184,8 +184,8 @@ import Wire
     expectAgreement(cluster)
   }
 
-  /// O2, C8: what a validator pushes may end in a block whose finality came with a descendant; the certificate of its
-  /// state proves it as well, and only that.
+  /// OBS-2, CONS-8: what a validator pushes may end in a block whose finality came with a descendant; the certificate
+  /// of its state proves it as well, and only that.
   @Test func o2_aCertificateOfStateProvesABlockToAnObserver() throws {
     let (cluster, node) = beginner(seed: 53, observes: true)
     let sound = (1...6).compactMap { block(cluster, Height($0)) }
@@ -227,7 +227,7 @@ import Wire
     expectAgreement(cluster)
   }
 
-  /// O4: a validator that lies to the observer whenever it asks costs it a moment.
+  /// OBS-4: a validator that lies to the observer whenever it asks costs it a moment.
   @Test func o4_aLiarAmongFourDoesNotKeepAnObserverBehind() {
     let cluster = Cluster(seed: 45)
     trade(cluster, 30)

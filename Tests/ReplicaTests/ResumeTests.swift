@@ -1,4 +1,4 @@
-// R1 to R4: the state of a network that lost too many validators goes on under another genesis.
+// RESUME-1 to RESUME-4: the state of a network that lost too many validators goes on under another genesis.
 
 import Clearing
 import Consensus
@@ -117,7 +117,7 @@ import Wire
     return found
   }
 
-  /// R2: what is not certified by whom one believes.
+  /// RESUME-2: what is not certified by whom one believes.
   @Test func forgeriesAreRefused() throws {
     let old = try former()
     let state = try ExportedState(of: old.nodes[0].store, chain: old.genesis.chain)

@@ -52,7 +52,8 @@ import Testing
   }
 
   @Test func aBlockIsToldBeforeItIsFinalAndTakenBackWhenItIsUndone() {
-    // Of seven, five votes let a block be executed, and six make it final (C7): with two away it takes another round.
+    // Of seven, five votes let a block be executed, and six make it final (CONS-7): with two away it takes another
+    // round.
     let cluster = Cluster(validators: 7)
     for node in [5, 6] { cluster.crash(node) }
     let listener = Listener(cluster)

@@ -1,4 +1,4 @@
-// Nodes that begin with a certified state, among honest and lying validators; rules S1 to S6.
+// Nodes that begin with a certified state, among honest and lying validators; rules CKPT-1 to CKPT-6.
 
 import Clearing
 import Consensus

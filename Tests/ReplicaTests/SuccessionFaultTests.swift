@@ -43,7 +43,7 @@ import Wire
     return replica.clearing.committeeNumber == 1
   }
 
-  /// E5: every vote in a journal stands behind the number of its committee.
+  /// RECONF-5: every vote in a journal stands behind the number of its committee.
   static func isInOrder(_ journal: [JournalRecord]) -> Bool {
     var epoch: Epoch = 0
     for record in journal {
@@ -67,8 +67,8 @@ import Wire
 
   // MARK: Memory
 
-  /// E5: the last block is in the ledger, and the node stops before the journal of the new committee begins. What it then
-  /// promises in the new one it must not forget by another restart.
+  /// RECONF-5: the last block is in the ledger, and the node stops before the journal of the new committee begins. What
+  /// it then promises in the new one it must not forget by another restart.
   @Test func votesAfterACrashBeforeTheNewJournalAreRemembered() throws {
     let cluster = try Self.readied([Self.adding(4)])
     let node = cluster.nodes[1]
@@ -230,7 +230,7 @@ import Wire
     #expect(cluster.sent(by: 0).count < before + 200)
   }
 
-  /// E4: what the clients of an observer handed in, and nobody has heard of, when it becomes a validator.
+  /// RECONF-4: what the clients of an observer handed in, and nobody has heard of, when it becomes a validator.
   @Test func whatAnObserverHoldsGoesIntoItsLane() throws {
     let cluster = try Self.readied([Self.adding(4)])
     // Nothing of what it says arrives; it has asked for the next blocks before, and asks again as a validator.

@@ -1,4 +1,5 @@
-// One committee after the other on whole replicas: rules E1 to E5, with the membership rules V1 to V7 that lead there.
+// One committee after the other on whole replicas: rules RECONF-1 to RECONF-5, with the membership rules V1 to V7 that
+// lead there.
 
 import Clearing
 import Consensus
@@ -100,7 +101,7 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     Self.check(cluster)
   }
 
-  /// E4: what is in the lanes when a committee ends is ordered by the next one, and once.
+  /// RECONF-4: what is in the lanes when a committee ends is ordered by the next one, and once.
   @Test(arguments: [1, 2, 3] as [UInt64]) func nothingHandedInIsLost(seed: UInt64) throws {
     let cluster = Self.network(seed: seed)
     _ = try #require(cluster.groupKey())
@@ -241,7 +242,8 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     Self.check(cluster)
   }
 
-  /// E5: a journal of the later committee with a ledger of the earlier one: the node speaks only where it remembers.
+  /// RECONF-5: a journal of the later committee with a ledger of the earlier one: the node speaks only where it
+  /// remembers.
   @Test func anOlderLedgerMakesAnObserverUntilTheJournalFits() throws {
     let cluster = Self.network()
     _ = try #require(cluster.groupKey())
@@ -263,7 +265,7 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     Self.check(cluster)
   }
 
-  /// E5: a node that may have forgotten votes, and stopped before the new committee's journal began, still may.
+  /// RECONF-5: a node that may have forgotten votes, and stopped before the new committee's journal began, still may.
   @Test func amnesiaIsTakenAlong() throws {
     let cluster = Self.network()
     _ = try #require(cluster.groupKey())

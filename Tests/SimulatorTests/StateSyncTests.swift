@@ -1,4 +1,4 @@
-// Networks with pruned histories, in which nodes fetch and adopt a state under faults (S1 to S6).
+// Networks with pruned histories, in which nodes fetch and adopt a state under faults (CKPT-1 to CKPT-6).
 
 import Primitives
 import Simulator

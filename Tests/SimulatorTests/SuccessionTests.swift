@@ -1,4 +1,5 @@
-// Committees that come and go in the simulator: V1 to V8 and E1 to E5 under its faults, judged by its checkers.
+// Committees that come and go in the simulator: V1 to V8 and RECONF-1 to RECONF-5 under its faults, judged by its
+// checkers.
 
 import Foundation
 import Primitives

@@ -58,7 +58,7 @@ import Testing
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(kind): \(report.violations.prefix(3))")
     let possible = Int(report.height - report.firstKeyHeight)
-    // T10: whoever says nothing that counts is waited for as one that starts late.
+    // TSS-10: whoever says nothing that counts is waited for as one that starts late.
     #expect(report.firstKeyHeight > 0 && report.firstKeyHeight <= 96, "\(kind): \(report.firstKeyHeight)")
     #expect(report.certified * 2 >= possible, "\(kind): \(report.certified) of \(possible)")
     #expect(report.keyEpochs >= 2, "\(kind): \(report.keyEpochs) epochs in \(report.height) blocks")
@@ -97,8 +97,8 @@ import Testing
     return options
   }
 
-  /// T4: restarts at any moment, older disks among them; the checker holds every share against every other. As many seeds
-  /// as `NOVATION_CAMPAIGN` says, 1,000 restarts with 20 of them.
+  /// TSS-4: restarts at any moment, older disks among them; the checker holds every share against every other. As many
+  /// seeds as `NOVATION_CAMPAIGN` says, 1,000 restarts with 20 of them.
   @Test(arguments: 1...UInt64(max(TestVolume.choose(quick: 1, full: 4), campaign)))
   func t3t4NoNonceIsUsedTwiceWhateverRestarts(seed: UInt64) {
     let report = Simulation(

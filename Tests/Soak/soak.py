@@ -27,7 +27,7 @@ from monitors import CertificateWatch, UsageSampler
 from network import Failure, Program, say, wait
 
 CERTIFICATE_PAUSE_LIMIT = 5.0
-# S3 of docs/spec/protocol.md allows 40 s of executing blocks and 20 s to agree on a state; a share repair follows.
+# CKPT-3 of docs/spec/protocol.md allows 40 s of executing blocks and 20 s to agree on a state; a share repair follows.
 RECOVERY_LIMIT = 90.0
 
 

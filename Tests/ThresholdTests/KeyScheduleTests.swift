@@ -83,7 +83,7 @@ struct EpochNetwork {
     #expect(network.schedule.running == nil, "everybody has a share")
   }
 
-  /// T10: the first key waits for who starts late, and stays for ever.
+  /// TSS-10: the first key waits for who starts late, and stays for ever.
   @Test func whoStartsLateHasAShareOfTheFirstKey() throws {
     var network = try EpochNetwork(5, threshold: 4, epochBlocks: 200)
     while network.height < 60 { network.block(down: [4]) }
@@ -92,8 +92,8 @@ struct EpochNetwork {
     #expect(network.schedule.active?.publicShares.contains(nil) == false)
   }
 
-  /// T10: four of five made the first key, and all of them are needed for new shares. They make them as soon as the fifth is
-  /// there, so that it takes the place of one that is never seen again.
+  /// TSS-10: four of five made the first key, and all of them are needed for new shares. They make them as soon as the
+  /// fifth is there, so that it takes the place of one that is never seen again.
   @Test func whoMissedTheFirstKeyIsMadeUpForAtOnce() throws {
     var network = try EpochNetwork(5, threshold: 4, epochBlocks: 200)
     while network.height < 90 { network.block(down: [4]) }
@@ -108,7 +108,8 @@ struct EpochNetwork {
     #expect(try network.heldKey() == first.groupKey)
   }
 
-  /// T10: whoever is silent in whatever phase, there is one resharing an epoch, and it is over before its shares would sign.
+  /// TSS-10: whoever is silent in whatever phase, there is one resharing an epoch, and it is over before its shares
+  /// would sign.
   @Test(arguments: 0..<4) func silenceCostsNoMoreThanItsEpoch(phase: Int) throws {
     var chain = try SuccessionChain(5, members: 5, settings: KeyScheduleSettings(epochBlocks: 64))
     var ceremonies: Set<Digest> = []

@@ -1,4 +1,4 @@
-// T2, T6: who signs next, and what a dishonest signer can spoil.
+// TSS-2, TSS-6: who signs next, and what a dishonest signer can spoil.
 
 import Curve
 import Primitives

@@ -1,4 +1,4 @@
-// Plans, refusals, aggregation and blame: rules T1 to T6.
+// Plans, refusals, aggregation and blame: rules TSS-1 to TSS-6.
 
 import Curve
 import Primitives
@@ -50,7 +50,7 @@ import Threshold
     for made in shares { #expect(made.session.challenge == session.challenge) }
   }
 
-  /// T1: any field changes what is signed.
+  /// TSS-1: any field changes what is signed.
   @Test func t1StatementBindsEveryField() {
     let one = statement()
     var variants = [one]
@@ -173,7 +173,7 @@ import Threshold
     #expect(signer.prepared.first?.view == 9)
   }
 
-  /// T5: the same two shares under another set of signers have other factors.
+  /// TSS-5: the same two shares under another set of signers have other factors.
   @Test func t5FactorsCoverTheWholeList() throws {
     let group = try Group(n: 4, t: 3, seed: 1)
     let (plan, _) = try Self.plan(group, [1, 2, 3, 4])

@@ -215,7 +215,7 @@ public struct GenesisFile: Codable, Sendable {
     public var lifetimeSeconds: Int64?
   }
 
-  /// The chain whose state this one begins with (R3).
+  /// The chain whose state this one begins with (RESUME-3).
   public struct Resume: Codable, Sendable {
     public var chain: String
     public var height: UInt64

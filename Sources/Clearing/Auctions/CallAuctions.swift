@@ -1,4 +1,4 @@
-// Call auctions: how they begin, and how they end in one trade price for everybody (rules A1 to A5, B2).
+// Call auctions: how they begin, and how they end in one trade price for everybody (rules PHASE-1 to PHASE-5, B2).
 
 import Ledger
 import Primitives
@@ -26,7 +26,7 @@ extension ClearingHouse {
     }
   }
 
-  /// A4: new instruments come to their opening auction with their first fresh mark.
+  /// PHASE-4: new instruments come to their opening auction with their first fresh mark.
   mutating func openPending() {
     guard tables.auctions.count > 0 else { return }
     for id in tables.auctions.sortedKeys() where tables.instruments[id]?.state == .pending {
@@ -37,7 +37,7 @@ extension ClearingHouse {
     }
   }
 
-  /// A4: after more than 60 s without prices of a feed, what stands on it trades again through an auction.
+  /// PHASE-4: after more than 60 s without prices of a feed, what stands on it trades again through an auction.
   mutating func callAfterOutage(of feed: FeedKey, since last: Timestamp, until now: Timestamp) {
     guard genesis.trading.outageAuction > 0, now - last > Limits.haltAfter else { return }
     for group in live.groups
@@ -53,8 +53,8 @@ extension ClearingHouse {
 
   // MARK: End
 
-  /// A3: auctions whose time is over, on prices at most 3 s old, in the order of the instruments. What does not fit into
-  /// one block waits for the next.
+  /// PHASE-3: auctions whose time is over, on prices at most 3 s old, in the order of the instruments. What does not
+  /// fit into one block waits for the next.
   mutating func endAuctions() {
     guard tables.auctions.count > 0 else { return }
     var work = Limits.maxAuctionOrders

@@ -2,8 +2,8 @@
 
 import Primitives
 
-/// A2: most lots; then least surplus; then with a surplus of buyers the highest, of sellers the lowest; else nearest to
-/// the reference.
+/// PHASE-2: most lots; then least surplus; then with a surplus of buyers the highest, of sellers the lowest; else
+/// nearest to the reference.
 struct CallPrice: Equatable {
   var price: Price
   /// What trades at it if nobody falls out.

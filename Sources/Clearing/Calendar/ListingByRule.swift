@@ -1,17 +1,17 @@
-// New expiries and strikes, listed by the engine itself (rules E1 to E4).
+// New expiries and strikes, listed by the engine itself (rules LIST-1 to LIST-4).
 //
-// E1  The listing authority gives an underlying a rule, or ends it. It lists by hand besides, and what is listed stays
-//     until it has expired, whatever the rule says later.
-// E2  The rule's expiries: so many of the next days, Fridays, last Fridays of a month, and of a quarter.
-// E3  Its strikes: so many on each side of the index, at distances of 1, 2 or 5 times a power of ten USD.
-// E4  What is missing is listed in the first block of each hour of market time whose index is at most 3 s old, 256
-//     instruments in a block, the rest in the next ones.
+// LIST-1  The listing authority gives an underlying a rule, or ends it. It lists by hand besides, and what is listed
+//         stays until it has expired, whatever the rule says later.
+// LIST-2  The rule's expiries: so many of the next days, Fridays, last Fridays of a month, and of a quarter.
+// LIST-3  Its strikes: so many on each side of the index, at distances of 1, 2 or 5 times a power of ten USD.
+// LIST-4  What is missing is listed in the first block of each hour of market time whose index is at most 3 s old, 256
+//         instruments in a block, the rest in the next ones.
 
 import Ledger
 import Primitives
 
 extension ClearingHouse {
-  /// E1
+  /// LIST-1
   mutating func setListingRule(_ rule: ListingRule) throws(Rejection) {
     guard Int(rule.underlying) < genesis.underlyings.count, rule.isEmpty || rule.isAcceptable else {
       throw Rejection(.badTerms)
@@ -28,7 +28,7 @@ extension ClearingHouse {
     tables.listingRules.sortedKeys().compactMap { tables.listingRules[$0]?.rule }
   }
 
-  /// E4, with the block's prices.
+  /// LIST-4, with the block's prices.
   mutating func listByRules() {
     guard tables.listingRules.count > 0 else { return }
     let now = marketTime(at: totals.timestamp)

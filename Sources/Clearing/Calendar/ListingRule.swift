@@ -1,4 +1,4 @@
-// Which contracts of an underlying there are to be at any time (rules E1 to E3).
+// Which contracts of an underlying there are to be at any time (rules LIST-1 to LIST-3).
 
 public import Ledger
 public import Primitives
@@ -7,14 +7,14 @@ public import Wire
 /// A calendar of expiries and a ladder of strikes around the index.
 public struct ListingRule: Hashable, Sendable {
   public var underlying: UnderlyingID
-  /// E2: so many of the next days, Fridays, last Fridays of a month and last Fridays of a quarter are expiries.
+  /// LIST-2: so many of the next days, Fridays, last Fridays of a month and last Fridays of a quarter are expiries.
   public var days: UInt8 = 0
   public var weeks: UInt8 = 0
   public var months: UInt8 = 0
   public var quarters: UInt8 = 0
   /// Of the day, UTC of market time, at which they expire.
   public var hour: UInt8 = 8
-  /// E3: strikes on each side of the index, and their distance: at most this part of the index in 1e-6.
+  /// LIST-3: strikes on each side of the index, and their distance: at most this part of the index in 1e-6.
   public var strikes: UInt8 = 0
   public var step: Int64 = 0
   /// Price and quantity step of options.
@@ -49,7 +49,7 @@ public struct ListingRule: Hashable, Sendable {
       && limit <= Limits.maxInstruments
   }
 
-  /// E2: ascending. A day that is several of these counts for all of them.
+  /// LIST-2: ascending. A day that is several of these counts for all of them.
   public func expiries(after now: Timestamp) -> [Timestamp] {
     var (days, weeks, months, quarters) = (days, weeks, months, quarters)
     var found: [Timestamp] = []
@@ -76,7 +76,8 @@ public struct ListingRule: Hashable, Sendable {
     return found
   }
 
-  /// E3: the largest of 1, 2 and 5 times a power of ten, at least 0.001 USD, that is within the rule's part of the index.
+  /// LIST-3: the largest of 1, 2 and 5 times a power of ten, at least 0.001 USD, that is within the rule's part of the
+  /// index.
   public func distance(at index: Price) -> Price {
     let most = Price(clamping: Int128(index) * Int128(step) / 1_000_000)
     var power = Limits.pricePerLot

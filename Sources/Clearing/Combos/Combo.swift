@@ -1,4 +1,4 @@
-// Combos: several contracts that trade together or not at all (rules C1 to C6).
+// Combos: several contracts that trade together or not at all (rules SPREAD-1 to SPREAD-6).
 
 public import Ledger
 public import Primitives
@@ -26,7 +26,7 @@ public struct ComboLeg: Hashable, Sendable, WireCodable {
 }
 
 extension ComboLeg {
-  /// C1: what is wrong with the legs of a combo, as a sentence; nil if nothing is.
+  /// SPREAD-1: what is wrong with the legs of a combo, as a sentence; nil if nothing is.
   public static func fault(in legs: [ComboLeg]) -> String? {
     guard (2...Limits.maxComboLegs).contains(legs.count), let first = legs.first else {
       return "A combo needs 2 to \(Limits.maxComboLegs) legs, not \(legs.count)."

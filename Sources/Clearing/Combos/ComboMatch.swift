@@ -22,7 +22,7 @@ private enum LegsAnswer {
 }
 
 extension ClearingHouse {
-  /// C4: the better of the combo's own book and the legs' books; at the same price its own.
+  /// SPREAD-4: the better of the combo's own book and the legs' books; at the same price its own.
   mutating func matchCombo(_ taker: inout Taker) {
     comboLimits.removeAll(keepingCapacity: true)
     while taker.remaining > 0, !taker.stopped {
@@ -109,7 +109,7 @@ extension ClearingHouse {
     return prices
   }
 
-  /// C4: whether the order gives more than the mark, and so much that a leg may not trade at its price.
+  /// SPREAD-4: whether the order gives more than the mark, and so much that a leg may not trade at its price.
   func givesTooMuch(_ side: Side, _ price: Price, _ number: Int32) -> Bool {
     let instrument = live.instruments[Int(number)]
     let mark = (instrument.mark ?? 0) * Limits.pricePerLot
@@ -157,7 +157,7 @@ extension ClearingHouse {
       : live.instruments[Int(leg.number)].bids.offer(after: others, within: limits)
   }
 
-  /// C5: as many as the best prices of all legs give, in whole ratios.
+  /// SPREAD-5: as many as the best prices of all legs give, in whole ratios.
   private mutating func takeLegs(_ taker: inout Taker, reporting: Bool) -> LegsAnswer {
     guard let combo = live.instruments[Int(taker.instrument)].combo else { return .nothing }
     let lots = lotsOfLegs(combo.legs, taker)
@@ -301,7 +301,7 @@ extension ClearingHouse {
 
   // MARK: Resting combos
 
-  /// C5: at the end of a block resting combos take what orders for their legs offer by then.
+  /// SPREAD-5: at the end of a block resting combos take what orders for their legs offer by then.
   mutating func sweepCombos() {
     guard live.combos.contains(where: { hasOrders($0) }) else { return }
     var work = Limits.maxComboSweeps

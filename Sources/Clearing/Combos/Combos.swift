@@ -22,7 +22,7 @@ struct LiveCombo: Sendable {
 extension ClearingHouse {
   // MARK: Create
 
-  /// C1. Nothing has changed when this throws.
+  /// SPREAD-1. Nothing has changed when this throws.
   mutating func createCombo(_ legs: [ComboLeg], account: Int32) throws(Rejection) {
     let lot = try self.lot(of: legs)
     guard let first = legs.first, let tick = legs.compactMap({ tables.instruments[$0.instrument]?.tick }).min() else {
@@ -99,7 +99,7 @@ extension ClearingHouse {
     value(combo: number)
   }
 
-  /// C3: mark, delta, vega, every scenario and what options cost beside them are the sums of the legs'.
+  /// SPREAD-3: mark, delta, vega, every scenario and what options cost beside them are the sums of the legs'.
   mutating func valueCombos() { for number in live.combos { value(combo: number) } }
 
   private mutating func value(combo number: Int32) {
@@ -136,7 +136,7 @@ extension ClearingHouse {
 
   // MARK: End
 
-  /// C6: combos go with their first leg, and when nobody has used them for an hour. At the beginning of a block.
+  /// SPREAD-6: combos go with their first leg, and when nobody has used them for an hour. At the beginning of a block.
   mutating func retireCombos() {
     guard live.combos.contains(where: { isOver($0) }) else { return }
     for number in combosInOrder() where isOver(number) { retire(number) }

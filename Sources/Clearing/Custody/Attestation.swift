@@ -1,4 +1,4 @@
-// What validators say of money elsewhere, and what the state remembers of it (rules O1 to O4).
+// What validators say of money elsewhere, and what the state remembers of it (rules CUSTODY-1 to CUSTODY-4).
 
 public import Ledger
 public import Primitives
@@ -6,10 +6,10 @@ public import Wire
 
 /// One validator's word about the world outside.
 public enum Attestation: Hashable, Sendable {
-  /// O2: the source's deposit of this number is `amount` for `account`. With amount 0 nobody gets anything for the number:
-  /// there was no such deposit, or it went back to whoever paid.
+  /// CUSTODY-2: the source's deposit of this number is `amount` for `account`. With amount 0 nobody gets anything for
+  /// the number: there was no such deposit, or it went back to whoever paid.
   case deposit(source: SourceID, number: UInt64, account: AccountID, amount: Amount)
-  /// O8: an authorised withdrawal was paid, or was not and cannot be any more.
+  /// CUSTODY-8: an authorised withdrawal was paid, or was not and cannot be any more.
   case payment(withdrawal: UInt64, paid: Bool)
 
   /// What it is about.
@@ -105,8 +105,8 @@ public struct SourceKey: TableKey {
   public init(from reader: inout WireReader) throws(WireError) { id = try reader.read() }
 }
 
-/// O3: which deposits of a source were executed, for ever, in 16 bytes: all below `next`, and of the 64 from there on those
-/// whose bit is set. The lowest bit never is.
+/// CUSTODY-3: which deposits of a source were executed, for ever, in 16 bytes: all below `next`, and of the 64 from
+/// there on those whose bit is set. The lowest bit never is.
 public struct SourceRecord: TableRecord, Hashable {
   public static let window: UInt64 = 64
 

@@ -1,12 +1,17 @@
-// Money that exists elsewhere comes in, and what left is booked, by the word of a quorum (rules O1 to O4, O8).
+// Money that exists elsewhere comes in, and what left is booked, by the word of a quorum (rules CUSTODY-1 to CUSTODY-4,
+// CUSTODY-8).
 //
-// O1  Where the genesis names sources of money, nobody books a deposit or a payment alone, the custodian neither.
-// O2  A source numbers its deposits from 1 on. When Q of the present validators have attested the same account and amount
-//     for a number, it is executed. What they said before counts for a day, their latest word only, and only as long as they
-//     are validators.
-// O3  A number is executed once, for ever, whoever the validators are. At most 64 may wait for the lowest that is open.
-// O4  What the house cannot take (a reserved account, a limit) leaves the number open. With amount 0 it is closed.
-// O8  A withdrawal is closed when Q have attested that it was paid; or, after its end, that it was not: then it comes back.
+// CUSTODY-1  Where the genesis names sources of money, nobody books a deposit or a payment alone, the custodian
+//            neither.
+// CUSTODY-2  A source numbers its deposits from 1 on. When Q of the present validators have attested the same account
+//            and amount for a number, it is executed. What they said before counts for a day, their latest word only,
+//            and only as long as they are validators.
+// CUSTODY-3  A number is executed once, for ever, whoever the validators are. At most 64 may wait for the lowest that
+//            is open.
+// CUSTODY-4  What the house cannot take (a reserved account, a limit) leaves the number open. With amount 0 it is
+//            closed.
+// CUSTODY-8  A withdrawal is closed when Q have attested that it was paid; or, after its end, that it was not: then it
+//            comes back.
 
 import Governance
 import Ledger

@@ -6,20 +6,20 @@ public import Wire
 /// Place of a source in the list of the genesis.
 public typealias SourceID = UInt8
 
-/// O1: with these terms validators attest what came in and what was paid. Without them the custodian of the genesis says it
-/// alone, and nothing below applies.
+/// CUSTODY-1: with these terms validators attest what came in and what was paid. Without them the custodian of the
+/// genesis says it alone, and nothing below applies.
 public struct CustodyTerms: Hashable, Sendable {
   /// Where money is kept: an account at a bank, a contract on another chain. Lower-case letters, digits and hyphens.
   public var sources: [String]
-  /// O5: least that one withdrawal takes, so that the places for them cost something.
+  /// CUSTODY-5: least that one withdrawal takes, so that the places for them cost something.
   public var least: Amount = 10_000_000
-  /// O5: most that one owner, and all together, may withdraw in a day (UTC).
+  /// CUSTODY-5: most that one owner, and all together, may withdraw in a day (UTC).
   public var accountDaily: Amount = 1_000_000_000_000
   public var networkDaily: Amount = 10_000_000_000_000
-  /// O6: from this sum of an owner in a day on, a withdrawal waits so long before it is authorised.
+  /// CUSTODY-6: from this sum of an owner in a day on, a withdrawal waits so long before it is authorised.
   public var largeFrom: Amount = 100_000_000_000
   public var delay: Timestamp = 24 * Duration64.hour
-  /// O7: how long an authorised withdrawal may be paid.
+  /// CUSTODY-7: how long an authorised withdrawal may be paid.
   public var lifetime: Timestamp = 7 * Duration64.day
 
   public static let maxSources = 16

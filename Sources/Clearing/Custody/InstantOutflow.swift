@@ -8,7 +8,7 @@ public import Ledger
 public import Primitives
 public import Wire
 
-/// A leaky bucket of what was authorised without delay. A full bucket drains in the delay of O6.
+/// A leaky bucket of what was authorised without delay. A full bucket drains in the delay of CUSTODY-6.
 public struct InstantOutflowRecord: TableRecord, Hashable {
   /// The level at `time`, which is real time.
   public private(set) var amount: Amount

@@ -1,13 +1,17 @@
-// Money out: set aside at once, authorised by its record under the certified state root, closed once (rules O5 to O8).
+// Money out: set aside at once, authorised by its record under the certified state root, closed once (rules CUSTODY-5
+// to CUSTODY-8).
 //
-// O5  An owner has at most 16 open withdrawals. Where the genesis names sources, none is for less than a certain amount, and an
-//     owner and all together withdraw at most so much in a day (UTC); what comes back on the same day counts no more.
-// O6  From a certain sum of an owner in a day on a withdrawal waits before it is authorised. Until then its account can take
-//     it back; afterwards nobody can. For all together it counts on the day on which it is authorised: one that can still be
-//     taken back is in nobody's way. Such withdrawals get half of what may leave in a day; the others wait for the next.
-// O7  An authorised withdrawal is a record of the state, with a source, a destination, an amount, a time from which and one
-//     until which it may be paid. Its inclusion under a root that the group of validators signed, at or after the first of
-//     these times, is the authorisation: whoever keeps the money needs nothing else, and pays each number once.
+// CUSTODY-5  An owner has at most 16 open withdrawals. Where the genesis names sources, none is for less than a certain
+//            amount, and an owner and all together withdraw at most so much in a day (UTC); what comes back on the same
+//            day counts no more.
+// CUSTODY-6  From a certain sum of an owner in a day on a withdrawal waits before it is authorised. Until then its
+//            account can take it back; afterwards nobody can. For all together it counts on the day on which it is
+//            authorised: one that can still be taken back is in nobody's way. Such withdrawals get half of what may
+//            leave in a day; the others wait for the next.
+// CUSTODY-7  An authorised withdrawal is a record of the state, with a source, a destination, an amount, a time from
+//            which and one until which it may be paid. Its inclusion under a root that the group of validators signed,
+//            at or after the first of these times, is the authorisation: whoever keeps the money needs nothing else,
+//            and pays each number once.
 
 public import Ledger
 public import Primitives
@@ -27,7 +31,7 @@ public struct WithdrawalRecord: TableRecord {
   public var payableFrom: Timestamp
   public var payableUntil: Timestamp
 
-  /// O6: from then on nobody can take it back, so whoever sees it in a state of this time or later may pay.
+  /// CUSTODY-6: from then on nobody can take it back, so whoever sees it in a state of this time or later may pay.
   public func isAuthorised(at time: Timestamp) -> Bool { time >= payableFrom }
 
   public func encode(to writer: inout WireWriter) {
@@ -65,8 +69,8 @@ public struct WithdrawalRecord: TableRecord {
   }
 }
 
-/// O5: an owner's open withdrawals, and what left in the last day on which anything did. Under the account of what is set
-/// aside stands the sum of all.
+/// CUSTODY-5: an owner's open withdrawals, and what left in the last day on which anything did. Under the account of
+/// what is set aside stands the sum of all.
 public struct OutflowRecord: TableRecord, Hashable {
   public var open: UInt32 = 0
   public var day: DayNumber = 0
@@ -120,8 +124,8 @@ extension ClearingHouse {
     emit(.withdrawalRequested(number: number, account: id, amount: amount))
   }
 
-  /// O6: at the beginning of a block, those whose time has come, in its order. The first that a day cannot take is the first
-  /// of the next day.
+  /// CUSTODY-6: at the beginning of a block, those whose time has come, in its order. The first that a day cannot take
+  /// is the first of the next day.
   mutating func authoriseWithdrawals() {
     guard let custody = genesis.custody else { return }
     var last: UInt64 = 0
@@ -160,7 +164,7 @@ extension ClearingHouse {
     }
   }
 
-  /// O6: by the account that asked for it.
+  /// CUSTODY-6: by the account that asked for it.
   mutating func cancelWithdrawal(_ number: UInt64, account: Int32) throws(Rejection) {
     guard let record = tables.withdrawals[WithdrawalKey(number)], record.account == live.accounts[Int(account)].id
     else { throw Rejection(.unknownWithdrawal) }
@@ -193,7 +197,7 @@ extension ClearingHouse {
 
   // MARK: Limits
 
-  /// O5, O6: from when and until when a withdrawal may be paid.
+  /// CUSTODY-5, CUSTODY-6: from when and until when a withdrawal may be paid.
   private mutating func payable(
     _ amount: Amount, of owner: AccountID
   ) throws(Rejection) -> (from: Timestamp, until: Timestamp) {

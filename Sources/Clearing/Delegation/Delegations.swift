@@ -41,13 +41,13 @@ extension ClearingHouse {
     delegations(of: id).first { $0.key == signer && $0.until >= totals.height }
   }
 
-  /// R3: what counted at the beginning of the block.
+  /// RFQ-3: what counted at the beginning of the block.
   private mutating func noteDelegations(of id: AccountID) {
     if block.earlierDelegations[id] == nil { block.earlierDelegations[id] = delegations(of: id) }
   }
 
-  /// R2: whether the signer may bind the maker to all of the quote. A key that is revoked in the block still has: else a maker
-  /// could take a quote back in front of the taker.
+  /// RFQ-2: whether the signer may bind the maker to all of the quote. A key that is revoked in the block still has:
+  /// else a maker could take a quote back in front of the taker.
   func permit(_ quote: FirmQuote) throws(Rejection) {
     guard ownerID(of: quote.maker) != AccountID(quote.signer) else { return }
     let all = block.earlierDelegations[quote.maker] ?? delegations(of: quote.maker)

@@ -1,10 +1,11 @@
-// S4 and S5: positions change hands whole, at the mark, for a reward: by bids, and by the accounts of the backstop.
+// STAGE-4 and STAGE-5: positions change hands whole, at the mark, for a reward: by bids, and by the accounts of the
+// backstop.
 
 import Ledger
 import Primitives
 
 extension ClearingHouse {
-  /// L6: what taking all positions pays now. With equity left a share of the maintenance margin that grows with the
+  /// LIQ-6: what taking all positions pays now. With equity left a share of the maintenance margin that grows with the
   /// turns, never more than the equity; without, the insurance fund's offer, from nothing to the margin.
   func reward(_ record: LiquidationRecord, _ state: Requirement) -> Amount {
     let rules = genesis.liquidation
@@ -27,7 +28,7 @@ extension ClearingHouse {
     return Int64(clamping: min(Self.million, max(1, (missing * Self.million + gained - 1) / gained)))
   }
 
-  /// L7: a bid takes its share at once if the bidder's margin carries it.
+  /// LIQ-7: a bid takes its share at once if the bidder's margin carries it.
   mutating func bid(_ bid: LiquidationBid, account: Int32) throws(Rejection) {
     guard genesis.liquidation.isOn, let debtor = accountNumber(bid.account), debtor != account,
       let record = tables.liquidations[AccountKey(bid.account)],
@@ -90,7 +91,7 @@ extension ClearingHouse {
     return true
   }
 
-  /// L6: what the insurance fund still pays for positions in this block.
+  /// LIQ-6: what the insurance fund still pays for positions in this block.
   private var drawable: Amount {
     let limit = Int128(max(0, cash(.insurance))) * Int128(genesis.liquidation.drawShare) / Self.million
     return Int64(clamping: max(0, limit - Int128(block.drawn)))
@@ -164,7 +165,7 @@ extension ClearingHouse {
     tables.backstops.put(BackstopRecord(limit: limit), for: key)
   }
 
-  /// L8: an offer costs nothing, so the places are for those with the most cash.
+  /// LIQ-8: an offer costs nothing, so the places are for those with the most cash.
   private mutating func makeRoom(for key: AccountKey) throws(Rejection) {
     var least: (cash: Amount, id: AccountID)?
     tables.backstops.forEach { other, _, _ in
@@ -175,8 +176,8 @@ extension ClearingHouse {
     tables.backstops.remove(AccountKey(least.id))
   }
 
-  /// L8: each provider takes in proportion to what it can, for the highest reward or what the insurance fund offers. What
-  /// does not divide into whole lots goes to the first who can take it.
+  /// LIQ-8: each provider takes in proportion to what it can, for the highest reward or what the insurance fund offers.
+  /// What does not divide into whole lots goes to the first who can take it.
   mutating func callBackstop(_ debtor: Int32, _ work: inout LiquidationWork) {
     let state = requirement(debtor)
     guard !isCured(state), state.maintenance > 0 else { return }

@@ -1,4 +1,4 @@
-// S3: slices of positions traded on the book, those first that free most margin for their cost.
+// STAGE-3: slices of positions traded on the book, those first that free most margin for their cost.
 
 import Ledger
 import Primitives
@@ -14,8 +14,8 @@ extension ClearingHouse {
     var cost: Int128
   }
 
-  /// L4: a slice lowers the maintenance margin and leaves equity no smaller a part of it than before, so it never makes
-  /// a hedged account riskier nor a solvent one insolvent.
+  /// LIQ-4: a slice lowers the maintenance margin and leaves equity no smaller a part of it than before, so it never
+  /// makes a hedged account riskier nor a solvent one insolvent.
   mutating func tradeSlices(_ account: Int32) {
     var slices: [Slice] = []
     for instrument in worstInstruments(account) {
@@ -139,7 +139,7 @@ extension ClearingHouse {
     chargeFee(account, slice.instrument, lots: order.quantity - taker.remaining, premium: premium)
   }
 
-  /// L5: for the insurance fund; never more than the equity that there is.
+  /// LIQ-5: for the insurance fund; never more than the equity that there is.
   private mutating func chargeFee(_ account: Int32, _ number: Int32, lots: Quantity, premium: Int128) {
     let rules = genesis.liquidation
     let index = Int128(openIndex(number))

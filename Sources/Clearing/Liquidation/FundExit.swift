@@ -1,4 +1,5 @@
-// Leaving the default fund (L13): dust in liquidation keeps nobody in it, and nobody flees a loss that may reach its members.
+// Leaving the default fund (LIQ-13): dust in liquidation keeps nobody in it, and nobody flees a loss that may reach its
+// members.
 
 import Ledger
 import Primitives
@@ -7,8 +8,9 @@ extension ClearingHouse {
   /// Part of the default fund that the others can do without.
   private static let slight: Int128 = 100
 
-  /// L13: at the prices of the block, before anybody takes a share out in it. What accounts in liquidation lack to their initial
-  /// margins is what they leave unpaid in their worst scenarios; the house's capital and the insurance fund pay first.
+  /// LIQ-13: at the prices of the block, before anybody takes a share out in it. What accounts in liquidation lack to
+  /// their initial margins is what they leave unpaid in their worst scenarios; the house's capital and the insurance
+  /// fund pay first.
   mutating func judgeFund(_ transactions: [TransactionInput]) {
     guard tables.liquidations.count > 0, transactions.contains(where: { $0.transaction?.leavesFund ?? false }) else {
       return

@@ -1,9 +1,10 @@
-// How large the default fund should be (L12). A view: nothing in the engine follows from it.
+// How large the default fund should be (LIQ-12). A view: nothing in the engine follows from it.
 
 public import Primitives
 
 extension ClearingHouse {
-  /// L12: what the two owners who are hit hardest would leave unpaid in the worst tail. It goes through all holdings.
+  /// LIQ-12: what the two owners who are hit hardest would leave unpaid in the worst tail. It goes through all
+  /// holdings.
   public func stressLoss() -> Amount {
     let none = ExpiryMarket.tails.map { _ in Int128(0) }
     var (first, second) = (none, none)

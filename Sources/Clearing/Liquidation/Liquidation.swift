@@ -1,4 +1,4 @@
-// Liquidation (S0-S9): who is in it, when the house may act, and which stage it is at.
+// Liquidation (STAGE-1 to STAGE-9): who is in it, when the house may act, and which stage it is at.
 //
 // The house acts at the beginning of a block, on the prices that the block before ended with: they stand in a certified
 // state, so everybody can check the decision afterwards. Work in one block is bounded by `Limits.maxLiquidation...`.
@@ -18,7 +18,7 @@ struct LiquidationWork {
 extension ClearingHouse {
   static let million: Int128 = 1_000_000
 
-  /// L1: below the maintenance margin in two rounds, or far below in one, an account is liquidated.
+  /// LIQ-1: below the maintenance margin in two rounds, or far below in one, an account is liquidated.
   mutating func review(_ number: Int32, _ state: Requirement) {
     guard genesis.liquidation.isOn else { return }
     let key = AccountKey(live.accounts[Int(number)].id)
@@ -26,7 +26,7 @@ extension ClearingHouse {
     let record = tables.liquidations[key]
     guard state.equity < state.maintenance else {
       if record?.stage == .warned { tables.liquidations.remove(key) }
-      // L9: what others paid for it goes back before anything else can take it from the account.
+      // LIQ-9: what others paid for it goes back before anything else can take it from the account.
       if let record, record.covered > 0, isCured(state), isPricedAfresh(number) { end(number, key, state) }
       return
     }
@@ -81,16 +81,16 @@ extension ClearingHouse {
     }
   }
 
-  /// L2: at most 3 s old, not in doubt, and not within the grace after an outage. The house lets no position change hands at
-  /// another price.
+  /// LIQ-2: at most 3 s old, not in doubt, and not within the grace after an outage. The house lets no position change
+  /// hands at another price.
   func hasFreshPrice(_ number: Int32) -> Bool {
     let id = live.instruments[Int(number)].id
     guard let age = priceAge(id), age <= Limits.freshFor else { return false }
     return tables.graces[FeedKey(id.underlying)].map { $0.until <= totals.timestamp } ?? true
   }
 
-  /// L2: whether the house may act on a debtor. Prices that are old or in doubt do not protect it as long as more equity is
-  /// missing than what it holds on them loses in its worst scenario; an index has to be fresh.
+  /// LIQ-2: whether the house may act on a debtor. Prices that are old or in doubt do not protect it as long as more
+  /// equity is missing than what it holds on them loses in its worst scenario; an index has to be fresh.
   mutating func isCertain(_ account: Int32) -> Bool {
     guard !holdsNothing(account) else { return true }
     let isFresh = genesis.underlyings.indices.map { isIndexFresh(FeedKey(UnderlyingID(truncatingIfNeeded: $0))) }
@@ -142,7 +142,7 @@ extension ClearingHouse {
     else { return }
     // Orders are no part of it: who has paid in or closed enough since keeps them.
     let state = requirement(account)
-    // L1: who was below the margin in rounds that were in doubt, and is not, is none to act on.
+    // LIQ-1: who was below the margin in rounds that were in doubt, and is not, is none to act on.
     let isFirst = record.turns == 0 && record.insolventTurns == 0
     let isOver = isCured(state) || isFirst && state.equity >= state.maintenance
     guard isOver || strip(account, &work) else { return }
@@ -161,7 +161,7 @@ extension ClearingHouse {
     if isCured(after) { end(account, key, after) }
   }
 
-  /// L3: by the turns so far and what is left of the equity.
+  /// LIQ-3: by the turns so far and what is left of the equity.
   private func stage(_ record: LiquidationRecord, _ state: Requirement, flat: Bool) -> LiquidationStage {
     let rules = genesis.liquidation
     if flat { return .debt }
@@ -190,7 +190,7 @@ extension ClearingHouse {
     if holdsNothing(account), cash(account) < 0 { settleDebt(account, &work) }
   }
 
-  /// S2: open orders go first. False if the block has no room left for as many.
+  /// STAGE-2: open orders go first. False if the block has no room left for as many.
   private mutating func strip(_ account: Int32, _ work: inout LiquidationWork) -> Bool {
     let orders = openOrders(account) { _ in true }
     let triggers = triggers(of: account) { _ in true }
@@ -213,7 +213,7 @@ extension ClearingHouse {
     emit(.liquidationEnded(account: key.id))
   }
 
-  /// L3, INV-11: the decision with everything that is needed to check it.
+  /// LIQ-3, INV-11: the decision with everything that is needed to check it.
   func evidence(_ account: Int32, _ stage: LiquidationStage, _ state: Requirement) -> LiquidationEvent {
     var keys: [FeedKey] = []
     for place in live.accounts[Int(account)].holdings where live.holdings[Int(place)].quantity != 0 {

@@ -1,12 +1,12 @@
-// S8 and S9: positions that nobody wants are closed against their other sides, and the last of a debt is taken from
-// unrealised gains.
+// STAGE-8 and STAGE-9: positions that nobody wants are closed against their other sides, and the last of a debt is
+// taken from unrealised gains.
 
 import Ledger
 import Primitives
 
 extension ClearingHouse {
-  /// L10: auto-deleveraging. At the mark while equity or the layers before can pay for it; worse than the mark, by the
-  /// same amount of the index everywhere, for what they cannot.
+  /// LIQ-10: auto-deleveraging. At the mark while equity or the layers before can pay for it; worse than the mark, by
+  /// the same amount of the index everywhere, for what they cannot.
   mutating func tearUp(_ debtor: Int32, _ work: inout LiquidationWork) {
     guard work.tearUps > 0 else { return }
     work.tearUps -= 1
@@ -100,7 +100,8 @@ extension ClearingHouse {
 
   // MARK: Gains
 
-  /// L11, layer 8: unrealised gains are cut in proportion; a claim on the insurance fund's income stands for each cut.
+  /// LIQ-11, layer 8: unrealised gains are cut in proportion; a claim on the insurance fund's income stands for each
+  /// cut.
   /// Who holds nothing is not touched (INV-14).
   mutating func cutGains(for debtor: Int32) {
     let gains = self.gains(but: debtor)

@@ -18,7 +18,7 @@ extension ClearingHouse {
     cutGains(for: debtor)
   }
 
-  /// L9: layers 2 to 6, in order, pay what the account's equity is below zero.
+  /// LIQ-9: layers 2 to 6, in order, pay what the account's equity is below zero.
   mutating func cover(_ debtor: Int32, through last: Int) {
     var need = -min(0, requirement(debtor).equity)
     guard need > 0 else { return }
@@ -110,8 +110,8 @@ extension ClearingHouse {
 
   // MARK: Members
 
-  /// L13: puts money into the default fund, or takes it out (`amount` below zero) after the notice and while no loss may
-  /// reach it.
+  /// LIQ-13: puts money into the default fund, or takes it out (`amount` below zero) after the notice and while no loss
+  /// may reach it.
   mutating func changeFund(_ amount: Amount, account: Int32) throws(Rejection) {
     guard genesis.liquidation.isOn else { throw Rejection(.fundLocked) }
     let key = AccountKey(live.accounts[Int(account)].id)

@@ -1,5 +1,5 @@
 // Risk arrays of accounts: built from holdings and orders when prices changed, kept up to date by every fill and order
-// in between (section 2.7 of the design; INV-12 says both ways agree). Most accounts can do without between two prices, see
+// in between (INV-12 says both ways agree). Most accounts can do without between two prices, see
 // `Cushion`: the arrays of a cell that is left are those of the next one that is needed.
 //
 // All of it is exact in 64 bits because of `Limits`: lots of an account x value of a lot stays below 4e18. Wrapping

@@ -1,5 +1,5 @@
 // Margin calls (rule 25): after new prices every account with positions is looked at. Below the maintenance margin an
-// account may only reduce (S1), and liquidation begins to watch it.
+// account may only reduce (STAGE-1), and liquidation begins to watch it.
 
 import Ledger
 import Primitives

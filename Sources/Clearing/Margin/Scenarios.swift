@@ -91,8 +91,8 @@ struct ExpiryMarket {
     return (0, 1_000_000)
   }
 
-  /// L12: what a change in each tail counts for the default fund by what it counts here, in 1e-6: that of -33 % whole, the others in
-  /// proportion.
+  /// LIQ-12: what a change in each tail counts for the default fund by what it counts here, in 1e-6: that of -33 %
+  /// whole, the others in proportion.
   static func stressShares(range: Int64) -> [Int64] {
     tails.indices.map { tail in
       let whole = Int128(tails[tail].weight) * 1_000_000 / Int128(tails[1].weight)

@@ -122,7 +122,7 @@ extension ClearingHouse {
     return record.state
   }
 
-  /// C2: what else holds for a combo's order.
+  /// SPREAD-2: what else holds for a combo's order.
   private func checkCombo(_ order: PlaceOrder, _ number: Int32) throws(Rejection) {
     guard areLegsOpen(number), let combo = live.instruments[Int(number)].combo else {
       throw Rejection(.instrumentNotOpen)

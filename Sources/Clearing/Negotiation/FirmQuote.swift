@@ -1,4 +1,4 @@
-// A maker's answer to a request for quotes, and its use by the taker (rules R1 to R5).
+// A maker's answer to a request for quotes, and its use by the taker (rules RFQ-1 to RFQ-5).
 
 public import Primitives
 public import Wire
@@ -11,7 +11,7 @@ public struct FirmQuote: Hashable, Sendable {
   /// The key of the maker's owner, or one that may trade for the maker (K2).
   public var signer: PublicKey
   public var taker: AccountID
-  /// One instrument in ratio 1, or legs as those of a combo (C1).
+  /// One instrument in ratio 1, or legs as those of a combo (SPREAD-1).
   public var legs: [ComboLeg]
   /// What the maker does: a seller sells the legs with positive ratios and buys the others.
   public var side: Side
@@ -109,7 +109,7 @@ public struct QuoteUse: Hashable, Sendable, WireCodable {
 }
 
 extension Transaction {
-  /// The firm quotes whose signatures have to be verified with the transaction's own: no more are ever used (R2).
+  /// The firm quotes whose signatures have to be verified with the transaction's own: no more are ever used (RFQ-2).
   public var firmQuotes: [FirmQuote] {
     var quotes: [FirmQuote] = []
     for case .negotiate(let uses) in actions where quotes.count < Limits.maxFirmQuotes {

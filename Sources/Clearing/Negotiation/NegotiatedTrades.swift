@@ -12,7 +12,7 @@ private struct Package {
 }
 
 extension ClearingHouse {
-  /// R1 to R5. Nothing has changed when this throws.
+  /// RFQ-1 to RFQ-5. Nothing has changed when this throws.
   mutating func negotiate(_ uses: [QuoteUse], account: Int32) throws(Rejection) {
     guard let first = uses.first?.quote,
       uses.allSatisfy({ $0.quote.legs == first.legs && $0.quote.side == first.side })
@@ -30,7 +30,7 @@ extension ClearingHouse {
         parts.append(try trade(use, package, taker: account, maker: maker))
       }
       for party in parties { try checkItems(party) }
-      // R4, INV-9: after all of it, so that a maker may balance one quote with another.
+      // RFQ-4, INV-9: after all of it, so that a maker may balance one quote with another.
       for party in parties { live.accounts[Int(party)].coveredEpoch = 0 }
       for party in parties where !isCovered(party) { throw Rejection(.insufficientMargin) }
       for party in parties where !hasReserve(party, package) { throw Rejection(.degradedSurface) }
@@ -50,7 +50,7 @@ extension ClearingHouse {
     return hasReserve(requirement(party), Int(leg.number), party) || Mutant.has(.firmQuoteReserveUnchecked)
   }
 
-  /// R1: what is traded must be open, on prices that are fresh.
+  /// RFQ-1: what is traded must be open, on prices that are fresh.
   private func package(_ legs: [ComboLeg]) throws(Rejection) -> Package {
     let lot = try packageLot(legs)
     var package = Package(legs: [], lot: lot, weight: 0)
@@ -75,7 +75,7 @@ extension ClearingHouse {
     return record.lot
   }
 
-  /// R2, R3: whether the quote binds its maker to this now. Its number is used up from here on.
+  /// RFQ-2, RFQ-3: whether the quote binds its maker to this now. Its number is used up from here on.
   private mutating func admit(_ use: QuoteUse, _ package: Package, taker: Int32) throws(Rejection) -> Int32 {
     let quote = use.quote
     guard quote.chain == chain else { throw Rejection(.wrongChain) }
@@ -105,7 +105,8 @@ extension ClearingHouse {
     }
   }
 
-  /// R5: legs trade at their marks but for what is missing to the price, as those of combos do (C4), inside the band.
+  /// RFQ-5: legs trade at their marks but for what is missing to the price, as those of combos do (SPREAD-4), inside
+  /// the band.
   private mutating func trade(
     _ use: QuoteUse, _ package: Package, taker: Int32, maker: Int32
   ) throws(Rejection) -> NegotiatedPart {

@@ -95,7 +95,7 @@ extension ClearingHouse {
     emit(.price(underlying: feed.underlying, expiry: feed.expiry, round: round, price: record.price))
   }
 
-  /// L2, T4: after an outage of the index traders get time before liquidation goes on, and triggers.
+  /// LIQ-2, TRIG-4: after an outage of the index traders get time before liquidation goes on, and triggers.
   private mutating func noteOutage(_ record: FeedRecord, of feed: FeedKey) {
     guard let last = tables.feeds[feed], record.time - last.time > Limits.cancelOnlyAfter else { return }
     tables.graces.put(GraceRecord(until: totals.timestamp + genesis.liquidation.grace), for: feed)

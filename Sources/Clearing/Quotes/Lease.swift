@@ -46,7 +46,7 @@ extension ClearingHouse {
       emit(.leaseEnded(account: live.accounts[Int(account)].id))
       let orders = openOrders(account) { _ in true }
       cancelOrders(orders, isBook: false, .lease)
-      // T3: a stop that can only close is there for an owner who is silent.
+      // TRIG-3: a stop that can only close is there for an owner who is silent.
       cancelTriggers(triggers(of: account) { !$0.order.reduceOnly }, .lease)
     }
   }

@@ -5,7 +5,7 @@ public import Ledger
 public import Primitives
 public import Wire
 
-/// N1: what is owed, against what there is.
+/// SOLV-1: what is owed, against what there is.
 public struct SolvencyRecord: TableRecord {
   /// Of the sum tree over all accounts in the order of their numbers; one below zero counts as zero.
   public var root: Digest
@@ -38,7 +38,7 @@ public struct SolvencyRecord: TableRecord {
     held = try reader.read()
   }
 
-  /// N2: whether this account's balance is in the sum.
+  /// SOLV-2: whether this account's balance is in the sum.
   public func includes(_ account: AccountID, cash: Amount, by path: SumPath) -> Bool {
     path.number < accounts
       && path.verify(

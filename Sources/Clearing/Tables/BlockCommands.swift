@@ -41,7 +41,8 @@ extension ClearingHouse {
     live.transactions[AccountNumberAndClient(account: account, client: client.clientID)] = hash
   }
 
-  /// R3: numbers of firm quotes count once, beside the nonces and with their window; nonces do not reach the highest bit.
+  /// RFQ-3: numbers of firm quotes count once, beside the nonces and with their window; nonces do not reach the highest
+  /// bit.
   mutating func useQuoteNumber(_ number: UInt64, of maker: Int32) throws(Rejection) {
     let time = Nonce.time(of: number)
     guard number < Self.ofQuote, time >= totals.timestamp - Limits.nonceLifetime,

@@ -8,17 +8,17 @@ public import Wire
 public enum LiquidationStage: UInt8, Sendable, WireByte {
   /// Below the maintenance margin in one round; the next has to confirm it.
   case warned = 0
-  /// S3: slices on the book.
+  /// STAGE-3: slices on the book.
   case book = 3
-  /// S4: its positions are auctioned, the book goes on.
+  /// STAGE-4: its positions are auctioned, the book goes on.
   case auction = 4
-  /// S5: the backstop takes what it can.
+  /// STAGE-5: the backstop takes what it can.
   case backstop = 5
-  /// S6: no equity left; the insurance fund pays bidders.
+  /// STAGE-6: no equity left; the insurance fund pays bidders.
   case insolvent = 6
-  /// S8: positions are torn up against their other sides.
+  /// STAGE-8: positions are torn up against their other sides.
   case tearUp = 8
-  /// S9: no positions, a debt that the waterfall has not covered yet.
+  /// STAGE-9: no positions, a debt that the waterfall has not covered yet.
   case debt = 9
 
   /// The stable name in answers of the API.
@@ -98,7 +98,7 @@ public struct BackstopRecord: TableRecord {
   public init(from reader: inout WireReader) throws(WireError) { limit = try reader.read() }
 }
 
-/// What the house owes an account whose gains it had to cut (S9).
+/// What the house owes an account whose gains it had to cut (STAGE-9).
 public struct ClaimRecord: TableRecord {
   public var account: AccountID
   public var amount: Amount

@@ -346,7 +346,7 @@ struct LiveState: Sendable {
   var leases = TimedOrders()
   /// P4: ends of acceptances by account number.
   var acceptances = TimedOrders()
-  /// O6: times from which withdrawals that wait may be authorised, by their numbers.
+  /// CUSTODY-6: times from which withdrawals that wait may be authorised, by their numbers.
   var withdrawals = TimedOrders()
   var triggers = TriggerQueues()
   var undo: [LiveUndo] = []

@@ -114,7 +114,7 @@ public struct MarketGenesis: Hashable, Sendable {
   public var fees: FeeSchedule
   public var liquidation: LiquidationParameters
   public var trading: TradingRules
-  /// O1: nil where the custodian alone says what came in.
+  /// CUSTODY-1: nil where the custodian alone says what came in.
   public var custody: CustodyTerms?
 
   public init(

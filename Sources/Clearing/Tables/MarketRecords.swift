@@ -5,7 +5,7 @@ public import Ledger
 public import Primitives
 public import Wire
 
-/// Life of an instrument; what each state takes is rule A1.
+/// Life of an instrument; what each state takes is rule PHASE-1.
 public enum InstrumentState: UInt8, Sendable, WireByte {
   case open = 0
   case cancelOnly = 1

@@ -273,11 +273,11 @@ public enum Action: Hashable, Sendable {
   case placeInVolatility(VolatilityOrder)
   /// Scenarios, or cash for the most that the account can lose (W1).
   case setMarginMode(collateralised: Bool)
-  /// Takes back a withdrawal that is not authorised yet (O6).
+  /// Takes back a withdrawal that is not authorised yet (CUSTODY-6).
   case cancelWithdrawal(number: UInt64)
-  /// Validators only, for themselves (O2, O8).
+  /// Validators only, for themselves (CUSTODY-2, CUSTODY-8).
   case attest(Attestation)
-  /// Listing authority only (E1).
+  /// Listing authority only (LIST-1).
   case setListingRule(ListingRule)
 
   /// D6.

@@ -131,7 +131,7 @@ extension ClearingHouse {
       let at = UInt16(truncatingIfNeeded: place)
       totals.actions &+= 1
       let amend = transaction.actions[place].amendment
-      // R2: also those of refused actions, for of the transaction's first ones alone the signatures are verified.
+      // RFQ-2: also those of refused actions, for of the transaction's first ones alone the signatures are verified.
       if amend == nil, case .negotiate(let uses) = transaction.actions[place] {
         self.transaction.countFirmQuotes(uses.count)
       }

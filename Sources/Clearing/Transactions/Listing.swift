@@ -88,7 +88,7 @@ extension ClearingHouse {
     guard record.state != state else { return }
     if state == .auction { return callAuction(number, .called, until: .max) }
     if state == .open {
-      // A5: continuous trading begins with the auction's price.
+      // PHASE-5: continuous trading begins with the auction's price.
       if record.state == .auction {
         tables.auctions.update(id) { $0.until = totals.timestamp }
         return

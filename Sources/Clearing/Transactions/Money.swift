@@ -36,7 +36,7 @@ extension ClearingHouse {
   }
 
   /// Rule 3: what leaves an account is free cash that its initial margin does not need, on fresh prices, and not before others
-  /// have back what they paid for it (L9).
+  /// have back what they paid for it (LIQ-9).
   mutating func requireFree(_ amount: Amount, _ account: Int32) throws(Rejection) {
     try checkFree(account, amount)
     if let record = tables.liquidations[AccountKey(live.accounts[Int(account)].id)], record.covered > 0 {

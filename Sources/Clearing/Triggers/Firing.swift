@@ -1,4 +1,4 @@
-// Firing triggers (T4, T5), once a block.
+// Firing triggers (TRIG-4, TRIG-5), once a block.
 //
 // They fire after the block's prices, cancels and post-only orders and before everything that takes. So a cancel that is in
 // the block is in time; makers have had their chance to follow the price that fires; and nobody who sees that
@@ -40,8 +40,8 @@ extension ClearingHouse {
     return due
   }
 
-  /// T4: with more than a block may fire every owner's first comes before anybody's second, so that nobody's many old ones
-  /// keep the others waiting.
+  /// TRIG-4: with more than a block may fire every owner's first comes before anybody's second, so that nobody's many
+  /// old ones keep the others waiting.
   private func shared(_ due: [Due]) -> [Due] {
     guard due.count > Limits.maxTriggersFired else { return due }
     var ranked = due
@@ -60,8 +60,8 @@ extension ClearingHouse {
     record.order.quantity > 0 && tables.instruments[record.order.instrument]?.state.takes(record.order) == true
   }
 
-  /// T4: as for a liquidation (L2), the prices are at most 3 s old and not within the grace after an outage; and orders
-  /// can be placed.
+  /// TRIG-4: as for a liquidation (LIQ-2), the prices are at most 3 s old and not within the grace after an outage; and
+  /// orders can be placed.
   private func mayFire(_ number: Int32) -> Bool {
     let instrument = live.instruments[Int(number)]
     guard tables.instruments.read(slot: instrument.slot, { $0.state.takesOrders }),
@@ -87,13 +87,13 @@ extension ClearingHouse {
     }
   }
 
-  /// T6: before the order is placed, so that its margin is that of what remains.
+  /// TRIG-6: before the order is placed, so that its margin is that of what remains.
   private mutating func dropLinked(_ record: TriggerRecord) {
     if let partner = tables.triggers[OrderKey(record.partner)] { cancelTrigger(record.partner, partner, .linked) }
     if let parent = tables.orders[OrderKey(record.parent)] { cancelOrder(record.parent, parent, .linked) }
   }
 
-  /// T5: judged as any order. A reduce-only one is made as small as what is left to reduce (INV-10).
+  /// TRIG-5: judged as any order. A reduce-only one is made as small as what is left to reduce (INV-10).
   private mutating func placeFired(
     _ id: OrderID, _ record: TriggerRecord, _ account: Int32, _ number: Int32
   ) throws(Rejection) {

@@ -1,4 +1,4 @@
-// What happens to the triggers that hang on an order when it trades, shrinks or goes (T6, T7).
+// What happens to the triggers that hang on an order when it trades, shrinks or goes (TRIG-6, TRIG-7).
 
 import Ledger
 import Primitives

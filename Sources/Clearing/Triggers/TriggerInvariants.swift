@@ -45,7 +45,7 @@ extension ClearingHouse {
     return link.triggers.contains(id) ? nil : "is not linked back"
   }
 
-  /// T6: together they never trade more than one of them would. T7: what is guarded is what was filled.
+  /// TRIG-6: together they never trade more than one of them would. TRIG-7: what is guarded is what was filled.
   private func fault(of key: OrderKey, _ link: LinkRecord) -> String? {
     guard let order = tables.orders[key] else { return "is gone and linked" }
     guard (1...LinkedOrders.maxTriggers).contains(link.triggers.count) else { return "is linked to nothing" }

@@ -20,7 +20,7 @@ public enum TriggerCondition: UInt8, Sendable, WireByte {
   func isMet(by price: Price, level: Price) -> Bool { self == .atOrAbove ? price >= level : price <= level }
 }
 
-/// T1: an order that is placed when a price reaches a level.
+/// TRIG-1: an order that is placed when a price reaches a level.
 public struct TriggerOrder: Hashable, Sendable {
   public var order: PlaceOrder
   public var source: TriggerSource
@@ -38,9 +38,10 @@ public struct TriggerOrder: Hashable, Sendable {
 
 /// What the parts of `LinkedOrders` are to each other.
 public enum LinkKind: UInt8, Sendable, WireByte {
-  /// T6 (OCO): an order and a trigger, or two triggers; what one of them trades the other does not.
+  /// TRIG-6 (OCO): an order and a trigger, or two triggers; what one of them trades the other does not.
   case oneCancelsOther = 0
-  /// T7 (OTO): triggers that guard what the order has bought or sold; two of them are also linked to each other by T6.
+  /// TRIG-7 (OTO): triggers that guard what the order has bought or sold; two of them are also linked to each other by
+  /// TRIG-6.
   case oneTriggersOther = 1
 }
 

@@ -7,7 +7,7 @@ public import Wire
 /// A trigger that has not fired. Its key is the number that its order will have.
 public struct TriggerRecord: TableRecord {
   public var account: AccountID
-  /// What it places; the quantity is what it would place now. 0: it waits for the order that it guards (T7).
+  /// What it places; the quantity is what it would place now. 0: it waits for the order that it guards (TRIG-7).
   public var order: PlaceOrder
   public var source: TriggerSource
   public var condition: TriggerCondition

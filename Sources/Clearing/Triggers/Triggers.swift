@@ -1,5 +1,5 @@
-// Placing and dropping triggers (T1 to T3, T6, T7). What a trigger will place is no order yet: it costs no margin, stands in no
-// book and counts for no limit but its own.
+// Placing and dropping triggers (TRIG-1 to TRIG-3, TRIG-6, TRIG-7). What a trigger will place is no order yet: it costs
+// no margin, stands in no book and counts for no limit but its own.
 
 import Ledger
 import Primitives
@@ -12,7 +12,7 @@ extension ClearingHouse {
     addTrigger(TriggerRecord(trigger, account: live.accounts[Int(account)].id, placed: totals.timestamp), at: place)
   }
 
-  /// T6, T7. All parts or none.
+  /// TRIG-6, TRIG-7. All parts or none.
   mutating func placeLinked(_ linked: LinkedOrders, at place: UInt16, account: Int32) throws(Rejection) {
     guard linked.isWellFormed else { throw Rejection(.badTrigger) }
     let clients = linked.triggers.compactMap(\.order.clientID) + [linked.order?.clientID].compactMap { $0 }
@@ -75,7 +75,7 @@ extension ClearingHouse {
         // Each of them takes one, and then the owner has one more.
         || live.triggerPlaces.giver(to: owner, wanting: 1 + 2 * others) != nil
     else { throw Rejection(.limitReached) }
-    // T2: one that would fire at once is most likely a slip.
+    // TRIG-2: one that would fire at once is most likely a slip.
     guard let price = triggerPrice(number, trigger.source) else { throw Rejection(.noMark) }
     guard mayBeMet || !trigger.condition.isMet(by: price, level: trigger.level) else { throw Rejection(.wouldTrigger) }
   }

@@ -215,13 +215,13 @@ public struct FundsView: Hashable, Sendable {
   public var defaultFund: Amount
   /// What the house owes for gains that were cut.
   public var claims: Amount
-  /// L12: how large the default fund should be at the present positions and prices.
+  /// LIQ-12: how large the default fund should be at the present positions and prices.
   public var required: Amount
   /// Members of the default fund, and offers of the backstop; ascending by account.
   public var members: [Share]
   public var backstops: [Share]
 
-  /// L12: the house's capital comes before the members' shares, and should be a quarter of what these should be.
+  /// LIQ-12: the house's capital comes before the members' shares, and should be a quarter of what these should be.
   public var houseRequired: Amount { required / 4 + (required % 4 + 3) / 4 }
   /// The default fund by what it should be, in 1e-6; nil where nothing is required.
   public var coverage: Int64? {

@@ -14,7 +14,7 @@ import Wire
 
 /// One node of the attackers. It reaches every honest validator, and comes back as soon as it is thrown out. Confined to `loop`.
 final class Attacker: PeerNetworkDelegate, @unchecked Sendable {
-  /// O1: what a node takes of one observer in a second; attackers send it so many times.
+  /// OBS-1: what a node takes of one observer in a second; attackers send it so many times.
   static let budget = 256
   static let excess = 10
   private static let interval = 10 * Duration64.millisecond

@@ -1,7 +1,7 @@
 // The ledgers of a devnet that begins with many accounts, so that a large state can be had without waiting for its making.
 //
 // The engine executes their deposits and delegations before the first block, and block 0 has the state after them. Nobody can
-// derive that from the genesis: every node of the network begins with this ledger, or with a checkpoint (S1).
+// derive that from the genesis: every node of the network begins with this ledger, or with a checkpoint (CKPT-1).
 
 import Clearing
 import Execution

@@ -179,7 +179,7 @@ public struct Devnet: Sendable {
   private static let bands = GenesisFile.Trading(
     limitOfMarkPpm: 300_000, limitOfIndexPpm: 50_000, bandOfMarkPpm: 50_000, bandOfIndexPpm: 25_000,
     volatilityAuctionSeconds: 5)
-  /// L9: what stands before the members' shares when somebody cannot pay.
+  /// LIQ-9: what stands before the members' shares when somebody cannot pay.
   private static let funds = GenesisFile.Liquidation(insurance: "100000", houseCapital: "5000")
 
   /// A validator serves this many observers by default.

@@ -1,12 +1,13 @@
-// The last certified state of a chain as one file, so that another genesis can go on from it (R1 to R4).
+// The last certified state of a chain as one file, so that another genesis can go on from it (RESUME-1 to RESUME-4).
 //
-// R1  A state is exported with the block it belongs to, and with the votes by which a quorum of its committee certified it.
-// R2  It counts where the root of its records is the one that is certified, by the committee of a genesis, by the group key,
-//     or by one's own ledger. The committee that the records themselves name proves nothing by itself.
-// R3  A genesis that goes on names the former chain, its last block, the root and the group key. Its own block stands at the
-//     next height, its validators are the next committee, and they make a group key of their own.
-// R4  Everything but the committee, its changes under way, who stands by, its health, its observations and its key goes on as
-//     it was. What was signed for the former chain is void in the new one.
+// RESUME-1  A state is exported with the block it belongs to, and with the votes by which a quorum of its committee
+//           certified it.
+// RESUME-2  It counts where the root of its records is the one that is certified, by the committee of a genesis, by the
+//           group key, or by one's own ledger. The committee that the records themselves name proves nothing by itself.
+// RESUME-3  A genesis that goes on names the former chain, its last block, the root and the group key. Its own block
+//           stands at the next height, its validators are the next committee, and they make a group key of their own.
+// RESUME-4  Everything but the committee, its changes under way, who stands by, its health, its observations and its
+//           key goes on as it was. What was signed for the former chain is void in the new one.
 
 import Clearing
 public import Consensus
@@ -90,7 +91,7 @@ public struct ExportedState: Sendable, WireCodable {
     self.records = records
   }
 
-  /// R1: of a ledger's newest block. Throws `missing` where that is genesis, or no quorum certified it.
+  /// RESUME-1: of a ledger's newest block. Throws `missing` where that is genesis, or no quorum certified it.
   public init(of store: any LedgerStore, chain: Digest) throws(StoreError) {
     guard let head = try store.head(), let stored = try store.block(at: head.height), let block = FinalBlock(stored)
     else {
@@ -159,7 +160,7 @@ public struct ExportedState: Sendable, WireCodable {
     return last
   }
 
-  /// R2: whom to believe.
+  /// RESUME-2: whom to believe.
   public enum Anchor: Sendable {
     /// The chain's genesis: its validators certified the state.
     case genesis(Genesis)
@@ -169,7 +170,7 @@ public struct ExportedState: Sendable, WireCodable {
     case ledger(block: Digest, stateRoot: Digest)
   }
 
-  /// R2: what keeps it from being the certified state of its chain, as a sentence; nil where it is.
+  /// RESUME-2: what keeps it from being the certified state of its chain, as a sentence; nil where it is.
   public func fault(anchor: Anchor, scheme: SignatureScheme) -> String? {
     let (root, block) = (root(), block)
     guard height > 0 else { return "it is a genesis state" }

@@ -12,7 +12,7 @@ public enum LedgerMeta {
   public static let history = "history"
   /// SYNC-2: the range without the head, where it cannot be derived from `history`.
   public static let earlierHistory: String = "earlier history"
-  /// S5: how far a ledger is made of a fetched state. Empty in one that is whole.
+  /// CKPT-5: how far a ledger is made of a fetched state. Empty in one that is whole.
   public static let arriving = "arriving"
   /// An `OwnBallot`.
   public static let ballot = "ballot"

@@ -10,7 +10,7 @@ public import Wire
 public struct FinalBlock: Sendable, WireCodable {
   public var proposal: Proposal
   public var batches: [LaneBatch]
-  /// That its order is final (C7, C8), by itself or through a descendant.
+  /// That its order is final (CONS-7, CONS-8), by itself or through a descendant.
   public var certificate: Certificate
   /// That Q validators agree on the state after it; not every block has one of its own.
   public var stateCertificate: Certificate?

@@ -1,4 +1,4 @@
-// A ledger that begins with the state of another chain (R3, R4).
+// A ledger that begins with the state of another chain (RESUME-3, RESUME-4).
 
 import Clearing
 public import Ledger

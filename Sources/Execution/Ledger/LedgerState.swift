@@ -17,11 +17,11 @@ public struct LedgerState: Sendable {
   /// Nil for a ledger that has only genesis.
   public let head: FinalBlock?
   public let history: HistoryTree
-  /// Roots of the last blocks, against which headers that state one are held (C15).
+  /// Roots of the last blocks, against which headers that state one are held (CONS-15).
   public let recentRoots: [(height: Height, root: Digest)]
   /// In which the age of a journal shows.
   public let ballot: OwnBallot?
-  /// R3: the block that stands for the genesis, where that is not at height 0.
+  /// RESUME-3: the block that stands for the genesis, where that is not at height 0.
   public let genesis: Proposal?
 
   /// Reads `store`, after writing block 0 into an empty one. Throws `inconsistent` when the records do not have the root that

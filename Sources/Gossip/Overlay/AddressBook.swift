@@ -1,5 +1,6 @@
 // HyParView's passive view (DSN 2007, "Passive View Management"): nodes that this one could dial. What others say of
-// addresses is kept apart from what a session has shown, so that no amount of talk displaces it: N4 and N5.
+// addresses is kept apart from what a session has shown, so that no amount of talk displaces it: OVERLAY-4 and
+// OVERLAY-5.
 
 import Primitives
 
@@ -15,7 +16,7 @@ struct AddressBook: Sendable {
 
   static let metMax = 64
   static let heardMax = 64
-  /// N5: of one group of addresses.
+  /// OVERLAY-5: of one group of addresses.
   static let perGroup = 4
   private static let retryPause: Instant = 2 * Duration64.second
   static let refusedPause: Instant = 30 * Duration64.second
@@ -34,7 +35,7 @@ struct AddressBook: Sendable {
     met.insert(Entry(contact: contact, isNamed: true), at: 0)
   }
 
-  /// N4: `scope` is that of whoever says it. It cannot make this node dial into its own network.
+  /// OVERLAY-4: `scope` is that of whoever says it. It cannot make this node dial into its own network.
   mutating func hear(_ contact: Contact, from scope: NodeAddress.Scope, random: inout SeededRandom) {
     guard contact.address.isListening, contact.address.scope >= scope else { return }
     // One entry for an address, too: or many invented keys would send many nodes to one victim.
@@ -101,7 +102,8 @@ struct AddressBook: Sendable {
     return (isMetNext ? met : heard).chosen(by: &random)?.contact
   }
 
-  /// N4: only those whom this node has met are passed on, so a false address gets as far as the liar's neighbours.
+  /// OVERLAY-4: only those whom this node has met are passed on, so a false address gets as far as the liar's
+  /// neighbours.
   func sample(for reader: NodeKey, _ scope: NodeAddress.Scope, random: inout SeededRandom) -> [Contact] {
     var left = met.filter {
       $0.failures == 0 && $0.contact.key != reader && $0.contact.address.isListening
@@ -121,7 +123,7 @@ extension Array {
   }
 }
 
-/// N6: what was done from an address is remembered when the session is over, and forgiven by halves.
+/// OVERLAY-6: what was done from an address is remembered when the session is over, and forgiven by halves.
 struct Offences: Sendable {
   struct Entry: Sendable {
     var origin: Origin

@@ -66,8 +66,8 @@ public struct NodeAddress: Hashable, Sendable, WireCodable {
 
   var isListening: Bool { port != 0 && scope != .nowhere }
 
-  /// N5: whoever has one address of a group can easily have many: a /16 of IPv4, a /32 of IPv6. Nil where addresses are
-  /// given by the operator's own network and say nothing.
+  /// OVERLAY-5: whoever has one address of a group can easily have many: a /16 of IPv4, a /32 of IPv6. Nil where
+  /// addresses are given by the operator's own network and say nothing.
   public var group: UInt64? {
     guard scope == .world else { return nil }
     return isIPv4 ? low >> 16 : high >> 32

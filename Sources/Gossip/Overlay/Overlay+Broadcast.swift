@@ -1,18 +1,20 @@
-// Plumtree: certificates go everywhere at once and announce their blocks, and these come along one link: N7 to N9.
+// Plumtree: certificates go everywhere at once and announce their blocks, and these come along one link: OVERLAY-7 to
+// OVERLAY-9.
 
 public import Primitives
 
 /// From whom this node has its final blocks.
 struct Tree: Sendable {
-  /// N8: a question that nothing answers for this long goes to somebody else.
+  /// OVERLAY-8: a question that nothing answers for this long goes to somebody else.
   static let patience: Instant = Duration64.second
-  /// N9: the longest wait before a validator is asked, and the one of whoever has named nodes to follow.
+  /// OVERLAY-9: the longest wait before a validator is asked, and the one of whoever has named nodes to follow.
   static let longestWait: Instant = 2 * Duration64.second
   static let waitForNamed: Instant = 5 * Duration64.second
 
   /// For so long it is remembered of a neighbour that its blocks stayed away.
   static let memory: Instant = 30 * Duration64.second
-  /// N8: so long a neighbour sends blocks to one that stays further behind than `near`; then it is another one's turn.
+  /// OVERLAY-8: so long a neighbour sends blocks to one that stays further behind than `near`; then it is another one's
+  /// turn.
   static let turn: Instant = 30 * Duration64.second
   static let near: Height = 16
 
@@ -33,7 +35,7 @@ struct Tree: Sendable {
 extension Overlay {
   // MARK: Certificates
 
-  /// N7: the cheap checks first.
+  /// OVERLAY-7: the cheap checks first.
   mutating func announced(_ height: Height, from link: Link, at now: Instant, into effects: inout [Effect]) {
     guard let place = place(link), neighbours[place].isActive else { return }
     neighbours[place].heardAt = now
@@ -71,7 +73,8 @@ extension Overlay {
     tree.validatorsAt = nil
   }
 
-  /// N8, N9: keeps a question open with whoever sends the blocks, and finds another one when they stay away.
+  /// OVERLAY-8, OVERLAY-9: keeps a question open with whoever sends the blocks, and finds another one when they stay
+  /// away.
   mutating func graftIfDue(at now: Instant, into effects: inout [Effect]) {
     guard !isValidator, !tree.isFull else { return }
     // Who sends little by little answers every question, and would keep this node behind for ever. Everybody else has a turn

@@ -1,4 +1,4 @@
-// HyParView's active view: N1 to N5.
+// HyParView's active view: OVERLAY-1 to OVERLAY-5.
 
 import Primitives
 
@@ -10,7 +10,7 @@ extension Overlay {
   private static let silence: Instant = 10 * Duration64.second
   private static let shufflePause: Instant = 15 * Duration64.second
   private static let replacePause: Instant = Duration64.minute
-  /// N3: the same while nothing new comes.
+  /// OVERLAY-3: the same while nothing new comes.
   private static let starvingPause: Instant = 4 * Duration64.second
   /// An idle network makes a block each second.
   private static let starvingAfter: Instant = 8 * Duration64.second
@@ -89,7 +89,7 @@ extension Overlay {
     }
   }
 
-  /// N2
+  /// OVERLAY-2
   private mutating func answer(_ link: Link, isUrgent: Bool, at now: Instant, into effects: inout [Effect]) {
     guard let place = place(link), !neighbours[place].isRefused else { return }
     let (key, address) = (neighbours[place].key, neighbours[place].address)
@@ -158,7 +158,7 @@ extension Overlay {
     }
   }
 
-  /// N5
+  /// OVERLAY-5
   private mutating func nextContact(at now: Instant) -> Contact? {
     let keys = neighbours.map(\.key) + dialling.map(\.contact.key) + [key]
     let groups =
@@ -172,7 +172,7 @@ extension Overlay {
     }
   }
 
-  /// N3: gives its place to somebody else, where there is one.
+  /// OVERLAY-3: gives its place to somebody else, where there is one.
   private mutating func replaceIfDue(at now: Instant, into effects: inout [Effect]) {
     let isStarving = isStarving(at: now)
     if isStarving { replaceAt = min(replaceAt, now.saturatingAdding(Self.starvingPause)) }

@@ -1,22 +1,25 @@
 // The overlay of the nodes that are no validators: who is whose neighbour, how certificates reach everybody, and who gets
 // final blocks from whom. Membership follows HyParView (Leitao, Pereira, Rodrigues; DSN 2007), the broadcast Plumtree (the
-// same; SRDS 2007). Rules N1 to N9 of the protocol:
+// same; SRDS 2007). Rules OVERLAY-1 to OVERLAY-9 of the protocol:
 //
-// - N1  A node is its Noise key. It has a few neighbours that it dialled, and takes a few that dialled it (the active view);
-//       others it knows by address (the passive view).
-// - N2  Whoever dials asks to be a neighbour and is accepted or refused, with contacts either way. A refusal is the paper's
-//       DISCONNECT as well: who has no neighbour at all takes the place of the least useful one that dialled. Whoever is to
-//       be a validator, or may become one, is never refused.
-// - N3  The least useful neighbour that this node dialled is replaced once a minute, and every few seconds while nothing
-//       new comes: so partitions merge again, and nobody stays surrounded.
-// - N4  Addresses are passed on by those who have met the node there; nobody can send another into its own network.
-// - N5  The neighbours that a node dials are of different groups of addresses, and dialling in gives nobody their places.
-// - N6  Misbehaviour counts against an address, for longer than the session.
-// - N7  A certificate that is new here and valid goes to all neighbours at once but to the one it came from: its flood is
-//       the announcement (IHAVE) of the block.
-// - N8  Final blocks come from one neighbour that this node dialled, the eager link. Where they stay away, another one is
-//       asked that has said it holds the missing one (GRAFT); so links cannot form a ring.
-// - N9  Validators are asked where no neighbour has the block, after a wait of random length: so that few ask them.
+// - OVERLAY-1  A node is its Noise key. It has a few neighbours that it dialled, and takes a few that dialled it (the
+//              active view); others it knows by address (the passive view).
+// - OVERLAY-2  Whoever dials asks to be a neighbour and is accepted or refused, with contacts either way. A refusal is
+//              the paper's DISCONNECT as well: who has no neighbour at all takes the place of the least useful one that
+//              dialled. Whoever is to be a validator, or may become one, is never refused.
+// - OVERLAY-3  The least useful neighbour that this node dialled is replaced once a minute, and every few seconds while
+//              nothing new comes: so partitions merge again, and nobody stays surrounded.
+// - OVERLAY-4  Addresses are passed on by those who have met the node there; nobody can send another into its own
+//              network.
+// - OVERLAY-5  The neighbours that a node dials are of different groups of addresses, and dialling in gives nobody
+//              their places.
+// - OVERLAY-6  Misbehaviour counts against an address, for longer than the session.
+// - OVERLAY-7  A certificate that is new here and valid goes to all neighbours at once but to the one it came from: its
+//              flood is the announcement (IHAVE) of the block.
+// - OVERLAY-8  Final blocks come from one neighbour that this node dialled, the eager link. Where they stay away,
+//              another one is asked that has said it holds the missing one (GRAFT); so links cannot form a ring.
+// - OVERLAY-9  Validators are asked where no neighbour has the block, after a wait of random length: so that few ask
+//              them.
 //
 // Not from the papers: there is no FORWARDJOIN and no random walk, since they let a stranger's word make others dial.
 //
@@ -117,7 +120,7 @@ public struct Overlay: Sendable {
 
   let key: NodeKey
   let settings: OverlaySettings
-  /// N2: a validator dials nobody here, and asks nobody for blocks.
+  /// OVERLAY-2: a validator dials nobody here, and asks nobody for blocks.
   var isValidator: Bool
   var random: SeededRandom
   var neighbours: [Neighbour] = []
@@ -183,7 +186,7 @@ public struct Overlay: Sendable {
     graftIfDue(at: now, into: &effects)
   }
 
-  /// N9: whether a neighbour sends the final blocks, or may yet: validators are to be left alone.
+  /// OVERLAY-9: whether a neighbour sends the final blocks, or may yet: validators are to be left alone.
   public var sparesValidators: Bool { tree.source != .validators && knowsOthers }
   var knowsOthers: Bool { !book.met.isEmpty || !book.heard.isEmpty }
   public func isSource(_ link: Link) -> Bool { tree.source == .neighbour(link) }
@@ -201,7 +204,7 @@ public struct Overlay: Sendable {
     for contact in contacts where contact.key != key { book.hear(contact, from: scope, random: &random) }
   }
 
-  /// N6
+  /// OVERLAY-6
   mutating func offend(
     _ link: Link, _ weight: Int, _ reason: String, at now: Instant, into effects: inout [Effect]
   ) {

@@ -89,7 +89,7 @@ public enum NodeWarnings {
       "no block for \(time / Duration64.second) s: the network has stalled, or this node is connected to too few validators"
   }
 
-  /// Half of what C14 allows a header to lag.
+  /// Half of what CONS-14 allows a header to lag.
   private static let clockTolerance = Duration64.second
 
   /// `lead`: nanoseconds by which this machine's clock was ahead of the newest block's time when that became final; nil

@@ -88,10 +88,10 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var commitsBegan: [Instant] = []
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
-  /// S5: called once when everything is there for another start of the node.
+  /// CKPT-5: called once when everything is there for another start of the node.
   public var onRestart: (@Sendable () -> Void)?
   private var isHalted = false
-  /// L3: before this the replica is not stepped, so nothing is signed.
+  /// DUP-3: before this the replica is not stepped, so nothing is signed.
   public private(set) var isStarted = false
   private var gate = DurabilityGate()
   public private(set) var journalBytes: Int
@@ -147,7 +147,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     guard replica.index != nil else { return connectedPeers > 0 || replica.followsObserver }
     return connectedPeers + 1 >= replica.committee.quorum
   }
-  /// L12, at most a second old: it goes through all positions, and anybody may ask. On the loop.
+  /// LIQ-12, at most a second old: it goes through all positions, and anybody may ask. On the loop.
   public func stressLoss(_ replica: Replica) -> Amount {
     let now = Clock.monotonic
     if let stress, now - stress.at < Duration64.second { return stress.loss }

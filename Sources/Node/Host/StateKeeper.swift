@@ -1,4 +1,5 @@
-// Whole states beside a node's ledger: checkpoints that it serves to others, and one that it fetches (S2, S4, S5). Files:
+// Whole states beside a node's ledger: checkpoints that it serves to others, and one that it fetches (CKPT-2, CKPT-4,
+// CKPT-5). Files:
 //
 //   checkpoint-HEIGHT   served, and deleted when no peer uses it any more (`CheckpointLease`)
 //   fetched             chunks of a state that this node fetches
@@ -77,7 +78,7 @@ public final class StateKeeper: @unchecked Sendable {
     }
   }
 
-  /// S5: what the node had fetched when it stopped, if that is of use yet.
+  /// CKPT-5: what the node had fetched when it stopped, if that is of use yet.
   func begun(above height: Height) -> (Checkpoint, any StateArchive)? {
     if let fetched, let checkpoint = Self.checkpoint(in: fetched), checkpoint.height > height {
       return (checkpoint, fetched)
@@ -124,8 +125,8 @@ public final class StateKeeper: @unchecked Sendable {
 
   // MARK: Serving
 
-  /// S2: of the state after the block at `height`, with which the ledger ends. `writer`: where commits run, one after the
-  /// other; the next one waits until this has its view of the ledger.
+  /// CKPT-2: of the state after the block at `height`, with which the ledger ends. `writer`: where commits run, one
+  /// after the other; the next one waits until this has its view of the ledger.
   func cut(_ manifest: StateManifest?, at height: Height, before writer: NIOThreadPool) {
     let path = ledger + "/checkpoint.new"
     // The writer would wait for the slow thread.
@@ -173,7 +174,7 @@ public final class StateKeeper: @unchecked Sendable {
 
   // MARK: Fetching
 
-  /// S4
+  /// CKPT-4
   func keep(_ part: StateQuery, _ bytes: [UInt8]) -> EventLoopFuture<Void> {
     do {
       if part.chunk == Checkpoint.place {
@@ -195,7 +196,7 @@ public final class StateKeeper: @unchecked Sendable {
     Self.remove(directory: ledger + "/arriving")
   }
 
-  /// S5: makes the ledger that the next start finds.
+  /// CKPT-5: makes the ledger that the next start finds.
   func adopt(_ checkpoint: Checkpoint) -> EventLoopFuture<Void> {
     let (ledger, chain, archive, mapSizeMax) = (ledger, store.chain, fetched, mapSizeMax)
     isAdopting = true
@@ -235,8 +236,8 @@ public final class StateKeeper: @unchecked Sendable {
     }
   }
 
-  /// S5: puts a ledger that has arrived in the place of the former one, before that is opened. Gives the path of the former
-  /// where it is kept.
+  /// CKPT-5: puts a ledger that has arrived in the place of the former one, before that is opened. Gives the path of
+  /// the former where it is kept.
   public static func install(ledger: String, genesis: Genesis, keepsFormer: Bool) throws -> String? {
     let (arrived, database) = (ledger + "/arrived", NodeHome.databasePath(ledger: ledger))
     guard FileAccess.exists(arrived) else { return nil }
@@ -266,8 +267,8 @@ public final class StateKeeper: @unchecked Sendable {
     return kept
   }
 
-  /// S6: how far this node's votes went, by the former ledger, its journal is held against. False where the former one is
-  /// newer, for somebody put it there since.
+  /// CKPT-6: how far this node's votes went, by the former ledger, its journal is held against. False where the former
+  /// one is newer, for somebody put it there since.
   private static func prepare(
     _ path: String, chain: Digest, after height: Height, ballot: [UInt8]?
   ) throws -> Bool {

@@ -13,7 +13,7 @@ public struct Vitality: Sendable {
   var others: Int
   var isBehind: Bool
   var isAmnesiac: Bool
-  /// It has not been given the place of its key yet (L3).
+  /// It has not been given the place of its key yet (DUP-3).
   var isWaiting: Bool
   var isHalted: Bool
   /// How long the oldest unfinished write has taken.

@@ -20,7 +20,7 @@ struct Block {
   @Boxed var executed: ExecutedBlock?
   /// This node's share of the signature on the state after it; empty where it has none. Made once a root.
   var share: (root: Digest, bytes: [UInt8])?
-  /// S2: of the state after it, where a checkpoint may be made of that.
+  /// CKPT-2: of the state after it, where a checkpoint may be made of that.
   @Boxed var manifest: StateManifest? = nil
   /// Its order is final.
   @Boxed var certificate: Certificate?
@@ -39,7 +39,7 @@ extension Block {
   static func base(chain: Digest, root: Digest, epoch: Epoch, recovery: Recovery) -> Block {
     let executed = ExecutedBlock(stateRoot: root)
     if let head = recovery.head {
-      // E2: the lanes of a committee begin anew.
+      // RECONF-2: the lanes of a committee begin anew.
       let isOwn = head.proposal.header.epoch == epoch
       return Block(
         hash: head.proposal.header.hash(chain: chain), proposal: head.proposal,
@@ -53,7 +53,7 @@ extension Block {
       executed: executed, certificate: nil, stateCertificate: nil)
   }
 
-  /// E2: this last block of a committee as the next committee's starting point.
+  /// RECONF-2: this last block of a committee as the next committee's starting point.
   var baseOfNextCommittee: Block {
     var base: ExecutedBlock? = executed
     base?.endsCommittee = false
@@ -69,7 +69,7 @@ struct FinalTip {
   let hash: Digest
   let height: Height
   let view: View
-  /// E1: another committee orders what follows.
+  /// RECONF-1: another committee orders what follows.
   let endsCommittee: Bool
 
   init(_ block: Block) {

@@ -82,8 +82,8 @@ struct BlockTree {
     return path
   }
 
-  /// C15: the state that a child of `hash` names. The last certified one, which every voter can check without executing
-  /// anything between proposal and vote; the closest executed one when the certified one is too old.
+  /// CONS-15: the state that a child of `hash` names. The last certified one, which every voter can check without
+  /// executing anything between proposal and vote; the closest executed one when the certified one is too old.
   func executedAncestor(of hash: Digest, committed: Height) -> (Height, Digest)? {
     guard let height = blocks[hash].map({ $0.header.height + 1 }) else { return nil }
     var closest: (Height, Digest)?

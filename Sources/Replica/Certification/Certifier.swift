@@ -8,7 +8,7 @@ public import Threshold
 
 /// The secrets that a host gives a replica at its start.
 public struct ReplicaSecrets {
-  /// 32 random bytes, fresh for this start (T4).
+  /// 32 random bytes, fresh for this start (TSS-4).
   public var seed: SecretBytes
   /// What was kept by the last `.keepSecrets`; empty at the first start or where it was lost.
   public var kept: ShareKeeper
@@ -32,7 +32,8 @@ struct Certifier {
   static let resendBlocks: Height = 4
   /// Certificates kept for the ledger: their blocks were not committed yet.
   static let pendingMax = 1024
-  /// N7: certificates that come without their blocks are taken for so many heights below the ledger's end, each once.
+  /// OVERLAY-7: certificates that come without their blocks are taken for so many heights below the ledger's end, each
+  /// once.
   static let lateMax = 1024
   /// A jump of the clocks against each other that is no correction of a drift.
   private static let clockJump: Int64 = 2 * Duration64.second
@@ -63,7 +64,7 @@ struct Certifier {
   private var said: (phase: Int, at: Height)?
   /// The final height and the view that the duties were last done for.
   private var attendedTo: (height: Height, view: View)?
-  /// Difference of the clocks at the last step: a jump may be a restored machine (T4).
+  /// Difference of the clocks at the last step: a jump may be a restored machine (TSS-4).
   private var clockOffset: Int64?
   private var screen: CertificateScreen = CertificateScreen()
   private var successionVoter: SuccessionVoter = SuccessionVoter()
@@ -121,8 +122,8 @@ struct Certifier {
   /// The shares of an epoch have proven themselves: older ones are let go, and wiped.
   mutating func retire(before epoch: Epoch) { drop { $0 < epoch } }
 
-  /// T4: memory may have been copied or restored. Nothing prepared before is ever used, nor what it came from, which the
-  /// copy has as well. True if there was something.
+  /// TSS-4: memory may have been copied or restored. Nothing prepared before is ever used, nor what it came from, which
+  /// the copy has as well. True if there was something.
   mutating func discardNonces() -> Bool {
     guard source != nil else { return false }
     for signer in signers { signer.discardAll() }
@@ -216,7 +217,7 @@ struct Certifier {
 // MARK: - Signing rounds
 
 extension Certifier {
-  /// T4: whether the wall clock has jumped against the monotonic one since the last step.
+  /// TSS-4: whether the wall clock has jumped against the monotonic one since the last step.
   mutating func hasClockJumped(at now: Moment) -> Bool {
     let offset: Int64 = now.wall.subtracting(now.monotonic) ?? 0
     defer { clockOffset = offset }
@@ -236,7 +237,7 @@ extension Certifier {
     return batches
   }
 
-  /// T2: who is to sign the block that this node proposes in `view`.
+  /// TSS-2: who is to sign the block that this node proposes in `view`.
   mutating func plan(for view: View, keys: GroupKeys) -> SigningPlan? { choice.plan(for: view, keys: keys) }
 
   /// Begins to collect shares for an executed block. Returns this node's own share, which is empty if it does not sign.
@@ -270,8 +271,8 @@ extension Certifier {
     collector.take(share, of: Participant(voter) + 1, root: root, block: block, view: view)
   }
 
-  /// T6: the certificate of a block once all its shares are there. Reports those who spoiled it. `activeEpoch` is that of the
-  /// shares that sign in the final state.
+  /// TSS-6: the certificate of a block once all its shares are there. Reports those who spoiled it. `activeEpoch` is
+  /// that of the shares that sign in the final state.
   mutating func finishRound(for block: Digest, activeEpoch: Epoch?, into effects: inout [Effect]) -> GroupCertificate? {
     switch collector.certify(block) {
     case .certificate(let certificate, let plan):

@@ -17,7 +17,7 @@ struct JournalProgress {
   private var bytes: Int = 0
   /// What was written when the journal was truncated last.
   private var bytesLive: Int = 0
-  /// E5: the journal as it was found does not name this committee.
+  /// RECONF-5: the journal as it was found does not name this committee.
   private var isOfFormerCommittee: Bool
 
   init(isOfFormerCommittee: Bool) { self.isOfFormerCommittee = isOfFormerCommittee }
@@ -38,14 +38,14 @@ struct JournalProgress {
     effects.append(.persist(record))
   }
 
-  /// E5: at startup, begins this committee's journal if the node stopped during the hand-over.
+  /// RECONF-5: at startup, begins this committee's journal if the node stopped during the hand-over.
   mutating func finishHandOver(to epoch: Epoch, isAmnesiac: Bool, into effects: inout [Effect]) {
     guard isOfFormerCommittee else { return }
     isOfFormerCommittee = false
     rewrite(Self.opening(epoch, isAmnesiac: isAmnesiac), into: &effects)
   }
 
-  /// E5: replaces the journal by that of a new committee.
+  /// RECONF-5: replaces the journal by that of a new committee.
   mutating func handOver(to epoch: Epoch, isAmnesiac: Bool, into effects: inout [Effect]) {
     (bytes, bytesLive) = (0, 0)
     rewrite(Self.opening(epoch, isAmnesiac: isAmnesiac), into: &effects)
@@ -73,7 +73,7 @@ struct JournalProgress {
 
   /// How many records cover this node's own votes in a certificate of finality.
   func records(behind certificate: Certificate) -> UInt64 {
-    // C7: the two-delay path rests on first votes alone.
+    // CONS-7: the two-delay path rests on first votes alone.
     certificate.kind == .fastFinal ? lastBallot : lastVote
   }
 

@@ -17,13 +17,13 @@ public struct Recovery: Sendable {
   /// The journal is missing, damaged or older than the ledger: vote only when that is provably safe.
   public var amnesiac: Bool
   /// State roots of the ledger's last blocks, `ConsensusLimits.executionLag` of them if there are as many: headers may
-  /// still name them (C15).
+  /// still name them (CONS-15).
   public var recentRoots: [(height: Height, root: Digest)]
   /// This node's last vote in a certificate of the ledger: if the journal knows nothing of it, the journal is older.
   public var ballot: OwnBallot?
-  /// R3: the block that stands for the genesis, where that is not at height 0.
+  /// RESUME-3: the block that stands for the genesis, where that is not at height 0.
   public var genesis: Proposal?
-  /// S5: a state that the node had begun to fetch when it stopped.
+  /// CKPT-5: a state that the node had begun to fetch when it stopped.
   public var fetched: (Checkpoint, any StateArchive)?
 
   public init(
@@ -44,7 +44,7 @@ public struct Recovery: Sendable {
     return 0
   }
 
-  /// E5: amnesia goes with the node. It stopped between the last block of a committee and the new one's journal.
+  /// RECONF-5: amnesia goes with the node. It stopped between the last block of a committee and the new one's journal.
   func wasAmnesiac(before epoch: Epoch) -> Bool {
     guard lastEpoch < epoch else { return false }
     let last = JournalEntries(journal, of: lastEpoch)

@@ -24,7 +24,8 @@ struct Mempool {
   private var tickets: [Digest: [UInt64]] = [:]
   /// Transactions of this node's clients, checked by the host when they came.
   private var submitted: [Digest: TransactionInput] = [:]
-  /// Transactions of a branch that finality passed by (D1) or of a former committee (E4), until the lane has room for them.
+  /// Transactions of a branch that finality passed by (D1) or of a former committee (RECONF-4), until the lane has room
+  /// for them.
   private var stranded: ArraySlice<[UInt8]> = []
   private var released: ReleasedTransactions = ReleasedTransactions()
   /// Transactions of held batches, checked and waiting for execution.
@@ -94,7 +95,7 @@ struct Mempool {
     }
   }
 
-  /// E4: the former committee did not order these, so all are to be sealed again.
+  /// RECONF-4: the former committee did not order these, so all are to be sealed again.
   mutating func strand(leftOver transactions: [[UInt8]]) {
     invariant(stranded.isEmpty, "a committee begins without stranded transactions")
     stranded = transactions[...]
@@ -106,7 +107,7 @@ struct Mempool {
     if stranded.isEmpty { stranded = [] }
   }
 
-  /// E4: forgets the former committee's batches and returns what was stranded. Clients keep waiting.
+  /// RECONF-4: forgets the former committee's batches and returns what was stranded. Clients keep waiting.
   mutating func changeCommittee() -> ArraySlice<[UInt8]> {
     (checked, verifying, submitted) = ([:], [], [:])
     defer { stranded = [] }

@@ -32,7 +32,7 @@ extension FinalBlock {
   }
 
   /// Consecutive blocks of `store` from `height` on, as many as one answer holds; empty when there is none. The oldest one is
-  /// not given: a ledger that began with a state has no batches of it (S5).
+  /// not given: a ledger that began with a state has no batches of it (CKPT-5).
   public static func answer(from height: Height, store: any LedgerStore, blocksMax: Int = .max) -> [FinalBlock] {
     var blocks: [FinalBlock] = []
     var hasOwnProof: Bool = false
@@ -51,7 +51,7 @@ extension FinalBlock {
     }
     // BOUND-3
     if !hasOwnProof, let last = blocks.indices.last {
-      // A node that is given no blocks turns to state sync (S3).
+      // A node that is given no blocks turns to state sync (CKPT-3).
       if DescendantProof.isBeyondReach(of: blocks[last], in: store) { return [] }
       blocks[last].descendantProof = DescendantProof(above: next - 1, in: store)
     }

@@ -12,7 +12,7 @@ public import Wire
 public struct Greeting: Hashable, Sendable, WireCodable {
   /// The newest version that the sender runs.
   public var newest: ProtocolVersion
-  /// L1; nil for one that need not wait for its place.
+  /// DUP-1; nil for one that need not wait for its place.
   public var life: LifeState?
 
   public init(newest: ProtocolVersion, life: LifeState?) {

@@ -1,6 +1,6 @@
-// One life for a key (L1 to L6): two processes with one identity key, by a restored machine or a standby that was started too
-// early, must not both speak for the validator. Each start of a node is a life. A validator gives the place of another's key
-// to one life, as long as that speaks; to the others it says whom it hears.
+// One life for a key (DUP-1 to DUP-6): two processes with one identity key, by a restored machine or a standby that was
+// started too early, must not both speak for the validator. Each start of a node is a life. A validator gives the place
+// of another's key to one life, as long as that speaks; to the others it says whom it hears.
 
 import Consensus
 public import Primitives
@@ -55,7 +55,8 @@ public struct LifeState: Hashable, Sendable, WireCodable {
     self.standing = standing
   }
 
-  /// L5: of two lives of one key, the one that goes on: the one of higher standing, or else the one that began later.
+  /// DUP-5: of two lives of one key, the one that goes on: the one of higher standing, or else the one that began
+  /// later.
   public func outranks(_ other: LifeState) -> Bool {
     standing == other.standing ? life > other.life : standing > other.standing
   }
@@ -73,8 +74,8 @@ public struct LifeState: Hashable, Sendable, WireCodable {
 
 /// What the two sides of a session say to each other about lives. The kinds go on where those of `PeerMessage` end.
 public enum LifeMessage: Hashable, Sendable, WireCodable {
-  /// L1: the sender gives the receiver the place of its key. Said first in a session, and again when the sender's own
-  /// standing rises.
+  /// DUP-1: the sender gives the receiver the place of its key. Said first in a session, and again when the sender's
+  /// own standing rises.
   case taken(LifeState.Standing)
   /// The sender hears, or has just met, another life of the receiver's key, `silence` nanoseconds ago.
   case other(LifeState, silence: Int64)
@@ -116,17 +117,17 @@ public struct LifeGuard: Sendable {
   public enum Verdict: Hashable, Sendable {
     case wait
     case work
-    /// L4: so many validators hear another life, which goes on.
+    /// DUP-4: so many validators hear another life, which goes on.
     case stop(validators: Int)
   }
 
-  /// L1: a life that has said nothing for so long has lost its place. A validator speaks four times a second.
+  /// DUP-1: a life that has said nothing for so long has lost its place. A validator speaks four times a second.
   public static let lease: Instant = 2500 * Duration64.millisecond
-  /// L3: nobody hears of another life, and too few validators are there to give the place.
+  /// DUP-3: nobody hears of another life, and too few validators are there to give the place.
   public static let patience: Instant = 10 * Duration64.second
-  /// L4: what was said longer ago counts no more.
+  /// DUP-4: what was said longer ago counts no more.
   static let memory: Instant = 5 * Duration64.second
-  /// L4: words that were under way when this life began may be those of its predecessor.
+  /// DUP-4: words that were under way when this life began may be those of its predecessor.
   static let margin: Instant = 500 * Duration64.millisecond
 
   public private(set) var own: LifeState
@@ -139,7 +140,7 @@ public struct LifeGuard: Sendable {
     beganAt = now
   }
 
-  /// L1: whether a new session with a key takes the place of the one that is there.
+  /// DUP-1: whether a new session with a key takes the place of the one that is there.
   public static func givesPlace(to new: LifeState, from old: LifeState, silence: Int64) -> Bool {
     old.life == new.life || silence >= lease || new.standing > old.standing
   }
@@ -180,6 +181,6 @@ public struct LifeGuard: Sendable {
     return own.isWorking ? .work : .wait
   }
 
-  /// L6: who is no validator has nothing to wait for.
+  /// DUP-6: who is no validator has nothing to wait for.
   public mutating func workAtOnce() { own.standing = .confirmed }
 }

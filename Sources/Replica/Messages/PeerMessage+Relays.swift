@@ -1,4 +1,4 @@
-// O9: what a validator says itself, without what it passes on of others.
+// OBS-9: what a validator says itself, without what it passes on of others.
 
 import Consensus
 import Execution

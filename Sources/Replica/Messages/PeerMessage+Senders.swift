@@ -1,7 +1,7 @@
 // Which kinds of peer may send, and are sent, each kind of message.
 
 extension PeerMessage {
-  /// O1: whether an observer may send this kind to a validator.
+  /// OBS-1: whether an observer may send this kind to a validator.
   static func isForValidators(_ kind: UInt8) -> Bool { [3, 6, 11, 16, 18].contains(kind) }
 
   /// What observers say to each other. A probe of one that takes this node for a validator means no harm.
@@ -12,7 +12,7 @@ extension PeerMessage {
   /// What validators alone say to each other, or `bound`, and tell whoever is connected of their tips and certificates.
   static func isOfCommittee(_ kind: UInt8) -> Bool { [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20].contains(kind) }
 
-  /// O2: what an observer listens to. It takes no part in agreement or lanes.
+  /// OBS-2: what an observer listens to. It takes no part in agreement or lanes.
   var isForObservers: Bool {
     switch self {
     case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint, .successions:

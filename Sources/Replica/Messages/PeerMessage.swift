@@ -24,13 +24,13 @@ public enum PeerMessage: Sendable {
   case getBlocks(from: Height)
   /// Consecutive final blocks, oldest first; the certificate of the last one proves them all.
   case blocks([FinalBlock])
-  /// The sender's commitments for the signatures of views to come (T2).
+  /// The sender's commitments for the signatures of views to come (TSS-2).
   indirect case nonces(NonceBatch)
   /// The newest certificate that the sender holds.
   indirect case certificate(GroupCertificate)
   /// The sender's share for a block whose state Q others had settled before it could vote.
   indirect case share(LateShare)
-  /// A client's transaction, from an observer, for the receiver's lane (O5); or a message of a key generation, from
+  /// A client's transaction, from an observer, for the receiver's lane (OBS-5); or a message of a key generation, from
   /// somebody who is to become a validator.
   case transaction([UInt8])
   /// Who is in the overlay of observers, and where.
@@ -43,7 +43,7 @@ public enum PeerMessage: Sendable {
   indirect case ancestorBlocks([FinalBlock], DescendantProof)
   /// BOUND-2: as `state` for the newest checkpoint, where some of its chunks are split.
   case splitCheckpoint([UInt8])
-  /// E3: what only the committee of this number may take for its own; committee 0 says it without a number.
+  /// RECONF-3: what only the committee of this number may take for its own; committee 0 says it without a number.
   indirect case bound(Epoch, PeerMessage)
   /// H4: asks for the same number back, and gives it back when everything that the sender promised before is durable.
   indirect case echo(Echo)

@@ -1,4 +1,5 @@
-// Who follows this node without being a validator, and what each of them may ask: rules O1 to O3 of docs/spec/protocol.md.
+// Who follows this node without being a validator, and what each of them may ask: rules OBS-1 to OBS-3 of
+// docs/spec/protocol.md.
 //
 // An observer costs what stands here and not more: a few words of memory, its allowances, and the answers on their way.
 
@@ -7,11 +8,11 @@ import StateSync
 
 /// The observers that are connected, by number: the committee's size is that of the first.
 struct Audience: Sendable {
-  /// O3: answers under way to one observer that it has not asked on after.
+  /// OBS-3: answers under way to one observer that it has not asked on after.
   static let answersAhead = 4
-  /// O3: who has read none of them for this long is dismissed.
+  /// OBS-3: who has read none of them for this long is dismissed.
   static let patience: Instant = 30 * Duration64.second
-  /// O1: messages that no observer may send, or that are beyond its allowance, before it is dismissed.
+  /// OBS-1: messages that no observer may send, or that are beyond its allowance, before it is dismissed.
   static let strikesMax = 64
   /// A message of a kind that no honest observer sends.
   static let strikesOfForbidden = 16
@@ -22,7 +23,7 @@ struct Audience: Sendable {
   /// Bytes a second that leave the ledger for observers that catch up, all together.
   static let historyBytesPerSecond: Int64 = 32 << 20
 
-  /// N7: everybody hears of news so often at most, and of this node at least.
+  /// OVERLAY-7: everybody hears of news so often at most, and of this node at least.
   static let pause: Instant = 500 * Duration64.millisecond
   static let silence: Instant = Duration64.second
 
@@ -220,7 +221,7 @@ struct Audience: Sendable {
     return true
   }
 
-  /// O3: who reads nothing any more.
+  /// OBS-3: who reads nothing any more.
   func late(at now: Instant) -> [ValidatorIndex] {
     guard count > 0 else { return [] }
     return listeners.indices.filter {

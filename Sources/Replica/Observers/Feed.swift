@@ -1,10 +1,10 @@
-// Which validator sends an observer its blocks (O4).
+// Which validator sends an observer its blocks (OBS-4).
 
 import Primitives
 
 /// Who feeds an observer.
 struct Feed: Sendable {
-  /// O4: without an answer for this long, while somebody claims to have more, another validator is asked.
+  /// OBS-4: without an answer for this long, while somebody claims to have more, another validator is asked.
   static let patience: Instant = Duration64.second
   /// Between two changes, so that a question nobody answers well does not become a flood.
   static let pause: Instant = 50 * Duration64.millisecond

@@ -1,4 +1,5 @@
-// What a node does as an observer: it takes final blocks from one validator at a time (O4) and forwards transactions (O5).
+// What a node does as an observer: it takes final blocks from one validator at a time (OBS-4) and forwards transactions
+// (OBS-5).
 
 import Primitives
 import Wire
@@ -29,7 +30,7 @@ struct Follower {
   /// The validator that feeds this node.
   var source: ValidatorIndex? { feed.peer }
 
-  /// O4: asks the source for the next blocks, or changes to another of the `connected` validators.
+  /// OBS-4: asks the source for the next blocks, or changes to another of the `connected` validators.
   mutating func follow(from position: Position, connected: [Bool], at now: Instant, into effects: inout [Effect]) {
     let ordered: Height = position.ordered
     if let peer = feed.peer, connected.indices.contains(Int(peer)), connected[Int(peer)] {
@@ -57,7 +58,7 @@ struct Follower {
   /// Stops following `peer` if it is the source.
   mutating func leave(_ peer: ValidatorIndex) { if feed.peer == peer { feed.leave() } }
 
-  /// N9: neighbours supply the blocks, so the source may stop sending.
+  /// OVERLAY-9: neighbours supply the blocks, so the source may stop sending.
   mutating func releaseSource(into effects: inout [Effect]) {
     guard let peer = feed.peer else { return }
     effects.append(.stopBlocks(from: peer))

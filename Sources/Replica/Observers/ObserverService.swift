@@ -1,4 +1,5 @@
-// What a node does for the observers that are connected to it (O1 to O3), and its place in their overlay (N1 to N9).
+// What a node does for the observers that are connected to it (OBS-1 to OBS-3), and its place in their overlay
+// (OVERLAY-1 to OVERLAY-9).
 
 import Consensus
 import Execution
@@ -15,7 +16,7 @@ struct ObserverService {
   private var audience: Audience
   /// Empty between steps, except for what a change of committee leaves for the next one.
   private var overlayEffects: [Overlay.Effect] = []
-  /// O6, as the network was last told.
+  /// OBS-6, as the network was last told.
   private var expected: [PublicKey] = []
   /// What everybody was told last, and when.
   private var told: (height: Height, heightAt: Instant, certified: Height, certifiedAt: Instant) = (0, 0, 0, 0)
@@ -59,7 +60,7 @@ struct ObserverService {
     return true
   }
 
-  /// O3: dismisses those who have stopped reading, and returns how many they were.
+  /// OBS-3: dismisses those who have stopped reading, and returns how many they were.
   mutating func dismissSlowReaders(at now: Instant, into effects: inout [Effect]) -> Int {
     let late: [ValidatorIndex] = audience.late(at: now)
     for observer in late { dismiss(observer, "reads too slowly", into: &effects) }
@@ -73,7 +74,7 @@ struct ObserverService {
 
   // MARK: Allowances
 
-  /// O1: charges one message; false if the observer has sent too many.
+  /// OBS-1: charges one message; false if the observer has sent too many.
   mutating func admitMessage(from observer: ValidatorIndex, at now: Instant) -> Bool {
     audience[observer]?.messages.take(1, at: now) == true
   }
@@ -82,7 +83,8 @@ struct ObserverService {
     audience[observer]?.keyMessages.take(1, at: now) == true
   }
 
-  /// O5: charges a transaction and asks the host to check it; false if it is beyond a limit or the node has no room for it.
+  /// OBS-5: charges a transaction and asks the host to check it; false if it is beyond a limit or the node has no room
+  /// for it.
   mutating func beginCheck(
     of transaction: [UInt8], from observer: ValidatorIndex, hasRoom: Bool, at now: Instant, into effects: inout [Effect]
   ) -> Bool {
@@ -151,7 +153,7 @@ struct ObserverService {
     audience.waited(above: floor, through: top, at: now)
   }
 
-  /// N8: sends consecutive blocks, encoded once, to all who wait for `first`.
+  /// OVERLAY-8: sends consecutive blocks, encoded once, to all who wait for `first`.
   mutating func publish(_ blocks: [FinalBlock], from first: Height, at now: Instant, into effects: inout [Effect]) {
     guard let end = blocks.last?.proposal.header.height else { return }
     let waiting: [ValidatorIndex] = audience.waiting(for: first, at: now)
@@ -167,7 +169,7 @@ struct ObserverService {
   /// The peer has shown that it holds the group certificate of this height.
   mutating func noteCertificate(at height: Height, heldBy peer: ValidatorIndex) { audience.certified(peer, height) }
 
-  /// N7: a certificate that came too late for its block, to those who have had the block from here.
+  /// OVERLAY-7: a certificate that came too late for its block, to those who have had the block from here.
   mutating func tellFollowers(
     _ certificate: GroupCertificate, except sender: ValidatorIndex?, into effects: inout [Effect]
   ) {
@@ -177,8 +179,8 @@ struct ObserverService {
     effects.append(.publish(to: followers, PeerMessage.certificate(certificate).wireBytes))
   }
 
-  /// N7: the newest certificate, to whoever may not have it, and how far this ledger is. At once after a pause; then what has
-  /// come meanwhile, together, for each message wakes a node up.
+  /// OVERLAY-7: the newest certificate, to whoever may not have it, and how far this ledger is. At once after a pause;
+  /// then what has come meanwhile, together, for each message wakes a node up.
   mutating func announce(
     committed: Height, highestCertified: Height, newest: @autoclosure () -> GroupCertificate?, at now: Instant,
     into effects: inout [Effect]
@@ -201,7 +203,7 @@ struct ObserverService {
 
   // MARK: Overlay
 
-  /// O6: reserves places for the nodes with these keys.
+  /// OBS-6: reserves places for the nodes with these keys.
   mutating func expect(_ keys: [PublicKey], at now: Instant, into effects: inout [Effect]) {
     guard keys != expected else { return }
     expected = keys
@@ -210,7 +212,7 @@ struct ObserverService {
     effects.append(.expect(nodes))
   }
 
-  /// Returns whether a certificate that was announced is worth a look (N7).
+  /// Returns whether a certificate that was announced is worth a look (OVERLAY-7).
   @discardableResult
   mutating func stepOverlay(_ input: Overlay.Input, at now: Instant, into effects: inout [Effect]) -> Bool {
     overlay.step(input, at: now, into: &overlayEffects)

@@ -1,4 +1,4 @@
-// Transactions that an observer sends on towards the validators (O5).
+// Transactions that an observer sends on towards the validators (OBS-5).
 
 import Clearing
 import Ledger
@@ -70,8 +70,8 @@ struct Outbox: Sendable {
 }
 
 extension Outbox.Entry {
-  /// ANSWER-2: whether this node's own state shows that validators drop the transaction (O5). `finalTime` is that of the last
-  /// final block. A missing account counts only if the state `isCurrent`.
+  /// ANSWER-2: whether this node's own state shows that validators drop the transaction (OBS-5). `finalTime` is that of
+  /// the last final block. A missing account counts only if the state `isCurrent`.
   func isFutile(in clearing: borrowing ClearingHouse, finalTime: Timestamp, isCurrent: Bool) -> Bool {
     guard attempts > 0, let transaction = try? WireReader.decode(Transaction.self, from: bytes) else { return false }
     if transaction.expiry < finalTime { return true }

@@ -98,7 +98,7 @@ import Primitives
 
   // MARK: Batches
 
-  /// C3: judges the data of a proposed block. Returns nil, and fetches the data, if some is missing.
+  /// CONS-3: judges the data of a proposed block. Returns nil, and fetches the data, if some is missing.
   mutating func verdict(on block: Block, over parent: Block, at now: Instant) -> DataVerdict? {
     switch lanes.verdict(block.cut, over: parent.cut, view: block.header.view, leader: block.header.leader) {
     case .available: return .available(omission: false)

@@ -1,4 +1,4 @@
-// O8, O9: what a validator may cost that sends false signatures, in its own name or in that of others.
+// OBS-8, OBS-9: what a validator may cost that sends false signatures, in its own name or in that of others.
 
 import Primitives
 

@@ -1,5 +1,5 @@
-// O10: what validators may have of the ledger and of states, each of them by itself: one that was away needs much, and
-// nobody needs more than it can take in.
+// OBS-10: what validators may have of the ledger and of states, each of them by itself: one that was away needs much,
+// and nobody needs more than it can take in.
 
 import Primitives
 import StateSync

@@ -9,7 +9,7 @@ import StateSync
 
 /// Sessions, allowances and requests, by validator index. Only round-trip times outlast a committee.
 struct ValidatorPeers {
-  /// What a committee-bound message says about its sender (E3).
+  /// What a committee-bound message says about its sender (RECONF-3).
   enum Hearing {
     /// The message belongs to another committee.
     case foreign
@@ -24,11 +24,11 @@ struct ValidatorPeers {
   private(set) var roundTrips: RoundTrips
   private let epoch: Epoch
   private let answerBytesPerSecond: Int64
-  /// E3: the committee in which each validator was last heard; nil before it has spoken to this one.
+  /// RECONF-3: the committee in which each validator was last heard; nil before it has spoken to this one.
   private var heardIn: [Epoch?]
-  /// What validators may still cost that send what nobody signed (O8).
+  /// What validators may still cost that send what nobody signed (OBS-8).
   private var credit: Credit
-  /// The same for what they pass on of others (O9).
+  /// The same for what they pass on of others (OBS-9).
   private var relayCredit: Credit
   /// What validators have asked for of the ledger and of states.
   private var requests: [Requests]
@@ -90,7 +90,7 @@ struct ValidatorPeers {
     return true
   }
 
-  /// E3: notes a message that `peer` sent as a member of committee `theirs`.
+  /// RECONF-3: notes a message that `peer` sent as a member of committee `theirs`.
   mutating func hear(_ peer: ValidatorIndex, in theirs: Epoch) -> Hearing {
     guard isMember(peer) else { return .foreign }
     // A session only goes from one committee to the next: nobody is greeted again and again.
@@ -105,17 +105,17 @@ struct ValidatorPeers {
 
   // MARK: False signatures
 
-  /// O8: false while the peer is banned.
+  /// OBS-8: false while the peer is banned.
   func hears(_ peer: ValidatorIndex, at now: Instant) -> Bool { credit.hears(peer, at: now) }
 
-  /// O9: false while only the peer's own statements are read.
+  /// OBS-9: false while only the peer's own statements are read.
   func hearsRelays(of peer: ValidatorIndex, at now: Instant) -> Bool { relayCredit.hears(peer, at: now) }
 
   mutating func chargeFalseSignature(to peer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
     if let until = credit.charge(peer, at: now.monotonic) { effects.append(.rest(peer, until: until)) }
   }
 
-  /// O9: an honest validator passes on nothing that it has not verified.
+  /// OBS-9: an honest validator passes on nothing that it has not verified.
   mutating func chargeFalseRelay(to peer: ValidatorIndex, at now: Instant) { _ = relayCredit.charge(peer, at: now) }
 
   // MARK: Round trips (H4)
@@ -132,7 +132,7 @@ struct ValidatorPeers {
     roundTrips.take(sent, from: peer, at: now)
   }
 
-  // MARK: Requests (O10)
+  // MARK: Requests (OBS-10)
 
   /// `peer` has passed `hears`.
   mutating func asked(by peer: ValidatorIndex, from height: Height, at now: Instant, into effects: inout [Effect]) {

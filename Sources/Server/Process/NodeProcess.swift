@@ -123,7 +123,7 @@ public struct NodeProcess: Sendable {
     if halted.isForRestart { try startAgain(ledger: ledger, socket, notifier) }
   }
 
-  /// S5: the same program with the same arguments in this process, and nothing of the former memory.
+  /// CKPT-5: the same program with the same arguments in this process, and nothing of the former memory.
   private func startAgain(ledger: String, _ socket: APISocket, _ notifier: SystemdNotifier) throws {
     ProcessLog.flush()
     guard NodeSignals.prepareForExec() else { return }

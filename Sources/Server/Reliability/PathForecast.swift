@@ -43,7 +43,7 @@ public struct PathForecast: Sendable {
       var (view, skipped) = (first, Int64(0))
       while down.contains(leaders[view]) {
         view = (view + 1) % leaders.count
-        // C1: nobody waits for a leader that was silent. Its view ends when a quorum has said so (C6).
+        // CONS-1: nobody waits for a leader that was silent. Its view ends when a quorum has said so (CONS-6).
         skipped += Self.smallest(rules.quorum, of: up.map { distances[$0][leaders[view]] })
       }
       return max(skipped, distances[own][leaders[view]]) + voting(on: leaders[view], up)
@@ -52,7 +52,7 @@ public struct PathForecast: Sendable {
 
   /// From a leader's proposal until this node knows that it is final.
   private func voting(on leader: Int, _ up: [Int]) -> Int64 {
-    // C5, C8: a quorum has to know that a quorum voted.
+    // CONS-5, CONS-8: a quorum has to know that a quorum voted.
     let finalized = up.map { voter in notarized(by: leader, at: voter, up) + distances[voter][own] }
     let slow = Self.smallest(rules.quorum, of: finalized)
     guard rules.isFastQuorum(up.count) else { return slow }

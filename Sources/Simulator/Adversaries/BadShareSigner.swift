@@ -1,5 +1,5 @@
-// Sends shares that are wrong or for a wrong state, some of the time: the signature of the plan fails, everybody finds out who it was (T6), and
-// plans leave it out.
+// Sends shares that are wrong or for a wrong state, some of the time: the signature of the plan fails, everybody finds
+// out who it was (TSS-6), and plans leave it out.
 
 import Consensus
 import Primitives

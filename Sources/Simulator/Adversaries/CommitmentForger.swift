@@ -1,5 +1,5 @@
 // Announces commitments that are no points, or others to each peer, or under a new start each time, and sends no shares:
-// plans that name it cannot be signed, and nobody honest may be blamed for it (T2).
+// plans that name it cannot be signed, and nobody honest may be blamed for it (TSS-2).
 
 import Consensus
 import Primitives

@@ -1,5 +1,5 @@
-// Messages of committees after the first travel inside `.bound` (E3). Adversaries see and forge the bare messages; this takes
-// the envelope off what they hear and puts it on what they say.
+// Messages of committees after the first travel inside `.bound` (RECONF-3). Adversaries see and forge the bare
+// messages; this takes the envelope off what they hear and puts it on what they say.
 
 import Primitives
 import Replica

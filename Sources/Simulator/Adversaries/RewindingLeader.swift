@@ -1,5 +1,6 @@
 // Proposes, in the views it leads, a brother of a block that is there already: in everything the block that somebody else
-// proposed a little ago, but of its own view and time. Only the rule that every view between is nullified (C3) is broken.
+// proposed a little ago, but of its own view and time. Only the rule that every view between is nullified (CONS-3) is
+// broken.
 
 import Consensus
 import Primitives

@@ -1,4 +1,5 @@
-// Announces commitments and never sends a share: plans that name it bring no certificate, until they name it no more (T2).
+// Announces commitments and never sends a share: plans that name it bring no certificate, until they name it no more
+// (TSS-2).
 
 import Consensus
 import Primitives

@@ -1,5 +1,5 @@
 // Lies to nodes that catch up: says that it has no blocks, offers stale or forged checkpoints, and serves damaged chunks, other
-// chunks than those asked for, or none (S1, S3, S4).
+// chunks than those asked for, or none (CKPT-1, CKPT-3, CKPT-4).
 
 import Consensus
 import Ledger

@@ -1,4 +1,4 @@
-// The file in which a simulated host keeps the state that it fetches (S5). It is appended to and never synced.
+// The file in which a simulated host keeps the state that it fetches (CKPT-5). It is appended to and never synced.
 
 import Ledger
 import Primitives

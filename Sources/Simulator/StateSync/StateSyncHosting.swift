@@ -1,5 +1,5 @@
-// A simulated host's duties in state sync (S2 to S6), as `StateKeeper` has them in a node, and the absences that make a node
-// need a state.
+// A simulated host's duties in state sync (CKPT-2 to CKPT-6), as `StateKeeper` has them in a node, and the absences
+// that make a node need a state.
 
 import Clearing
 import Consensus
@@ -59,7 +59,8 @@ final class StateSyncHosting {
     }
   }
 
-  /// S4. Now and then the host crashes in the middle of the fetch, also during a healing, when many fetches take place.
+  /// CKPT-4. Now and then the host crashes in the middle of the fetch, also during a healing, when many fetches take
+  /// place.
   func keep(_ part: StateQuery, _ bytes: [UInt8], at host: SimulatedHost, _ simulation: Simulation) {
     host.fetched.keep(bytes, as: part.chunk)
     guard simulation.options.faultPhase > 0, host.fetched.chunks == 3, random.below(3) == 0 else {
@@ -69,7 +70,7 @@ final class StateSyncHosting {
     simulation.crash(host, for: random.between(10, 1_000) * Duration64.millisecond)
   }
 
-  /// S5, S6: the node starts again with a ledger that is made of the fetched state, and with its journal.
+  /// CKPT-5, CKPT-6: the node starts again with a ledger that is made of the fetched state, and with its journal.
   func adopt(_ checkpoint: Checkpoint, at host: SimulatedHost, _ simulation: Simulation) {
     let who: Witness = Witness(node: host.number, height: checkpoint.height)
     guard let known = simulation.checker.entry(at: checkpoint.height), known.root == checkpoint.manifest.root,
@@ -109,7 +110,8 @@ final class StateSyncHosting {
     }
   }
 
-  /// S1: operators copy the key of the most advanced node, and restart a node that says that it needs `ledger.group_key`.
+  /// CKPT-1: operators copy the key of the most advanced node, and restart a node that says that it needs
+  /// `ledger.group_key`.
   private func configureGroupKey(_ simulation: Simulation) {
     let running: [SimulatedHost] = simulation.honest.filter(\.isUp)
     groupKey = running.max { $0.toldHeight < $1.toldHeight }?.process?.replica.groupKeys?.groupKey ?? groupKey

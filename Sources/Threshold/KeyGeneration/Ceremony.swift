@@ -61,14 +61,15 @@ public struct CeremonyWindows: Hashable, Sendable {
     self.life = life
   }
 
-  /// T10: of a resharing that begins so many blocks before its shares sign. An eighth remains at the end.
+  /// TSS-10: of a resharing that begins so many blocks before its shares sign. An eighth remains at the end.
   init(resharingWithin blocks: UInt64) {
     let eighth = blocks / 8
     self.init(keys: 3 * eighth, dealing: eighth, complaints: 2 * eighth, life: eighth)
   }
 
-  /// T10: of a first key after so many failures, from the settings: who starts late is waited for eight times as long as who
-  /// has begun to take part, and everybody twice as long each time. Up to `limit`, but never less than the settings say.
+  /// TSS-10: of a first key after so many failures, from the settings: who starts late is waited for eight times as
+  /// long as who has begun to take part, and everybody twice as long each time. Up to `limit`, but never less than the
+  /// settings say.
   func firstKey(failures: UInt32, atMost limit: UInt64) -> CeremonyWindows {
     func longer(_ window: UInt64, _ doublings: UInt32) -> UInt64 {
       max(window, min(window.doubled(doublings), limit))

@@ -8,7 +8,7 @@ public import Wire
 public struct KeyScheduleSettings: Hashable, Sendable, WireCodable {
   /// Blocks of an epoch; 0 for a network without a group key. At least twice all the windows.
   public var epochBlocks: UInt64
-  /// Of the first key, but for that of `keys`, which is eight times as long (T10).
+  /// Of the first key, but for that of `keys`, which is eight times as long (TSS-10).
   public var windows: CeremonyWindows
 
   public init(epochBlocks: UInt64 = 200, windows: CeremonyWindows = CeremonyWindows()) {
@@ -186,7 +186,7 @@ public struct KeySchedule: Sendable {
     } else if active.groupKey != formerKey, active.publicShares.contains(nil),
       blocksLeft(after: height) >= settings.epochBlocks / 2
     {
-      // T10: whoever missed a new key is one too few already, so it does not wait for the next epoch.
+      // TSS-10: whoever missed a new key is one too few already, so it does not wait for the next epoch.
       start(epoch: nextEpoch(at: height), at: height)
     }
     return steps
@@ -252,7 +252,7 @@ public struct KeySchedule: Sendable {
         steps.append(.adopted)
       }
     }
-    // T10: a resharing is over before its epoch is.
+    // TSS-10: a resharing is over before its epoch is.
     successors = next
     if next != nil { steps.append(.scheduled) }
     start(epoch: nextEpoch(at: height), at: height)

@@ -25,7 +25,7 @@ public struct KeyReplacement: Hashable, Sendable, WireCodable {
   /// Resharings since the last successful one whose failure suggests that the key is lost.
   public private(set) var strikes: UInt32 = 0
   private var firstStrikeAt: Timestamp = 0
-  /// Failed generations of the fresh key. Each one doubles the windows of the next (T10).
+  /// Failed generations of the fresh key. Each one doubles the windows of the next (TSS-10).
   private(set) var failedAttempts: UInt32 = 0
 
   public init() {}

@@ -83,7 +83,7 @@ public struct CommitmentEighths: Hashable, Sendable, WireCodable {
   }
 }
 
-/// T4: the two nonces of one signature. Cannot be copied; signing consumes it, and its memory is wiped.
+/// TSS-4: the two nonces of one signature. Cannot be copied; signing consumes it, and its memory is wiped.
 public struct NoncePair: ~Copyable, Sendable {
   let hiding: SecretScalar
   let binding: SecretScalar

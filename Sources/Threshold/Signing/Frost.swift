@@ -1,5 +1,5 @@
 // FROST(Ed25519, SHA-512) of RFC 9591: the hash functions of its ciphersuite and the interpolation that all of it rests
-// on. Rules T1 to T10 stand at their code, mostly in this folder.
+// on. Rules TSS-1 to TSS-10 stand at their code, mostly in this folder.
 
 import Primitives
 public import Sodium

@@ -22,7 +22,7 @@ public struct GroupCertificate: Hashable, Sendable, WireCodable {
     self.signature = signature
   }
 
-  /// T1: what was signed.
+  /// TSS-1: what was signed.
   public func statement(chain: Digest) -> CertificateStatement {
     CertificateStatement(
       chain: chain, epoch: epoch, view: view, height: height, headerHash: headerHash, stateRoot: stateRoot)

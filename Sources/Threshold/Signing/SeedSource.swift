@@ -1,4 +1,4 @@
-// Where all secrets of one start of a node come from that are not kept: T4.
+// Where all secrets of one start of a node come from that are not kept: TSS-4.
 
 public import Sodium
 

@@ -1,4 +1,4 @@
-// T6: shares of votes gathered into certificates by everybody, without a coordinator.
+// TSS-6: shares of votes gathered into certificates by everybody, without a coordinator.
 
 import Curve
 public import Primitives

@@ -1,5 +1,5 @@
-// T2: which validators sign the certificate of the next block, and with which commitments. Every node keeps this, for each
-// leads some time; nothing in it is agreed upon, and a bad choice costs a proof, never finality.
+// TSS-2: which validators sign the certificate of the next block, and with which commitments. Every node keeps this,
+// for each leads some time; nothing in it is agreed upon, and a bad choice costs a proof, never finality.
 
 public import Primitives
 public import Wire
@@ -10,7 +10,7 @@ public struct NonceBatch: Hashable, Sendable, WireCodable {
 
   /// Of the share that will sign.
   public var keyEpoch: Epoch
-  /// The start of the signer: commitments of an earlier one are dead (T4).
+  /// The start of the signer: commitments of an earlier one are dead (TSS-4).
   public var bootId: UInt64
   /// View of the first commitment; the others follow without a gap.
   public var firstView: View
@@ -68,7 +68,7 @@ public struct SignerChoice: Sendable {
     var misses: UInt32 = 0
     var lapses: UInt32 = 0
     var good: UInt32 = 0
-    /// T6: it sent a wrong share in this epoch of keys.
+    /// TSS-6: it sent a wrong share in this epoch of keys.
     var excludedIn: Epoch?
     /// Mean place among the votes of a block, in sixteenths of a place. Who never votes is last.
     var lateness: Int
@@ -141,7 +141,7 @@ public struct SignerChoice: Sendable {
     standings[place].good = 0
   }
 
-  /// T6: it sent a wrong share, or commitments that are no points.
+  /// TSS-6: it sent a wrong share, or commitments that are no points.
   public mutating func exclude(_ participant: Participant, keyEpoch: Epoch) {
     if let place = place(participant) { standings[place].excludedIn = keyEpoch }
   }

@@ -1,10 +1,10 @@
-// The leader's plan for the certificate of one block (T2), and the signer that keeps to it (T3, T4).
+// The leader's plan for the certificate of one block (TSS-2), and the signer that keeps to it (TSS-3, TSS-4).
 
 public import Primitives
 import Sodium
 public import Wire
 
-/// T2: who signs the certificate of a block, with which commitments.
+/// TSS-2: who signs the certificate of a block, with which commitments.
 public struct SigningPlan: Hashable, Sendable, WireCodable {
   public struct Entry: Hashable, Sendable, WireCodable {
     public var participant: Participant
@@ -33,7 +33,7 @@ public struct SigningPlan: Hashable, Sendable, WireCodable {
 
   /// Whose shares sign: those that became active in this epoch. Shares of two epochs never meet in one signature.
   public var keyEpoch: Epoch
-  /// Of the block, and of the nonces: each pair is made for one view (T3).
+  /// Of the block, and of the nonces: each pair is made for one view (TSS-3).
   public var view: View
   public var entries: [Entry]
 
@@ -62,7 +62,7 @@ public struct SigningPlan: Hashable, Sendable, WireCodable {
   }
 }
 
-/// T1: what a certificate signs. One byte string for each (chain, epoch, view, height, header, root).
+/// TSS-1: what a certificate signs. One byte string for each (chain, epoch, view, height, header, root).
 public struct CertificateStatement: Hashable, Sendable {
   public static let domain = "novation/final64/v1"
 
@@ -95,7 +95,7 @@ public struct CertificateStatement: Hashable, Sendable {
   }
 }
 
-/// T3: why a signer sends its vote without a share. Each costs the proof of one view, never finality.
+/// TSS-3: why a signer sends its vote without a share. Each costs the proof of one view, never finality.
 public enum SigningRefusal: Error, Hashable, Sendable {
   /// The header does not commit to this plan.
   case planNotInHeader
@@ -106,7 +106,7 @@ public enum SigningRefusal: Error, Hashable, Sendable {
   /// The plan is for shares of another epoch.
   case otherKeyEpoch
   case notASigner
-  /// The commitment is of another start of this node (T4).
+  /// The commitment is of another start of this node (TSS-4).
   case otherBoot
   /// The commitment is not the one this node made for the view.
   case otherCommitment

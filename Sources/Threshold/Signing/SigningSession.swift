@@ -8,7 +8,7 @@ public import Sodium
 public struct SigningSession: Sendable {
   public let groupKey: PublicKey
   public let participants: [Participant]
-  /// T5: over the full sorted list with identifiers.
+  /// TSS-5: over the full sorted list with identifiers.
   public let bindingFactors: [Scalar25519]
   /// R of the signature.
   public let groupCommitment: PointEncoding
@@ -69,7 +69,7 @@ public struct SigningSession: Sendable {
       challenge: coefficients.values[place] * challenge)
   }
 
-  /// T6: whether a share is right for its sender's public share: section 5.3. About 100 microseconds.
+  /// TSS-6: whether a share is right for its sender's public share: section 5.3. About 100 microseconds.
   public func verify(_ share: Scalar25519, of participant: Participant, publicShare: EdwardsPoint) -> Bool {
     guard let place = place(of: participant) else { return false }
     // zB = D + rho E + c lambda Y, as one sum that must vanish.
@@ -87,8 +87,8 @@ public struct SigningSession: Sendable {
     return Signature(r: Bytes32(words: groupCommitment.words), s: Bytes32(words: sum.bytes.words))
   }
 
-  /// T6: the signature of all the shares, or nil if one of them is wrong. The same verdict as an Ed25519 library's on the
-  /// result, for less work: R is at hand as a point, and the multiples of the group key are in `key`.
+  /// TSS-6: the signature of all the shares, or nil if one of them is wrong. The same verdict as an Ed25519 library's
+  /// on the result, for less work: R is at hand as a point, and the multiples of the group key are in `key`.
   public func signature(of shares: [Scalar25519], key: FixedBase) throws(FrostError) -> Signature? {
     let signature = try aggregate(shares)
     guard let sum = Scalar25519(canonical: Bytes32(words: signature.s.words)), !commitmentPoint.isNeutral else {
@@ -98,7 +98,7 @@ public struct SigningSession: Sendable {
     return left == commitmentPoint ? signature : nil
   }
 
-  /// T6: the signature, or who spoiled it. Verifies the aggregate first, and shares one by one only if it fails.
+  /// TSS-6: the signature, or who spoiled it. Verifies the aggregate first, and shares one by one only if it fails.
   public func aggregate(
     _ shares: [Scalar25519], message: [UInt8], publicShares: [EdwardsPoint]
   ) throws(FrostError) -> Aggregation {
@@ -119,6 +119,6 @@ public struct SigningSession: Sendable {
 /// What became of a full set of shares.
 public enum Aggregation: Hashable, Sendable {
   case signature(Signature)
-  /// T6: each of these signed a share that is wrong for its own statement; its signed vote is the proof.
+  /// TSS-6: each of these signed a share that is wrong for its own statement; its signed vote is the proof.
   case spoiled(by: [Participant])
 }

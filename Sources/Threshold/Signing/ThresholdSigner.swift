@@ -5,8 +5,8 @@ public import Sodium
 
 /// A reference, so that copying a node's state never copies a nonce. Used from one thread at a time.
 ///
-/// T4: nonces live here only, in protected memory. A new start makes a new `bootId` and a new seed, so all commitments
-/// of the last one are dead, whatever backup or older disk the node starts from.
+/// TSS-4: nonces live here only, in protected memory. A new start makes a new `bootId` and a new seed, so all
+/// commitments of the last one are dead, whatever backup or older disk the node starts from.
 public final class ThresholdSigner {
   /// Nonce pairs that wait at most; preparing more discards the oldest.
   public static let noncesMax = 256
@@ -60,8 +60,8 @@ public final class ThresholdSigner {
     self.bootId = bootId
   }
 
-  /// Makes a nonce pair for a view and says what to publish. Nil if one was made for this view or a later one (T3). About
-  /// 60 microseconds.
+  /// Makes a nonce pair for a view and says what to publish. Nil if one was made for this view or a later one (TSS-3).
+  /// About 60 microseconds.
   public func prepare(_ view: View) -> CommitmentEighths? {
     if let highestView, view <= highestView { return nil }
     highestView = view
@@ -82,10 +82,10 @@ public final class ThresholdSigner {
     waiting.removeAll { $0.view <= view }
   }
 
-  /// T4: after a sign that memory may have been copied or restored, nothing prepared before is used.
+  /// TSS-4: after a sign that memory may have been copied or restored, nothing prepared before is used.
   public func discardAll() { waiting = [] }
 
-  /// T3: this node's share of the signature on the statement of its own vote, or why there is none.
+  /// TSS-3: this node's share of the signature on the statement of its own vote, or why there is none.
   ///
   /// - Parameters:
   ///   - statement: of the block for which this node votes, with its own root.
@@ -105,7 +105,7 @@ public final class ThresholdSigner {
     do throws(FrostError) {
       let session = try SigningSession(
         plan: plan, groupKey: groupKey, message: statement.message, coefficients: &coefficients)
-      // T3: out of its place before the share is computed.
+      // TSS-3: out of its place before the share is computed.
       guard let nonces = waiting.remove(at: place).take() else { return .failure(.spent) }
       let share = try session.sign(as: participant, share: share, nonces: nonces)
       return .success(SignedShare(share: share, session: session))

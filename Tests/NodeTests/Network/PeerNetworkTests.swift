@@ -235,7 +235,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     #expect(try await joiner.sees(.up(4)))
   }
 
-  @Test func `O6: who is to be a validator has the place of an observer where there is none left`() async throws {
+  @Test func `OBS-6: who is to be a validator has the place of an observer where there is none left`() async throws {
     let (members, stations) = try await network(1, observersMax: 2)
     let strangers = (0..<3).map { _ in Station(SigningKey.generate(), members) }
     let standby = Station(SigningKey.generate(), members)
@@ -344,7 +344,8 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     #expect(try await observer.sees(.up(0)))
   }
 
-  /// L1 to L5: a copy of any validator, last in the order or first, is told to stop, and the original loses no session.
+  /// DUP-1 to DUP-5: a copy of any validator, last in the order or first, is told to stop, and the original loses no
+  /// session.
   @Test(arguments: [0, 3]) func aCopyGetsNoPlace(_ twin: Int) async throws {
     let (members, stations) = try await network(4, haveLives: true)
     let port = try await freePorts(1)[0]
@@ -378,7 +379,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     #expect(try await next.events().first == .works)
   }
 
-  /// L1, O8: whoever is not read cannot be heard, and keeps its place for as long.
+  /// DUP-1, OBS-8: whoever is not read cannot be heard, and keeps its place for as long.
   @Test func aCopyGetsNoPlaceOfOneThatIsNotRead() async throws {
     let (members, stations) = try await network(4, haveLives: true)
     let port = try await freePorts(1)[0]
@@ -407,7 +408,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     #expect(try await stations[2].events() == [.works, .up(1)])
   }
 
-  /// L3: nobody is heard before this node may speak itself.
+  /// DUP-3: nobody is heard before this node may speak itself.
   @Test func whoWaitsHearsNobody() async throws {
     let (_, stations) = try await network(4, haveLives: true)
     defer { for station in stations { station.stop() } }
