@@ -7,18 +7,20 @@ extension RejectionCode {
   public var hint: String {
     switch self {
     case .insufficientMargin, .marginCall:
-      "Deposit funds, cancel orders or reduce positions; `novation query margin` shows the requirement."
+      "Deposit funds, cancel orders or reduce positions; `novation query margin NAME` shows the requirement."
     case .badPrice, .badQuantity, .instrumentNotOpen:
       "`novation query instrument NAME` shows the tick size, lot size and state."
-    case .unknownInstrument, .alreadyListed: "`novation query instrument` lists the instruments."
+    case .unknownInstrument: "`novation query instrument` lists the instruments."
+    case .alreadyListed: "Use the existing one; `novation query instrument` and `novation combo list` show the names."
     case .outsideBand:
       "Move the price closer to the mark (`novation query instrument NAME`), or wait for the next price update."
     case .unknownOrder:
-      "`novation order list` shows the open orders; a filled order appears in its transaction's receipt."
+      "`novation order list NAME` shows the open orders. A filled order appears in its transaction's receipt."
     case .stalePrice, .noMark, .degradedSurface:
       "Wait for the next price update; orders that reduce a position are still accepted."
     case .tooLarge: "Reduce the size. For a delegated key, the delegation's notional limit also applies."
-    case .notAuthorized: "Sign with the account's own key, or with one authorised by `novation key delegate`."
+    case .notAuthorized:
+      "Sign with the account's own key or a delegated key. Open a sub-account with `novation account sub open` before using it."
     case .duplicateClientId: "Nothing was executed twice. Use a new client ID for a new request."
     case .nonceUsed, .expired, .nonceOutOfWindow:
       "Check this machine's clock and sign again. A firm quote can be used once, before it expires."

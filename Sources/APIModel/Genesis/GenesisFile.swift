@@ -286,7 +286,9 @@ public struct GenesisFile: Codable, Sendable {
     var nodes: [GenesisValidator] = []
     for entry in validators {
       guard let key = PublicKey(hex: entry.key) else {
-        throw fault("validator \(entry.name)", "key is not 64 hex digits", at: entry.key)
+        throw fault(
+          "validator \(entry.name)", "expected a public key of 64 hex digits; `novation key show` prints it",
+          at: entry.key)
       }
       guard let address = SocketAddressText(entry.address) else {
         throw fault(
@@ -304,10 +306,12 @@ public struct GenesisFile: Codable, Sendable {
       start = parsed
     }
     guard let custodian = PublicKey(hex: custodian) else {
-      throw fault("custodian", "key is not 64 hex digits", at: custodian)
+      throw fault("custodian", "expected a public key of 64 hex digits; `novation key show` prints it", at: custodian)
     }
     guard let authority = PublicKey(hex: listingAuthority) else {
-      throw fault("listingAuthority", "key is not 64 hex digits", at: listingAuthority)
+      throw fault(
+        "listingAuthority", "expected a public key of 64 hex digits; `novation key show` prints it",
+        at: listingAuthority)
     }
     let terms = underlyings.map { UnderlyingTerms(symbol: $0) }
     var market = MarketGenesis(

@@ -69,7 +69,7 @@ extension APIServer {
     guard let peer = Ed25519.agreementKey(of: new.key).flatMap(host.observer) else {
       return (
         "notConnected",
-        "The node of \(new.name) is not connected to this node: start it as a validator and check that it can reach this node."
+        "The node of \(new.name) is not connected to this node: start it with `novation start` and check that it can reach this node."
       )
     }
     guard let held = replica.progress(of: peer), held + lag < replica.finalHeight else { return nil }

@@ -28,7 +28,16 @@ struct StepRefusal {
   var message: String
   /// Nothing in the rules: the node of a new validator is not there, or not so far.
   var isAboutNode: Bool { code == "notConnected" || code == "notSynced" }
-  var failure: CommandFailure { CommandFailure(.failed, "refused: \(message)", hint: "nothing was sent") }
+  var failure: CommandFailure { CommandFailure(.failed, "refused: \(message)", hint: hint) }
+
+  private var hint: String {
+    switch code {
+    case "tooFewValidators": "nothing was sent; add a validator before removing this one"
+    case "unknownChange", "changeClosed": "nothing was sent; `novation validator status` lists the pending changes"
+    case "notAuthorized": "nothing was sent; check that --key is the right validator's identity key"
+    default: "nothing was sent"
+    }
+  }
 }
 
 extension SigningOptions {
@@ -81,8 +90,8 @@ struct ProposalOptions: ParsableArguments {
     let count = document["validators"]?.array?.count ?? 0
     signing.next(
       """
-      Change \(number) needs approval from \(VoteRules(n: count).quorum) validators, including you: `novation \
-      validator approve \(number)`.
+      Change \(number) needs approval from \(VoteRules(n: count).quorum) validators. Your proposal counts as \
+      one; the others run `novation validator approve \(number)`.
       """
     )
   }

@@ -15,7 +15,8 @@ struct OptionChain {
     }
     guard let feed = oracle["underlyings"]?.array?.first(where: { $0.text("name") == underlying }) else {
       throw CommandFailure(
-        .failed, "unknown underlying \(printable(underlying))", hint: "see `novation query oracle`")
+        .failed, "no prices for the underlying \(printable(underlying))",
+        hint: "check the name with `novation query oracle`; a new network needs a price feeder")
     }
     let byExpiry = Dictionary(grouping: options) { $0.text("expiry") }
     var expiries = byExpiry.keys.sorted()

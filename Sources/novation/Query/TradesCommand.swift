@@ -15,7 +15,7 @@ struct TradesCommand: AsyncParsableCommand {
 
   func validate() throws {
     if !options.watch, instruments.count != 1 {
-      throw ValidationError("Give one instrument, not \(instruments.count), or add --watch to follow any number.")
+      throw ValidationError("Give exactly one instrument, or add --watch to follow several or all of them.")
     }
   }
 

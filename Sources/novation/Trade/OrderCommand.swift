@@ -29,7 +29,8 @@ struct OrderCommand: AsyncParsableCommand {
     @Option(help: "buy or sell.") var side: SideArgument
     @Option(help: "Instrument, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instrument: String
     @Option(help: "Contracts, at most 3 decimals.") var quantity: QuantityArgument
-    @Option(help: "Limit price in USD per contract; a combo's may be negative: --price=-5") var price: MoneyArgument?
+    @Option(help: "Limit price in USD per contract, such as 2000.5. Write a negative combo price as --price=-5.")
+    var price: MoneyArgument?
     @Option(
       help: "Price an option in annual implied volatility instead of USD: 0.65 is 65 %. The price is pegged to it.")
     var volatility: VolatilityArgument?
