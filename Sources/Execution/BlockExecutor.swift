@@ -18,6 +18,9 @@ public struct BlockExecutor {
   public private(set) var tree: StateTree
   /// Blocks that are applied and can still be rolled back.
   public private(set) var undoableBlocks: Int = 0
+  /// The version that the next block follows. It is stored because every step of a replica asks, and asking the clearing
+  /// house from another module makes the compiler copy all of it.
+  public private(set) var nextProtocolVersion: ProtocolVersion
 
   /// Takes the state after a final block, with its indices rebuilt.
   public init(clearing: ClearingHouse, system: SystemState, tree: StateTree) {
@@ -25,6 +28,7 @@ public struct BlockExecutor {
     self.clearing.canChangeValidators = system.keys.settings.isOn
     self.system = system
     self.tree = tree
+    nextProtocolVersion = clearing.nextProtocolVersion
   }
 
   /// Applies the child of the last applied block. `committee` ordered it.
@@ -47,6 +51,7 @@ public struct BlockExecutor {
       height: height, timestamp: timestamp, receipts: receipts, events: result.events, into: &result.changes)
     tree.update(result.changes)
     undoableBlocks += 1
+    nextProtocolVersion = clearing.nextProtocolVersion
     return ExecutedBlock(
       endsCommittee: clearing.committeeNumber > committee.epoch, changesMembers: steps.contains(.adopt),
       stateRoot: tree.root, result: result, receipts: receipts, events: events,
@@ -61,6 +66,7 @@ public struct BlockExecutor {
     system.rollbackBlock(into: &changes)
     if !Mutant.has(.rollbackKeepsTree) { tree.update(changes) }
     undoableBlocks -= 1
+    nextProtocolVersion = clearing.nextProtocolVersion
   }
 
   /// The oldest applied block is final: frees its undo log.

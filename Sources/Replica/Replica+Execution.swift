@@ -88,7 +88,7 @@ extension Replica {
     // RECONF-1: what a committee orders above its last block is void.
     if parent.executed?.endsCommittee == true { return false }
     // V14
-    if clearing.nextProtocolVersion > settings.newestVersion { return false }
+    if executor.nextProtocolVersion > settings.newestVersion { return false }
     guard let batches = block.batches ?? lanes.batches(after: parent.cut, upTo: block.cut, view: header.view) else {
       ordering.fetchBatches(of: block, over: parent, at: now.monotonic)
       return false

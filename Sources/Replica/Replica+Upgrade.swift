@@ -3,6 +3,7 @@
 
 import Clearing
 import Consensus
+import Execution
 public import Governance
 import Ledger
 public import Primitives
@@ -24,7 +25,7 @@ extension Replica {
   /// V14: what was decided ends here for this program. A node that is behind may have missed what proves the state of the last
   /// blocks, and then has them fetched again by the other program.
   mutating func stopIfOutdated(into effects: inout [Effect]) {
-    guard clearing.nextProtocolVersion > settings.newestVersion, blocks.speculative.isEmpty,
+    guard executor.nextProtocolVersion > settings.newestVersion, blocks.speculative.isEmpty,
       committed == finalHeight || (!commits.isCommittingBlocks && isBehind),
       let upgrade = clearing.upgrade(beyond: settings.newestVersion)
     else { return }

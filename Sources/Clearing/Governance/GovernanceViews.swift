@@ -51,7 +51,10 @@ extension ClearingHouse {
   /// V10: the version by which the last block was executed.
   public var protocolVersion: ProtocolVersion { rules.version }
   /// The version by which the next block is executed.
-  public var nextProtocolVersion: ProtocolVersion { tables.governance.version(after: totals.height) }
+  public var nextProtocolVersion: ProtocolVersion {
+    let height: Height = totals.height
+    return tables.governance.version(after: height)
+  }
   /// V13: the upgrade that is decided and not in force yet.
   public var upgrade: Upgrade? { tables.governance.changes.upgrade }
   /// The versions after 1 that this chain has run, oldest first.

@@ -95,7 +95,10 @@ extension ClearingHouse {
   @discardableResult mutating func unindexOrder(
     _ id: OrderID, _ order: OrderRecord, at numbers: OrderPlace? = nil, undoing: Bool = false
   ) -> Quantity {
-    guard let (account, number) = numbers ?? self.numbers(of: order) else { return 0 }
+    // Not `??`: its closure would copy the whole engine.
+    var known: OrderPlace? = numbers
+    if known == nil { known = self.numbers(of: order) }
+    guard let (account, number) = known else { return 0 }
     let place = holdingPlace(account, number)
     let leavesGap = live.holdings[place].orders.count >= live.gaps?.least ?? .max
     if leavesGap {
@@ -144,7 +147,10 @@ extension ClearingHouse {
   @discardableResult mutating func resizeOrder(
     _ id: OrderID, _ order: OrderRecord, to remaining: Quantity, at numbers: OrderPlace? = nil, undoing: Bool = false
   ) -> Quantity {
-    guard let (account, number) = numbers ?? self.numbers(of: order) else { return 0 }
+    // Not `??`: its closure would copy the whole engine.
+    var known: OrderPlace? = numbers
+    if known == nil { known = self.numbers(of: order) }
+    guard let (account, number) = known else { return 0 }
     changeOpenLots(holdingPlace(account, number), order, from: order.remaining, to: remaining, undoing)
     if !undoing { live.note(.resized(id, order, now: remaining)) }
     let lots = (remaining: remaining, shown: shownLots(id, of: remaining))
