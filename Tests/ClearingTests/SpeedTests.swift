@@ -69,8 +69,8 @@ struct SpeedTests {
       return (market, { makers.transactions(in: market, actions: 1, count: 1) })
     }
     print(
-      "the same in blocks of one action each: median \(times[10_000]) ns, p99 \(times[19_800]) ns (asked: 10,000),"
-        + " p99.9 \(times[19_980]) ns (asked: 50,000)")
+      "the same in blocks of one action each: median \(times[10_000]) ns, p99 \(times[19_800]) ns,"
+        + " p99.9 \(times[19_980]) ns")
     #expect(refused * 20 < actions)
   }
 
@@ -139,7 +139,7 @@ struct SpeedTests {
     }
     print(
       "combo of four legs against their books, a block each: median \(times[10_000]) ns, p99 \(times[19_800]) ns"
-        + " (asked: 10,000); one more in a block: \((sums[1] - min(sums[0], sums[1])) / (400 * 64)) ns")
+        + "; one more in a block: \((sums[1] - min(sums[0], sums[1])) / (400 * 64)) ns")
     #expect(trades == 400 * 66)
   }
 
@@ -192,7 +192,7 @@ struct SpeedTests {
     }
     print(
       "one more fill: \((times[1] - min(times[0], times[1])) / 200) ns with match, event, undo and the margins of both sides"
-        + " (asked of the margins alone: 80)")
+    )
   }
 
   @Test func `Orders in a band of ten ticks, half of which trade`() {
@@ -231,7 +231,7 @@ struct SpeedTests {
       #expect(market.house.account(market.someone)?.positions.count == 24)
     }
     print(
-      "an account of 24 positions after new prices: \((times[1] - min(times[0], times[1])) / 1_000) ns (asked: 1,200)")
+      "an account of 24 positions after new prices: \((times[1] - min(times[0], times[1])) / 1_000) ns")
   }
 
   @Test func `Marks of 1,840 instruments in 40 scenarios`() {
@@ -244,7 +244,7 @@ struct SpeedTests {
       watch.stop()
     }
     print(
-      "1,840 instruments in 40 scenarios: \(watch.nanoseconds / 20_000) us (asked: 4,000); of these 40 surfaces and sealing"
+      "1,840 instruments in 40 scenarios: \(watch.nanoseconds / 20_000) us; of these 40 surfaces and sealing"
     )
     #expect(market.house.instruments().count == 1_840)
   }
@@ -276,13 +276,12 @@ struct SpeedTests {
       let memory = resident_memory() - before
       #expect(market.house.account(market.someone)?.positions.count == 10)
       costs.append([true, false].map { Self.cost(of: market, isUneven: $0) })
-      print("\(accounts) accounts with 10 positions: \(memory / 1_000_000) MB (asked of a million: 3,000)")
+      print("\(accounts) accounts with 10 positions: \(memory / 1_000_000) MB")
     }
     for (place, who) in ["1 % do 90 % of the trading", "all trade alike"].enumerated() {
       let (few, many) = (costs[0][place], costs[1][place])
       print(
-        "an action where \(who): \(few) ns among 1,000 accounts, \(many) ns among 1,000,000, \(many * 100 / few) %"
-          + (place == 0 ? " (asked: 130 %)" : ""))
+        "an action where \(who): \(few) ns among 1,000 accounts, \(many) ns among 1,000,000, \(many * 100 / few) %")
     }
   }
 
@@ -321,7 +320,7 @@ struct SpeedTests {
     for _ in 0..<5_000 { _ = house.greeks(of: bob) }
     greeks.stop()
     print(
-      "what-if: \(asking.nanoseconds / 5_000) ns (asked: 10,000); Greeks of the account: \(greeks.nanoseconds / 5_000) ns"
+      "what-if: \(asking.nanoseconds / 5_000) ns; Greeks of the account: \(greeks.nanoseconds / 5_000) ns"
     )
     #expect(market.account(Market.bob)?.positions.count == 6)
   }

@@ -43,7 +43,7 @@ struct BenchPhases {
     traders[0] = trader
     // Long enough for all of them; it ends when the script does.
     return try await load(
-      "idle, sequential", [script], .single(pause: 10 * Duration64.millisecond), connections: 1,
+      "idle, one at a time", [script], .single(pause: 10 * Duration64.millisecond), connections: 1,
       seconds: min(60, options.seconds), warmup: Duration64.second / 2, speculates: true)
   }
 
@@ -59,7 +59,7 @@ struct BenchPhases {
       &traders, perTrader: Int(rate * (options.seconds + 1) * 1.5) / traders.count + 20, batch: 1)
     progress("\(Int(rate)) transactions per second")
     return try await load(
-      "sustained \(Int(rate)) tx/s", scripts, .open(perSecond: rate), connections: traders.count, warmup: Bench.warmup,
+      "held at \(Int(rate)) tx/s", scripts, .open(perSecond: rate), connections: traders.count, warmup: Bench.warmup,
       speculates: true)
   }
 
