@@ -484,7 +484,10 @@ public struct GenesisFile: Codable, Sendable {
     do {
       bytes = TextEncoding.utf8(try FileAccess.read(path, limit: bytesMax))
     } catch {
-      throw GenesisError(error.description)
+      guard !FileAccess.exists(path) else { throw GenesisError(error.description) }
+      throw GenesisError(
+        HumanText.advise(
+          error.description, "copy the network's genesis file there, or make one with `novation genesis create`"))
     }
     do {
       return try JSONText.read(strictly: bytes)

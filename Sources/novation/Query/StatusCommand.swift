@@ -117,7 +117,8 @@ enum StatusView {
     }
     let enough = connected + 1 >= quorum
     return TextTable.Cell(
-      "\(connected) connected; \(validators) validators, quorum \(quorum)", enough ? nil : .red)
+      "\(connected) connected; \(validators) validator\(validators == 1 ? "" : "s"), quorum \(quorum)",
+      enough ? nil : .red)
   }
 
   private static func finality(_ status: JSONValue) -> String {

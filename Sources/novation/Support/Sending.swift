@@ -24,7 +24,8 @@ struct SubmitOptions: ParsableArguments {
   /// Submits, prints the receipt, and throws what the exit code shall say. `adding`: what a command has to say beside a
   /// receipt that is no refusal.
   func submit(
-    _ transaction: SignedTransaction, adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }
+    _ transaction: SignedTransaction, figures: RejectionFigures? = nil,
+    adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }
   ) async throws {
     let seconds = timeout.timeout.value
     var result = await socket.api.submit(
@@ -37,7 +38,12 @@ struct SubmitOptions: ParsableArguments {
     } else {
       Terminal.output.write(ReceiptView.render(result.receipt, style: Terminal.output.style))
     }
-    if let failure = result.failure ?? ReceiptView.refusal(result.receipt) { throw failure }
+    if var failure = result.failure ?? ReceiptView.refusal(result.receipt) {
+      if let sentence = await figures?.sentence(for: result.receipt) {
+        failure.message = HumanText.advise(failure.message, printable(sentence))
+      }
+      throw failure
+    }
     if let reason = Terminal.outputFailure {
       throw CommandFailure(
         .unknown, "the transaction is \(result.receipt.text("status")), but its receipt cannot be written: \(reason)",
@@ -93,10 +99,12 @@ struct SigningOptions: ParsableArguments {
     let opened = try key.open(socket: submit.socket.socket)
     let terms = try await terms()
     let lifetime = submit.timeout.timeout.value * Duration64.second
+    let actions: [Action] = try actions(terms)
+    let account: AccountID? = try principal.account(socket: submit.socket.socket, key: opened.publicKey)
     try await submit.submit(
-      terms.sign(
-        try actions(terms), key: opened,
-        account: try principal.account(socket: submit.socket.socket, key: opened.publicKey), mode: mode,
-        clientID: clientID, lifetime: lifetime), adding: adding)
+      terms.sign(actions, key: opened, account: account, mode: mode, clientID: clientID, lifetime: lifetime),
+      figures: RejectionFigures(
+        api: submit.socket.api, terms: terms, account: account ?? AccountID(opened.publicKey), actions: actions),
+      adding: adding)
   }
 }
