@@ -57,7 +57,7 @@ struct RejectionFigures {
   }
 
   private func instrument(of order: PlaceOrder) async -> JSONValue? {
-    await read("instruments", InstrumentName.format(order.instrument, underlyings: terms.underlyings))
+    await read("instruments", InstrumentName.format(order.instrument, underlyings: terms.underlyings))?["instrument"]
   }
 
   private func read(_ collection: String, _ name: String) async -> JSONValue? {
