@@ -445,7 +445,7 @@ extension NetworkTests {
         #expect(["rejected", ""].contains(result.json["status"].text), result.summary)
       }
       let offTick = devnet.place("buy", future.name, "0.01", at: "1000.3", by: "alice")
-      #expect(offTick.error.contains("000.3, and the tick size is 0.5."), offTick.summary)
+      #expect(offTick.error.contains("The price is 1000.3, and the tick size is 0.5;"), offTick.summary)
       let tooLarge = devnet.place("buy", future.name, "50", at: "100000", by: "alice")
       #expect(tooLarge.error.contains("Without this request, equity is "), tooLarge.summary)
       let words = devnet.place("buy", "SALT-1JAN70", "1", at: "1")
