@@ -1,5 +1,6 @@
 // What `bench` prints: measurements, the machine's limits and correctness checks.
 
+public import APIModel
 public import Platform
 
 public struct BenchReport: Codable, Sendable {
@@ -9,7 +10,7 @@ public struct BenchReport: Codable, Sendable {
     public var asked: String
     public var measured: String
     /// Whether a correctness check passed; null for a measurement.
-    public var isMet: Bool?
+    @Nullable public var isMet: Bool?
   }
 
   public struct Load: Codable, Sendable {
