@@ -65,10 +65,13 @@ import Testing
       let source = SwiftSource(text)
       let imports = source.imports.filter { !module.imports.contains($0.module) }
         .map { "\(path):\($0.line): \(module.name) imports \($0.module)" }
+      guard module.isCore else { return imports }
       // The one place where a core stops on purpose.
-      guard module.isCore, path != "Sources/Primitives/Assertions.swift" else { return imports }
+      let exempt: String? = path == "Sources/Primitives/Assertions.swift" ? "fatalError" : nil
       let constructs = source.lines.enumerated().flatMap { index, line in
-        ForbiddenConstruct.all.filter { line.contains($0.pattern) }.map { "\(path):\(index + 1): \($0.name)" }
+        ForbiddenConstruct.all.filter { $0.name != exempt && line.contains($0.pattern) }.map {
+          "\(path):\(index + 1): \($0.name)"
+        }
       }
       return imports + constructs
     }
