@@ -6,17 +6,10 @@ import Platform
 import Primitives
 
 struct RejectionFigures {
-  private let api: NodeAPI
-  private let terms: NetworkTerms
-  private let account: AccountID
-  private let actions: [Action]
-
-  init(api: NodeAPI, terms: NetworkTerms, account: AccountID, actions: [Action]) {
-    self.api = api
-    self.terms = terms
-    self.account = account
-    self.actions = actions
-  }
+  let api: NodeAPI
+  let terms: NetworkTerms
+  let account: AccountID
+  let actions: [Action]
 
   /// One sentence, or nil if there is nothing to add or the node does not answer promptly.
   func sentence(for receipt: JSONValue) async -> String? {
