@@ -78,6 +78,25 @@ public enum Ed25519 {
   }
 
   public static func verify(_ signature: Signature, _ message: UnsafeRawBufferPointer, by key: PublicKey) -> Bool {
+    verifyWithLibsodium(signature, message, by: key)
+  }
+
+  /// One verdict for each signature, the same as it would get alone.
+  public static func verify(all batch: [SignedMessage]) -> [Bool] {
+    batch.map { verify($0.signature, $0.message, by: $0.key) }
+  }
+
+  /// The name of the code that verifies signatures on this processor.
+  public static var backendName: String { "libsodium" }
+
+  /// libsodium's own verification: the reference for tests and benchmarks.
+  public static func verifyWithLibsodium(_ signature: Signature, _ message: [UInt8], by key: PublicKey) -> Bool {
+    message.withUnsafeBytes { verifyWithLibsodium(signature, $0, by: key) }
+  }
+
+  private static func verifyWithLibsodium(_ signature: Signature, _ message: UnsafeRawBufferPointer, by key: PublicKey)
+    -> Bool
+  {
     Sodium.start()
     let (r, s) = (signature.r.words, signature.s.words)
     var raw = (

@@ -2,6 +2,19 @@
 
 public import Primitives
 
+/// A signature to verify, with the message and the key that it claims.
+public struct SignedMessage: Sendable {
+  public let signature: Signature
+  public let message: [UInt8]
+  public let key: PublicKey
+
+  public init(_ signature: Signature, _ message: [UInt8], by key: PublicKey) {
+    self.signature = signature
+    self.message = message
+    self.key = key
+  }
+}
+
 public enum SignatureScheme: Sendable, Hashable {
   case ed25519
   /// Anyone can make one for any key: for simulations of honest signers only, never on a network.
@@ -11,6 +24,14 @@ public enum SignatureScheme: Sendable, Hashable {
     switch self {
     case .ed25519: Ed25519.verify(signature, message, by: key)
     case .standIn: signature == StandIn.sign(message, as: key)
+    }
+  }
+
+  /// One verdict for each signature, the same as it would get alone. Faster than verifying them one by one.
+  public func verify(all batch: [SignedMessage]) -> [Bool] {
+    switch self {
+    case .ed25519: Ed25519.verify(all: batch)
+    case .standIn: batch.map { verify($0.signature, $0.message, by: $0.key) }
     }
   }
 }

@@ -22,18 +22,47 @@ public enum TransactionCheck {
   public static func run(
     _ bytes: [UInt8], chain: Digest, scheme: SignatureScheme, rules: ProtocolRules = .newest
   ) -> TransactionInput {
-    let hash = hash(of: bytes)
-    guard !KeyMessageEnvelope.isOne(bytes),
-      let transaction = try? WireReader.decode(
-        Transaction.self, from: bytes, rules: Mutant.has(.prematureActionAccepted) ? .newest : rules)
-    else { return TransactionInput(hash: hash, transaction: nil, signatureValid: false, rules: rules) }
-    let valid =
-      transaction.chain == chain
-      && scheme.verify(transaction.signature, transaction.signingBytes, by: transaction.signer)
-      && transaction.firmQuotes.allSatisfy { scheme.verify($0.signature, $0.signingBytes, by: $0.signer) }
-    return TransactionInput(
-      hash: hash, transaction: transaction, signatureValid: valid,
-      evidence: valid ? EvidenceCheck.verdict(on: transaction, chain: chain, scheme: scheme, rules: rules) : nil,
-      rules: rules)
+    run(all: [bytes], chain: chain, scheme: scheme, rules: rules)[0]
+  }
+
+  /// The result of `run` for each transaction, in order. The signatures are verified together, which is faster.
+  public static func run(
+    all batch: [[UInt8]], chain: Digest, scheme: SignatureScheme, rules: ProtocolRules = .newest
+  ) -> [TransactionInput] {
+    let transactions: [Transaction?] = batch.map { decode($0, rules: rules) }
+    let verdicts: [Bool] = verifySigners(of: transactions, chain: chain, scheme: scheme)
+    return batch.indices.map { index in
+      let hash: Digest = hash(of: batch[index])
+      guard let transaction = transactions[index], verdicts[index], hasValidQuotes(transaction, scheme: scheme) else {
+        return TransactionInput(hash: hash, transaction: transactions[index], signatureValid: false, rules: rules)
+      }
+      return TransactionInput(
+        hash: hash, transaction: transaction, signatureValid: true,
+        evidence: EvidenceCheck.verdict(on: transaction, chain: chain, scheme: scheme, rules: rules), rules: rules)
+    }
+  }
+
+  private static func decode(_ bytes: [UInt8], rules: ProtocolRules) -> Transaction? {
+    guard !KeyMessageEnvelope.isOne(bytes) else { return nil }
+    return try? WireReader.decode(
+      Transaction.self, from: bytes, rules: Mutant.has(.prematureActionAccepted) ? .newest : rules)
+  }
+
+  /// Whether each transaction decoded, belongs to this chain and was signed by its signer.
+  private static func verifySigners(of transactions: [Transaction?], chain: Digest, scheme: SignatureScheme) -> [Bool] {
+    var signed: [SignedMessage] = []
+    signed.reserveCapacity(transactions.count)
+    for case let transaction? in transactions where transaction.chain == chain {
+      signed.append(SignedMessage(transaction.signature, transaction.signingBytes, by: transaction.signer))
+    }
+    let verdicts: [Bool] = scheme.verify(all: signed)
+    if verdicts.count == transactions.count { return verdicts }
+    var remaining: IndexingIterator<[Bool]> = verdicts.makeIterator()
+    return transactions.map { $0?.chain == chain && remaining.next() == true }
+  }
+
+  /// Stops at the first bad quote, and runs only after the signer's check, so that a forgery costs one verification.
+  private static func hasValidQuotes(_ transaction: Transaction, scheme: SignatureScheme) -> Bool {
+    transaction.firmQuotes.allSatisfy { scheme.verify($0.signature, $0.signingBytes, by: $0.signer) }
   }
 }
