@@ -1,5 +1,6 @@
 // A network of four real processes in a directory of its own, always stopped and removed again.
 
+import TestSupport
 import Foundation
 import Glibc
 import Testing

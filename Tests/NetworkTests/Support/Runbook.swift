@@ -1,6 +1,7 @@
 // A section of the manual as its reader follows it: its blocks of commands, exactly as they stand there, on real
 // processes in a directory of their own.
 
+import TestSupport
 import Foundation
 import Glibc
 import Testing

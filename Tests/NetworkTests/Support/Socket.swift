@@ -1,5 +1,6 @@
 // Raw stream sockets, and HTTP/1.1 over them by hand: what no client library would send can be sent too.
 
+import TestSupport
 import Foundation
 import Glibc
 import Testing

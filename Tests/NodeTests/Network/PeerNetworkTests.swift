@@ -9,6 +9,7 @@ import Platform
 import Primitives
 import Replica
 import Sodium
+import TestSupport
 import Testing
 import Transport
 
@@ -110,16 +111,10 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
 }
 
 @Suite struct PeerNetworkTests {
-  /// Nobody listens there now.
-  private func freePorts(_ count: Int) async throws -> [Int] {
-    var channels: [any Channel] = []
-    for _ in 0..<count {
-      channels.append(
-        try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).bind(host: "127.0.0.1", port: 0).get())
-    }
-    let ports = channels.compactMap { $0.localAddress?.port }
-    for channel in channels { try await channel.close().get() }
-    try #require(ports.count == count)
+  /// Nobody listens there now, and no other test gets them.
+  private func freePorts(_ count: Int) throws -> [Int] {
+    let ports = (0..<count).map { _ in Int(Ports.reserve()) }
+    try #require(!ports.contains(0))
     return ports
   }
 
@@ -130,9 +125,9 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   /// Validators with their nodes, which are not started.
   private func network(
     _ count: Int, observersMax: Int = 4, haveLives: Bool = false
-  ) async throws -> (members: [Validator], stations: [Station]) {
+  ) throws -> (members: [Validator], stations: [Station]) {
     let keys = (0..<count).map { _ in SigningKey.generate() }
-    let ports = try await freePorts(count)
+    let ports = try freePorts(count)
     let members = keys.indices.map { validator("v\($0)", keys[$0], ports[$0]) }
     let stations = keys.indices.map {
       Station(
@@ -151,7 +146,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   @Test func whoStaysKeepsItsSessionUnderItsNewNumber() async throws {
-    let (members, stations) = try await network(4)
+    let (members, stations) = try network(4)
     defer { for station in stations { station.stop() } }
     try await meet(stations)
     let next = Array(members.dropFirst())
@@ -176,7 +171,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   @Test func `VER-3: a new committee of the same validators hears of every session again`() async throws {
-    let (members, stations) = try await network(3)
+    let (members, stations) = try network(3)
     defer { for station in stations { station.stop() } }
     try await meet(stations)
     #expect(try await stations[0].become(members) == [])
@@ -185,7 +180,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   @Test func whoLeavesIsCutOffWhereThereIsNoPlaceAndListensNoMore() async throws {
-    let (members, stations) = try await network(4, observersMax: 0)
+    let (members, stations) = try network(4, observersMax: 0)
     defer { for station in stations { station.stop() } }
     try await meet(stations)
     let next = Array(members.dropFirst())
@@ -203,8 +198,8 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   @Test func observersKeepTheirPlacesAndOneBecomesAValidator() async throws {
-    let (members, stations) = try await network(3)
-    let port = try await freePorts(1)[0]
+    let (members, stations) = try network(3)
+    let port = try freePorts(1)[0]
     let joiner = Station(SigningKey.generate(), members, port: port)
     let observer = Station(SigningKey.generate(), members)
     defer { for station in stations + [joiner, observer] { station.stop() } }
@@ -213,6 +208,11 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     for station in stations { #expect(try await station.sees(.up(3))) }
     try await observer.start()
     for station in stations { #expect(try await station.sees(.up(4))) }
+    // The two ends of a session come up one after the other, and what is sent before that is dropped.
+    for place in stations.indices {
+      #expect(try await joiner.sees(.up(place)))
+      #expect(try await observer.sees(.up(place)))
+    }
 
     let next = members + [validator("new", joiner.key, port)]
     for (place, station) in stations.enumerated() {
@@ -236,7 +236,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   @Test func `OBS-6: who is to be a validator has the place of an observer where there is none left`() async throws {
-    let (members, stations) = try await network(1, observersMax: 2)
+    let (members, stations) = try network(1, observersMax: 2)
     let strangers = (0..<3).map { _ in Station(SigningKey.generate(), members) }
     let standby = Station(SigningKey.generate(), members)
     defer { for station in stations + strangers + [standby] { station.stop() } }
@@ -262,8 +262,8 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   @Test func whoJoinsIsDialledUntilItIsThere() async throws {
-    let (members, stations) = try await network(3)
-    let port = try await freePorts(1)[0]
+    let (members, stations) = try network(3)
+    let port = try freePorts(1)[0]
     let key = SigningKey.generate()
     let next = members + [validator("new", key, port)]
     let joiner = Station(key, next, port: port)
@@ -279,8 +279,8 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   @Test func anotherAddressIsUsedAtTheNextDial() async throws {
-    let (members, stations) = try await network(2)
-    let port = try await freePorts(1)[0]
+    let (members, stations) = try network(2)
+    let port = try freePorts(1)[0]
     let moved = [members[0], validator("v1", stations[1].key, port)]
     let elsewhere = Station(stations[1].key, moved, port: port)
     defer { for station in stations + [elsewhere] { station.stop() } }
@@ -297,7 +297,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
 
   /// What the operator says of an address is for a key, whatever its number is.
   @Test func toldAddressesFollowTheKey() async throws {
-    let ports = try await freePorts(4)
+    let ports = try freePorts(4)
     let keys = (0..<3).map { _ in SigningKey.generate() }
     // Nobody is where the network says.
     let members = [validator("a", keys[0], ports[0]), validator("b", keys[1], ports[2])]
@@ -318,19 +318,20 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   /// The replica's allowance for strangers does not cover what is said about lives (14), and bites a turn late.
   @Test(arguments: [("\u{0e}\u{02}", 100), ("x", 3000)])
   func whoSaysTooMuchIsHungUp(message: String, times: Int) async throws {
-    let (members, stations) = try await network(1)
+    let (members, stations) = try network(1)
     let stranger = Station(SigningKey.generate(), members)
     defer { for station in stations + [stranger] { station.stop() } }
     try await stations[0].start()
     try await stranger.start()
     #expect(try await stations[0].sees(.up(1)))
+    #expect(try await stranger.sees(.up(0)))
     for _ in 0..<times { try await stranger.say(message, to: 0) }
     #expect(try await stations[0].sees(.down(1)))
   }
 
   /// Dials that fail take nobody's place among those who come in.
   @Test func unreachableValidatorsKeepNobodyOut() async throws {
-    let ports = try await freePorts(2)
+    let ports = try freePorts(2)
     let key = SigningKey.generate()
     let absent = (0..<80).map { validator("absent \($0)", SigningKey.generate(), ports[1]) }
     let members = [validator("present", key, ports[0])] + absent
@@ -347,8 +348,8 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   /// DUP-1 to DUP-5: a copy of any validator, last in the order or first, is told to stop, and the original loses no
   /// session.
   @Test(arguments: [0, 3]) func aCopyGetsNoPlace(_ twin: Int) async throws {
-    let (members, stations) = try await network(4, haveLives: true)
-    let port = try await freePorts(1)[0]
+    let (members, stations) = try network(4, haveLives: true)
+    let port = try freePorts(1)[0]
     let copy = Station(stations[twin].key, members, port: port, life: Life(began: 2, bootId: 99))
     defer { for station in stations + [copy] { station.stop() } }
     try await meet(stations)
@@ -381,8 +382,8 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
 
   /// DUP-1, OBS-8: whoever is not read cannot be heard, and keeps its place for as long.
   @Test func aCopyGetsNoPlaceOfOneThatIsNotRead() async throws {
-    let (members, stations) = try await network(4, haveLives: true)
-    let port = try await freePorts(1)[0]
+    let (members, stations) = try network(4, haveLives: true)
+    let port = try freePorts(1)[0]
     let copy = Station(stations[3].key, members, port: port, life: Life(began: 2, bootId: 99))
     defer { for station in stations + [copy] { station.stop() } }
     try await meet(stations)
@@ -396,7 +397,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
 
   @Test func `V15: nodes one version apart have a session, others none`() async throws {
     let keys = (0..<3).map { _ in SigningKey.generate() }
-    let ports = try await freePorts(3)
+    let ports = try freePorts(3)
     let members = keys.indices.map { validator("v\($0)", keys[$0], ports[$0]) }
     let stations = keys.indices.map { Station(keys[$0], members, port: ports[$0], version: ProtocolVersion($0 + 1)) }
     defer { for station in stations { station.stop() } }
@@ -410,7 +411,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
 
   /// DUP-3: nobody is heard before this node may speak itself.
   @Test func whoWaitsHearsNobody() async throws {
-    let (_, stations) = try await network(4, haveLives: true)
+    let (_, stations) = try network(4, haveLives: true)
     defer { for station in stations { station.stop() } }
     try await stations[0].start()
     try await stations[1].start()

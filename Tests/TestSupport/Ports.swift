@@ -4,9 +4,9 @@ import Glibc
 
 /// A port is reserved by a socket that is bound with `SO_REUSEADDR`, never listens and stays open until this process ends. A
 /// node can still listen there, but the kernel gives the port to nobody who asks for a free one.
-enum Ports {
+public enum Ports {
   /// Reserves `port`, or any free port for 0, and returns it. Returns 0 if something listens there.
-  @discardableResult static func reserve(_ port: UInt16 = 0) -> UInt16 {
+  @discardableResult public static func reserve(_ port: UInt16 = 0) -> UInt16 {
     let descriptor: Int32 = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     var enabled: Int32 = 1
     setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &enabled, socklen_t(MemoryLayout<Int32>.size))
@@ -25,14 +25,5 @@ enum Ports {
       return 0
     }
     return UInt16(bigEndian: address.sin_port)
-  }
-
-  /// Keeps the peer port of a stopped node for its restart.
-  static func reserve(forNodeAt home: String) {
-    let configuration: String = TemporaryFolder.contents(of: home + "/novation.toml")
-    guard let port = configuration.firstMatch(of: /\nlisten = "127\.0\.0\.1:(\d+)"/).flatMap({ UInt16($0.1) }) else {
-      return
-    }
-    reserve(port)
   }
 }
