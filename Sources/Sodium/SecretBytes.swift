@@ -10,6 +10,7 @@ import CSodium
 public final class SecretBytes: @unchecked Sendable {  // immutable after init, so sharing is safe
   private let base: UnsafeMutableRawPointer
   public let count: Int
+  private let isPooled: Bool
 
   /// `body` writes all the bytes, which are zero before; afterwards they are read-only. `count` is our own choice of
   /// length, never one that came from outside.
@@ -21,9 +22,18 @@ public final class SecretBytes: @unchecked Sendable {  // immutable after init, 
     }
     self.base = base
     self.count = count
+    isPooled = false
     sodium_memzero(base, count)
     body(UnsafeMutableRawBufferPointer(start: base, count: count))
     sodium_mprotect_readonly(base)
+  }
+
+  /// 32 bytes in a slot of `SecretPool`. They cost no system call, but share their page with other secrets and stay writable.
+  init(pooled body: (UnsafeMutableRawBufferPointer) -> Void) {
+    base = SecretPool.acquire()
+    count = SecretPool.slotBytes
+    isPooled = true
+    body(UnsafeMutableRawBufferPointer(start: base, count: count))
   }
 
   /// That many zero bytes.
@@ -60,7 +70,9 @@ public final class SecretBytes: @unchecked Sendable {  // immutable after init, 
     count == other.count && sodium_memcmp(base, other.base, count) == 0
   }
 
-  deinit { sodium_free(base) }
+  deinit {
+    if isPooled { SecretPool.release(base) } else { sodium_free(base) }
+  }
 }
 
 extension SecretBytes: CustomStringConvertible, CustomReflectable {

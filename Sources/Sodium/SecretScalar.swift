@@ -14,7 +14,7 @@ public struct SecretScalar: ~Copyable, @unchecked Sendable {  // immutable, one 
 
   /// `body` writes a number below L, little-endian.
   init(_ body: (UnsafeMutablePointer<UInt8>) -> Void) {
-    memory = SecretBytes(count: 32) { body($0.pointer) }
+    memory = SecretBytes(pooled: { body($0.pointer) })
   }
 
   /// Nil unless there are 32 bytes that are a number below L, little-endian.
@@ -35,6 +35,9 @@ public struct SecretScalar: ~Copyable, @unchecked Sendable {  // immutable, one 
 
   /// Another handle on the same number.
   public init(copying other: borrowing SecretScalar) { memory = other.memory }
+
+  /// The same number on a read-only page of its own, for a secret that is kept for long. Costs several system calls.
+  public init(isolating other: borrowing SecretScalar) { memory = other.memory.withBytes { SecretBytes(copying: $0) } }
 
   /// BLAKE2b-512 of a seed for one purpose, modulo L: the same seed and context give the same number.
   public init(seed: SecretBytes, domain: String, context: [UInt8]) {

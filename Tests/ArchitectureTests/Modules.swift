@@ -21,7 +21,8 @@ struct Module {
     Module("CLinux", layer: 0, []),
     Module("Primitives", layer: 0, []),
     Module("Wire", layer: 1, []),
-    Module("Sodium", layer: 1, ["CSodium"]),
+    // The pool of protected memory is shared between threads, and needs a lock.
+    Module("Sodium", layer: 1, ["CSodium", "Synchronization"]),
     Module("Pricing", layer: 1, []),
     Module("Curve", layer: 2, ["Sodium"]),
     Module("Threshold", layer: 2, ["Curve", "Wire", "Sodium"]),

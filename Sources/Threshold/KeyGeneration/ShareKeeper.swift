@@ -10,7 +10,7 @@ public final class ShareKeeper {
     let share: SecretScalar
     init(_ share: consuming SecretScalar, _ epoch: Epoch) {
       self.epoch = epoch
-      self.share = share
+      self.share = SecretScalar(isolating: share)
     }
   }
 
