@@ -112,7 +112,9 @@ extension Replica {
 
   /// TSS-6: the certificate of a block whose shares are all there, or who spoiled it.
   mutating func certify(_ block: Digest, into effects: inout [Effect]) {
-    guard let certificate = certifier.finishRound(for: block, activeEpoch: keyEpoch, into: &effects) else { return }
+    guard let outcome = certifier.aggregate(block),
+      let certificate = certifier.finishRound(outcome, activeEpoch: keyEpoch, into: &effects)
+    else { return }
     keep(certificate, into: &effects)
   }
 
@@ -125,7 +127,7 @@ extension Replica {
   mutating func take(
     _ certificate: GroupCertificate, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
   ) -> Bool {
-    guard !certifier.pending.contains(certificate) else { return true }
+    guard !certifier.pending.holds(certificate) else { return true }
     let (schedule, height) = (system.finalKeys, finalHeight)
     let verdict = certifier.verdict(on: certificate, from: peer, by: schedule, finalHeight: height, at: now)
     if verdict == .valid { keep(certificate, into: &effects) }
@@ -137,7 +139,7 @@ extension Replica {
     // Its height selects the key, so a false one would bring a replaced key back.
     guard certificate.height == height else { return false }
     // It may have come alone before its block.
-    guard !certifier.pending.contains(certificate) else { return true }
+    guard !certifier.pending.holds(certificate) else { return true }
     switch CertificateScreen.verdict(on: certificate, by: system.finalKeys, finalHeight: finalHeight) {
     case .valid: keep(certificate, into: &effects)
     case .unknownKey: if height > finalHeight { certifier.hold(certificate) }
@@ -221,8 +223,9 @@ extension Replica {
   /// Why the state after a block that goes into the ledger is not what others have signed; nil if nobody has signed another.
   func divergence(at block: Block, _ executed: ExecutedBlock) -> String? {
     var signed = [block.stateCertificate?.stateRoot]
-    signed.append(
-      certifier.pending.first { $0.headerHash == block.hash && $0.height == block.header.height }?.stateRoot)
+    if let group = certifier.pending.certificate(at: block.header.height), group.headerHash == block.hash {
+      signed.append(group.stateRoot)
+    }
     guard let other = signed.compactMap({ $0 }).first(where: { $0 != executed.stateRoot }) else { return nil }
     return "state at height \(block.header.height) is \(executed.stateRoot.hex), certified \(other.hex)"
   }

@@ -109,7 +109,7 @@ import Threshold
       commitments.append(commitment)
     }
     let session = try SigningSession(
-      groupKey: key, message: message, coefficients: LagrangeCoefficients(vector.signers.map(\.participant)),
+      groupKey: key, message: message, participants: vector.signers.map(\.participant),
       commitments: commitments)
     var shares: [Scalar25519] = []
     for (place, signer) in vector.signers.enumerated() {
@@ -151,7 +151,7 @@ import Threshold
     }
     let session = try SigningSession(
       groupKey: try #require(PublicKey(hex: vector.groupKey)), message: message,
-      coefficients: LagrangeCoefficients(vector.signers.map(\.participant)), commitments: commitments)
+      participants: vector.signers.map(\.participant), commitments: commitments)
     let outputs = (try Published.json(Self.file)["round_one_outputs"] as? [String: Any])?["outputs"] as? [[String: Any]]
     for (signer, output) in zip(vector.signers, try #require(outputs)) {
       let input = session.bindingFactorInput(of: signer.participant, message: message)

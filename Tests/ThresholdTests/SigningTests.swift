@@ -153,6 +153,53 @@ import Threshold
     #expect(signer.prepare(5) == nil)
   }
 
+  /// TSS-3: pairs from the reserve and pairs made on demand come from one sequence, and each is given out once.
+  @Test func t3ReservedNoncesAreGivenOutOnce() throws {
+    let group: Group = try Group(n: 4, t: 3, seed: 1)
+    let (stocked, plain): (ThresholdSigner, ThresholdSigner) = (try group.signer(1), try group.signer(1))
+    var commitments: [CommitmentEighths?] = []
+    for view: View in 1...24 {
+      for _ in 0..<view % 3 { stocked.stock(upTo: 4) }
+      commitments.append(stocked.prepare(view))
+      #expect(commitments.last == plain.prepare(view))
+    }
+    #expect(Set(commitments.compactMap { $0 }).count == 24)
+  }
+
+  /// TSS-4: a copy of the machine has the reserve as well.
+  @Test func t4ReservedNoncesAreDiscardedWithTheOthers() throws {
+    let group: Group = try Group(n: 4, t: 3, seed: 1)
+    let (signer, copy): (ThresholdSigner, ThresholdSigner) = (try group.signer(1), try group.signer(1))
+    for _ in 0..<5 { signer.stock(upTo: 3) }
+    signer.discardAll()
+    let sequence: [CommitmentEighths?] = (1...4).map { copy.prepare($0) }
+    #expect(signer.prepare(1) == sequence[3])
+  }
+
+  /// A signer computes its Lagrange coefficient from a table, which ends at the size of the largest committee.
+  @Test(arguments: [[1, 2, 256], [3, 259, 260], [7, 300, 65_535]] as [[Participant]])
+  func distantParticipantsSign(_ participants: [Participant]) throws {
+    var random: SeededRandom = SeededRandom(seed: 3)
+    let polynomial: [Scalar25519] = participants.map { _ in Make.scalar(&random) }
+    let key: PublicKey = PublicKey(words: Edwards25519.base(times: polynomial[0]).words)
+    let signers: [ThresholdSigner] = try participants.map { participant in
+      let place: Scalar25519 = Scalar25519(UInt64(participant))
+      let share: Scalar25519 = polynomial.reversed().reduce(Scalar25519.zero) { $0 * place + $1 }
+      return ThresholdSigner(
+        keyEpoch: 0, participant: participant, threshold: 3, participants: 65_535, groupKey: key,
+        share: try Make.secretScalar(share), seed: Make.secret(&random), bootId: 1)
+    }
+    let entries: [SigningPlan.Entry] = try signers.map { signer in
+      SigningPlan.Entry(participant: signer.participant, bootId: 1, commitment: try #require(signer.prepare(5)))
+    }
+    let plan: SigningPlan = SigningPlan(keyEpoch: 0, view: 5, entries: entries)
+    let signed: [SignedShare] = try signers.map {
+      try $0.sign(statement(), plan: plan, isInHeader: true, headerView: 5).get()
+    }
+    let signature: Signature = try signed[0].session.aggregate(signed.map(\.share))
+    #expect(Ed25519.verify(signature, statement().message, by: key))
+  }
+
   @Test func t4RestartKillsOldCommitments() throws {
     let group = try Group(n: 4, t: 3, seed: 1)
     let (plan, signers) = try Self.plan(group, [1, 2, 4])

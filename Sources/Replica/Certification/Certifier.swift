@@ -52,9 +52,9 @@ struct Certifier {
   private var choice: SignerChoice
   private var collector: ShareCollector
   /// For the ledger.
-  private(set) var pending: [GroupCertificate] = []
+  private(set) var pending: CertificateLog = CertificateLog(capacity: Self.pendingMax)
   /// The highest ones that were kept since the start, ascending.
-  private var kept: [GroupCertificate] = []
+  private var kept: CertificateLog = CertificateLog(capacity: Self.lateMax)
   @Boxed private(set) var newest: GroupCertificate?
   var highestCertified: Height { $newest?.value.height ?? 0 }
   /// Height of the certificate that peers were told of.
@@ -114,6 +114,7 @@ struct Certifier {
   }
 
   private mutating func drop(_ isDropped: (Epoch) -> Bool) {
+    guard signers.contains(where: { isDropped($0.keyEpoch) }) else { return }
     let kept = signers.indices.filter { !isDropped(signers[$0].keyEpoch) }
     preparedThrough = kept.map { preparedThrough[$0] }
     signers = kept.map { signers[$0] }
@@ -184,30 +185,25 @@ struct Certifier {
   /// Whether the certificate of this height is worth a look where it comes without its block: an old one is valid for ever.
   func lacks(_ height: Height, committed: Height) -> Bool {
     guard height.saturatingAdding(Height(Self.lateMax)) > committed else { return false }
-    if kept.count >= Self.lateMax, let lowest = kept.first, height < lowest.height { return false }
+    if kept.isFull, let lowest = kept.first, height < lowest.height { return false }
     return certificate(at: height) == nil
   }
 
   /// One of the last that were kept. The ledger may not have it yet.
-  func certificate(at height: Height) -> GroupCertificate? { kept.last { $0.height == height } }
+  func certificate(at height: Height) -> GroupCertificate? { kept.certificate(at: height) }
 
   /// REKEY-2: a new key took over at `height`. Certificates from there on that were accepted earlier are under the old key.
   mutating func forgetCertificates(from height: Height) {
-    pending.removeAll { $0.height >= height }
-    kept.removeAll { $0.height >= height }
+    pending.removeAll(from: height)
+    kept.removeAll(from: height)
     if highestCertified >= height { newest = kept.last }
     toldHeight = min(toldHeight, highestCertified)
   }
 
   /// A certificate to keep; false if it was known.
   mutating func keep(_ certificate: GroupCertificate) -> Bool {
-    guard !pending.contains(where: { $0.height == certificate.height }) else { return false }
-    if pending.count >= Self.pendingMax { pending.removeFirst() }
-    pending.append(certificate)
-    if self.certificate(at: certificate.height) == nil {
-      kept.insert(certificate, at: kept.lastIndex { $0.height < certificate.height }.map { $0 + 1 } ?? 0)
-      if kept.count > Self.lateMax { kept.removeFirst() }
-    }
+    guard pending.insert(certificate) else { return false }
+    kept.insert(certificate)
     if certificate.height > highestCertified { newest = certificate }
     invariant(pending.count <= Self.pendingMax && kept.count <= Self.lateMax, "kept certificates are bounded")
     return true
@@ -271,10 +267,17 @@ extension Certifier {
     collector.take(share, of: Participant(voter) + 1, root: root, block: block, view: view)
   }
 
-  /// TSS-6: the certificate of a block once all its shares are there. Reports those who spoiled it. `activeEpoch` is
+  /// The result of a block's round. It is given once, when all its shares are there.
+  mutating func aggregate(_ block: Digest) -> ShareCollector.Outcome? { collector.certify(block) }
+
+  /// TSS-6: the certificate of a round that succeeded. Reports those who spoiled it. `activeEpoch` is
   /// that of the shares that sign in the final state.
-  mutating func finishRound(for block: Digest, activeEpoch: Epoch?, into effects: inout [Effect]) -> GroupCertificate? {
-    switch collector.certify(block) {
+  mutating func finishRound(
+    _ outcome: ShareCollector.Outcome, activeEpoch: Epoch?, into effects: inout [Effect]
+  ) -> GroupCertificate? {
+    // The next nonces are made here, one pair per round, because no proposal or vote waits for this step.
+    if let activeEpoch { signer(of: activeEpoch)?.stock(upTo: Int(Self.noncesAtOnce)) }
+    switch outcome {
     case .certificate(let certificate, let plan):
       for entry in plan.entries { choice.signed(entry.participant) }
       // A leader may name new shares before their epoch: those of the present one sign until then.
@@ -289,7 +292,6 @@ extension Certifier {
         effects.append(.report(ValidatorIndex(culprit - 1), "a wrong signature share"))
       }
       return nil
-    case nil: return nil
     }
   }
 
@@ -336,10 +338,12 @@ extension Certifier {
     return newest
   }
 
+  /// Whether a commit up to `height` would store a certificate.
+  func hasPending(through height: Height) -> Bool { pending.first.map { $0.height <= height } ?? false }
+
   /// Removes and returns the certificates that a commit up to `height` stores.
   mutating func takePending(through height: Height) -> [GroupCertificate] {
-    defer { pending.removeAll { $0.height <= height } }
-    return pending.filter { $0.height <= height }
+    pending.take(through: height)
   }
 }
 

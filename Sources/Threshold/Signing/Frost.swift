@@ -25,9 +25,20 @@ public enum Frost {
   /// What stands before nonce_generate's input: contextString and "nonce" (H3).
   static let noncePrefix = context + Array("nonce".utf8)
 
-  /// H1, section 6.1.
-  static func bindingFactor(_ prefix: [UInt8], _ participant: Participant) -> Scalar25519 {
-    Scalar25519(hashing: context, Array("rho".utf8), prefix, scalar(participant).bytes.bytes)
+  private static let bindingFactorPrefix: [UInt8] = context + Array("rho".utf8)
+  private static let messagePrefix: [UInt8] = context + Array("msg".utf8)
+  private static let commitmentsPrefix: [UInt8] = context + Array("com".utf8)
+
+  /// H1, section 6.1, for each participant.
+  static func bindingFactors(_ prefix: [UInt8], _ participants: [Participant]) -> [Scalar25519] {
+    // The input ends with the identifier as a little-endian scalar, of which only the first two bytes vary.
+    var input: [UInt8] = bindingFactorPrefix + prefix + repeatElement(0, count: 32)
+    let identifier: Int = input.count - 32
+    return participants.map { participant in
+      input[identifier] = UInt8(truncatingIfNeeded: participant)
+      input[identifier + 1] = UInt8(truncatingIfNeeded: participant >> 8)
+      return Scalar25519(reducing: SHA512.hash(input))
+    }
   }
 
   /// H2: the challenge of RFC 8032.
@@ -36,10 +47,10 @@ public enum Frost {
   }
 
   /// H4.
-  static func messageHash(_ message: [UInt8]) -> [UInt8] { SHA512.hash(context + Array("msg".utf8) + message) }
+  static func messageHash(_ message: [UInt8]) -> [UInt8] { SHA512.hash(messagePrefix + message) }
 
   /// H5.
-  static func commitmentsHash(_ list: [UInt8]) -> [UInt8] { SHA512.hash(context + Array("com".utf8) + list) }
+  static func commitmentsHash(_ list: [UInt8]) -> [UInt8] { SHA512.hash(commitmentsPrefix + list) }
 
   static func scalar(_ participant: Participant) -> Scalar25519 { Scalar25519(UInt64(participant)) }
 
@@ -72,6 +83,26 @@ public struct LagrangeCoefficients: Sendable {
       denominators.append(denominator.value)
     }
     values = zip(numerators, Self.inverses(of: denominators)).map { $0 * $1 }
+  }
+
+  /// The coefficient at zero of `own` alone, which is one of the distinct `participants`. A signer needs no other, and with a table
+  /// of small inverses it takes one multiplication per participant.
+  static func value(of own: Participant, among participants: [Participant]) -> Scalar25519 {
+    var numerator: SmallProduct = SmallProduct()
+    var reciprocal: Scalar25519 = .one
+    for other in participants where other != own {
+      numerator.multiply(by: other < own ? -Int32(other) : Int32(other))
+      reciprocal = reciprocal * inverse(of: abs(Int(other) - Int(own)))
+    }
+    return numerator.value * reciprocal
+  }
+
+  /// 1/1, 1/2 and so on, for every distance between two members of a committee.
+  private static let smallInverses: [Scalar25519] = inverses(
+    of: (1...Frost.participantsMax).map { Scalar25519(UInt64($0)) })
+
+  private static func inverse(of distance: Int) -> Scalar25519 {
+    distance <= smallInverses.count ? smallInverses[distance - 1] : inverses(of: [Scalar25519(UInt64(distance))])[0]
   }
 
   /// All for one inversion (Montgomery's trick). None of the denominators is zero: the participants differ, and they
@@ -113,19 +144,5 @@ public struct LagrangeCoefficients: Sendable {
       let magnitude = product.map { $0 * Scalar25519(word) } ?? Scalar25519(word)
       return isNegative ? -magnitude : magnitude
     }
-  }
-}
-
-/// The coefficients of the sets of signers of late. Only one place of a set goes round, so there are few of them.
-struct CoefficientCache: Sendable {
-  private static let setsMax = 64
-  private var kept: [LagrangeCoefficients] = []
-
-  mutating func of(_ participants: [Participant]) throws(FrostError) -> LagrangeCoefficients {
-    if let known = kept.first(where: { $0.participants == participants }) { return known }
-    let made = try LagrangeCoefficients(participants)
-    if kept.count >= Self.setsMax { kept.removeFirst() }
-    kept.append(made)
-    return made
   }
 }

@@ -38,27 +38,56 @@ public struct ShareCollector: Sendable {
     var voters: [(participant: Participant, view: View)] = []
     var shares: [Share] = []
     /// What this node computed when it signed itself, for its own root.
-    var session: SigningSession?
+    @Boxed var session: SigningSession?
     var isDone = false
     var isCounted = false
+
+    /// Whether a vote that names the block in `view` counts.
+    mutating func admits(_ view: View) -> Bool {
+      if $subject != nil { return self.view == view }
+      self.view = max(self.view, view)
+      return true
+    }
+
+    mutating func note(_ voter: Participant, in view: View) -> Int? {
+      guard !voters.contains(where: { $0.participant == voter }) else { return nil }
+      voters.append((voter, view))
+      return voters.count - 1
+    }
+
+    mutating func add(_ share: Share) {
+      if !shares.contains(where: { $0.participant == share.participant }) { shares.append(share) }
+    }
+
+    mutating func begin(_ subject: Subject, session: SigningSession?) {
+      let view: View = subject.statement.view
+      (self.subject, self.session, self.view) = (subject, session, view)
+      // A vote that names the block in another view is about nothing.
+      shares.removeAll { $0.view != view }
+      voters.removeAll { $0.view != view }
+    }
+
+    /// Whether the round is open and has enough shares to be worth a closer look.
+    var mayBeComplete: Bool { !isDone && shares.count >= $subject?.value.plan.entries.count ?? .max }
   }
 
+  private typealias Slot = Dictionary<Digest, Gathered>.Index
+
   private var blocks: [Digest: Gathered] = [:]
-  private var coefficients = CoefficientCache()
   /// The group key hardly ever changes, so its multiples are kept.
   private var groupKey: (encoded: PublicKey, multiples: FixedBase)?
 
   public init(validators: Int) { blocksMax = validators * Self.blocksMaxPerValidator }
 
   /// Whether the block was executed here and its shares are still wanted.
-  public func isPrepared(_ block: Digest) -> Bool { blocks[block]?.subject != nil }
+  public func isPrepared(_ block: Digest) -> Bool {
+    blocks.index(forKey: block).map { blocks.values[$0].$subject != nil } ?? false
+  }
 
   /// A vote with the state after a block came: its place among those of the block, from zero; nil if it was there.
   public mutating func note(voter: Participant, block: Digest, view: View) -> Int? {
-    guard open(block, view), let voters = blocks[block]?.voters, !voters.contains(where: { $0.participant == voter })
-    else { return nil }
-    blocks[block]?.voters.append((voter, view))
-    return voters.count
+    guard let slot = open(block, view) else { return nil }
+    return blocks.values[slot].note(voter, in: view)
   }
 
   /// Keeps a share; one a participant and block. False if it is not one.
@@ -66,10 +95,9 @@ public struct ShareCollector: Sendable {
     _ bytes: [UInt8], of participant: Participant, root: Digest, block: Digest, view: View
   ) -> Bool {
     guard let encoded = Bytes32<ScalarTag>(bytes), let value = Scalar25519(canonical: encoded) else { return false }
-    guard open(block, view), blocks[block]?.shares.contains(where: { $0.participant == participant }) == false else {
-      return true
+    if let slot = open(block, view) {
+      blocks.values[slot].add(Share(participant: participant, view: view, root: root, value: value))
     }
-    blocks[block]?.shares.append(Share(participant: participant, view: view, root: root, value: value))
     return true
   }
 
@@ -81,34 +109,25 @@ public struct ShareCollector: Sendable {
     let block = statement.headerHash
     guard plan.keyEpoch == keys.epoch,
       plan.isWellFormed(threshold: Int(keys.threshold), participants: keys.publicShares.count),
-      open(block, statement.view), var gathered = blocks[block]
+      let slot = open(block, statement.view)
     else { return }
-    gathered.subject = Subject(statement: statement, plan: plan, keys: keys, isFair: isFair)
-    gathered.session = session
-    // A vote that names the block in another view is about nothing.
-    gathered.view = statement.view
-    gathered.shares.removeAll { $0.view != statement.view }
-    gathered.voters.removeAll { $0.view != statement.view }
-    blocks[block] = gathered
+    blocks.values[slot].begin(Subject(statement: statement, plan: plan, keys: keys, isFair: isFair), session: session)
   }
 
-  /// Whether there is place for what a vote says about the block.
-  private mutating func open(_ block: Digest, _ view: View) -> Bool {
-    if let known = blocks[block] {
-      if known.subject != nil { return known.view == view }
-      if known.view < view { blocks[block]?.view = view }
-      return true
-    }
-    guard blocks.count < blocksMax else { return false }
+  /// The block's slot, if there is room for what a vote says about it.
+  private mutating func open(_ block: Digest, _ view: View) -> Slot? {
+    if let slot = blocks.index(forKey: block) { return blocks.values[slot].admits(view) ? slot : nil }
+    guard blocks.count < blocksMax else { return nil }
     blocks[block] = Gathered(view: view)
-    return true
+    return blocks.index(forKey: block)
   }
 
   /// The certificate of a block, once the shares of all signers of its plan are there; or who spoiled it.
   public mutating func certify(_ block: Digest) -> Outcome? {
-    guard let gathered = blocks[block], !gathered.isDone, let subject = gathered.subject,
-      gathered.shares.count >= subject.plan.entries.count
+    guard let slot = blocks.index(forKey: block), blocks.values[slot].mayBeComplete,
+      let subject = blocks.values[slot].subject
     else { return nil }
+    let gathered: Gathered = blocks.values[slot]
     let (plan, keys, root) = (subject.plan, subject.keys, subject.statement.stateRoot)
     var values: [Scalar25519] = []
     var strangers: [Participant] = []
@@ -117,17 +136,16 @@ public struct ShareCollector: Sendable {
       if share.root != root { strangers.append(entry.participant) }
       values.append(share.value)
     }
-    blocks[block]?.isDone = true
+    blocks.values[slot].isDone = true
+    blocks.values[slot].session = nil
     // Right or wrong, a share for another state can be part of no certificate that this node could use.
     guard strangers.isEmpty else { return .spoiled(by: strangers, keyEpoch: plan.keyEpoch) }
-    let message = subject.statement.message
     do throws(FrostError) {
       let session: SigningSession
       if let known = gathered.session {
         session = known
       } else {
-        session = try SigningSession(
-          plan: plan, groupKey: keys.groupKey, message: message, coefficients: &coefficients)
+        session = try SigningSession(plan: plan, groupKey: keys.groupKey, message: subject.statement.message)
       }
       if let key = multiples(of: keys.groupKey), let signature = try session.signature(of: values, key: key) {
         return .certificate(GroupCertificate(subject.statement, signature: signature), plan)
@@ -139,7 +157,7 @@ public struct ShareCollector: Sendable {
         }
         publicShares.append(point)
       }
-      switch try session.aggregate(values, message: message, publicShares: publicShares) {
+      switch try session.aggregate(values, message: subject.statement.message, publicShares: publicShares) {
       case .signature(let signature):
         return .certificate(GroupCertificate(subject.statement, signature: signature), plan)
       case .spoiled(let culprits): return .spoiled(by: culprits, keyEpoch: plan.keyEpoch)
@@ -161,8 +179,8 @@ public struct ShareCollector: Sendable {
   /// Signers of fair plans at or below a view who sent no share; each told once.
   public mutating func missing(through view: View) -> [Participant] {
     var open: [(view: View, block: Digest, missing: [Participant])] = []
-    for (block, gathered) in blocks where gathered.view <= view && !gathered.isDone && !gathered.isCounted {
-      guard let subject = gathered.subject else { continue }
+    for block in keys(where: { $0.view <= view && !$0.isDone && !$0.isCounted }) {
+      guard let gathered = blocks[block], let subject = gathered.subject else { continue }
       blocks[block]?.isCounted = true
       guard subject.isFair else { continue }
       let missing = subject.plan.entries.map(\.participant).filter { one in
@@ -176,7 +194,11 @@ public struct ShareCollector: Sendable {
 
   /// Forgets views at or below this one.
   public mutating func forget(through view: View) {
-    guard blocks.contains(where: { $0.value.view <= view }) else { return }
-    blocks = blocks.filter { $0.value.view > view }
+    for block in keys(where: { $0.view <= view }) { blocks[block] = nil }
+  }
+
+  /// Reads the rounds in place: iterating over the dictionary would copy each one.
+  @inline(__always) private func keys(where isWanted: (borrowing Gathered) -> Bool) -> [Digest] {
+    blocks.indices.compactMap { isWanted(blocks.values[$0]) ? blocks.keys[$0] : nil }
   }
 }

@@ -15,22 +15,20 @@ public struct SigningSession: Sendable {
   private let commitmentPoint: EdwardsPoint
   /// c of the signature.
   public let challenge: Scalar25519
-  private let coefficients: LagrangeCoefficients
   private let commitments: [NonceCommitment]
 
   /// - Parameters:
-  ///   - coefficients: of the signers, strictly ascending.
+  ///   - participants: the signers, strictly ascending.
   ///   - commitments: in the same order.
   public init(
-    groupKey: PublicKey, message: [UInt8], coefficients: LagrangeCoefficients, commitments: [NonceCommitment]
+    groupKey: PublicKey, message: [UInt8], participants: [Participant], commitments: [NonceCommitment]
   ) throws(FrostError) {
-    guard commitments.count == coefficients.participants.count else { throw .invalidParticipants }
+    guard commitments.count == participants.count, Frost.areOrdered(participants) else { throw .invalidParticipants }
     self.groupKey = groupKey
-    self.coefficients = coefficients
     self.commitments = commitments
-    participants = coefficients.participants
+    self.participants = participants
     let prefix = Self.bindingPrefix(groupKey, message, participants, commitments)
-    bindingFactors = participants.map { Frost.bindingFactor(prefix, $0) }
+    bindingFactors = Frost.bindingFactors(prefix, participants)
     var sum = EdwardsPoint.sum(zip(bindingFactors, commitments).map { ($0, $1.bindingPoint) })
     for commitment in commitments { sum = sum + commitment.hidingPoint }
     commitmentPoint = sum
@@ -59,6 +57,11 @@ public struct SigningSession: Sendable {
 
   private func place(of participant: Participant) -> Int? { participants.firstIndex(of: participant) }
 
+  /// c times the signer's Lagrange coefficient.
+  private func weightedChallenge(of participant: Participant) -> Scalar25519 {
+    LagrangeCoefficients.value(of: participant, among: participants) * challenge
+  }
+
   /// A signer's share: section 5.2. Consumes the nonces, which are wiped before this returns.
   public func sign(
     as participant: Participant, share: borrowing SecretScalar, nonces: consuming NoncePair
@@ -66,7 +69,7 @@ public struct SigningSession: Sendable {
     guard let place = place(of: participant) else { throw .unknownParticipant }
     return share.signatureShare(
       hiding: nonces.hiding, binding: nonces.binding, factor: bindingFactors[place],
-      challenge: coefficients.values[place] * challenge)
+      challenge: weightedChallenge(of: participant))
   }
 
   /// TSS-6: whether a share is right for its sender's public share: section 5.3. About 100 microseconds.
@@ -75,7 +78,7 @@ public struct SigningSession: Sendable {
     // zB = D + rho E + c lambda Y, as one sum that must vanish.
     let terms = [
       (-bindingFactors[place], commitments[place].bindingPoint),
-      (-(coefficients.values[place] * challenge), publicShare),
+      (-weightedChallenge(of: participant), publicShare),
     ]
     return (EdwardsPoint.sum(terms, base: share) - commitments[place].hidingPoint).isNeutral
   }

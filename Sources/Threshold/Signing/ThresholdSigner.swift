@@ -22,19 +22,18 @@ public final class ThresholdSigner {
   private let seed: SecretBytes
   /// How many pairs the seed has given: no two are derived alike.
   private var drawn: UInt64 = 0
-  private var waiting: [Waiting] = []
+  private var waiting: [(view: View, pair: Pair)] = []
+  /// Pairs that were made ahead of need. They have no view, and their commitments have not been published.
+  private var reserve: [Pair] = []
   /// The highest view for which nonces were made.
   private var highestView: View?
-  private var coefficients = CoefficientCache()
 
   /// One pair in its place: taken out once, then gone.
-  private final class Waiting {
-    let view: View
+  private final class Pair {
     let commitment: CommitmentEighths
     private var nonces: NoncePair?
 
-    init(_ view: View, _ nonces: consuming NoncePair) {
-      self.view = view
+    init(_ nonces: consuming NoncePair) {
       commitment = nonces.eighths()
       self.nonces = consume nonces
     }
@@ -61,20 +60,29 @@ public final class ThresholdSigner {
   }
 
   /// Makes a nonce pair for a view and says what to publish. Nil if one was made for this view or a later one (TSS-3).
-  /// About 60 microseconds.
+  /// About 35 microseconds, unless `stock` has made the pair already.
   public func prepare(_ view: View) -> CommitmentEighths? {
     if let highestView, view <= highestView { return nil }
     highestView = view
-    drawn &+= 1
-    let made = Waiting(view, NoncePair(seed: seed, number: drawn, share: share))
-    waiting.append(made)
+    let made: Pair = reserve.isEmpty ? makePair() : reserve.removeFirst()
+    waiting.append((view, made))
     if waiting.count > Self.noncesMax { waiting.removeFirst() }
     return made.commitment
   }
 
+  /// Makes one pair for a later `prepare`, unless `limit` pairs are in reserve.
+  public func stock(upTo limit: Int) {
+    if reserve.count < min(limit, Self.noncesMax) { reserve.append(makePair()) }
+  }
+
+  private func makePair() -> Pair {
+    drawn &+= 1
+    return Pair(NoncePair(seed: seed, number: drawn, share: share))
+  }
+
   /// Commitments that wait for their use, oldest first.
   public var prepared: [(view: View, commitment: CommitmentEighths)] {
-    waiting.map { ($0.view, $0.commitment) }
+    waiting.map { ($0.view, $0.pair.commitment) }
   }
 
   /// Discards nonces of views at or below this one.
@@ -83,7 +91,7 @@ public final class ThresholdSigner {
   }
 
   /// TSS-4: after a sign that memory may have been copied or restored, nothing prepared before is used.
-  public func discardAll() { waiting = [] }
+  public func discardAll() { (waiting, reserve) = ([], []) }
 
   /// TSS-3: this node's share of the signature on the statement of its own vote, or why there is none.
   ///
@@ -101,12 +109,11 @@ public final class ThresholdSigner {
     guard let own = plan.entries.first(where: { $0.participant == participant }) else { return .failure(.notASigner) }
     guard own.bootId == bootId else { return .failure(.otherBoot) }
     guard let place = waiting.firstIndex(where: { $0.view == plan.view }) else { return .failure(.spent) }
-    guard waiting[place].commitment == own.commitment else { return .failure(.otherCommitment) }
+    guard waiting[place].pair.commitment == own.commitment else { return .failure(.otherCommitment) }
     do throws(FrostError) {
-      let session = try SigningSession(
-        plan: plan, groupKey: groupKey, message: statement.message, coefficients: &coefficients)
+      let session = try SigningSession(plan: plan, groupKey: groupKey, message: statement.message)
       // TSS-3: out of its place before the share is computed.
-      guard let nonces = waiting.remove(at: place).take() else { return .failure(.spent) }
+      guard let nonces = waiting.remove(at: place).pair.take() else { return .failure(.spent) }
       let share = try session.sign(as: participant, share: share, nonces: nonces)
       return .success(SignedShare(share: share, session: session))
     } catch {
@@ -124,15 +131,8 @@ public struct SignedShare: Sendable {
 extension SigningSession {
   /// The session of a plan.
   public init(plan: SigningPlan, groupKey: PublicKey, message: [UInt8]) throws(FrostError) {
-    var cache = CoefficientCache()
-    try self.init(plan: plan, groupKey: groupKey, message: message, coefficients: &cache)
-  }
-
-  init(
-    plan: SigningPlan, groupKey: PublicKey, message: [UInt8], coefficients: inout CoefficientCache
-  ) throws(FrostError) {
     try self.init(
-      groupKey: groupKey, message: message, coefficients: coefficients.of(plan.entries.map(\.participant)),
+      groupKey: groupKey, message: message, participants: plan.entries.map(\.participant),
       commitments: NonceCommitment.expand(plan.entries.map(\.commitment)))
   }
 }
