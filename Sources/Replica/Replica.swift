@@ -1,7 +1,8 @@
 // One whole node without input or output: dissemination, agreement, execution, proofs and reads composed in one value.
 //
 // The host's duties:
-//  1. call `step` with one input at a time, from one thread, and perform the effects in their order;
+//  1. call `step` with one input at a time, from one thread, and perform the effects in their order; or pass several
+//     inputs to `accept` and then call `settle`;
 //  2. make every `persist` durable before any later effect leaves the node (one sync may cover a whole turn), and step again
 //     when the journal holds what `journalWanted` asks for;
 //  3. answer `verify`, `commit` and `loadBlocks` with their inputs, in any order, each exactly once;
@@ -106,6 +107,34 @@ public struct Replica {
 
   /// The one door: see the host's duties above.
   public mutating func step(_ input: Input, at now: Moment, into effects: inout [Effect]) {
+    route(input, at: now, into: &effects)
+    settle(at: now, into: &effects)
+  }
+
+  /// As `step`, but a validator leaves execution, finality, pacing and timers to the `settle` that must follow. That is safe because
+  /// each of them may be delayed anyway, by missing data or a slow journal.
+  public mutating func accept(_ input: Input, at now: Moment, into effects: inout [Effect]) {
+    route(input, at: now, into: &effects)
+    switch input {
+    case .message, .submit, .checked, .read, .verified, .tick:
+      if role.isValidator { return drain(at: now, into: &effects) }
+    default: break
+    }
+    settle(at: now, into: &effects)
+  }
+
+  /// Whether `settle` may have a block to execute.
+  public var hasBlockToExecute: Bool { blocks.target != blocks.executedTip }
+
+  /// The quick part of `settle`, whose effects a host can perform before it lets `settle` execute a block.
+  public mutating func settleWithoutExecuting(at now: Moment, into effects: inout [Effect]) {
+    advance(isExecuting: false, at: now, into: &effects)
+  }
+
+  /// For metrics; nil for an observer.
+  public mutating func ownLaneProgress() -> LaneProgress? { role.index.map { blocks.progress(of: $0) } }
+
+  private mutating func route(_ input: Input, at now: Moment, into effects: inout [Effect]) {
     watchClock(now, into: &effects)
     switch input {
     case .start:
@@ -143,19 +172,23 @@ public struct Replica {
       serveObservers(at: now.monotonic, into: &effects)
     case .loaded(let peer, let blocks): peers.loaded(blocks, for: peer, at: now.monotonic, into: &effects)
     }
-    settle(at: now, into: &effects)
   }
 
-  /// Runs what follows from the input until nothing moves: effects of the cores, execution, finality, reads.
-  private mutating func settle(at now: Moment, into effects: inout [Effect]) {
+  /// Runs what follows from the inputs until nothing moves: effects of the cores, execution, finality, reads.
+  private mutating func advance(isExecuting: Bool, at now: Moment, into effects: inout [Effect]) {
     repeat {
       drain(at: now, into: &effects)
-      execute(at: now, into: &effects)
+      if isExecuting { execute(at: now, into: &effects) }
       advanceFinal(at: now, into: &effects)
       attendToKeys(at: now, into: &effects)
       serveReads(at: now, into: &effects)
       tellWork(at: now)
     } while ordering.hasEffects
+  }
+
+  /// Completes the inputs given to `accept`, and ends with the next `wake`.
+  public mutating func settle(at now: Moment, into effects: inout [Effect]) {
+    advance(isExecuting: true, at: now, into: &effects)
     if role.isObserver {
       follow(at: now.monotonic, into: &effects)
     } else if isBehind {

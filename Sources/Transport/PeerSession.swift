@@ -38,7 +38,12 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   private var observerMessages = Allowance(perSecond: 256, burst: 1024, at: 0)
   private var secure: SecureChannel
   private var deadline: Scheduled<Void>?
-  private var backlog = 0
+  /// Set while the session is in its channel's pipeline.
+  private var context: ChannelHandlerContext?
+  /// Buffers of the last write, kept for their memory unless they are large.
+  private var sealed: [UInt8] = []
+  private var outgoing: ByteBuffer = ByteBuffer()
+  private static let keptBytesMax: Int = 128 << 10
   private var isOver = false
   private var inHandshake = true
   private var reason: String?
@@ -56,6 +61,7 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   func limitReceived(to bytes: Int) { secure.limitReceived(to: bytes) }
 
   func handlerAdded(context: ChannelHandlerContext) {
+    self.context = context
     deadline = context.eventLoop.scheduleTask(in: .seconds(PeerNetwork.handshakeSeconds)) { [self] in
       fail("handshake timed out")
     }
@@ -81,7 +87,7 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
     var output: [UInt8] = []
     var messages: [[UInt8]] = []
     do {
-      try secure.receive(Array(buffer.readableBytesView), output: &output, messages: &messages)
+      try buffer.withUnsafeReadableBytes { try secure.receive($0, output: &output, messages: &messages) }
     } catch {
       return fail("\(error)")
     }
@@ -121,22 +127,29 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   func flush(backlogMax: Int) {
     guard secure.isEstablished, !isOver else { return pending.removeAll() }
     guard backlog <= backlogMax else { return fail("peer reads too slowly: \(backlog) bytes unsent") }
-    var output: [UInt8] = []
-    output.reserveCapacity(pending.reduce(64) { $0 + $1.count + 64 })
+    sealed.removeAll(keepingCapacity: sealed.capacity <= Self.keptBytesMax)
     do {
-      for message in pending { try secure.send(message, output: &output) }
+      try secure.send(contentsOf: pending, output: &sealed)
     } catch {
       return fail("\(error)")
     }
     pending.removeAll(keepingCapacity: true)
-    write(output)
+    write(sealed)
   }
 
   private func write(_ bytes: [UInt8]) {
     guard !bytes.isEmpty else { return }
-    backlog += bytes.count
-    let count = bytes.count
-    channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenComplete { [self] _ in backlog -= count }
+    // The channel has normally released the buffer by now, and its memory is used again.
+    if outgoing.capacity > Self.keptBytesMax { outgoing = ByteBuffer() }
+    outgoing.clear()
+    bytes.withUnsafeBytes { _ = outgoing.writeBytes($0) }
+    context?.writeAndFlush(NIOAny(outgoing), promise: nil)
+  }
+
+  /// Bytes that the socket has not taken yet. Below the channel's high-water mark they count as none.
+  private var backlog: Int {
+    guard !channel.isWritable else { return 0 }
+    return (try? channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
   }
 
   private func endHandshake() {
@@ -154,7 +167,10 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   }
 
   /// A dial that fails is never active, so it never becomes inactive either.
-  func handlerRemoved(context: ChannelHandlerContext) { endHandshake() }
+  func handlerRemoved(context: ChannelHandlerContext) {
+    self.context = nil
+    endHandshake()
+  }
 
   func channelInactive(context: ChannelHandlerContext) {
     isOver = true

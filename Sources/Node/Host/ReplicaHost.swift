@@ -41,15 +41,14 @@ public enum ReadFailure: Error, Sendable {
 public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public let loop: any EventLoop
   public let store: LMDBStore
-  private let journal: JournalWriter
+  private let journal: JournalDriver
+  private let committer: LedgerCommitter
+  private let checker: BatchChecker
   private let workers: NIOThreadPool
-  private let writer: NIOThreadPool
   private let log: Logger
   private let secrets: SecretsFile
   private let states: StateKeeper
   private let metrics: NodeMetrics
-  /// Commits on `writer` only.
-  private let ledgerWriter: LedgerWriter
   /// An observer's journal is made anew when it is missing, so it must never vote.
   private let mayVote: Bool
   private var network: PeerNetwork?
@@ -59,16 +58,23 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   private var inbox: [Input] = []
   private var isTurnScheduled = false
+  private var turnOpeners: [() -> Void] = []
   private var effects: [Effect] = []
-  private var wake: (at: Instant, task: Scheduled<Void>)?
+  /// Kept for its memory.
+  private var ready: [Effect] = []
+  private let wake: LoopTimer
+  /// The replica has to settle in the next turn even if no input comes.
+  private var isSettleDue: Bool = false
+  /// From this size on, checking transactions takes longer than an extra write to each peer.
+  private static let longCheckBytes: Int = 8 << 10
+
   private var nextTicket: UInt64 = 0
-  private var submissions: [UInt64: Submission] = [:]
-  private var reads: [UInt64: EventLoopPromise<Void>] = [:]
-  /// Reads of final state that wait, and when that has lasted too long: then what is not final is undone and executed again.
-  /// That costs the loop as much as the blocks did, so readers must not be able to cause it often.
-  private var parked: [() -> Void] = []
-  private var overdueReads: Scheduled<Void>?
-  private static let parkedMax = 250 * Duration64.millisecond
+  /// The newest ticket that the replica has been given.
+  private var takenTicket: UInt64 = 0
+  private let submissions: WaitingClients<Submission>
+  private let reads: WaitingClients<(ReadFailure?) -> Void>
+  private let parked: ParkedReads
+  private var stages: OrderStages = OrderStages()
   private let certificates: RecentCertificates
   public private(set) var finality = LatencyWindow()
   public private(set) var reliability = ReliabilityWindow()
@@ -83,9 +89,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var faultLines = LogLimit()
   private var knownUpgrade: Upgrade?
   private var stress: (at: Instant, loss: Amount)?
-  /// When the durable write that is under way began; nil for none.
-  private var writeBegan: Instant?
-  private var commitsBegan: [Instant] = []
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
   /// CKPT-5: called once when everything is there for another start of the node.
@@ -93,15 +96,12 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var isHalted = false
   /// DUP-3: before this the replica is not stepped, so nothing is signed.
   public private(set) var isStarted = false
-  private var gate = DurabilityGate()
-  public private(set) var journalBytes: Int
-  private var isHurryScheduled = false
-  /// How long an unhurried message waits for another to share its write.
-  private static let unhurriedWait = 2 * Duration64.millisecond
+  public var journalBytes: Int { journal.bytes }
 
   private struct Submission {
-    let answer: EventLoopPromise<SubmitOutcome>
-    let since: Instant
+    let answer: (SubmitOutcome) -> Void
+    let arrived: Instant
+    let checked: Instant
   }
 
   private let committeeVersion: Atomic<ProtocolVersion>
@@ -119,17 +119,32 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     numbering = replica.committee.epoch
     committeeVersion = Atomic(replica.committee.protocolRules.version)
     self.store = store
-    self.journal = journal
+    self.journal = JournalDriver(journal, loop: loop, duration: metrics.journalWrite)
     self.loop = loop
     self.workers = workers
-    self.writer = writer
     self.secrets = secrets
     self.states = states
     self.metrics = metrics
-    ledgerWriter = LedgerWriter(store: store, policy: retention)
+    committer = LedgerCommitter(
+      store: store, retention: retention, states: states, thread: writer, loop: loop, metrics: metrics)
+    checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
+    wake = LoopTimer(loop: loop)
+    submissions = WaitingClients(loop: loop) { $0.answer(.unknown) }
+    reads = WaitingClients(loop: loop) { $0(.noQuorum) }
+    parked = ParkedReads(loop: loop)
     self.log = log
     certificates = RecentCertificates(height: ((try? store.latestCertificate()) ?? nil)?.height ?? 0)
-    journalBytes = journal.sizeAtStart
+    connectParts()
+  }
+
+  private func connectParts() {
+    wake.action = { [weak self] in self?.feed(.tick) }
+    journal.onDurable = { [weak self] in self?.written(releasing: $0) }
+    journal.onFailure = { [weak self] in self?.halt("\($0)") }
+    committer.onCommitted = { [weak self] in self?.feed(.committed($0)) }
+    committer.onFailure = { [weak self] in self?.halt("\($0)") }
+    checker.onVerified = { [weak self] in self?.feed($0) }
+    parked.onOverdue = { [weak self] in self?.discardSpeculation() }
   }
 
   /// Starts the network, which starts the replica when this node may speak for its key; on the loop. The future fails if
@@ -211,101 +226,142 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   func feed(_ input: Input) {
     guard isStarted else { return }
     inbox.append(input)
+    scheduleTurn()
+  }
+
+  /// Runs `work` at the start of the next turn, when all sockets that were readable have been read. What it submits joins that
+  /// turn. On the loop.
+  public func beforeNextTurn(_ work: @escaping () -> Void) {
+    turnOpeners.append(work)
+    scheduleTurn()
+  }
+
+  private func scheduleTurn() {
     guard !isTurnScheduled else { return }
     isTurnScheduled = true
     loop.execute { [self] in turn() }
   }
 
+  /// Takes all waiting inputs, settles once, and writes once to each peer and the journal: twice if it executes a block.
   private func turn() {
+    while !turnOpeners.isEmpty {
+      let openers: [() -> Void] = turnOpeners
+      turnOpeners = []
+      for work in openers { work() }
+    }
     isTurnScheduled = false
-    guard !isHalted else { return inbox.removeAll() }
-    let now = Clock.now
-    replica.noteJournal(bytes: journalBytes, taken: gate.taken, durable: gate.durable)
-    var inputs: [Input] = []
-    swap(&inputs, &inbox)
-    let committee = replica.committee.epoch
-    let lastSubmission = inputs.lastIndex { if case .submit = $0 { true } else { false } }
-    for (place, input) in inputs.enumerated() {
+    if isHalted { inbox.removeAll() }
+    guard !isHalted, isSettleDue || !inbox.isEmpty else { return transmit() }
+    isSettleDue = false
+    let began: Moment = Clock.now
+    acceptInputs(at: began)
+    performEffects()
+    if checker.hasQueued { checkBatches() }
+    if replica.hasBlockToExecute, !isHalted {
+      // Receipts, reads, votes and proposals must not wait for the block.
+      noteHostState()
+      replica.settleWithoutExecuting(at: Clock.now, into: &effects)
+      performEffects()
+      serveParked()
+      transmit()
+    }
+    guard !isHalted else { return transmit() }
+    noteHostState()
+    replica.settle(at: Clock.now, into: &effects)
+    performEffects()
+    // Execution may have paused for the readers' sake.
+    if serveParked() || checker.hasQueued { settleSoon() }
+    transmit()
+    hub.follow(&replica)
+    metrics.turn.recordNanoseconds(Clock.monotonic - began.monotonic)
+  }
+
+  private func settleSoon() {
+    isSettleDue = true
+    scheduleTurn()
+  }
+
+  private func noteHostState() {
+    replica.noteJournal(bytes: journal.bytes, taken: journal.taken, durable: journal.durable)
+    replica.hasReaders = !parked.isEmpty
+  }
+
+  private func acceptInputs(at now: Moment) {
+    noteHostState()
+    takenTicket = nextTicket
+    let committee: Epoch = replica.committee.epoch
+    let lastSubmission: Int? = inbox.lastIndex { if case .submit = $0 { true } else { false } }
+    for place in inbox.indices {
+      let input: Input = inbox[place]
       // The numbers are those of the former committee.
       if replica.committee.epoch != committee, input.namesPeer { continue }
-      replica.hasReaders = !parked.isEmpty
-      if case .submit(let bytes, let checked, let ticket, _) = input, place != lastSubmission {
-        replica.step(.submit(bytes: bytes, checked, ticket: ticket, isMoreComing: true), at: now, into: &effects)
+      if case .submit(let bytes, let checked, let ticket, true) = input, place == lastSubmission {
+        replica.accept(.submit(bytes: bytes, checked, ticket: ticket), at: now, into: &effects)
       } else {
-        replica.step(input, at: now, into: &effects)
+        replica.accept(input, at: now, into: &effects)
       }
-      serveParked()
     }
-    perform()
+    inbox.removeAll(keepingCapacity: true)
+  }
+
+  private func checkBatches() {
+    if checker.queuedBytes >= Self.longCheckBytes { transmit() }
+    let results: [Input] = checker.checkQueued()
+    let now: Moment = Clock.now
+    for result in results { replica.accept(result, at: now, into: &effects) }
+    performEffects()
+  }
+
+  /// Performs the effects that need no durable record. Messages wait in their sessions for `transmit`.
+  private func performEffects() {
+    guard !effects.isEmpty else { return }
+    let now: Instant = Clock.monotonic
+    for case .persist(.lane(.batch(let batch))) in effects where batch.lane == replica.index {
+      stages.sealed(batch.sequence, lastTicket: takenTicket, at: now)
+    }
+    let progress: LaneProgress? = stages.isEmpty ? nil : replica.ownLaneProgress()
+    if let progress { stages.advance(to: progress, at: now) }
+    journal.take(effects, into: &ready)
     effects.removeAll(keepingCapacity: true)
-    network?.flush()
-    hub.follow(replica)
-    metrics.turn.recordNanoseconds(Clock.monotonic - now.monotonic)
+    for effect in ready where !isHalted { perform(effect, at: now) }
+    ready.removeAll(keepingCapacity: true)
+    if let progress { stages.forget(through: progress.final) }
   }
 
-  /// Lets out what needs no durable record, and starts the write that the rest waits for.
-  private func perform() {
-    var ready: [Effect] = []
-    gate.take(effects, into: &ready)
-    for effect in ready where !isHalted { perform(effect) }
-    write()
-  }
-
-  /// One write at a time, on its own thread, so that a slow disk does not stop the loop.
-  private func write() {
-    gate.hurry(through: replica.journalWanted)
-    guard let write = gate.beginWrite() else { return waitForCompany() }
-    let began = Clock.monotonic
-    writeBegan = began
-    journal.perform(write, on: loop).whenComplete { [self] result in
-      writeBegan = nil
-      metrics.journalWrite.recordNanoseconds(Clock.monotonic - began)
-      switch result {
-      case .success(let size): written(size)
-      case .failure(let error): halt("\(error)")
-      }
-    }
-  }
-
-  private func written(_ size: Int) {
-    journalBytes = size
-    guard !isHalted else { return }
-    var ready: [Effect] = []
-    gate.complete(into: &ready)
-    for effect in ready where !isHalted { perform(effect) }
-    if let wanted = replica.journalWanted, wanted <= gate.durable { feed(.tick) }
-    write()
+  /// The journal goes first: its write takes longest, and runs on another thread meanwhile.
+  private func transmit() {
+    journal.write(through: replica.journalWanted)
     network?.flush()
   }
 
-  /// On a quiet network no other message brings the write that unhurried ones wait for.
-  private func waitForCompany() {
-    guard gate.isPatient, !isHurryScheduled else { return }
-    isHurryScheduled = true
-    loop.scheduleTask(in: .nanoseconds(Self.unhurriedWait)) { [self] in
-      isHurryScheduled = false
-      guard !isHalted else { return }
-      gate.hurry()
-      write()
-    }
+  /// The released messages leave with the next turn, so that they share a write with whatever it adds.
+  private func written(releasing released: [Effect]) {
+    let now: Instant = Clock.monotonic
+    for effect in released where !isHalted { perform(effect, at: now) }
+    if let wanted = replica.journalWanted, wanted <= journal.durable { isSettleDue = true }
+    scheduleTurn()
   }
 
-  private func perform(_ effect: Effect) {
+  private func perform(_ effect: Effect, at now: Instant) {
     switch effect {
     case .persist, .rewriteJournal: break
     case .send(let peer, let message):
       network?.send(message.wireBytes, to: Int(peer), minimumVersion: message.minimumVersion)
-    case .broadcast(let message): network?.broadcast(message.wireBytes, minimumVersion: message.minimumVersion)
+    case .broadcast(let message):
+      if !stages.isEmpty, let sequence = message.batchSequence { stages.sent(sequence, at: now) }
+      network?.broadcast(message.wireBytes, minimumVersion: message.minimumVersion)
     case .publish(let observers, let message): for peer in observers { network?.send(message, to: Int(peer)) }
     case .dismiss(let peer, let reason): network?.dismiss(Int(peer), reason)
     case .rest(let peer, let until): network?.rest(Int(peer), until: until)
     case .dial(let contact): network?.dial(contact)
     case .expect(let nodes): network?.expect(nodes)
     case .check(let bytes, let peer): check(bytes, from: peer)
-    case .verify(let batch, let transactions, let rules): verify(batch, transactions, rules)
-    case .commit(let commit): self.commit(commit)
+    case .verify(let batch, let transactions, let rules): checker.add(batch, transactions, rules: rules)
+    case .commit(let commit):
+      if states.hasFetched, replica.stateProgress == nil { states.discardFetched() }
+      committer.commit(commit)
     case .loadBlocks(let peer, let height): load(from: height, for: peer)
-    case .makeCheckpoint(let manifest): states.cut(manifest, at: replica.committedHeight, before: writer)
+    case .makeCheckpoint(let manifest): states.cut(manifest, at: replica.committedHeight, before: committer.thread)
     case .loadState(let peer, let query):
       let numbering = numbering
       states.answer(query).whenSuccess { [self] bytes in
@@ -314,21 +370,21 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     case .keepState(let part, let bytes): keep(part, bytes)
     case .adoptState(let checkpoint): adopt(checkpoint)
     case .receipt(let ticket, let receipt, _):
-      reliability.finalize(ticket, height: receipt.height, at: Clock.monotonic)
-      answer(ticket, .final(receipt))
+      reliability.finalize(ticket, height: receipt.height, at: now)
+      answer(ticket, with: receipt, finalAt: now)
     case .refused(let ticket, let refusal):
       reliability.refuse(ticket)
-      if let read = reads.removeValue(forKey: ticket) { read.fail(ReadFailure.overloaded) }
-      answer(ticket, .refused(refusal))
-    case .undecided(let ticket): answer(ticket, .unknown)
-    case .readReady(let ticket): reads.removeValue(forKey: ticket)?.succeed()
+      reads.remove(ticket)?(.overloaded)
+      submissions.remove(ticket)?.answer(.refused(refusal))
+    case .undecided(let ticket): submissions.remove(ticket)?.answer(.unknown)
+    case .readReady(let ticket): if let read = reads.remove(ticket) { whenFinal { read(nil) } }
     case .finalized(let block): finalized(block)
     case .proven: break
     case .certified(let certificate): certified(certificate)
     case .committee(let index, let members): succeed(index, members)
     case .keepSecrets(let contents): keep(contents)
     case .needSeed: feed(.seed(.random(32)))
-    case .wake(let at): schedule(at)
+    case .wake(let at): wake.fire(by: at)
     case .report(let peer, let reason):
       metrics.peerFaults.increment()
       guard let unsaid = faultLines.next(at: Clock.monotonic) else { break }
@@ -362,22 +418,10 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     network?.reconfigure(members, index: index.map(Int.init), isNewCommittee: isNewCommittee)
   }
 
-  private func schedule(_ at: Instant) {
-    if let wake, wake.at <= at, wake.at > Clock.monotonic { return }
-    wake?.task.cancel()
-    let delay = max(0, at - Clock.monotonic)
-    wake = (
-      at,
-      loop.scheduleTask(in: .nanoseconds(delay)) { [self] in
-        wake = nil
-        feed(.tick)
-      }
-    )
-  }
-
   private func halt(_ reason: String) {
     guard !isHalted else { return }
     isHalted = true
+    journal.stop()
     log.critical("stopped to protect the ledger", metadata: ["reason": "\(reason)"])
     onHalt?(reason)
   }
@@ -385,22 +429,14 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// After this nothing is stepped any more and the journal is closed; on the loop.
   public func stop() {
     isHalted = true
-    wake?.task.cancel()
-    for ticket in submissions.keys.sorted() { answer(ticket, .unknown) }
-    for promise in reads.values { promise.fail(ReadFailure.noQuorum) }
-    reads.removeAll()
-    replica.discardSpeculation()
-    serveParked()
+    journal.stop()
+    wake.cancel()
+    submissions.expireAll()
+    reads.expireAll()
+    discardSpeculation()
   }
 
   // MARK: Work that leaves the loop
-
-  private func verify(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules) {
-    let chain = replica.chain
-    workers.runIfActive(eventLoop: loop) {
-      return transactions.map { TransactionCheck.run($0, chain: chain, scheme: .ed25519, rules: rules) }
-    }.whenSuccess { [self] inputs in feed(.verified(batch: batch, inputs)) }
-  }
 
   /// What an observer handed in: whether it is worth a place in the lane.
   private func check(_ bytes: [UInt8], from peer: ValidatorIndex) {
@@ -443,27 +479,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }
   }
 
-  private func commit(_ commit: LedgerCommit) {
-    let ledgerWriter: LedgerWriter = ledgerWriter
-    let began = Clock.monotonic
-    commitsBegan.append(began)
-    if replica.stateProgress == nil { states.discardFetched() }
-    let holds: LedgerWriter.Holds? = commit.blocks.last.map {
-      states.holds(last: $0.height, kept: ledgerWriter.policy.blocks, ageStart: ledgerWriter.ageStart)
-    }
-    writer.runIfActive(eventLoop: loop) {
-      try ledgerWriter.commit(commit, holds: holds ?? LedgerWriter.Holds())
-    }.whenComplete { [self] result in
-      commitsBegan.removeFirst()
-      metrics.commit.recordNanoseconds(Clock.monotonic - began)
-      metrics.committedBlocks.increment(by: commit.blocks.count)
-      switch result {
-      case .success: feed(.committed(commit.blocks.last?.height ?? 0))
-      case .failure(let error): halt("\(error)")
-      }
-    }
-  }
-
   private func load(from height: Height, for peer: ValidatorIndex) {
     states.noteBlockRequest(from: height)
     let (store, numbering) = (self.store, self.numbering)
@@ -475,14 +490,16 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   // MARK: Answers
 
-  private func answer(_ ticket: UInt64, _ outcome: SubmitOutcome) {
-    guard let submission = submissions.removeValue(forKey: ticket) else { return }
-    if case .final = outcome {
-      let taken = Clock.monotonic - submission.since
-      finality.add(taken)
-      metrics.finality.recordNanoseconds(taken)
-    }
-    submission.answer.succeed(outcome)
+  private func answer(_ ticket: UInt64, with receipt: Receipt, finalAt: Instant) {
+    guard let submission = submissions.remove(ticket) else { return }
+    let taken: Int64 = max(0, finalAt - submission.checked)
+    finality.add(taken)
+    metrics.finality.recordNanoseconds(taken)
+    submission.answer(.final(receipt))
+    stages.measure(
+      ticket: ticket, arrived: submission.arrived, checked: submission.checked, final: finalAt,
+      answered: Clock.monotonic
+    ) { stage, nanoseconds in metrics.stages[stage].recordNanoseconds(nanoseconds) }
   }
 
   private func finalized(_ block: FinalizedBlock) {
@@ -520,41 +537,43 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     hub.tell(.certificate(certificate))
   }
 
-  /// Hands a checked transaction to the replica and waits for finality at most `timeout` nanoseconds.
-  public func submit(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome {
-    (try? await loop.waitUnlessCancelled { [self] in begin(bytes, input, timeout: timeout) }) ?? .unknown
-  }
+  // MARK: Clients on the loop
+  //
+  // Each callback runs exactly once, on the loop, and possibly before the call returns. It may call the host again.
 
-  /// The same without waiting: the outcome if the replica has one at once, or nil when the transaction is on its way.
-  public func hand(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome? {
-    let outcome = loop.flatSubmit { [self] () -> EventLoopFuture<SubmitOutcome?> in
-      // The first answer counts, and the turn that takes the transaction comes before what is queued now.
-      let known = loop.makePromise(of: SubmitOutcome?.self)
-      begin(bytes, input, timeout: timeout).whenSuccess { known.succeed($0) }
-      loop.execute { known.succeed(nil) }
-      return known.futureResult
-    }
-    do { return try await outcome.get() } catch { return .unknown }
-  }
-
-  /// On the loop.
-  private func begin(
-    _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64
-  ) -> EventLoopFuture<SubmitOutcome> {
+  /// Hands a checked transaction to the replica, and reports its outcome within `timeout` nanoseconds and a few milliseconds.
+  /// `arrivedAt` is when the request was read, before its check.
+  public func submit(
+    _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, arrivedAt: Instant? = nil,
+    then answer: @escaping (SubmitOutcome) -> Void
+  ) {
     guard isStarted, !isHalted else {
       // ANSWER-1: the journal may hold it from before.
-      return loop.makeSucceededFuture(replica.mayExecute(input.hash) ? .unknown : .refused(.noLane))
+      return answer(withReplica { $0.mayExecute(input.hash) } ? .unknown : .refused(.noLane))
     }
-    let promise = loop.makePromise(of: SubmitOutcome.self)
     nextTicket += 1
-    let ticket = nextTicket
-    let now = Clock.monotonic
-    submissions[ticket] = Submission(answer: promise, since: now)
-    reliability.accept(ticket, isOwn: false, at: now)
-    let deadline = loop.scheduleTask(in: .nanoseconds(timeout)) { [self] in answer(ticket, .unknown) }
-    promise.futureResult.whenComplete { _ in deadline.cancel() }
-    feed(.submit(bytes: bytes, input, ticket: ticket))
-    return promise.futureResult
+    let now: Instant = Clock.monotonic
+    submissions.add(
+      Submission(answer: answer, arrived: arrivedAt ?? now, checked: now), ticket: nextTicket,
+      deadline: now.saturatingAdding(timeout))
+    reliability.accept(nextTicket, isOwn: false, at: now)
+    feed(.submit(bytes: bytes, input, ticket: nextTicket, isMoreComing: true))
+  }
+
+  /// As `submit`, but reports after the turn that takes the transaction: nil if it is on its way.
+  public func hand(
+    _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, arrivedAt: Instant? = nil,
+    then answer: @escaping (SubmitOutcome?) -> Void
+  ) {
+    var pending: ((SubmitOutcome?) -> Void)? = answer
+    let answerOnce: (SubmitOutcome?) -> Void = { outcome in
+      let answer: ((SubmitOutcome?) -> Void)? = pending
+      pending = nil
+      answer?(outcome)
+    }
+    submit(bytes, input, timeout: timeout, arrivedAt: arrivedAt, then: answerOnce)
+    // The turn is queued or under way already, so this comes after it.
+    loop.assumeIsolatedUnsafeUnchecked().execute { answerOnce(nil) }
   }
 
   /// A transaction of this validator itself, for which nobody waits; on the loop.
@@ -562,51 +581,48 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     guard isStarted else { return }
     nextTicket += 1
     reliability.accept(nextTicket, isOwn: true, at: Clock.monotonic)
-    feed(.submit(bytes: bytes, input, ticket: nextTicket))
+    feed(.submit(bytes: bytes, input, ticket: nextTicket, isMoreComing: true))
   }
 
-  /// Runs `body` on the state that a linearizable read may see.
-  public func readLinearizable<R: Sendable>(
-    timeout: Int64, _ body: @escaping @Sendable (inout Replica) throws -> R
-  ) async throws -> R {
-    try await loop.waitUnlessCancelled { [self] in
-      guard isStarted else { return loop.makeFailedFuture(ReadFailure.noQuorum) }
-      let promise = loop.makePromise(of: Void.self)
-      nextTicket += 1
-      let ticket = nextTicket
-      reads[ticket] = promise
-      let deadline = loop.scheduleTask(in: .nanoseconds(timeout)) { [self] in
-        reads.removeValue(forKey: ticket)?.fail(ReadFailure.noQuorum)
-      }
-      promise.futureResult.whenComplete { _ in deadline.cancel() }
-      feed(.read(ticket: ticket))
-      return promise.futureResult.flatMap { [self] in readFinal(body) }
-    }
+  /// Lends the replica without copying it. Its state may be speculative unless `isStateFinal`. `body` must not submit or wait.
+  public func withReplica<R>(_ body: (inout Replica) throws -> R) rethrows -> R { try body(&replica) }
+
+  /// Whether everything executed is final, so that nothing read now can be undone.
+  public var isStateFinal: Bool { !replica.hasSpeculation }
+
+  /// Calls `read` as soon as the state is final, which takes at most one message delay on a healthy network.
+  public func whenFinal(then read: @escaping () -> Void) {
+    if isStateFinal { read() } else { parked.park(read) }
   }
 
-  /// Runs `body` on this node's own final state.
-  public func readLocal<R: Sendable>(_ body: @escaping @Sendable (inout Replica) throws -> R) async throws -> R {
-    try await onLoop { [self] in readFinal(body) }
+  /// Calls `read` with nil when the state is final and holds every write that was acknowledged before this call.
+  public func whenLinearizable(timeout: Int64, then read: @escaping (ReadFailure?) -> Void) {
+    guard isStarted else { return read(.noQuorum) }
+    nextTicket += 1
+    reads.add(read, ticket: nextTicket, deadline: Clock.monotonic.saturatingAdding(timeout))
+    feed(.read(ticket: nextTicket))
   }
 
-  /// Runs `body` on what is executed, final or not: it may be undone. What a replica says of itself, its height and how far
-  /// behind it is, is that of the last final block here as well.
-  public func readSpeculative<R: Sendable>(_ body: @escaping @Sendable (inout Replica) throws -> R) async throws -> R {
-    try await onLoop { [self] in loop.makeCompletedFuture { try body(&replica) } }
+  /// Serves the parked reads if the state is final, and returns whether there were any.
+  @discardableResult
+  private func serveParked() -> Bool {
+    guard !parked.isEmpty, isStateFinal else { return false }
+    parked.serve()
+    return true
   }
 
-  /// What `body` comes to on the loop. The caller crosses there once and back; a future's `get` would cross twice.
-  private func onLoop<R: Sendable>(_ body: @escaping @Sendable () -> EventLoopFuture<R>) async throws -> R {
-    try await withUnsafeThrowingContinuation { caller in
-      loop.execute { body().whenComplete { caller.resume(with: $0) } }
-    }
+  private func discardSpeculation() {
+    replica.discardSpeculation()
+    if serveParked(), isStarted, !isHalted { settleSoon() }
   }
+
+  // MARK: Clients on any thread
 
   /// Whether this node gets anywhere: for the service manager. The answer comes through the loop, so a stuck loop gives
   /// none.
   public func vitality() async throws -> Vitality {
     try await loop.submit { [self] in
-      let oldest = [writeBegan, commitsBegan.first].compactMap { $0 }.min()
+      let oldest = [journal.writeBegan, committer.oldestBegan].compactMap { $0 }.min()
       return Vitality(
         height: replica.finalHeight, view: replica.consensus.view, peers: connectedPeers,
         others: replica.committee.n - (replica.index == nil ? 0 : 1),
@@ -614,35 +630,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
         isHalted: isHalted,
         oldestWrite: oldest.map { Clock.monotonic - $0 } ?? 0)
     }.get()
-  }
-
-  /// On the loop: as soon as everything executed is final, which takes one message delay, so that nothing is read that may be
-  /// undone.
-  private func readFinal<R: Sendable>(
-    _ body: @escaping @Sendable (inout Replica) throws -> R
-  ) -> EventLoopFuture<R> {
-    guard replica.hasSpeculation else { return loop.makeCompletedFuture { try body(&replica) } }
-    let promise = loop.makePromise(of: R.self)
-    if parked.isEmpty {
-      overdueReads = loop.scheduleTask(in: .nanoseconds(Self.parkedMax)) { [self] in
-        replica.discardSpeculation()
-        serveParked()
-        feed(.tick)
-      }
-    }
-    parked.append { [self] in promise.completeWith(Result { try body(&replica) }) }
-    return promise.futureResult
-  }
-
-  /// The reads that waited, where nothing is left that may be undone.
-  private func serveParked() {
-    guard !parked.isEmpty, !replica.hasSpeculation else { return }
-    overdueReads?.cancel()
-    let ready = parked
-    parked = []
-    for read in ready { read() }
-    // Whatever was not executed for their sake.
-    feed(.tick)
   }
 
   /// A certificate that has just been made.
@@ -689,6 +676,17 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// The slot of a subscriber or reader; releasing it ends the deliveries.
   public func slot(of stream: UInt64) -> StreamSlot {
     StreamSlot { [self] in loop.execute { [self] in hub.release(stream) } }
+  }
+}
+
+extension PeerMessage {
+  /// The sequence number of the batch that this message publishes.
+  fileprivate var batchSequence: UInt64? {
+    switch self {
+    case .lane(.batch(let batch)): batch.sequence
+    case .bound(_, let message): message.batchSequence
+    default: nil
+    }
   }
 }
 

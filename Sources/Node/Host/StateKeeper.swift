@@ -188,6 +188,8 @@ public final class StateKeeper: @unchecked Sendable {
     return quick.runIfActive(eventLoop: loop) { try archive.append(bytes, to: part.chunk) }
   }
 
+  var hasFetched: Bool { fetched != nil }
+
   /// Deletes the chunks of a state that is no longer needed, because executing the blocks was faster.
   func discardFetched() {
     guard fetched != nil, !isAdopting else { return }

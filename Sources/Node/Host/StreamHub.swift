@@ -25,7 +25,8 @@ final class StreamHub {
   }
 
   /// What was executed since, after what became final was told, so that each block comes on top of the one before.
-  func follow(_ replica: Replica) {
+  /// `inout` only keeps the caller from copying the replica.
+  func follow(_ replica: inout Replica) {
     guard !speculators.isEmpty else { return told = SpeculativeReader() }
     for change in told.follow(replica) { tell(.speculation(change)) }
   }

@@ -12,6 +12,8 @@ public struct NodeMetrics: Sendable {
   public let registry: PrometheusRegistry
   /// Of a client's transaction, from its arrival at this node to finality.
   let finality: CoreMetrics.Timer
+  /// In the order of `OrderStage`.
+  let stages: [CoreMetrics.Timer]
   /// From the time in a block's header to its finality here.
   private let blockFinality: CoreMetrics.Timer
   /// How long one turn of the replica's loop took.
@@ -36,6 +38,9 @@ public struct NodeMetrics: Sendable {
 
   private static let latencies = [0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.125, 0.25, 0.5, 1, 2, 4, 8, 30]
   private static let works = [0.0001, 0.0003, 0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10]
+  private static let stageTimes: [Double] = [
+    0.00002, 0.00005, 0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 1, 5,
+  ]
 
   static let families: [MetricFamily] = [
     .histogram(
@@ -43,6 +48,9 @@ public struct NodeMetrics: Sendable {
     .histogram(
       "novation_block_finality_seconds", latencies,
       "Time from a block's timestamp to its finality at this node, including clock skew."),
+    .histogram(
+      "novation_order_stage_seconds", stageTimes,
+      "Time that a client's transaction spent in each stage at this validator, by the event that ends the stage."),
     .histogram("novation_turn_seconds", works, "Duration of one iteration of the replica's event loop."),
     .histogram("novation_journal_write_seconds", works, "Duration of a durable write to the vote journal."),
     .histogram("novation_commit_seconds", works, "Duration of a durable commit to the ledger."),
@@ -63,6 +71,9 @@ public struct NodeMetrics: Sendable {
     self.registry = registry
     finality = timer("novation_finality_seconds")
     blockFinality = timer("novation_block_finality_seconds")
+    stages = OrderStage.allCases.map {
+      CoreMetrics.Timer(label: "novation_order_stage_seconds", dimensions: [("stage", $0.rawValue)], factory: registry)
+    }
     turn = timer("novation_turn_seconds")
     journalWrite = timer("novation_journal_write_seconds")
     commit = timer("novation_commit_seconds")

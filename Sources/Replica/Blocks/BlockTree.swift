@@ -20,6 +20,8 @@ struct BlockTree {
   private(set) var finalChain: [Digest] = []
   /// The notarised or final block that execution follows.
   private(set) var target: Digest
+  /// The block that was added last.
+  private var newest: Digest
   /// The last answer of `cut(of:)`.
   private var cachedCut: (hash: Digest, cut: LaneCut)?
 
@@ -29,6 +31,7 @@ struct BlockTree {
     blocks = [base.hash: base]
     finalTip = FinalTip(base)
     target = base.hash
+    newest = base.hash
   }
 
   // MARK: Queries
@@ -59,6 +62,15 @@ struct BlockTree {
     return cachedCut?.cut
   }
 
+  func progress(of lane: ValidatorIndex) -> LaneProgress {
+    func sequence(in hash: Digest) -> UInt64 {
+      blocks.index(forKey: hash).map { blocks.values[$0].cut.sequence(of: lane) } ?? 0
+    }
+    return LaneProgress(
+      proposed: sequence(in: newest), notarized: sequence(in: target), executed: sequence(in: executedTip),
+      final: sequence(in: finalTip.hash))
+  }
+
   func isAncestor(_ hash: Digest, of descendant: Digest) -> Bool {
     guard let height = blocks[hash]?.header.height else { return false }
     var current = descendant
@@ -74,7 +86,7 @@ struct BlockTree {
     var path: [Digest] = []
     var current: Digest = goal
     while current != finalTip.hash {
-      guard let block = blocks[current] else { return nil }
+      guard let block = blocks[current], block.header.height > finalTip.height else { return nil }
       path.append(current)
       current = block.header.parentHash
     }
@@ -113,6 +125,7 @@ struct BlockTree {
     blocks[hash] = Block(
       hash: hash, proposal: proposal, cut: cut, history: history, batches: nil, executed: nil, certificate: nil,
       stateCertificate: nil)
+    newest = hash
     return true
   }
 

@@ -1,0 +1,73 @@
+// Decodes and verifies the transactions in other validators' batches.
+
+import Clearing
+import Execution
+import NIOCore
+import NIOPosix
+import Primitives
+import Replica
+import Sodium
+
+/// Checks small amounts on the loop, where they cost less than two thread switches, and the rest on workers. The budget for the
+/// loop bounds how long peers can occupy one turn. Confined to its loop.
+final class BatchChecker: @unchecked Sendable {
+  private struct Job {
+    let batch: Digest
+    let transactions: [[UInt8]]
+    let rules: ProtocolRules
+  }
+
+  private static let inlineTransactionsMax: Int = 192
+  private static let inlineBytesMax: Int = 256 << 10
+
+  private let chain: Digest
+  private let workers: NIOThreadPool
+  private let loop: any EventLoop
+  private var jobs: [Job] = []
+  private var transactionCount: Int = 0
+  private var byteCount: Int = 0
+  /// Called with the `.verified` input of a batch that a worker checked.
+  var onVerified: (Input) -> Void = { _ in }
+
+  init(chain: Digest, workers: NIOThreadPool, loop: any EventLoop) {
+    self.chain = chain
+    self.workers = workers
+    self.loop = loop
+  }
+
+  /// Whether batches wait for `checkQueued`.
+  var hasQueued: Bool { !jobs.isEmpty }
+  var queuedBytes: Int { byteCount }
+
+  func add(_ batch: Digest, _ transactions: [[UInt8]], rules: ProtocolRules) {
+    let bytes: Int = transactions.reduce(0) { $0 + $1.count }
+    guard transactionCount + transactions.count <= Self.inlineTransactionsMax, byteCount + bytes <= Self.inlineBytesMax,
+      jobs.first.map({ $0.rules.version == rules.version }) ?? true
+    else {
+      let chain: Digest = chain
+      return workers.runIfActive(eventLoop: loop) {
+        TransactionCheck.run(all: transactions, chain: chain, scheme: .ed25519, rules: rules)
+      }.whenSuccess { [self] inputs in onVerified(.verified(batch: batch, inputs)) }
+    }
+    jobs.append(Job(batch: batch, transactions: transactions, rules: rules))
+    transactionCount += transactions.count
+    byteCount += bytes
+  }
+
+  /// Verifies the queued batches together, and returns a `.verified` input for each.
+  func checkQueued() -> [Input] {
+    guard let first = jobs.first else { return [] }
+    defer {
+      jobs.removeAll(keepingCapacity: true)
+      (transactionCount, byteCount) = (0, 0)
+    }
+    let all: [[UInt8]] = jobs.count == 1 ? first.transactions : jobs.flatMap { $0.transactions }
+    let checked: [TransactionInput] = TransactionCheck.run(all: all, chain: chain, scheme: .ed25519, rules: first.rules)
+    guard jobs.count > 1 else { return [.verified(batch: first.batch, checked)] }
+    var end: Int = 0
+    return jobs.map { job in
+      end += job.transactions.count
+      return .verified(batch: job.batch, Array(checked[(end - job.transactions.count)..<end]))
+    }
+  }
+}

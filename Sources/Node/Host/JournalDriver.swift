@@ -1,0 +1,82 @@
+// Connects the durability gate to the journal's thread.
+
+import CoreMetrics
+import NIOCore
+import Platform
+import Primitives
+import Replica
+
+/// Holds effects back until their records are durable, and keeps one write under way at a time, so that a slow disk does not stop
+/// the loop. Confined to its loop.
+final class JournalDriver: @unchecked Sendable {
+  /// How long an unhurried message waits for another to share its write.
+  private static let unhurriedWait: Instant = 2 * Duration64.millisecond
+
+  private let writer: JournalWriter
+  private let loop: any EventLoop
+  private let duration: CoreMetrics.Timer
+  private let patience: LoopTimer
+  private var patientSince: Instant?
+  private var gate: DurabilityGate = DurabilityGate()
+  private var isStopped: Bool = false
+  private(set) var bytes: Int
+  /// When the write that is under way began.
+  private(set) var writeBegan: Instant?
+  /// Called after each write with the effects that waited for it.
+  var onDurable: ([Effect]) -> Void = { _ in }
+  var onFailure: (any Error) -> Void = { _ in }
+
+  init(_ writer: JournalWriter, loop: any EventLoop, duration: CoreMetrics.Timer) {
+    self.writer = writer
+    self.loop = loop
+    self.duration = duration
+    bytes = writer.sizeAtStart
+    patience = LoopTimer(loop: loop)
+    patience.action = { [weak self] in self?.write(through: nil) }
+  }
+
+  var taken: UInt64 { gate.taken }
+  var durable: UInt64 { gate.durable }
+
+  /// Moves to `ready` the effects that need no write.
+  func take(_ effects: [Effect], into ready: inout [Effect]) { gate.take(effects, into: &ready) }
+
+  /// Begins a write if an effect waits for one, or the replica waits for `wanted` records.
+  func write(through wanted: UInt64?) {
+    guard !isStopped else { return }
+    gate.hurry(through: wanted)
+    if gate.isPatient { waitForCompany() }
+    guard let write = gate.beginWrite() else { return }
+    let began: Instant = Clock.monotonic
+    (writeBegan, patientSince) = (began, nil)
+    writer.perform(write, on: loop).whenComplete { [self] result in
+      writeBegan = nil
+      duration.recordNanoseconds(Clock.monotonic - began)
+      switch result {
+      case .success(let size): written(size)
+      case .failure(let error): onFailure(error)
+      }
+    }
+  }
+
+  func stop() {
+    isStopped = true
+    patience.cancel()
+  }
+
+  private func written(_ size: Int) {
+    bytes = size
+    guard !isStopped else { return }
+    var ready: [Effect] = []
+    gate.complete(into: &ready)
+    onDurable(ready)
+  }
+
+  /// On a quiet network no other message brings the write that unhurried ones wait for.
+  private func waitForCompany() {
+    let now: Instant = Clock.monotonic
+    let since: Instant = patientSince ?? now
+    patientSince = since
+    if now - since >= Self.unhurriedWait { gate.hurry() } else { patience.fire(by: since + Self.unhurriedWait) }
+  }
+}
