@@ -85,17 +85,21 @@ extension Replica {
   }
 
   mutating func take(_ late: LateShare, from peer: ValidatorIndex, into effects: inout [Effect]) {
-    // Nothing but the share proves itself, so it is taken only for what was executed here.
-    guard certifier.hasRound(for: late.block) else { return }
+    // Nothing but the share proves itself, so it counts only for what was executed here.
+    guard certifier.hasRound(for: late.block) else {
+      return certifier.hold(share: late.share, of: peer, root: late.stateRoot, block: late.block, view: late.view)
+    }
     take(
       share: late.share, of: peer, root: late.stateRoot, block: late.block, view: late.view, into: &effects)
   }
 
   /// A Finalize or Attest: its place among the others of its block says how fast its voter is, its share counts.
   mutating func take(stateVote vote: Vote, isCounted: Bool, into effects: inout [Effect]) {
-    guard system.keys.settings.isOn, let block = vote.block, vote.view.saturatingAdding(Certifier.patience) > finalView,
-      isCounted || certifier.hasRound(for: block)
+    guard system.keys.settings.isOn, let block = vote.block, vote.view.saturatingAdding(Certifier.patience) > finalView
     else { return }
+    guard isCounted || certifier.hasRound(for: block) else {
+      return certifier.hold(share: vote.frostShare, of: vote.voter, root: vote.stateRoot, block: block, view: vote.view)
+    }
     certifier.noteVote(of: vote.voter, on: block, in: vote.view)
     guard !vote.frostShare.isEmpty else { return }
     take(share: vote.frostShare, of: vote.voter, root: vote.stateRoot, block: block, view: vote.view, into: &effects)

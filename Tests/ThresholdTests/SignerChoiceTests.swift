@@ -149,6 +149,30 @@ import Threshold
     #expect(again == nil && missing.isEmpty)
   }
 
+  /// Validator 4 sends shares for blocks that do not exist, and validator 1 as many as `flood`.
+  @Test(arguments: [0, ShareCollector.earlySharesMax - 1, ShareCollector.earlySharesMax])
+  func earlySharesAreDisplacedOnlyByTheirSender(flood: Int) throws {
+    let round: Round = try round()
+    var collector: ShareCollector = ShareCollector(validators: 4)
+    for (participant, share) in round.shares {
+      collector.hold(share, of: participant, root: round.statement.stateRoot, block: round.block, view: 5)
+    }
+    for (participant, count): (Participant, Int) in [(4, 1_000), (1, flood), (0, 1), (5, 1)] {
+      for number in 0..<UInt64(count) {
+        let block: Digest = Digest(words: (number, 0, 0, 0))
+        collector.hold(Scalar25519.one.bytes.bytes, of: participant, root: .zero, block: block, view: 5)
+      }
+    }
+    collector.prepare(round.statement, plan: round.plan, isFair: true, keys: keys, session: nil)
+    var isCertified: Bool = false
+    if case .certificate(let certificate, _)? = collector.certify(round.block) {
+      isCertified = certificate.verify(chain: .zero, groupKey: group.key)
+    }
+    let missing: [Participant] = collector.missing(through: 5)
+    #expect(isCertified == (flood < ShareCollector.earlySharesMax))
+    #expect(missing == (isCertified ? [] : [1]))
+  }
+
   @Test func t6AShareForAnotherStateNamesItsSender() throws {
     let round = try round()
     var collector = prepared(round)

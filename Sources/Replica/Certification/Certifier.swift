@@ -267,6 +267,11 @@ extension Certifier {
     collector.take(share, of: Participant(voter) + 1, root: root, block: block, view: view)
   }
 
+  /// Keeps a share whose round has not begun here.
+  mutating func hold(share: [UInt8], of voter: ValidatorIndex, root: Digest, block: Digest, view: View) {
+    collector.hold(share, of: Participant(voter) + 1, root: root, block: block, view: view)
+  }
+
   /// The result of a block's round. It is given once, when all its shares are there.
   mutating func aggregate(_ block: Digest) -> ShareCollector.Outcome? { collector.certify(block) }
 

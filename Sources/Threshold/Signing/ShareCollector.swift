@@ -7,6 +7,8 @@ import Sodium
 public struct ShareCollector: Sendable {
   /// Blocks whose shares are kept, for each validator: more than one can vote for within the views that votes are kept of.
   static let blocksMaxPerValidator = 128
+  /// Shares that one signer may have waiting in `hold`.
+  public static let earlySharesMax: Int = 32
   private let blocksMax: Int
 
   public enum Outcome: Sendable {
@@ -74,10 +76,15 @@ public struct ShareCollector: Sendable {
   private typealias Slot = Dictionary<Digest, Gathered>.Index
 
   private var blocks: [Digest: Gathered] = [:]
+  /// Each validator's shares from `hold`, oldest first.
+  private var early: [[(block: Digest, share: Share)]]
   /// The group key hardly ever changes, so its multiples are kept.
   private var groupKey: (encoded: PublicKey, multiples: FixedBase)?
 
-  public init(validators: Int) { blocksMax = validators * Self.blocksMaxPerValidator }
+  public init(validators: Int) {
+    blocksMax = validators * Self.blocksMaxPerValidator
+    early = Array(repeating: [], count: validators)
+  }
 
   /// Whether the block was executed here and its shares are still wanted.
   public func isPrepared(_ block: Digest) -> Bool {
@@ -101,6 +108,17 @@ public struct ShareCollector: Sendable {
     return true
   }
 
+  /// Keeps a share that came before its block was executed here, until `prepare`. Nothing shows that the block exists, so the share
+  /// opens no round, and can only displace older ones of its sender. A malformed share is dropped.
+  public mutating func hold(_ bytes: [UInt8], of participant: Participant, root: Digest, block: Digest, view: View) {
+    let sender: Int = Int(participant) - 1
+    guard early.indices.contains(sender), let encoded = Bytes32<ScalarTag>(bytes),
+      let value = Scalar25519(canonical: encoded)
+    else { return }
+    if early[sender].count >= Self.earlySharesMax { early[sender].removeFirst() }
+    early[sender].append((block, Share(participant: participant, view: view, root: root, value: value)))
+  }
+
   /// The block was executed here: `statement` is about it (its root is this node's), `plan` is the one its header commits
   /// to, `keys` are those of the plan's epoch. `session`: what this node's own signing computed, not to be computed again.
   public mutating func prepare(
@@ -112,6 +130,11 @@ public struct ShareCollector: Sendable {
       let slot = open(block, statement.view)
     else { return }
     blocks.values[slot].begin(Subject(statement: statement, plan: plan, keys: keys, isFair: isFair), session: session)
+    for sender in early.indices {
+      guard let place = early[sender].firstIndex(where: { $0.block == block && $0.share.view == statement.view })
+      else { continue }
+      blocks.values[slot].add(early[sender].remove(at: place).share)
+    }
   }
 
   /// The block's slot, if there is room for what a vote says about it.
