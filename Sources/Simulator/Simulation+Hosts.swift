@@ -76,7 +76,12 @@ extension Simulation {
     swap(&produced, &effects)
     host.process?.replica.noteJournal(
       bytes: host.journal.size, taken: host.gate.taken, durable: host.gate.durable)
-    host.process?.replica.step(input, at: host.clock.moment(at: now), into: &produced)
+    let moment: Moment = host.clock.moment(at: now)
+    if options.faultPhase > 0, !host.number.isMultiple(of: 2) {
+      stepInTurns(host, input, at: moment, into: &produced)
+    } else {
+      host.process?.replica.step(input, at: moment, into: &produced)
+    }
     if produced.count == 1, case .wake(let at) = produced[0] {
       // Mostly nothing follows from an input.
       wake(host, at: at)
@@ -86,6 +91,14 @@ extension Simulation {
     }
     while !produced.isEmpty { produced.removeLast() }
     swap(&produced, &effects)
+  }
+
+  /// As a busy node does it: inputs accumulate for a moment, and the replica settles once for all of them.
+  private func stepInTurns(_ host: SimulatedHost, _ input: Input, at moment: Moment, into produced: inout [Effect]) {
+    host.process?.replica.accept(input, at: moment, into: &produced)
+    guard case .tick = input else { return produced.append(.wake(at: moment.monotonic + 500 * Duration64.microsecond)) }
+    host.process?.replica.settleWithoutExecuting(at: moment, into: &produced)
+    host.process?.replica.settle(at: moment, into: &produced)
   }
 
   /// Memory is lost; the disk keeps what it had, and something of what it was writing.

@@ -25,8 +25,10 @@ extension NetworkTests {
         #expect(name.hasPrefix("novation_") || name.hasPrefix("process_"))
         #expect((family.kind == "counter") == name.hasSuffix("_total"), "\(name)")
         guard family.kind == "histogram" else { continue }
-        let buckets = family.samples.filter { $0.name.hasSuffix("_bucket") && $0.labels["route"] == nil }.map(\.value)
-        #expect(buckets == buckets.sorted(), "\(name): buckets count from below")
+        let buckets = family.samples.filter { $0.name.hasSuffix("_bucket") }
+        for series in Dictionary(grouping: buckets, by: { $0.labels.filter { $0.key != "le" } }).values {
+          #expect(series.map(\.value) == series.map(\.value).sorted(), "\(name): buckets count from below")
+        }
       }
     }
 
@@ -43,6 +45,12 @@ extension NetworkTests {
       }
       #expect(grew("novation_trades_total") == 1)
       #expect(grew("novation_finality_seconds_count") >= 3)
+      var staged: Double = 0
+      for stage in ["checked", "sealed", "sent", "proposed", "notarized", "executed", "final", "answered"] {
+        #expect(grew("novation_order_stage_seconds_count", ["stage": stage]) >= 3, "\(stage)")
+        staged += grew("novation_order_stage_seconds_sum", ["stage": stage])
+      }
+      #expect(staged >= grew("novation_finality_seconds_sum"), "the stages cover the whole way")
       #expect(grew("novation_rejections_total", ["reason": "notReducing"]) == 1)
       #expect(
         grew("novation_requests_total", ["route": "NotFound", "status": "404"]) == 1, "no path that a client made up")
