@@ -70,14 +70,22 @@ extension AccountDocument {
         turnover: money(view.fees.turnover), turnoverToday: money(view.fees.today)),
       delegations: view.delegations.map { DelegationDocument($0, underlyings: underlyings) },
       owner: view.owner?.hex, subAccount: view.subAccount,
-      subAccounts: view.subAccounts.map {
-        SubAccountDocument(number: $0, account: AccountID(subAccount: $0, of: view.account).hex)
-      },
+      subAccounts: view.subAccounts.map { SubAccountDocument($0, of: view.account) },
       acceptances: view.acceptances.map { AcceptanceDocument($0, underlyings: underlyings) },
       protections: view.protections.map { ProtectionDocument($0, underlyings: underlyings) },
-      lease: view.lease.map { LeaseDocument(span: TimeSpan.format($0.span), until: ISO8601.format($0.until)) },
+      lease: view.lease.map { LeaseDocument($0) },
       height: point.height, stateRoot: point.stateRoot, consistency: point.consistency, proof: nil)
   }
+}
+
+extension SubAccountDocument {
+  init(_ number: SubAccountNumber, of owner: AccountID) {
+    self.init(number: number, account: AccountID(subAccount: number, of: owner).hex)
+  }
+}
+
+extension LeaseDocument {
+  init(_ lease: LeaseRecord) { self.init(span: TimeSpan.format(lease.span), until: ISO8601.format(lease.until)) }
 }
 
 extension ProtectionDocument {
@@ -250,6 +258,11 @@ extension ErrorDocument.Detail {
   }
 }
 
+extension TransactionOutcome {
+  /// The `error` of its receipt.
+  var reportedError: RejectionCode? { rejection ?? (status == .rejected ? errors.first?.code : nil) }
+}
+
 extension ReceiptDocument {
   public init(accepted hash: Digest) {
     self.init(
@@ -259,7 +272,6 @@ extension ReceiptDocument {
 
   public init(_ receipt: Receipt, underlyings: [UnderlyingTerms]) {
     let outcome = receipt.outcome
-    let code = outcome.rejection ?? (outcome.status == .rejected ? outcome.errors.first?.code : nil)
     self.init(
       transaction: receipt.transaction.hex, height: receipt.height, index: receipt.index,
       stateRoot: receipt.stateRoot.hex, status: outcome.status == .executed ? "final" : "rejected",
@@ -279,7 +291,7 @@ extension ReceiptDocument {
         ? nil : outcome.combos.map { InstrumentName.format($0, underlyings: underlyings) },
       refused: outcome.status != .executed || outcome.errors.isEmpty
         ? nil : outcome.errors.map { RefusedActionDocument(action: $0.action, error: ErrorDocument.Detail($0.code)) },
-      proof: nil, error: code.map { ErrorDocument.Detail($0) })
+      proof: nil, error: outcome.reportedError.map { ErrorDocument.Detail($0) })
   }
 }
 

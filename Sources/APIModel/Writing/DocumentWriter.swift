@@ -1,0 +1,307 @@
+// Writes the most requested documents straight from the engine's values. The bytes equal those of the `Codable`
+// documents with sorted keys, which remain the definition; `DocumentWriterTests` compares the two.
+
+public import Clearing
+import Execution
+public import Primitives
+public import Replica
+
+/// The state that a read saw; `ReadPoint` without its strings.
+public struct StatePoint: Sendable {
+  public var height: Height
+  public var root: Digest
+  public var consistency: ReadConsistency
+
+  public init(height: Height, root: Digest, consistency: ReadConsistency) {
+    self.height = height
+    self.root = root
+    self.consistency = consistency
+  }
+}
+
+public enum ReadConsistency: String, Sendable, CaseIterable { case linearizable, causal, local, speculative }
+
+extension ReadPoint {
+  public init(_ point: StatePoint) {
+    self.init(height: point.height, stateRoot: point.root.hex, consistency: point.consistency.rawValue)
+  }
+}
+
+/// Holds one document at a time: each `write` replaces the one before.
+public struct DocumentWriter: ~Copyable {
+  /// A refused order can name any instrument, so the cache of names starts again at this size.
+  private static let namesMax: Int = 8192
+
+  private let underlyings: [UnderlyingTerms]
+  private var json: JSONBuffer = JSONBuffer()
+  /// Instrument names as JSON strings, by the raw identifier.
+  private var names: [UInt64: String] = [:]
+
+  public init(underlyings: [UnderlyingTerms]) { self.underlyings = underlyings }
+
+  public func withBytes<R>(_ body: (UnsafeRawBufferPointer) -> R) -> R { body(json.bytes) }
+
+  // MARK: Receipts
+
+  /// A `ReceiptDocument` without a proof.
+  public mutating func write(_ receipt: Receipt) {
+    let outcome: TransactionOutcome = receipt.outcome
+    json.removeAll()
+    json.open("{")
+    if !outcome.combos.isEmpty { list("combos", outcome.combos) { $0.name($1) } }
+    json.key("error")
+    if let code = outcome.reportedError { detail(code) } else { json.literal("null") }
+    list("fills", outcome.fills) { $0.append($1) }
+    json.key("height")
+    json.number(receipt.height)
+    json.key("index")
+    json.number(UInt64(receipt.index))
+    list("orders", outcome.orders) { $0.append($1) }
+    json.key("proof")
+    json.literal("null")
+    if outcome.status == .executed, !outcome.errors.isEmpty { list("refused", outcome.errors) { $0.append($1) } }
+    json.key("stateRoot")
+    json.hex(receipt.stateRoot)
+    json.key("status")
+    json.word(outcome.status == .executed ? "final" : "rejected")
+    json.key("transaction")
+    json.hex(receipt.transaction)
+    if !outcome.withdrawals.isEmpty { list("withdrawals", outcome.withdrawals) { $0.json.number($1) } }
+    json.close("}")
+  }
+
+  private mutating func append(_ order: OrderOutcome) {
+    json.open("{")
+    json.key("error")
+    json.string(order.error?.name)
+    json.key("filled")
+    json.lots(order.filled)
+    json.key("id")
+    json.identifier(order.id)
+    json.key("instrument")
+    name(order.instrument)
+    json.key("price")
+    json.money(order.price)
+    json.key("remaining")
+    json.lots(order.remaining)
+    json.key("state")
+    json.word(order.state.word)
+    json.close("}")
+  }
+
+  private mutating func append(_ fill: FillOutcome) {
+    json.open("{")
+    json.key("instrument")
+    name(fill.instrument)
+    json.key("maker")
+    json.hex(fill.maker)
+    json.key("price")
+    json.money(fill.price)
+    json.key("quantity")
+    json.lots(fill.quantity)
+    json.close("}")
+  }
+
+  private mutating func append(_ error: ActionError) {
+    json.open("{")
+    json.key("action")
+    json.number(UInt64(error.action))
+    json.key("error")
+    detail(error.code)
+    json.close("}")
+  }
+
+  private mutating func detail(_ code: RejectionCode) {
+    json.open("{")
+    json.key("code")
+    json.string(code.name)
+    json.key("hint")
+    json.string(code.hint)
+    json.key("message")
+    json.string(code.message)
+    json.close("}")
+  }
+
+  // MARK: Accounts and orders
+
+  /// An `AccountDocument` without a proof.
+  public mutating func write(_ view: AccountView, at point: StatePoint) {
+    let terms: [UnderlyingTerms] = underlyings
+    json.removeAll()
+    json.open("{")
+    list("acceptances", view.acceptances) { $0.json.encode(AcceptanceDocument($1, underlyings: terms)) }
+    json.key("account")
+    json.hex(view.account)
+    json.key("balances")
+    json.open("{")
+    json.key("USD")
+    json.money(view.cash)
+    json.close("}")
+    json.key("consistency")
+    json.string(point.consistency.rawValue)
+    list("delegations", view.delegations) { $0.json.encode(DelegationDocument($1, underlyings: terms)) }
+    json.key("fees")
+    append(view.fees)
+    json.key("height")
+    json.number(point.height)
+    json.key("lease")
+    if let lease = view.lease { json.encode(LeaseDocument(lease)) } else { json.literal("null") }
+    json.key("margin")
+    append(view.margin)
+    list("orders", view.orders) { $0.append($1) }
+    json.key("owner")
+    json.hex(view.owner)
+    list("positions", view.positions) { $0.append($1) }
+    list("protections", view.protections) { $0.json.encode(ProtectionDocument($1, underlyings: terms)) }
+    json.key("stateRoot")
+    json.hex(point.root)
+    json.key("subAccount")
+    json.number(view.subAccount.map { UInt64($0) })
+    list("subAccounts", view.subAccounts) { $0.json.encode(SubAccountDocument($1, of: view.account)) }
+    list("triggers", view.triggers) { $0.json.encode(TriggerDocument($1, underlyings: terms)) }
+    json.close("}")
+  }
+
+  /// An `OrderReadDocument` without a proof.
+  public mutating func write(_ view: OrderView, at point: StatePoint) {
+    json.removeAll()
+    json.open("{")
+    json.key("account")
+    json.hex(view.account)
+    json.key("consistency")
+    json.string(point.consistency.rawValue)
+    json.key("height")
+    json.number(point.height)
+    json.key("order")
+    append(view)
+    json.key("stateRoot")
+    json.hex(point.root)
+    json.close("}")
+  }
+
+  private mutating func append(_ fees: FeeView) {
+    json.open("{")
+    json.key("makerPpm")
+    json.number(signed: fees.rates.maker)
+    json.key("takerPpm")
+    json.number(signed: fees.rates.taker)
+    json.key("tier")
+    json.number(signed: Int64(fees.tier))
+    json.key("turnover")
+    json.money(fees.turnover)
+    json.key("turnoverToday")
+    json.money(fees.today)
+    json.close("}")
+  }
+
+  private mutating func append(_ margin: MarginView) {
+    json.open("{")
+    json.key("equity")
+    json.money(margin.equity)
+    json.key("excess")
+    json.money(margin.excess)
+    json.key("initial")
+    json.money(margin.initial)
+    json.key("maintenance")
+    json.money(margin.maintenance)
+    json.key("mode")
+    json.string(margin.mode.rawValue)
+    json.close("}")
+  }
+
+  private mutating func append(_ position: PositionView) {
+    json.open("{")
+    json.key("averagePrice")
+    json.money(position.averagePrice)
+    json.key("instrument")
+    name(position.instrument)
+    json.key("markPrice")
+    if let mark = position.markPrice { json.money(mark) } else { json.word("") }
+    json.key("quantity")
+    json.lots(position.quantity)
+    json.close("}")
+  }
+
+  private mutating func append(_ order: OrderView) {
+    json.open("{")
+    json.key("clientId")
+    json.identifier(order.clientID)
+    json.key("filled")
+    json.lots(order.filled)
+    json.key("goodTill")
+    json.string(order.timeInForce.time(order.goodTill))
+    json.key("id")
+    json.identifier(order.id)
+    json.key("instrument")
+    name(order.instrument)
+    json.key("label")
+    json.number(order.label == 0 ? nil : UInt64(order.label))
+    json.key("postOnly")
+    json.bool(order.postOnly)
+    json.key("price")
+    json.money(order.price)
+    json.key("quantity")
+    json.lots(order.quantity)
+    json.key("reduceOnly")
+    json.bool(order.reduceOnly)
+    json.key("remaining")
+    json.lots(order.remaining)
+    json.key("shown")
+    json.lots(order.shown)
+    json.key("side")
+    json.word(order.side == .buy ? "buy" : "sell")
+    json.key("state")
+    json.word("open")
+    json.key("timeInForce")
+    json.word(order.timeInForce.word)
+    json.key("untilHeight")
+    json.number(order.timeInForce.height(order.goodTill))
+    json.key("volatility")
+    json.money(order.volatility)
+    json.close("}")
+  }
+
+  // MARK: Parts
+
+  @inline(__always) private mutating func list<Element>(
+    _ key: StaticString, _ elements: [Element], _ append: (inout DocumentWriter, Element) -> Void
+  ) {
+    json.key(key)
+    json.open("[")
+    for element in elements { append(&self, element) }
+    json.close("]")
+  }
+
+  private mutating func name(_ id: InstrumentID) {
+    if let known = names[id.raw] { return json.literal(encoded: known) }
+    if names.count == Self.namesMax { names.removeAll(keepingCapacity: true) }
+    let name: String = JSONBuffer.quoted(InstrumentName.format(id, underlyings: underlyings))
+    names[id.raw] = name
+    json.literal(encoded: name)
+  }
+}
+
+extension OrderOutcomeState {
+  fileprivate var word: StaticString {
+    switch self {
+    case .open: "open"
+    case .filled: "filled"
+    case .cancelled: "cancelled"
+    case .rejected: "rejected"
+    case .waiting: "waiting"
+    }
+  }
+}
+
+extension TimeInForce {
+  fileprivate var word: StaticString {
+    switch self {
+    case .gtc: "gtc"
+    case .ioc: "ioc"
+    case .fok: "fok"
+    case .gtt: "gtt"
+    case .auctionOnly: "auctionOnly"
+    case .gth: "gth"
+    }
+  }
+}
