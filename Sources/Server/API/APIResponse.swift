@@ -40,6 +40,14 @@ struct APIError: Error {
     .notFound("there is no account \(id)", hint: RejectionCode.unknownAccount.hint)
   }
 
+  static func noOrder(_ id: OrderID) -> APIError {
+    .notFound(
+      "there is no open order \(id)",
+      hint: "For a filled or cancelled order, see its receipt; `novation export statement` lists its trades.")
+  }
+
+  static let stopping: APIError = APIError(
+    .serviceUnavailable, "stopping", "the node is stopping", hint: "Use another node.")
   static let noQuorum = APIError(
     .serviceUnavailable, "noQuorum",
     "no quorum of validators answered, so this node cannot guarantee an up-to-date read",
@@ -51,25 +59,64 @@ struct APIError: Error {
     hint: "Retry in a moment; reusing the same client ID is safe.")
 }
 
-enum APIResponse {
-  static let contentType = "application/json; charset=utf-8"
-  private static let headers: HTTPFields = [.contentType: contentType]
-  private static let encoder = {
-    let encoder = JSONEncoder()
+extension APIError {
+  init(_ failure: ReadFailure) {
+    switch failure {
+    case .noQuorum: self = .noQuorum
+    case .overloaded: self = .busy
+    }
+  }
+
+  /// What the client is told of an error that a route has thrown. An unexpected one is logged.
+  init(_ error: any Error, path: String, log: Logger) {
+    switch error {
+    case let error as APIError: self = error
+    case let failure as ReadFailure: self.init(failure)
+    case is CancellationError: self = .stopping
+    default:
+      log.error("a request failed", metadata: ["path": "\(path.prefix(200))", "reason": "\(error)"])
+      self.init(.internalServerError, "internal", "\(error)", hint: "See the node's log.")
+    }
+  }
+}
+
+/// A status and an encoded document, for the router or for `DirectService` to send.
+struct JSONReply: Sendable {
+  private static let encoder: JSONEncoder = {
+    let encoder: JSONEncoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     return encoder
   }()
 
+  let status: HTTPResponse.Status
+  let json: Data
+
+  init(_ value: some Encodable, status: HTTPResponse.Status = .ok) {
+    let encoded: Data? = try? Self.encoder.encode(value)
+    self.status = encoded == nil ? .internalServerError : status
+    json =
+      encoded
+      ?? Data("{\"error\":{\"code\":\"internal\",\"message\":\"the response cannot be encoded\",\"hint\":\"\"}}".utf8)
+  }
+
+  init(_ error: APIError) {
+    self.init(ErrorDocument(code: error.code, message: error.message, hint: error.hint), status: error.status)
+  }
+}
+
+enum APIResponse {
+  static let contentType = "application/json; charset=utf-8"
+  private static let headers: HTTPFields = [.contentType: contentType]
+
   static func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) -> Response {
-    guard let data = try? encoder.encode(value) else {
-      return text(
-        "{\"error\":{\"code\":\"internal\",\"message\":\"the response cannot be encoded\",\"hint\":\"\"}}",
-        .internalServerError)
-    }
-    var buffer = ByteBufferAllocator().buffer(capacity: data.count + 1)
-    buffer.writeBytes(data)
+    response(JSONReply(value, status: status))
+  }
+
+  static func response(_ reply: JSONReply) -> Response {
+    var buffer = ByteBufferAllocator().buffer(capacity: reply.json.count + 1)
+    buffer.writeBytes(reply.json)
     buffer.writeInteger(UInt8(0x0a))
-    return Response(status: status, headers: headers, body: ResponseBody(byteBuffer: buffer))
+    return Response(status: reply.status, headers: headers, body: ResponseBody(byteBuffer: buffer))
   }
 
   static func text(_ text: String, _ status: HTTPResponse.Status = .ok, type: String = contentType) -> Response {
@@ -77,7 +124,7 @@ enum APIResponse {
   }
 
   static func error(_ error: APIError) -> Response {
-    json(ErrorDocument(code: error.code, message: error.message, hint: error.hint), status: error.status)
+    response(JSONReply(error))
   }
 }
 
@@ -109,20 +156,10 @@ struct FrontMiddleware: RouterMiddleware {
     do {
       try request.checkExpectation()
       return try await next(request, context)
-    } catch let error as APIError {
-      return APIResponse.error(error)
     } catch let error as HTTPError {
       return APIResponse.error(translate(error, request))
-    } catch ReadFailure.noQuorum {
-      return APIResponse.error(.noQuorum)
-    } catch ReadFailure.overloaded {
-      return APIResponse.error(.busy)
-    } catch is CancellationError {
-      return APIResponse.error(
-        APIError(.serviceUnavailable, "stopping", "the node is stopping", hint: "Use another node."))
     } catch {
-      log.error("a request failed", metadata: ["path": "\(request.uri.path.prefix(200))", "reason": "\(error)"])
-      return APIResponse.error(APIError(.internalServerError, "internal", "\(error)", hint: "See the node's log."))
+      return APIResponse.error(APIError(error, path: request.uri.path, log: log))
     }
   }
 
@@ -173,4 +210,12 @@ final class RequestGate: Sendable {
   }
 
   func leave() { state.withLockedValue { $0.running -= 1 } }
+
+  /// Leaves without counting towards the rate, for a request that will enter again.
+  func withdraw() {
+    state.withLockedValue { state in
+      state.running -= 1
+      state.tokens = min(perSecond, state.tokens + 1)
+    }
+  }
 }

@@ -15,12 +15,14 @@ extension APIServer {
   private static let descriptorsKept = 512
 
   /// A stream is an answer under way: its client need not say anything, but must take what it is told.
-  var connectionRules: HTTPServerBuilder {
+  func connectionRules(direct: DirectService?) -> HTTPServerBuilder {
     let patience = TimeAmount.nanoseconds(limits.idleTimeout)
     let configuration: HTTP1Channel.Configuration = .init(
-      additionalChannelHandlers: [DeafClientHandler(patience: patience)], idleTimeout: patience,
+      additionalChannelHandlers: [DeafClientHandler(patience: patience)], idleTimeout: nil,
       httpDecoderConfiguration: Self.heads)
-    return HTTPServerBuilder { HTTPConnectionChannel(responder: $0, configuration: configuration) }
+    return HTTPServerBuilder {
+      HTTPConnectionChannel(responder: $0, configuration: configuration, idleTimeout: patience, direct: direct)
+    }
   }
 
   /// Connections at once where one `share`-th of `limits.connections` may be open. There are fewer where the system lets this

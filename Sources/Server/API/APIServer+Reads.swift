@@ -12,32 +12,31 @@ import Platform
 import Primitives
 import Replica
 
+extension Replica {
+  /// The state that a read sees now, once it has waited as its consistency requires.
+  func point(_ consistency: ReadConsistency) -> StatePoint {
+    let (height, root): (Height, Digest) = consistency == .speculative ? executedTip : (finalHeight, finalRoot)
+    return StatePoint(height: height, root: root, consistency: consistency)
+  }
+}
+
 extension APIServer {
   /// Runs `body` on the state that the request's consistency allows; 503 where no quorum answers.
   func read<R: Sendable>(
     _ options: ReadOptions, _ body: @escaping @Sendable (inout Replica, ReadPoint) throws -> R
   ) async throws -> R {
-    let name = options.consistency.rawValue
-    let atLeast = options.atLeast
     let run: @Sendable (inout Replica) throws -> R = { replica in
-      guard replica.finalHeight >= atLeast else {
-        throw Self.tooOld(replica.finalHeight, atLeast)
-      }
-      let point = ReadPoint(height: replica.finalHeight, stateRoot: replica.finalRoot.hex, consistency: name)
-      return try body(&replica, point)
+      let point: StatePoint = replica.point(options.consistency)
+      guard point.height >= options.atLeast else { throw Self.tooOld(point.height, options.atLeast) }
+      return try body(&replica, ReadPoint(point))
     }
     switch options.consistency {
     case .linearizable: return try await host.readLinearizable(timeout: options.timeout, run)
     case .local: return try await host.readLocal(run)
     case .causal:
-      try await reach(atLeast, within: options.timeout)
+      try await reach(options.atLeast, within: options.timeout)
       return try await host.readLocal(run)
-    case .speculative:
-      return try await host.readSpeculative { replica in
-        let (height, root) = replica.executedTip
-        guard height >= atLeast else { throw Self.tooOld(height, atLeast) }
-        return try body(&replica, ReadPoint(height: height, stateRoot: root.hex, consistency: name))
-      }
+    case .speculative: return try await host.readSpeculative(run)
     }
   }
 
@@ -172,11 +171,7 @@ extension APIServer {
     return try await answer(
       try ReadOptions(request, hasProof: true),
       { replica, point in
-        guard let view = replica.clearing.order(id) else {
-          throw APIError.notFound(
-            "there is no open order \(id)",
-            hint: "For a filled or cancelled order, see its receipt; `novation export statement` lists its trades.")
-        }
+        guard let view = replica.clearing.order(id) else { throw APIError.noOrder(id) }
         return OrderReadDocument(
           order: OrderDocument(view, underlyings: terms), account: view.account.hex, height: point.height,
           stateRoot: point.stateRoot, consistency: point.consistency)

@@ -17,7 +17,7 @@ import Storage
 import Wire
 
 extension APIServer {
-  private enum Wait: String { case final, accepted, proven }
+  enum Wait: String { case final, accepted, proven }
 
   /// Canonical bytes, or `{"transaction": "hex of them"}`.
   func submit(_ request: Request) async throws -> Response {
@@ -26,6 +26,20 @@ extension APIServer {
     let bytes = try await transactionBytes(request)
     try Self.checkSize(bytes.count)
     let input = TransactionCheck.run(bytes, chain: info.chain, scheme: .ed25519, rules: host.rules)
+    return APIResponse.response(try await submit(bytes, input, wait: wait, timeout: timeout))
+  }
+
+  /// Whether `submit` would hand a transaction that waits for finality straight to the replica.
+  func isAdmissible(_ input: TransactionInput, _ bytes: [UInt8]) -> Bool {
+    do {
+      try check(input, bytes)
+      return try host.store.place(of: input.hash) == nil
+    } catch {
+      return false
+    }
+  }
+
+  func submit(_ bytes: [UInt8], _ input: TransactionInput, wait: Wait, timeout: Int64) async throws -> JSONReply {
     // ANSWER-1: what has executed gets its receipt, however late it comes again.
     if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
     do {
@@ -40,33 +54,39 @@ extension APIServer {
       // The ledger's time is read before the receipt, so that a transaction without one is in no block up to that time.
       let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
       if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
-      if try await mayExecute(input, after: ledgerTime) { throw Self.unknown(input.hash) }
+      if try await mayExecute(input, after: ledgerTime) { throw APIError.unknown(input.hash) }
       throw error
     }
     if wait == .accepted {
       switch await host.hand(bytes, input, timeout: Self.submitTimeout) {
-      case .refused(let refusal)?: throw Self.error(refusal)
-      case .unknown?: throw Self.unknown(input.hash)
+      case .refused(let refusal)?: throw APIError(refusal)
+      case .unknown?: throw APIError.unknown(input.hash)
       case .final?, nil: break
       }
-      return APIResponse.json(ReceiptDocument(accepted: input.hash), status: .accepted)
+      return JSONReply(ReceiptDocument(accepted: input.hash), status: .accepted)
     }
-    switch await host.submit(bytes, input, timeout: timeout) {
+    return try await conclude(await host.submit(bytes, input, timeout: timeout), of: input, wait: wait)
+  }
+
+  func conclude(_ outcome: SubmitOutcome, of input: TransactionInput, wait: Wait) async throws -> JSONReply {
+    switch outcome {
     case .final(let receipt):
       // The same bytes may have been on their way through another node: then these were executed, and only their repetition
       // was refused.
       if receipt.outcome.rejection == .nonceUsed {
-        guard let first = try await firstReceipt(input.hash, by: receipt.height) else { throw Self.unknown(input.hash) }
+        guard let first = try await firstReceipt(input.hash, by: receipt.height) else {
+          throw APIError.unknown(input.hash)
+        }
         return try await respond(first, wait: wait)
       }
       if let first = receipt.outcome.duplicateOf, let document = try await firstReceipt(first, repeatedBy: input) {
         return try await respond(document, wait: wait)
       }
       return try await respond(ReceiptDocument(receipt, underlyings: info.genesis.market.underlyings), wait: wait)
-    case .refused(let refusal): throw Self.error(refusal)
+    case .refused(let refusal): throw APIError(refusal)
     case .unknown:
       // ANSWER-2: it may have reached the ledger between the look there and the submission.
-      guard let known = try storedReceipt(input.hash) else { throw Self.unknown(input.hash) }
+      guard let known = try storedReceipt(input.hash) else { throw APIError.unknown(input.hash) }
       return try await respond(known, wait: wait)
     }
   }
@@ -86,20 +106,6 @@ extension APIServer {
     else { return nil }
     return
       "This node's history does not cover the transaction's validity period. If you sent it earlier, check on a node with more history whether it executed before you sign a new one."
-  }
-
-  private static func unknown(_ hash: Digest) -> APIError {
-    APIError(
-      .serviceUnavailable, "unknown", "the transaction was not final in time; it may still become final",
-      hint: "Query /v1/transactions/\(hash.hex) or send the same bytes again: they execute at most once.")
-  }
-
-  private static func error(_ refusal: Refusal) -> APIError {
-    guard case .noLane = refusal else { return .busy }
-    return APIError(
-      .serviceUnavailable, "noLane",
-      "this node cannot accept transactions now: it is an observer and no validator is connected, or it has just started",
-      hint: "Use another node, or retry in a moment: the same bytes execute at most once.")
   }
 
   /// A client id was used before: what the transaction did that used it, if that asked for the same. Nil when it did not, or
@@ -123,12 +129,12 @@ extension APIServer {
     return nil
   }
 
-  private func respond(_ document: ReceiptDocument, wait: Wait) async throws -> Response {
+  private func respond(_ document: ReceiptDocument, wait: Wait) async throws -> JSONReply {
     var document = document
     if wait == .proven, let height = document.height, let index = document.index {
       document.proof = try await receiptProof(height, Int(index))
     }
-    return APIResponse.json(document, status: document.status == "rejected" ? .unprocessableContent : .ok)
+    return JSONReply(document, status: document.status == "rejected" ? .unprocessableContent : .ok)
   }
 
   /// What no engine needs to see: other chains, wrong signatures, expired transactions.
@@ -239,6 +245,30 @@ extension APIServer {
     }
     return APIResponse.text("{\"accepted\":true}\n")
   }
+}
+
+extension APIError {
+  static func unknown(_ hash: Digest) -> APIError {
+    APIError(
+      .serviceUnavailable, "unknown", "the transaction was not final in time; it may still become final",
+      hint: "Query /v1/transactions/\(hash.hex) or send the same bytes again: they execute at most once.")
+  }
+
+  init(_ refusal: Refusal) {
+    guard case .noLane = refusal else {
+      self = .busy
+      return
+    }
+    self.init(
+      .serviceUnavailable, "noLane",
+      "this node cannot accept transactions now: it is an observer and no validator is connected, or it has just started",
+      hint: "Use another node, or retry in a moment: the same bytes execute at most once.")
+  }
+}
+
+extension Receipt {
+  /// Whether `conclude` looks for an earlier receipt to answer with.
+  var mayBeRepetition: Bool { outcome.rejection == .nonceUsed || outcome.duplicateOf != nil }
 }
 
 extension Transaction {

@@ -1,6 +1,7 @@
 // The HTTP API on the Unix socket, and its reads on the TCP listener: routes, their limits and where they go. What a
 // route answers stands in the files beside this one.
 
+import APIModel
 import Clearing
 import Consensus
 import Execution
@@ -25,6 +26,10 @@ struct APIServer: Sendable {
   let past: PastTrades
   let log: Logger
 
+  /// The `Server` field of responses.
+  static let name: String = "novation"
+  /// What a request's `timeout` may be.
+  static let timeoutSeconds: ClosedRange<Int64> = 1...300
   /// Longest wait of a write that asks for finality, in nanoseconds.
   static let submitTimeout: Int64 = 30 * Duration64.second
   /// Longest wait of a linearizable read.
@@ -32,21 +37,23 @@ struct APIServer: Sendable {
 
   var limits: NodeConfiguration.Limits { info.configuration.limits }
 
-  /// The whole interface, on the Unix socket. `serving` is told when it answers.
-  func service(on socket: APISocket, group: MultiThreadedEventLoopGroup, serving: ServingSignal) -> some Service {
+  /// The whole interface, on the Unix socket. `serving` is told when it answers. Its connections live on the
+  /// replica's loop, where `DirectService` serves the common requests with the help of `worker`.
+  func service(on socket: APISocket, worker: any EventLoop, serving: ServingSignal) -> some Service {
+    let gate: RequestGate = gate(share: 1)
     let mode = UInt32(info.configuration.api.socketMode, radix: 8) ?? 0o660
     let groupName = info.configuration.api.socketGroup
     return Application(
-      router: router(), server: connectionRules,
+      router: router(gate), server: connectionRules(direct: DirectService(api: self, gate: gate, worker: worker)),
       configuration: ApplicationConfiguration(
-        address: .unixDomainSocket(path: socket.bindPath), serverName: "novation",
+        address: .unixDomainSocket(path: socket.bindPath), serverName: Self.name,
         availableConnectionsDelegate: connectionsMax(share: 1)),
       onServerRunning: { channel in
         Self.restrict(socket.bindPath, mode: mode, group: groupName)
         guard socket.publish() else { return channel.close(promise: nil) }
         serving.note()
       },
-      eventLoopGroupProvider: .shared(group),
+      eventLoopGroupProvider: .shared(host.loop),
       logger: quiet)
   }
 
@@ -62,9 +69,9 @@ struct APIServer: Sendable {
     for address: SocketAddressText, on numericHost: String, group: MultiThreadedEventLoopGroup, serving: ServingSignal
   ) -> any Service {
     Application(
-      router: listenerRouter(), server: connectionRules,
+      router: listenerRouter(), server: connectionRules(direct: nil),
       configuration: ApplicationConfiguration(
-        address: .hostname(numericHost, port: Int(address.port)), serverName: "novation",
+        address: .hostname(numericHost, port: Int(address.port)), serverName: Self.name,
         availableConnectionsDelegate: connectionsMax(share: 4)),
       onServerRunning: { [log] channel in
         let port = channel.localAddress?.port.flatMap(UInt16.init(exactly:)) ?? address.port
@@ -90,8 +97,8 @@ struct APIServer: Sendable {
   }
 
   /// What the socket serves.
-  func router() -> Router<BasicRequestContext> {
-    let router = gatedRouter(share: 1)
+  private func router(_ gate: RequestGate) -> Router<BasicRequestContext> {
+    let router = gatedRouter(gate)
     addReads(to: router, streams: Int(limits.streams))
     router.post("/v1/transactions") { request, _ in try await submit(request) }
     router.post("/v1/margin/what-if") { request, _ in try await whatIf(request) }
@@ -106,7 +113,7 @@ struct APIServer: Sendable {
   /// What the TCP listener serves: nothing that writes. Strangers get a part of the limits, so that they cannot starve
   /// those at the socket.
   func listenerRouter() -> Router<BasicRequestContext> {
-    let router = gatedRouter(share: 4)
+    let router = gatedRouter(gate(share: 4))
     addReads(to: router, streams: Int(limits.streams) / 2)
     let cache = DashboardCache()
     router.get("/") { _, _ in try await dashboard(cache) }
@@ -114,10 +121,13 @@ struct APIServer: Sendable {
     return router
   }
 
-  private func gatedRouter(share: Int64) -> Router<BasicRequestContext> {
-    let router = Router(options: .autoGenerateHeadEndpoints)
-    let gate = RequestGate(
+  private func gate(share: Int64) -> RequestGate {
+    RequestGate(
       concurrentMax: max(1, limits.concurrentRequests / share), perSecond: max(1, limits.requestsPerSecond / share))
+  }
+
+  private func gatedRouter(_ gate: RequestGate) -> Router<BasicRequestContext> {
+    let router = Router(options: .autoGenerateHeadEndpoints)
     router.middlewares.add(FrontMiddleware(gate: gate, metrics: metrics, log: log))
     return router
   }
@@ -200,9 +210,7 @@ struct APIServer: Sendable {
 
 /// `consistency`, `atLeast`, `proof` and `timeout` of a read.
 struct ReadOptions {
-  enum Consistency: String { case linearizable, causal, local, speculative }
-
-  var consistency = Consistency.linearizable
+  var consistency: ReadConsistency = .linearizable
   var atLeast: Height = 0
   var wantsProof = false
   /// How long a quorum may take to answer, in nanoseconds.
@@ -212,7 +220,7 @@ struct ReadOptions {
   init(_ request: Request, hasProof: Bool = false) throws(APIError) {
     let query = request.uri.queryParameters
     if let text = query["consistency"] {
-      guard let value = Consistency(rawValue: String(text)) else {
+      guard let value = ReadConsistency(rawValue: String(text)) else {
         throw .malformed(
           "consistency \"\(text.prefix(40))\" is unknown",
           hint: "Use linearizable, causal, local or speculative.")
@@ -254,7 +262,7 @@ extension FlatDictionary<Substring, Substring> {
   var timeout: Int64? {
     get throws(APIError) {
       guard let text = self["timeout"] else { return nil }
-      guard let seconds = Int64(text), (1...300).contains(seconds) else {
+      guard let seconds = Int64(text), APIServer.timeoutSeconds.contains(seconds) else {
         throw .malformed("timeout \"\(text.prefix(40))\" is out of range", hint: "Use 1 to 300 seconds.")
       }
       return seconds * Duration64.second

@@ -1,4 +1,4 @@
-// Requests run on the event loop that reads them: handing each to another thread and back costs more than most answers. What
+// The router's tasks run on one thread, the API's loop, which also carries the connections of the read-only listener. What
 // takes long goes elsewhere (`offLoop`).
 
 import NIOCore

@@ -10,8 +10,16 @@ import Synchronization
 
 struct HTTPConnectionChannel: ServerChildChannel {
   private let inner: HTTP1Channel
+  private let idleTimeout: TimeAmount
+  private let direct: DirectService?
 
-  init(responder: @escaping HTTPChannelHandler.Responder, configuration: HTTP1Channel.Configuration) {
+  /// - Parameter direct: only for connections on the replica's loop.
+  init(
+    responder: @escaping HTTPChannelHandler.Responder, configuration: HTTP1Channel.Configuration,
+    idleTimeout: TimeAmount, direct: DirectService?
+  ) {
+    self.idleTimeout = idleTimeout
+    self.direct = direct
     inner = HTTP1Channel(
       responder: { (request, writer: consuming ResponseWriter, channel) in
         let connection: HTTPConnection? = HTTPConnection.current
@@ -30,7 +38,12 @@ struct HTTPConnectionChannel: ServerChildChannel {
       if let probe { try pipeline.addHandler(probe, position: .first) }
       let decoder: ByteToMessageHandler<HTTPRequestDecoder> = try pipeline.handler(
         type: ByteToMessageHandler<HTTPRequestDecoder>.self)
-      try pipeline.addHandler(HTTPProtocolHandler(probe: probe), position: .after(decoder))
+      let rules: HTTPProtocolHandler = HTTPProtocolHandler(
+        probe: probe, encoder: try pipeline.context(handlerType: HTTPResponseEncoder.self), idleTimeout: idleTimeout)
+      try pipeline.addHandler(rules, position: .after(decoder))
+      if let direct {
+        try pipeline.addHandler(DirectHandler(service: direct, connection: rules), position: .after(rules))
+      }
       return value
     }
   }

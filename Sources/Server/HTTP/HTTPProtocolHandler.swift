@@ -40,15 +40,37 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
   private var phase: Phase = .waiting
   /// Completes when the socket has taken the last complete response.
   private var lastResponse: EventLoopFuture<Void>?
+  /// What is written here passes the response encoder by.
+  private var encoder: ChannelHandlerContext?
+  private let idle: IdleTimer
+  /// Between a request's head and its end.
+  private var isReceiving: Bool = false
 
-  init(probe: HalfCloseProbe?) { self.probe = probe }
+  init(probe: HalfCloseProbe?, encoder: ChannelHandlerContext, idleTimeout: TimeAmount) {
+    self.probe = probe
+    self.encoder = encoder
+    idle = IdleTimer(timeout: idleTimeout)
+  }
+
+  func handlerAdded(context: ChannelHandlerContext) {
+    idle.start(context) { [self] in
+      if case .draining = phase { false } else { !exchanges.isEmpty && !isReceiving }
+    }
+  }
+
+  func handlerRemoved(context: ChannelHandlerContext) {
+    idle.stop()
+    encoder = nil
+  }
 
   // MARK: Requests
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     if case .draining = phase { return }
+    idle.noteActivity()
     switch unwrapInboundIn(data) {
     case .head(var head):
+      isReceiving = true
       let isVersion10: Bool = head.version.major < 1 || head.version == .http1_0
       // HTTP/1.0 has no interim responses, so its expectations are ignored.
       if isVersion10 { head.headers.remove(name: "Expect") }
@@ -59,6 +81,7 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
       context.fireChannelRead(wrapInboundOut(.head(head)))
     case .body: context.fireChannelRead(data)
     case .end:
+      isReceiving = false
       if !exchanges.isEmpty { exchanges[exchanges.index(before: exchanges.endIndex)].awaitsContinue = false }
       context.fireChannelRead(data)
     }
@@ -115,12 +138,22 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
     case .end:
       let written: EventLoopPromise<Void> = promise ?? context.eventLoop.makePromise()
       lastResponse = written.futureResult
+      idle.noteActivity()
       phase = exchanges.removeFirst().isPersistent ? .waiting : .draining
       context.write(data, promise: written)
       guard case .draining = phase else { return }
       close(context: context, mode: .output, promise: nil)
       context.read()
     }
+  }
+
+  /// Sends the encoded response to the oldest request, which must be a persistent one of HTTP/1.1.
+  func writeWhole(_ response: ByteBuffer) {
+    guard let encoder, exchanges.popFirst() != nil else { return }
+    let written: EventLoopPromise<Void> = encoder.eventLoop.makePromise()
+    lastResponse = written.futureResult
+    idle.noteActivity()
+    encoder.writeAndFlush(NIOAny(response), promise: written)
   }
 
   /// NIO closes the whole connection, and drops what is unsent, if the output is closed after the client has stopped sending.

@@ -143,7 +143,7 @@ public struct NodeProcess: Sendable {
     let log = api.log
     let serving = ServingSignal(servers: configuration.api.listen.isEmpty ? 1 : 2)
     let servers = [
-      api.service(on: socket, group: group, serving: serving), api.listener(group: group, serving: serving),
+      api.service(on: socket, worker: group.next(), serving: serving), api.listener(group: group, serving: serving),
     ]
     let executor = LoopExecutor(group.next())
     let heartbeat = Heartbeat(host: api.host, notifier: notifier, serving: serving, halted: halted, log: log)

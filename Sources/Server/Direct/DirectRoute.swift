@@ -1,0 +1,127 @@
+// Recognises the requests that `DirectHandler` serves. Only their plain forms match: anything else, valid or not, is
+// left to the router, which alone words the errors of a request's head.
+
+import APIModel
+import Clearing
+import Execution
+import NIOHTTP1
+import Primitives
+
+enum DirectRoute {
+  case submit(isJSON: Bool, timeout: Int64)
+  case read(Resource, ReadConsistency, timeout: Int64)
+
+  enum Resource {
+    case account(AccountID)
+    case order(OrderID)
+  }
+
+  static let transactionsPath: String = "/v1/transactions"
+  static let accountPath: String = "/v1/accounts/{id}"
+  static let orderPath: String = "/v1/orders/{id}"
+
+  /// The route's label in the metrics.
+  var path: String {
+    switch self {
+    case .submit: Self.transactionsPath
+    case .read(.account, _, _): Self.accountPath
+    case .read(.order, _, _): Self.orderPath
+    }
+  }
+
+  init?(_ head: HTTPRequestHead, bodyMax: Int) {
+    guard head.version == .http1_1, head.isKeepAlive else { return nil }
+    var length: String?
+    var type: String?
+    for (name, value) in head.headers {
+      switch name.utf8.count {
+      case 6 where name.isField("expect"), 7 where name.isField("upgrade"), 17 where name.isField("transfer-encoding"):
+        return nil
+      case 12 where name.isField("content-type"): type = type ?? value
+      case 14 where name.isField("content-length"): length = value
+      default: break
+      }
+    }
+    var uri: String = head.uri
+    let route: DirectRoute? = uri.withUTF8 { bytes in
+      var target: ByteScanner = ByteScanner(UnsafeRawBufferPointer(bytes))
+      switch head.method {
+      case .GET where length == nil: return Self.read(&target)
+      case .POST:
+        guard let size = length.flatMap({ Int($0) }), size <= min(bodyMax, TransactionCheck.bytesMax),
+          type == MediaType.bytes || type == MediaType.json, target.skip("/v1/transactions"),
+          let query = Query(&target), query.consistency == nil
+        else { return nil }
+        return .submit(isJSON: type != MediaType.bytes, timeout: query.timeout ?? APIServer.submitTimeout)
+      default: return nil
+      }
+    }
+    guard let route else { return nil }
+    self = route
+  }
+
+  private static func read(_ target: inout ByteScanner) -> DirectRoute? {
+    let resource: Resource? =
+      if target.skip("/v1/accounts/") {
+        target.account().map(Resource.account)
+      } else if target.skip("/v1/orders/") {
+        target.number().map(Resource.order)
+      } else {
+        nil
+      }
+    guard let resource, let query = Query(&target) else { return nil }
+    return .read(
+      resource, query.consistency ?? .linearizable, timeout: min(query.timeout ?? .max, APIServer.readTimeout))
+  }
+
+  /// The transaction of a JSON body that has nothing but its one member, without escapes.
+  static func transaction(inJSON body: UnsafeRawBufferPointer) -> [UInt8]? {
+    var text: ByteScanner = ByteScanner(body)
+    guard text.skip(token: "{"), text.skip(token: "\"transaction\""), text.skip(token: ":"), text.skip("\"") else {
+      return nil
+    }
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(body.count / 2)
+    while let byte = text.hexByte() { bytes.append(byte) }
+    return text.skip(token: "\"") && text.skip(token: "}") && text.isAtEnd ? bytes : nil
+  }
+
+  /// The rest of a target, if it is empty or a query of known parameters that each have one value.
+  private struct Query {
+    var consistency: ReadConsistency?
+    var timeout: Int64?
+
+    init?(_ target: inout ByteScanner) {
+      if target.isAtEnd { return }
+      guard target.skip("?") else { return nil }
+      repeat {
+        if timeout == nil, target.skip("timeout=") {
+          guard let seconds = target.number().flatMap({ Int64(exactly: $0) }),
+            APIServer.timeoutSeconds.contains(seconds)
+          else { return nil }
+          timeout = seconds * Duration64.second
+        } else if consistency == nil, target.skip("consistency=") {
+          if target.skip("local") {
+            consistency = .local
+          } else if target.skip("linearizable") {
+            consistency = .linearizable
+          } else if target.skip("speculative") {
+            consistency = .speculative
+          } else {
+            return nil
+          }
+        } else if !target.skip("wait=final") {
+          return nil
+        }
+      } while target.skip("&")
+      guard target.isAtEnd else { return nil }
+    }
+  }
+}
+
+extension String {
+  /// Whether this header name is `lowerCase` in any case. The parser admits only token characters.
+  fileprivate func isField(_ lowerCase: StaticString) -> Bool {
+    lowerCase.withUTF8Buffer { name in utf8.elementsEqual(name) { $0 | 0x20 == $1 } }
+  }
+}
