@@ -7,7 +7,7 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized, .devnet) struct HTTPTests {
-    private let node: LimitedNode
+    let node: LimitedNode
     private var devnet: Devnet { node.devnet }
 
     init() throws { node = try LimitedNode() }

@@ -51,6 +51,9 @@ struct LimitedNode {
     return socket
   }
 
+  /// The account of one of the network's keys.
+  func account(_ key: String) throws -> String { try SigningKey.read(devnet.keyPath(key)).publicKey.hex }
+
   /// A signed transaction that is always valid and differs from all others.
   func transaction() throws -> [UInt8] {
     let key: SigningKey = try SigningKey.read(devnet.keyPath("alice"))
