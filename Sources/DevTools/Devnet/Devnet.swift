@@ -207,6 +207,8 @@ public struct Devnet: Sendable {
     configuration.api.listen = listener ?? ""
     // Block 0 of a crowded network does not follow from its genesis: whoever joins has to begin with a state.
     if options.accounts > 0 { (configuration.ledger.history, configuration.ledger.keepBlocks) = (.pruned, 100) }
+    // The default would cap the reads that `novation bench` measures.
+    configuration.limits.requestsPerSecond = 1_000_000
     configuration.consensus.heartbeat = options.heartbeat
     configuration.log.level = options.logLevel
     let text = configuration.documentedText()
