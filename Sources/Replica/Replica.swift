@@ -114,14 +114,30 @@ public struct Replica {
   /// As `step`, but a validator leaves execution, finality, pacing and timers to the `settle` that must follow. That is safe because
   /// each of them may be delayed anyway, by missing data or a slow journal.
   public mutating func accept(_ input: Input, at now: Moment, into effects: inout [Effect]) {
-    route(input, at: now, into: &effects)
+    guard role.isValidator else { return step(input, at: now, into: &effects) }
     switch input {
-    case .message, .submit, .checked, .read, .verified, .tick:
-      if role.isValidator { return drain(at: now, into: &effects) }
-    default: break
+    case .message(let peer, let bytes) where !isObserver(peer) && PeerMessage.isOfOrdering(bytes):
+      queue(input, at: now, into: &effects)
+    case .submit, .verified: queue(input, at: now, into: &effects)
+    // An answer may tell of a vote, whose record must precede it.
+    case .message, .checked, .read, .tick:
+      drain(at: now, into: &effects)
+      route(input, at: now, into: &effects)
+    default:
+      drain(at: now, into: &effects)
+      step(input, at: now, into: &effects)
     }
-    settle(at: now, into: &effects)
   }
+
+  /// Leaves the effects of consensus and lanes in their queues, so that a leader proposes with every batch of the turn. The bound
+  /// keeps the penalty for false signatures prompt (OBS-8).
+  private mutating func queue(_ input: Input, at now: Moment, into effects: inout [Effect]) {
+    route(input, at: now, into: &effects)
+    if ordering.consensusEffects.count + ordering.laneEffects.count >= 48 { drain(at: now, into: &effects) }
+  }
+
+  /// Emits the votes and the checks that the accepted inputs call for. `settle` does so too.
+  public mutating func endInputs(at now: Moment, into effects: inout [Effect]) { drain(at: now, into: &effects) }
 
   /// Whether `settle` may have a block to execute.
   public var hasBlockToExecute: Bool { blocks.target != blocks.executedTip }

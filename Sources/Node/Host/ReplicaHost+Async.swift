@@ -1,8 +1,10 @@
 // The host's services for tasks on any thread. Each call crosses to the loop once and back once.
 
-import NIOCore
 public import Clearing
+import NIOCore
+public import Primitives
 public import Replica
+public import Threshold
 
 extension ReplicaHost {
   /// Hands a checked transaction to the replica and waits for finality at most `timeout` nanoseconds.
@@ -48,5 +50,51 @@ extension ReplicaHost {
     try await withUnsafeThrowingContinuation { caller in
       loop.execute { [self] in caller.resume(with: Result { try withReplica(body) }) }
     }
+  }
+
+  /// A certificate that has just been made.
+  public func recentCertificate(at height: Height) async -> GroupCertificate? {
+    (try? await loop.submit { [self] in certificates[height] }.get()) ?? nil
+  }
+
+  /// Waits until `height` or a later one has a certificate; false after `timeout` nanoseconds.
+  public func waitProven(_ height: Height, timeout: Int64) async -> Bool {
+    let promise = loop.makePromise(of: Void.self)
+    loop.execute { [self] in
+      guard height > certificates.height else { return promise.succeed(()) }
+      let number = certificates.wait(for: height, promise)
+      loop.scheduleTask(in: .nanoseconds(timeout)) { [self] in certificates.giveUp(number) }
+    }
+    do {
+      try await loop.waitUnlessCancelled { promise.futureResult }
+      return true
+    } catch {
+      return false
+    }
+  }
+
+  /// Calls `deliver` on the loop with everything that becomes final, until it returns false: after the blocks from `from`
+  /// on, or after the books as `books` finds them now. Nothing is ever called unless the stream is accepted.
+  /// `speculates`: also with what is executed and not final.
+  public func subscribe(
+    limit: Int, from: Height?, speculates: Bool, books: (@Sendable (Replica) -> [BookView])?,
+    deliver: @escaping @Sendable (StreamItem) -> Bool
+  ) async -> StreamStart {
+    let accept: @Sendable (inout Replica) -> StreamStart = { [self] replica in
+      hub.subscribe(
+        limit: limit, from: from, speculates: speculates, height: replica.finalHeight,
+        books: { books?(replica) ?? [] }, deliver: deliver)
+    }
+    return (try? await books == nil ? readSpeculative(accept) : readLocal(accept)) ?? .full
+  }
+
+  /// Counts a stream that reads the ledger before it subscribes; nil if too many are open.
+  public func beginReading(limit: Int) async -> StreamSlot? {
+    try? await loop.submit { [self] () -> StreamSlot? in hub.beginReading(limit: limit).map(slot(of:)) }.get()
+  }
+
+  /// The slot of a subscriber or reader; releasing it ends the deliveries.
+  public func slot(of stream: UInt64) -> StreamSlot {
+    StreamSlot { [self] in loop.execute { [self] in hub.release(stream) } }
   }
 }

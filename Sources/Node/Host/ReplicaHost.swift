@@ -19,7 +19,7 @@ public import Sodium
 import StateSync
 public import Storage
 import Synchronization
-public import Threshold
+import Threshold
 public import Transport
 import Wire
 
@@ -71,14 +71,13 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var nextTicket: UInt64 = 0
   /// The newest ticket that the replica has been given.
   private var takenTicket: UInt64 = 0
-  private let submissions: WaitingClients<Submission>
+  private let submissions: Submissions
   private let reads: WaitingClients<(ReadFailure?) -> Void>
   private let parked: ParkedReads
-  private var stages: OrderStages = OrderStages()
-  private let certificates: RecentCertificates
-  public private(set) var finality = LatencyWindow()
-  public private(set) var reliability = ReliabilityWindow()
-  private let hub = StreamHub()
+  let certificates: RecentCertificates
+  let hub: StreamHub = StreamHub()
+  public var finality: LatencyWindow { submissions.finality }
+  public var reliability: ReliabilityWindow { submissions.reliability }
   public private(set) var recent = RecentEvents()
   public private(set) var progress = SyncProgress()
   /// Of chunks, while this node fetches a state.
@@ -97,12 +96,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// DUP-3: before this the replica is not stepped, so nothing is signed.
   public private(set) var isStarted = false
   public var journalBytes: Int { journal.bytes }
-
-  private struct Submission {
-    let answer: (SubmitOutcome) -> Void
-    let arrived: Instant
-    let checked: Instant
-  }
 
   private let committeeVersion: Atomic<ProtocolVersion>
   /// Those of the present committee, for checking transactions on any thread. The replica checks again what was checked under
@@ -129,7 +122,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       store: store, retention: retention, states: states, thread: writer, loop: loop, metrics: metrics)
     checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
     wake = LoopTimer(loop: loop)
-    submissions = WaitingClients(loop: loop) { $0.answer(.unknown) }
+    submissions = Submissions(loop: loop, metrics: metrics)
     reads = WaitingClients(loop: loop) { $0(.noQuorum) }
     parked = ParkedReads(loop: loop)
     self.log = log
@@ -302,6 +295,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       }
     }
     inbox.removeAll(keepingCapacity: true)
+    replica.endInputs(at: now, into: &effects)
   }
 
   private func checkBatches() {
@@ -317,21 +311,20 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     guard !effects.isEmpty else { return }
     let now: Instant = Clock.monotonic
     for case .persist(.lane(.batch(let batch))) in effects where batch.lane == replica.index {
-      stages.sealed(batch.sequence, lastTicket: takenTicket, at: now)
+      submissions.sealed(batch.sequence, lastTicket: takenTicket, at: now)
     }
-    let progress: LaneProgress? = stages.isEmpty ? nil : replica.ownLaneProgress()
-    if let progress { stages.advance(to: progress, at: now) }
+    if submissions.isTracking, let progress = replica.ownLaneProgress() { submissions.advance(to: progress, at: now) }
     journal.take(effects, into: &ready)
     effects.removeAll(keepingCapacity: true)
     for effect in ready where !isHalted { perform(effect, at: now) }
     ready.removeAll(keepingCapacity: true)
-    if let progress { stages.forget(through: progress.final) }
   }
 
   /// The journal goes first: its write takes longest, and runs on another thread meanwhile.
   private func transmit() {
     journal.write(through: replica.journalWanted)
     network?.flush()
+    submissions.sendReceipts()
   }
 
   /// The released messages leave with the next turn, so that they share a write with whatever it adds.
@@ -348,7 +341,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     case .send(let peer, let message):
       network?.send(message.wireBytes, to: Int(peer), minimumVersion: message.minimumVersion)
     case .broadcast(let message):
-      if !stages.isEmpty, let sequence = message.batchSequence { stages.sent(sequence, at: now) }
+      if let sequence = message.batchSequence { submissions.sent(sequence, at: now) }
       network?.broadcast(message.wireBytes, minimumVersion: message.minimumVersion)
     case .publish(let observers, let message): for peer in observers { network?.send(message, to: Int(peer)) }
     case .dismiss(let peer, let reason): network?.dismiss(Int(peer), reason)
@@ -369,14 +362,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       }
     case .keepState(let part, let bytes): keep(part, bytes)
     case .adoptState(let checkpoint): adopt(checkpoint)
-    case .receipt(let ticket, let receipt, _):
-      reliability.finalize(ticket, height: receipt.height, at: now)
-      answer(ticket, with: receipt, finalAt: now)
+    case .receipt(let ticket, let receipt, _): submissions.finalize(ticket, with: receipt, at: now)
     case .refused(let ticket, let refusal):
-      reliability.refuse(ticket)
       reads.remove(ticket)?(.overloaded)
-      submissions.remove(ticket)?.answer(.refused(refusal))
-    case .undecided(let ticket): submissions.remove(ticket)?.answer(.unknown)
+      submissions.refuse(ticket, refusal)
+    case .undecided(let ticket): submissions.giveUp(ticket)
     case .readReady(let ticket): if let read = reads.remove(ticket) { whenFinal { read(nil) } }
     case .finalized(let block): finalized(block)
     case .proven: break
@@ -431,7 +421,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     isHalted = true
     journal.stop()
     wake.cancel()
-    submissions.expireAll()
+    submissions.giveUpAll()
     reads.expireAll()
     discardSpeculation()
   }
@@ -490,18 +480,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   // MARK: Answers
 
-  private func answer(_ ticket: UInt64, with receipt: Receipt, finalAt: Instant) {
-    guard let submission = submissions.remove(ticket) else { return }
-    let taken: Int64 = max(0, finalAt - submission.checked)
-    finality.add(taken)
-    metrics.finality.recordNanoseconds(taken)
-    submission.answer(.final(receipt))
-    stages.measure(
-      ticket: ticket, arrived: submission.arrived, checked: submission.checked, final: finalAt,
-      answered: Clock.monotonic
-    ) { stage, nanoseconds in metrics.stages[stage].recordNanoseconds(nanoseconds) }
-  }
-
   private func finalized(_ block: FinalizedBlock) {
     finalizedAt = Clock.monotonic
     progress.note(block.header.height, at: finalizedAt)
@@ -533,7 +511,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   private func certified(_ certificate: GroupCertificate) {
     certificates.add(certificate)
-    reliability.certify(through: certificates.height, at: Clock.monotonic)
+    submissions.certify(through: certificates.height, at: Clock.monotonic)
     hub.tell(.certificate(certificate))
   }
 
@@ -552,11 +530,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       return answer(withReplica { $0.mayExecute(input.hash) } ? .unknown : .refused(.noLane))
     }
     nextTicket += 1
-    let now: Instant = Clock.monotonic
-    submissions.add(
-      Submission(answer: answer, arrived: arrivedAt ?? now, checked: now), ticket: nextTicket,
-      deadline: now.saturatingAdding(timeout))
-    reliability.accept(nextTicket, isOwn: false, at: now)
+    submissions.add(nextTicket, arrivedAt: arrivedAt, timeout: timeout, answer: answer)
     feed(.submit(bytes: bytes, input, ticket: nextTicket, isMoreComing: true))
   }
 
@@ -580,7 +554,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   func submitOwn(_ bytes: [UInt8], _ input: TransactionInput) {
     guard isStarted else { return }
     nextTicket += 1
-    reliability.accept(nextTicket, isOwn: true, at: Clock.monotonic)
+    submissions.addOwn(nextTicket)
     feed(.submit(bytes: bytes, input, ticket: nextTicket, isMoreComing: true))
   }
 
@@ -632,51 +606,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }.get()
   }
 
-  /// A certificate that has just been made.
-  public func recentCertificate(at height: Height) async -> GroupCertificate? {
-    (try? await loop.submit { [self] in certificates[height] }.get()) ?? nil
-  }
-
-  /// Waits until `height` or a later one has a certificate; false after `timeout` nanoseconds.
-  public func waitProven(_ height: Height, timeout: Int64) async -> Bool {
-    let promise = loop.makePromise(of: Void.self)
-    loop.execute { [self] in
-      guard height > certificates.height else { return promise.succeed(()) }
-      let number = certificates.wait(for: height, promise)
-      loop.scheduleTask(in: .nanoseconds(timeout)) { [self] in certificates.giveUp(number) }
-    }
-    do {
-      try await loop.waitUnlessCancelled { promise.futureResult }
-      return true
-    } catch {
-      return false
-    }
-  }
-
-  /// Calls `deliver` on the loop with everything that becomes final, until it returns false: after the blocks from `from`
-  /// on, or after the books as `books` finds them now. Nothing is ever called unless the stream is accepted.
-  /// `speculates`: also with what is executed and not final.
-  public func subscribe(
-    limit: Int, from: Height?, speculates: Bool, books: (@Sendable (Replica) -> [BookView])?,
-    deliver: @escaping @Sendable (StreamItem) -> Bool
-  ) async -> StreamStart {
-    let accept: @Sendable (inout Replica) -> StreamStart = { [self] replica in
-      hub.subscribe(
-        limit: limit, from: from, speculates: speculates, height: replica.finalHeight,
-        books: { books?(replica) ?? [] }, deliver: deliver)
-    }
-    return (try? await books == nil ? readSpeculative(accept) : readLocal(accept)) ?? .full
-  }
-
-  /// Counts a stream that reads the ledger before it subscribes; nil if too many are open.
-  public func beginReading(limit: Int) async -> StreamSlot? {
-    try? await loop.submit { [self] () -> StreamSlot? in hub.beginReading(limit: limit).map(slot(of:)) }.get()
-  }
-
-  /// The slot of a subscriber or reader; releasing it ends the deliveries.
-  public func slot(of stream: UInt64) -> StreamSlot {
-    StreamSlot { [self] in loop.execute { [self] in hub.release(stream) } }
-  }
 }
 
 extension PeerMessage {

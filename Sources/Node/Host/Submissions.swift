@@ -1,0 +1,92 @@
+// Transactions that this node has taken, from their arrival to their answer, and the statistics about them.
+
+import CoreMetrics
+import NIOCore
+import Platform
+import Primitives
+import Replica
+
+/// Confined to its loop.
+final class Submissions {
+  private struct Client {
+    let answer: (SubmitOutcome) -> Void
+    let arrived: Instant
+    let checked: Instant
+  }
+
+  private let clients: WaitingClients<Client>
+  private let metrics: NodeMetrics
+  /// Receipts that `sendReceipts` has yet to hand out.
+  private var receipts: [(ticket: UInt64, receipt: Receipt, at: Instant)] = []
+  private var finalSequence: UInt64 = 0
+  private var stages: OrderStages = OrderStages()
+  private(set) var finality: LatencyWindow = LatencyWindow()
+  private(set) var reliability: ReliabilityWindow = ReliabilityWindow()
+
+  init(loop: any EventLoop, metrics: NodeMetrics) {
+    self.metrics = metrics
+    clients = WaitingClients(loop: loop) { $0.answer(.unknown) }
+  }
+
+  func add(_ ticket: UInt64, arrivedAt: Instant?, timeout: Int64, answer: @escaping (SubmitOutcome) -> Void) {
+    let now: Instant = Clock.monotonic
+    clients.add(
+      Client(answer: answer, arrived: arrivedAt ?? now, checked: now), ticket: ticket,
+      deadline: now.saturatingAdding(timeout))
+    reliability.accept(ticket, isOwn: false, at: now)
+  }
+
+  /// A transaction of this validator itself, for which nobody waits.
+  func addOwn(_ ticket: UInt64) { reliability.accept(ticket, isOwn: true, at: Clock.monotonic) }
+
+  // MARK: Stages
+
+  /// Whether a sealed batch is on its way, so that the lane's progress is of interest.
+  var isTracking: Bool { !stages.isEmpty }
+
+  func sealed(_ sequence: UInt64, lastTicket: UInt64, at now: Instant) {
+    stages.sealed(sequence, lastTicket: lastTicket, at: now)
+  }
+
+  func sent(_ sequence: UInt64, at now: Instant) { stages.sent(sequence, at: now) }
+
+  func advance(to progress: LaneProgress, at now: Instant) {
+    stages.advance(to: progress, at: now)
+    finalSequence = progress.final
+  }
+
+  func certify(through height: Height, at now: Instant) { reliability.certify(through: height, at: now) }
+
+  // MARK: Answers
+
+  func finalize(_ ticket: UInt64, with receipt: Receipt, at now: Instant) {
+    reliability.finalize(ticket, height: receipt.height, at: now)
+    receipts.append((ticket, receipt, now))
+  }
+
+  /// Each receipt costs a write to its client's socket, so the host calls this after the writes that consensus waits for.
+  func sendReceipts() {
+    for (ticket, receipt, finalAt) in receipts {
+      guard let client = clients.remove(ticket) else { continue }
+      let taken: Int64 = max(0, finalAt - client.checked)
+      finality.add(taken)
+      metrics.finality.recordNanoseconds(taken)
+      client.answer(.final(receipt))
+      stages.measure(
+        ticket: ticket, arrived: client.arrived, checked: client.checked, final: finalAt, answered: Clock.monotonic
+      ) { stage, nanoseconds in metrics.stages[stage].recordNanoseconds(nanoseconds) }
+    }
+    receipts.removeAll(keepingCapacity: true)
+    stages.forget(through: finalSequence)
+    finalSequence = 0
+  }
+
+  func refuse(_ ticket: UInt64, _ refusal: Refusal) {
+    reliability.refuse(ticket)
+    clients.remove(ticket)?.answer(.refused(refusal))
+  }
+
+  func giveUp(_ ticket: UInt64) { clients.remove(ticket)?.answer(.unknown) }
+
+  func giveUpAll() { clients.expireAll() }
+}
