@@ -3,18 +3,19 @@ public import Primitives
 
 /// The node's memory of what it has sent: an append-only file, synced once a turn before anything of the turn leaves.
 ///
-/// Records appended in one turn become one group with one `fdatasync`. After an error of `sync` nothing more can be
+/// Records appended in one turn become one group with one durable write. After an error of `sync` nothing more can be
 /// written: the kernel may have dropped the pages it failed to write, so what the file holds is known only after a
 /// restart. `rewrite` replaces the file whole, by renaming a synced new one over it. Not safe for use by two threads at
 /// once.
 public final class Journal {
   public let path: String
   private let owner: Digest
-  private var file: PosixFile?
+  private var space: JournalSpace?
   private var generation: UInt64
+  /// `JournalFormat.identity` of this generation.
+  private var identity: Digest
   private var sequence: UInt64
   private var end: Int
-  private var capacity: Int
   private var pending: [[UInt8]] = []
   private var failure: StoreError?
   private var contents: JournalContents
@@ -26,10 +27,7 @@ public final class Journal {
         .invalidCommit, "\(path) exists.",
         advice: "A journal is never overwritten, because losing it can make a node vote twice.")
     }
-    let temporary = path + ".new"
-    PosixFile.remove(temporary)
-    _ = try writeNew(temporary, owner: owner, generation: 1, records: [])
-    try PosixFile.rename(temporary, to: path)
+    try writeNew(beside: path, owner: owner, generation: 1, records: [], in: nil).space.rename(to: path)
     try PosixFile.synchroniseDirectory(of: path)
   }
 
@@ -42,11 +40,12 @@ public final class Journal {
     self.path = path
     self.owner = owner
     PosixFile.remove(path + ".new")
-    file = try PosixFile.open(path)
+    let file: PosixFile? = try PosixFile.open(path)
     if let file, !file.tryLock() {
       throw StoreError(
         .inUse, "\(path) is open in another process.", advice: "Stop the node that runs on this directory first.")
     }
+    PosixFile.remove(JournalSpace.sparePath(of: path))
     let bytes = try file?.readAll()
     contents =
       if let bytes {
@@ -55,9 +54,12 @@ public final class Journal {
         JournalContents(records: [], condition: .missing, end: 0, sequence: 0, generation: 0)
       }
     generation = contents.generation
+    identity = JournalFormat.identity(owner: owner, generation: contents.generation)
     sequence = contents.sequence
     end = contents.end
-    capacity = bytes?.count ?? 0
+    if let file { space = try JournalSpace(file, capacity: bytes?.count ?? 0) }
+    // Every direct write would have to evict cached pages.
+    defer { file?.dropFromCache() }
     switch contents.condition {
     case .clean: break
     case .tornTailCut: try cutTail(of: bytes ?? [])
@@ -102,9 +104,9 @@ public final class Journal {
   public func sync() throws(StoreError) {
     guard !pending.isEmpty else { return }
     if let failure { throw failure }
-    guard let file else { throw StoreError(.closed, "The journal \(path) is closed.") }
+    guard let space else { throw StoreError(.closed, "The journal \(path) is closed.") }
     do throws(StoreError) {
-      for group in JournalFormat.groups(of: pending) { try write(group, to: file) }
+      for group in JournalFormat.groups(of: pending) { try write(group, to: space) }
       pending = []
     } catch {
       failure = StoreError(
@@ -116,20 +118,25 @@ public final class Journal {
   /// Replaces the journal by one that holds just these records, atomically: after a crash the file is the old or the
   /// new one. Appended records are synced to the old file first. An error leaves the old journal in use. A damaged file
   /// is kept beside the new one under a name with `.damaged`.
-  public func rewrite(keeping records: [[UInt8]]) throws(StoreError) {
+  ///
+  /// `spare` is the file to use, if one was prepared. Returns the replaced file, whose space is freed when it is released.
+  @discardableResult public func rewrite(
+    keeping records: [[UInt8]], in spare: JournalSpace? = nil
+  ) throws(StoreError) -> JournalSpace? {
     let isUsable = failure == nil
     if isUsable { try sync() }
     if let failure, failure.kind == .closed { throw failure }
-    let temporary = path + ".new"
-    PosixFile.remove(temporary)
-    let written = try Self.writeNew(temporary, owner: owner, generation: generation + 1, records: records)
+    let written = try Self.writeNew(beside: path, owner: owner, generation: generation + 1, records: records, in: spare)
     if case .damaged = contents.condition, !isUsable { try PosixFile.rename(path, to: path + ".damaged") }
-    try PosixFile.rename(temporary, to: path)
-    (file, end, capacity, sequence) = (written.file, written.end, written.capacity, written.sequence)
+    try written.space.rename(to: path)
+    let replaced: JournalSpace? = space
+    (space, end, sequence) = (written.space, written.end, written.sequence)
     generation += 1
+    identity = JournalFormat.identity(owner: owner, generation: generation)
     failure = nil
     pending = []
     try synchroniseName()
+    return replaced
   }
 
   // MARK: - Parts
@@ -144,16 +151,9 @@ public final class Journal {
     }
   }
 
-  private func write(_ records: [[UInt8]], to file: PosixFile) throws(StoreError) {
-    let identity = JournalFormat.identity(owner: owner, generation: generation)
+  private func write(_ records: [[UInt8]], to space: JournalSpace) throws(StoreError) {
     let bytes = JournalFormat.group(records, sequence: sequence, identity: identity, offset: end)
-    let needed = Self.capacity(for: end + bytes.count)
-    if needed > capacity {
-      try file.extend(from: capacity, to: needed)
-      capacity = needed
-    }
-    try file.write(bytes, at: end)
-    try file.synchronise(metadata: false)
+    try space.write(bytes, at: end)
     end += bytes.count
     sequence += 1
   }
@@ -162,7 +162,8 @@ public final class Journal {
   /// first, and durably: power that goes again while the rest is zeroed must not leave a mark behind half a sector, which
   /// would pass for rot.
   private func cutTail(of bytes: [UInt8]) throws(StoreError) {
-    guard let file else { return }
+    guard let file = space?.file else { return }
+    let capacity: Int = bytes.count
     for mark in stride(from: end + JournalFormat.sector - 1, to: capacity, by: JournalFormat.sector)
     where bytes[mark] != 0 {
       try file.write([0], at: mark)
@@ -172,15 +173,10 @@ public final class Journal {
     try file.synchronise(metadata: true)
   }
 
-  private static func capacity(for end: Int) -> Int {
-    let chunks = (end - JournalFormat.sector + JournalFormat.chunk - 1) / JournalFormat.chunk
-    return JournalFormat.sector + max(1, chunks) * JournalFormat.chunk
-  }
-
   /// A whole new file, synced and locked, at a temporary name.
   private static func writeNew(
-    _ path: String, owner: Digest, generation: UInt64, records: [[UInt8]]
-  ) throws(StoreError) -> (file: PosixFile, end: Int, capacity: Int, sequence: UInt64) {
+    beside path: String, owner: Digest, generation: UInt64, records: [[UInt8]], in spare: JournalSpace?
+  ) throws(StoreError) -> (space: JournalSpace, end: Int, sequence: UInt64) {
     let identity = JournalFormat.identity(owner: owner, generation: generation)
     var bytes = JournalFormat.header(owner: owner, generation: generation)
     var sequence: UInt64 = 1
@@ -188,17 +184,9 @@ public final class Journal {
       bytes += JournalFormat.group(group, sequence: sequence, identity: identity, offset: bytes.count)
       sequence += 1
     }
-    let capacity = capacity(for: bytes.count)
-    let file = try PosixFile.create(path)
-    do throws(StoreError) {
-      guard file.tryLock() else { throw PosixFile.failure("lock", path) }
-      try file.extend(from: 0, to: capacity)
-      try file.write(bytes, at: 0)
-      try file.synchronise(metadata: true)
-    } catch {
-      PosixFile.remove(path)
-      throw error
-    }
-    return (file, bytes.count, capacity, sequence)
+    let space: JournalSpace =
+      if let spare { spare } else { try JournalSpace(temporary: path + ".new", bytes: bytes.count) }
+    try space.write(bytes, at: 0)
+    return (space, bytes.count, sequence)
   }
 }

@@ -23,6 +23,14 @@ final class PosixFile: Sendable {
     return PosixFile(path: path, descriptor: descriptor)
   }
 
+  /// Each write is durable when it returns. `isDirect`: it also bypasses the page cache, which not every file system allows.
+  static func openForDurableWrites(_ path: String, isDirect: Bool) throws(StoreError) -> PosixFile {
+    // Swift's Glibc module has O_DIRECT only under its internal name.
+    let descriptor: Int32 = Glibc.open(path, O_WRONLY | O_DSYNC | O_CLOEXEC | (isDirect ? __O_DIRECT : 0))
+    guard descriptor >= 0 else { throw failure("open", path) }
+    return PosixFile(path: path, descriptor: descriptor)
+  }
+
   /// A new, empty file that only its owner may read (0600).
   static func create(_ path: String) throws(StoreError) -> PosixFile {
     let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
@@ -64,35 +72,34 @@ final class PosixFile: Sendable {
   }
 
   func write(_ bytes: [UInt8], at offset: Int) throws(StoreError) {
-    var done = 0
+    let code: Int32 = bytes.withUnsafeBytes { tryWrite($0, at: offset) }
+    guard code == 0 else { throw Self.failure("write", path, code: code) }
+  }
+
+  /// Returns zero, or the number of the error.
+  func tryWrite(_ bytes: UnsafeRawBufferPointer, at offset: Int) -> Int32 {
+    var done: Int = 0
     while done < bytes.count {
-      let count = bytes.withUnsafeBytes {
-        pwrite(descriptor, $0.baseAddress?.advanced(by: done), $0.count - done, off_t(offset + done))
-      }
+      let count: Int = pwrite(
+        descriptor, bytes.baseAddress?.advanced(by: done), bytes.count - done, off_t(offset + done))
       if count < 0 && errno == EINTR { continue }
-      guard count > 0 else { throw Self.failure("write", path) }
+      guard count > 0 else { return count < 0 ? errno : EIO }
       done += count
     }
+    return 0
   }
 
   func truncate(to size: Int) throws(StoreError) {
     guard ftruncate(descriptor, off_t(size)) == 0 else { throw Self.failure("shorten", path) }
   }
 
-  /// Extends the file by blocks that are written, so that later syncs inside them carry no metadata (space that is only
-  /// reserved turns into written extents at the first sync, which costs a second write to the file system's journal).
-  func extend(from start: Int, to end: Int) throws(StoreError) {
-    let status = posix_fallocate(descriptor, off_t(start), off_t(end - start))
+  /// Extends the file by reserved space, or not at all. `name`: what the file is called now, for errors.
+  func allocate(from start: Int, to end: Int, name: String) throws(StoreError) {
+    let status: Int32 = posix_fallocate(descriptor, off_t(start), off_t(end - start))
     guard status == 0 else {
       ftruncate(descriptor, off_t(start))
-      errno = status
-      throw Self.failure("extend", path)
+      throw Self.failure("extend", name, code: status)
     }
-    let zeros = [UInt8](repeating: 0, count: min(1 << 20, end - start))
-    for offset in stride(from: start, to: end, by: zeros.count) {
-      try write(end - offset < zeros.count ? Array(zeros.prefix(end - offset)) : zeros, at: offset)
-    }
-    try synchronise(metadata: true)
   }
 
   func synchronise(metadata: Bool) throws(StoreError) {

@@ -224,6 +224,24 @@ import Testing
     }
   }
 
+  @Test func aPreparedFileBecomesTheJournalOrIsDeleted() throws {
+    try Journal.create(path: path, owner: Self.owner)
+    let large: [UInt8] = Array(repeating: 5, count: 3 << 20)
+    do {
+      let journal: Journal = try open()
+      _ = try JournalSpace(besideJournal: path, bytes: 1 << 20)
+      #expect(access(path + ".spare", F_OK) != 0)
+      try journal.rewrite(keeping: [[1]], in: try JournalSpace(besideJournal: path, bytes: 2 << 20))
+      #expect(Scratch.read(path).count == 512 + (2 << 20))
+      #expect(kind { () throws(StoreError) in _ = try Journal(path: path, owner: Self.owner) } == .inUse)
+      journal.append(large)
+      try journal.sync()
+    }
+    Scratch.write([0], to: path + ".spare")
+    #expect(try open().recovered().records == [[1], large])
+    #expect(access(path + ".spare", F_OK) != 0)
+  }
+
   @Test func aFailedRewriteLeavesTheOldJournalInUse() throws {
     try Journal.create(path: path, owner: Self.owner)
     let journal = try open()

@@ -9,11 +9,13 @@ import Wire
 /// After `init` the journal is touched on `thread` alone.
 public final class JournalWriter: @unchecked Sendable {
   private let journal: Journal
+  private let spare: JournalSpare
   private let thread = NIOThreadPool(numberOfThreads: 1)
   let sizeAtStart: Int
 
   init(_ journal: Journal) {
     self.journal = journal
+    spare = JournalSpare(path: journal.path, bytesMax: ReplicaSettings().journalBytesMax)
     sizeAtStart = journal.size
     thread.start()
   }
@@ -23,15 +25,19 @@ public final class JournalWriter: @unchecked Sendable {
     thread.runIfActive(eventLoop: loop) { [self] in
       let records = write.records.map(\.wireBytes)
       if let replacement = write.replacement {
-        try journal.rewrite(keeping: replacement.map(\.wireBytes) + records)
+        try spare.replace { try journal.rewrite(keeping: replacement.map(\.wireBytes) + records, in: $0) }
       } else {
         for record in records { journal.append(record) }
         try journal.sync()
       }
+      spare.noteJournal(bytes: journal.size)
       return journal.size
     }
   }
 
   /// Ends after the write that is under way.
-  public func stop() async { try? await thread.shutdownGracefully() }
+  public func stop() async {
+    try? await thread.shutdownGracefully()
+    await spare.stop()
+  }
 }
