@@ -125,12 +125,14 @@ extension LedgerCommit {
       last = block.height
     }
     // A store that begins with a state gets its records before the block that they belong to.
-    if blocks.isEmpty, !changes.isEmpty, head != nil {
+    if blocks.isEmpty, changeLists.contains(where: { !$0.isEmpty }), head != nil {
       throw StoreError(.invalidCommit, "Records change only together with the block that changes them.")
     }
-    for change in changes where change.withBytes({ key, _ in key.count }) > maximumKeyBytes {
-      let table = change.table.rawValue
-      throw StoreError(.invalidCommit, "A key of table \(table) is longer than \(maximumKeyBytes) bytes.")
+    for list in changeLists {
+      for change in list where change.keyPlace.count > maximumKeyBytes {
+        let table = change.table.rawValue
+        throw StoreError(.invalidCommit, "A key of table \(table) is longer than \(maximumKeyBytes) bytes.")
+      }
     }
     for name in meta.keys where name.utf8.isEmpty || name.utf8.count > maximumKeyBytes {
       throw StoreError(.invalidCommit, "A name in the ledger's notes is empty or too long.")

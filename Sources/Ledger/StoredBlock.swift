@@ -48,6 +48,12 @@ public struct StoredBlock: WireCodable, Hashable, Sendable {
     public static let transactions = 1 << 28
   }
 
+  /// Size of the encoding.
+  public var expectedBytes: Int {
+    let fixed: Int = 104 + proposal.count + certificates.count + receiptsProof.count + 32 * transactions.count
+    return receipts.reduce(batches.reduce(fixed) { $0 + 4 + $1.count }) { $0 + 4 + $1.count }
+  }
+
   public func encode(to writer: inout WireWriter) {
     writer.write(height)
     writer.write(hash)
@@ -172,14 +178,19 @@ public struct LedgerCommit: Sendable {
   /// its genesis, a restored node at a checkpoint).
   public var blocks: [StoredBlock]
   /// The records as the last of the blocks left them; of several changes of one key the last counts.
-  public var changes: [RecordChange]
+  public var changes: [RecordChange] {
+    get { changeLists.count == 1 ? changeLists[0] : Array(changeLists.joined()) }
+    set { changeLists = [newValue] }
+  }
+  /// The same in consecutive parts, such as one for each block, so that nobody has to join them.
+  public var changeLists: [[RecordChange]]
   /// Certificates of these or of older blocks. A certificate already stored for a height is replaced.
   public var certificates: [StoredCertificate]
   /// Of these blocks; a block may be without.
   public var events: [StoredEvents]
   /// Small named values of the node.
   public var meta: [String: [UInt8]]
-  /// STORE-2: the store may compress these blocks, after which the version 1 program cannot open it.
+  /// STORE-2, STORE-4: the store may compress these blocks and defer their index entries, after which the version 1 program cannot open it.
   public var allowsCompression: Bool = false
 
   public init(
@@ -187,7 +198,7 @@ public struct LedgerCommit: Sendable {
     events: [StoredEvents] = [], meta: [String: [UInt8]] = [:]
   ) {
     self.blocks = blocks
-    self.changes = changes
+    changeLists = [changes]
     self.certificates = certificates
     self.events = events
     self.meta = meta

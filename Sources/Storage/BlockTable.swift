@@ -32,13 +32,15 @@ struct BlockTable {
   func put(_ block: StoredBlock, mayPack: Bool) throws(StoreError) -> Bool {
     let plain: [UInt8] = block.wireBytes
     guard mayPack, let packed = Self.pack(plain) else {
-      try transaction.put(.blocks, block.height.keyBytes, plain)
+      try transaction.put(.blocks, block.height.keyBytes, plain, .append)
       return false
     }
     let whole: Int = (packed.count + Self.pageOverhead) / Self.pageBytes * Self.pageBytes - Self.pageOverhead
     let split: Int = whole > 0 && packed.count - whole <= Self.sharedBytesMax ? whole : packed.count
-    try transaction.put(.blocks, block.height.keyBytes, Array(packed[..<split]))
-    if split < packed.count { try transaction.put(.blocks, Self.endKey(block.height), Array(packed[split...])) }
+    try transaction.put(.blocks, block.height.keyBytes, Array(packed[..<split]), .append)
+    if split < packed.count {
+      try transaction.put(.blocks, Self.endKey(block.height), Array(packed[split...]), .append)
+    }
     return true
   }
 

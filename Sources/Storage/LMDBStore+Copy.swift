@@ -101,9 +101,13 @@ extension LMDBStore {
     let entries: [(key: [UInt8], value: [UInt8])] = try BlockTable(transaction: view).entries(at: height)
     for entry in entries { try target.put(.blocks, entry.key, entry.value) }
     try target.put(.heights, block.hash.bytes, StoredHeight(height).wireBytes)
-    for hash in block.transactions {
-      guard let place = try place(of: hash, in: view), place.height >= first else { continue }
-      try target.put(.transactions, hash.bytes, place.wireBytes)
+    let isDeferred: Bool = try height >= TransactionIndex.unindexedHeight(in: view) ?? .max
+    for (index, hash) in block.transactions.enumerated() {
+      let own: TransactionPlace = TransactionPlace(height: height, index: UInt32(truncatingIfNeeded: index))
+      guard let place = try place(of: hash, in: view) ?? (isDeferred ? own : nil), place.height >= first else {
+        continue
+      }
+      try target.put(.transactions, hash.bytes, place.wireBytes, .unlessPresent)
     }
     for table in [Schema.certificates, .events] {
       if let value = try view.get(table, key) { try target.put(table, key, value) }

@@ -83,6 +83,8 @@ extension LMDBStore {
   ) throws(StoreError) {
     var next = found.firstHeight
     var last: StoredBlock?
+    let unindexed: Height = try TransactionIndex.unindexedHeight(in: transaction) ?? .max
+    var deferred: Set<Digest> = []
     try transaction.walk(.blocks) { (key, _) throws(StoreError) in
       let height = Height(keyBytes: key)
       // The end of a packed block was read with that block.
@@ -93,11 +95,16 @@ extension LMDBStore {
       guard height == next, let block = try block(at: height, in: transaction), block.height == height else {
         throw Schema.blocks.damage(at: key, in: path, "holds the wrong block")
       }
-      guard try decode(StoredHeight.self, .heights, block.hash.bytes, in: transaction)?.height == height else {
+      guard try transaction.get(StoredHeight.self, .heights, block.hash.bytes)?.height == height else {
         throw Schema.heights.damage(at: block.hash.bytes, in: path, "does not point to block \(height)")
       }
       for hash in block.transactions {
-        guard isPlace(try place(of: hash, in: transaction), of: hash, in: block, first: found.firstHeight ?? 0) else {
+        let place: TransactionPlace? = try self.place(of: hash, in: transaction)
+        if place == nil, height >= unindexed {
+          deferred.insert(hash)
+          continue
+        }
+        guard isPlace(place, of: hash, in: block, first: found.firstHeight ?? 0) else {
           throw Schema.transactions.damage(
             at: hash.bytes, in: path, "does not point to block \(height) or an earlier one")
         }
@@ -108,6 +115,7 @@ extension LMDBStore {
       step()
       return true
     }
+    found.transactions += deferred.count
     guard last.map(LedgerHead.init(of:)) == found.head, transaction.count(.heights) == found.blocks else {
       throw Schema.meta.damage(at: Key.head, in: path, "is not the newest block, or blocks are missing")
     }

@@ -12,7 +12,7 @@ public final class LMDBStore: LedgerStore {
 
   /// Version of the tables and encodings in the file.
   static let format: Height = 1
-  /// The format of a file from its first packed block on (`BlockTable`).
+  /// The format of a file from its first packed block (`BlockTable`) or deferred index entry (`TransactionIndex`) on.
   static let packedFormat: Height = 2
   /// STORE-2: only a block that follows a pause is packed, so that a busy node spends no time on it.
   private static let packingPause: Timestamp = 50 * Duration64.millisecond
@@ -22,6 +22,8 @@ public final class LMDBStore: LedgerStore {
   public let path: String
   public let chain: Digest
   let environment: Environment
+  private let index: TransactionIndex
+  private let isWriter: Bool
   /// Nil for one that reads beside a writer.
   private let lock: PosixFile?
 
@@ -56,6 +58,8 @@ public final class LMDBStore: LedgerStore {
     environment = try Environment(
       path: path, tableNames: Schema.allCases.map(\.name), mapSize: mapSize, maximumMapSize: maximumMapSize,
       isWhole: isToBePruned)
+    index = TransactionIndex(environment)
+    isWriter = true
     try claim()
     if !exists { try PosixFile.synchroniseDirectory(of: path) }
   }
@@ -83,6 +87,8 @@ public final class LMDBStore: LedgerStore {
       throw StoreError(.damaged, "\(path) is empty.", advice: Environment.restoreAdvice)
     }
     environment = try Environment(reading: path, tableNames: Schema.allCases.map(\.name), isAtRest: access.isAtRest)
+    index = TransactionIndex(environment)
+    isWriter = false
     guard try environment.read(isClaimed(in:)) else {
       throw StoreError(.missing, "The ledger at \(path) is still being created.", advice: "Try again in a moment.")
     }
@@ -140,6 +146,7 @@ public final class LMDBStore: LedgerStore {
     static let chain = Array("chain".utf8)
     static let head = Array("head".utf8)
     static let first = Array("first".utf8)
+    static let unindexed: [UInt8] = Array("unindexed".utf8)
   }
 }
 
@@ -147,8 +154,8 @@ public final class LMDBStore: LedgerStore {
 
 extension LMDBStore {
   public func commit(_ commit: LedgerCommit) throws(StoreError) {
-    let newest = Self.newest(of: commit.changes)
-    try environment.write { (transaction) throws(StoreError) in
+    let changes: ChangeOrder = ChangeOrder(commit.changeLists)
+    try index.commit(commit.blocks, mayDefer: commit.allowsCompression) { (transaction) throws(StoreError) in
       let head = try self.head(in: transaction)
       try commit.check(after: head)
       // Blocks that a restore adds to a compressed ledger are compressed too.
@@ -163,86 +170,56 @@ extension LMDBStore {
         try transaction.put(.meta, Key.head, LedgerHead(of: last).wireBytes)
         if head == nil { try transaction.put(.meta, Key.first, StoredHeight(commit.blocks[0].height).wireBytes) }
       }
-      let isAfterAll = commit.blocks.isEmpty ? try Self.isAfterAll(newest, in: transaction) : false
-      for change in newest {
-        let key = [change.table.rawValue] + change.key
-        if let value = change.value {
-          try transaction.put(.records, key, value, isAfterAll: isAfterAll)
-        } else {
-          try transaction.remove(.records, key)
+      // Records without a block come in their order, when a ledger is made from a state.
+      let mode: TableWriter.Mode = commit.blocks.isEmpty ? .append : .replace
+      try transaction.withWriter(of: .records) { (writer) throws(StoreError) in
+        try changes.forEach { (key, value) throws(StoreError) in
+          if let value { try writer.put(key, value, mode) } else { try writer.remove(key) }
         }
       }
       for certificate in commit.certificates {
-        try transaction.put(.certificates, certificate.height.keyBytes, certificate.bytes)
+        try transaction.put(.certificates, certificate.height.keyBytes, certificate.bytes, .append)
       }
-      for events in commit.events { try transaction.put(.events, events.height.keyBytes, events.bytes) }
+      for events in commit.events { try transaction.put(.events, events.height.keyBytes, events.bytes, .append) }
       for (name, value) in commit.meta { try transaction.put(.notes, Array(name.utf8), value) }
     }
   }
 
-  /// The changes ascending by key, which LMDB takes fastest; of several of one key the last.
-  private static func newest(of changes: [RecordChange]) -> [RecordChange] {
-    let isInOrder = zip(changes, changes.dropFirst()).allSatisfy { earlier, later in
-      later.withBytes { key, _ in RecordCoding.precedes(earlier, later.table, key) }
-    }
-    if isInOrder { return changes }
-    let sorted = changes.enumerated().sorted { a, b in
-      if a.element.table != b.element.table { return a.element.table < b.element.table }
-      let order = compareBytes(a.element.key, b.element.key)
-      return order < 0 || (order == 0 && a.offset < b.offset)
-    }
-    var newest: [RecordChange] = []
-    newest.reserveCapacity(sorted.count)
-    for (_, change) in sorted {
-      if let last = newest.last, last.table == change.table, last.key == change.key { newest.removeLast() }
-      newest.append(change)
-    }
-    return newest
-  }
+  /// Reads now what the first commit or lookup of a transaction would otherwise have to read.
+  public func prepareIndex() throws(StoreError) { try index.prepare() }
 
-  /// Whether records are added in their order, as when a ledger is made of a state.
-  private static func isAfterAll(_ changes: [RecordChange], in transaction: Transaction) throws(StoreError) -> Bool {
-    guard let first = changes.first else { return false }
-    guard let last = try transaction.last(.records) else { return true }
-    return bytesPrecede(last.key, [first.table.rawValue] + first.key)
+  static func raiseFormat(in transaction: Transaction) throws(StoreError) {
+    try transaction.put(.meta, Key.format, StoredHeight(packedFormat).wireBytes)
   }
 
   private static func add(_ block: StoredBlock, mayPack: Bool, in transaction: Transaction) throws(StoreError) {
-    if try BlockTable(transaction: transaction).put(block, mayPack: mayPack) {
-      try transaction.put(.meta, Key.format, StoredHeight(packedFormat).wireBytes)
-    }
+    if try BlockTable(transaction: transaction).put(block, mayPack: mayPack) { try raiseFormat(in: transaction) }
     try transaction.put(.heights, block.hash.bytes, StoredHeight(block.height).wireBytes)
-    for (index, hash) in block.transactions.enumerated() {
-      let key = hash.bytes
-      if try transaction.has(.transactions, key) { continue }
-      let place = TransactionPlace(height: block.height, index: UInt32(truncatingIfNeeded: index))
-      try transaction.put(.transactions, key, place.wireBytes)
-    }
   }
 
   @discardableResult public func prune(below height: Height, limit: Int) throws(StoreError) -> Int {
     guard let oldest = try firstHeight(), oldest < height else { return 0 }
     try environment.checkWhole()
-    return try environment.write { (transaction) throws(StoreError) in
+    return try index.prune { (transaction, unindex) throws(StoreError) -> Int in
       guard let head = try self.head(in: transaction), let first = try self.first(in: transaction) else { return 0 }
       let end = min(height, head.height, first.saturatingAdding(Height(max(0, limit))))
       guard first < end else { return 0 }
-      for height in first..<end { try self.forget(height, in: transaction) }
+      for height in first..<end {
+        if let block = try self.remove(height, in: transaction) { try unindex(block) }
+      }
       try transaction.put(.meta, Key.first, StoredHeight(end).wireBytes)
       return Int(end - first)
     }
   }
 
-  private func forget(_ height: Height, in transaction: Transaction) throws(StoreError) {
+  /// Returns the block, whose transactions are still indexed.
+  private func remove(_ height: Height, in transaction: Transaction) throws(StoreError) -> StoredBlock? {
     try transaction.remove(.certificates, height.keyBytes)
     try transaction.remove(.events, height.keyBytes)
-    guard let block = try block(at: height, in: transaction) else { return }
+    guard let block = try block(at: height, in: transaction) else { return nil }
     try BlockTable(transaction: transaction).remove(at: height)
     try transaction.remove(.heights, block.hash.bytes)
-    for hash in block.transactions {
-      guard let place = try place(of: hash, in: transaction), place.height == height else { continue }
-      try transaction.remove(.transactions, hash.bytes)
-    }
+    return block
   }
 }
 
@@ -258,12 +235,13 @@ extension LMDBStore {
 
   public func height(of block: Digest) throws(StoreError) -> Height? {
     try environment.read { (transaction) throws(StoreError) in
-      try decode(StoredHeight.self, .heights, block.bytes, in: transaction)?.height
+      try transaction.get(StoredHeight.self, .heights, block.bytes)?.height
     }
   }
 
   public func place(of transaction: Digest) throws(StoreError) -> TransactionPlace? {
-    try environment.read { (view) throws(StoreError) in try place(of: transaction, in: view) }
+    if isWriter { return try index.place(of: transaction) }
+    return try environment.read { (view) throws(StoreError) in try TransactionIndex.search(for: transaction, in: view) }
   }
 
   public func events(at height: Height) throws(StoreError) -> [UInt8]? {
@@ -338,26 +316,20 @@ extension LMDBStore {
   // MARK: Inside a transaction
 
   func head(in transaction: Transaction) throws(StoreError) -> LedgerHead? {
-    try decode(LedgerHead.self, .meta, Key.head, in: transaction)
+    try transaction.get(LedgerHead.self, .meta, Key.head)
   }
 
   func first(in transaction: Transaction) throws(StoreError) -> Height? {
-    try decode(StoredHeight.self, .meta, Key.first, in: transaction)?.height
+    try transaction.get(StoredHeight.self, .meta, Key.first)?.height
   }
 
   func block(at height: Height, in transaction: Transaction) throws(StoreError) -> StoredBlock? {
     try BlockTable(transaction: transaction).block(at: height)
   }
 
+  /// As far as the table has it.
   func place(of hash: Digest, in transaction: Transaction) throws(StoreError) -> TransactionPlace? {
-    try decode(TransactionPlace.self, .transactions, hash.bytes, in: transaction)
-  }
-
-  func decode<T: WireDecodable>(
-    _ type: T.Type, _ table: Schema, _ key: [UInt8], in transaction: Transaction
-  ) throws(StoreError) -> T? {
-    guard let bytes = try transaction.get(table, key) else { return nil }
-    return try transaction.decode(type, from: bytes, of: table, key)
+    try transaction.get(TransactionPlace.self, .transactions, hash.bytes)
   }
 }
 

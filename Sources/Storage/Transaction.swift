@@ -24,6 +24,11 @@ struct Transaction {
     return value
   }
 
+  func get<T: WireDecodable>(_ type: T.Type, _ table: Schema, _ key: [UInt8]) throws(StoreError) -> T? {
+    guard let bytes = try get(table, key) else { return nil }
+    return try decode(type, from: bytes, of: table, key)
+  }
+
   /// The value that `bytes`, read under this key, encode.
   func decode<T: WireDecodable>(
     _ type: T.Type, from bytes: [UInt8], of table: Schema, _ key: [UInt8]
@@ -38,24 +43,14 @@ struct Transaction {
     }
   }
 
-  func has(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Bool {
-    var found = MDB_val()
-    let code = withValue(key) { mdb_get(handle, tables[table.rawValue], &$0, &found) }
-    guard code == 0 || code == MDB_NOTFOUND else { throw Environment.failure("read", path, code) }
-    return code == 0
+  func put(_ table: Schema, _ key: [UInt8], _ value: [UInt8], _ mode: TableWriter.Mode = .replace) throws(StoreError) {
+    try withWriter(of: table) { (writer) throws(StoreError) in try writer.put(key, value, mode) }
   }
 
-  /// `isAfterAll`: the key comes after all that the table has, so that no place needs to be looked for.
-  func put(_ table: Schema, _ key: [UInt8], _ value: [UInt8], isAfterAll: Bool = false) throws(StoreError) {
-    var room = MDB_val(mv_size: value.count + 8, mv_data: nil)
-    let flags = UInt32(MDB_RESERVE | (isAfterAll ? MDB_APPEND : 0))
-    let code = withValue(key) { mdb_put(handle, tables[table.rawValue], &$0, &room, flags) }
-    guard code == 0, let data = room.mv_data else { throw Environment.failure("write", path, code) }
-    value.withUnsafeBytes { value in
-      let checksum = key.withUnsafeBytes { Self.checksum(table, $0, value) }
-      data.storeBytes(of: checksum.littleEndian, as: UInt64.self)
-      if let base = value.baseAddress { data.advanced(by: 8).copyMemory(from: base, byteCount: value.count) }
-    }
+  func withWriter(of table: Schema, _ body: (TableWriter) throws(StoreError) -> Void) throws(StoreError) {
+    let cursor: OpaquePointer = try open(table)
+    defer { mdb_cursor_close(cursor) }
+    try body(TableWriter(cursor: cursor, table: table, path: path))
   }
 
   /// Whether there was such a key.
@@ -144,7 +139,7 @@ struct Transaction {
     return UInt64(littleEndian: stored.loadUnaligned(as: UInt64.self)) == checksum(table, key, value) ? value : nil
   }
 
-  private static func checksum(
+  static func checksum(
     _ table: Schema, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer
   ) -> UInt64 {
     withUnsafeTemporaryAllocation(byteCount: key.count + value.count + 3, alignment: 1) { input in
@@ -173,7 +168,7 @@ enum Schema: Int, CaseIterable {
   case blocks
   /// Block hash to height.
   case heights
-  /// Transaction hash to height and index.
+  /// Transaction hash to height and index: see `TransactionIndex`.
   case transactions
   /// Height to certificate.
   case certificates
