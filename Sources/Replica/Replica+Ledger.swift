@@ -14,22 +14,18 @@ import Wire
 extension Replica {
   /// Commits the final, executed blocks up to the highest one whose state Q validators have signed.
   mutating func commitProven(at now: Instant, into effects: inout [Effect]) {
-    // Nothing is ordered any more before the last block of a committee is in the ledger.
     let finalHeight = finalHeight
-    let isUrgent: Bool = isCommitteeOver || finalHeight >= committed + Height(settings.uncommittedMax / 4)
-    guard commits.mayBegin(isUrgent: isUrgent, at: now) else { return }
-    guard !blocks.finalChain.isEmpty else { return commitCertificates(at: now, into: &effects) }
-    guard
-      var last = blocks.finalChain.lastIndex(where: { hash in
-        guard let block = blocks[hash] else { return false }
-        return block.stateCertificate != nil && block.executed != nil && block.header.height <= finalHeight
-      })
-    else { return commitCertificates(at: now, into: &effects) }
+    while commits.backlog.height < finalHeight {
+      let block: Block? = uncommittedBlock(at: commits.backlog.height + 1)
+      commits.backlog.add(block)
+    }
+    guard commits.mayBegin(commitPace, interval: settings.commitInterval, at: now) else { return }
+    guard var last = lastProvenPlace else { return commitCertificates(at: now, into: &effects) }
     blocks.ownLastBlock()
     let checkpoint = checkpointPlace(through: last)
     last = checkpoint ?? last
     var stored: [StoredBlock] = []
-    var changes: [RecordChange] = []
+    var changes: [[RecordChange]] = []
     var events: [StoredEvents] = []
     for hash in blocks.finalChain[...last] {
       guard let block = blocks[hash], let executed = block.executed, let certificate = block.certificate else { return }
@@ -39,10 +35,10 @@ extension Replica {
       role.noteCommitted(certificate)
       role.noteCommitted(block.stateCertificate)
       if Mutant.has(.commitsLastBlockOnly) { changes.removeAll() }
-      changes.append(contentsOf: executed.result.changes)
+      changes.append(executed.result.changes)
     }
     guard let top = blocks[blocks.finalChain[last]] else { return }
-    commits.beginBlocks(through: top.header.height, at: now)
+    commits.beginBlocks(through: top.header.height, interval: settings.commitInterval, at: now)
     checkpoints.beginCommit(through: commits.committing, manifest: checkpoint == nil ? nil : top.manifest)
     var meta = [LedgerMeta.history: top.history.wireBytes]
     if top.history.count.isMultiple(of: 2) {
@@ -50,15 +46,48 @@ extension Replica {
     }
     if let ballot = role.ballot { meta[LedgerMeta.ballot] = ballot.wireBytes }
     var commit: LedgerCommit = LedgerCommit(
-      blocks: stored, changes: changes, certificates: certificates(through: commits.committing), events: events,
+      blocks: stored, certificates: certificates(through: commits.committing), events: events,
       meta: meta)
+    commit.changeLists = changes
     commit.allowsCompression = committee.protocolRules.storesBlocksCompactly
     effects.append(.commit(commit))
   }
 
+  /// STORE-3: how soon the next commit is needed.
+  private var commitPace: CommitPipeline.Pace {
+    // Nothing is ordered any more before the last block of a committee is in the ledger.
+    if isCommitteeOver || finalHeight >= committed + Height(settings.uncommittedMax / 4) { return .urgent }
+    // A validator passes blocks on to its observers when they are in its ledger.
+    let isAwaited: Bool = checkpoints.isWanted || (role.isValidator && observerService.count > 0)
+    return isAwaited || commits.backlog.isLarge(for: settings) ? .prompt : .grouped
+  }
+
+  /// The place in `finalChain` of the last block that can be committed.
+  private var lastProvenPlace: Int? {
+    blocks.finalChain.lastIndex { hash in
+      guard let block = blocks[hash] else { return false }
+      return block.stateCertificate != nil && block.executed != nil && block.header.height <= finalHeight
+    }
+  }
+
+  private func uncommittedBlock(at height: Height) -> Block? {
+    guard height > committed, height - committed <= Height(blocks.finalChain.count) else { return nil }
+    return blocks[blocks.finalChain[blocks.finalChain.startIndex + Int(height - committed) - 1]]
+  }
+
+  /// STORE-3: a reader waits for the ledger. Returns how many commits, counted from this replica's start, have to finish until
+  /// the ledger holds everything that can be committed now. The host steps the replica afterwards.
+  public mutating func hurryCommit() -> UInt64 {
+    let proven: Height = lastProvenPlace.flatMap { blocks[blocks.finalChain[$0]]?.header.height } ?? 0
+    let stored: Height = commits.committing
+    guard proven > stored || certifier.hasPending(through: stored) else { return commits.begun }
+    commits.hurry()
+    return commits.begun + 1
+  }
+
   /// Certificates of blocks that are in the ledger already: with the next blocks, or alone where none come.
   private mutating func commitCertificates(at now: Instant, into effects: inout [Effect]) {
-    guard certifier.pending.contains(where: { $0.height <= committed }), commits.beginCertificates(at: now) else {
+    guard certifier.hasPending(through: committed), commits.beginCertificates(at: now) else {
       return
     }
     effects.append(.commit(LedgerCommit(certificates: certificates(through: committed))))

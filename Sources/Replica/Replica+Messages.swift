@@ -38,6 +38,7 @@ extension Replica {
     case .echoed(let sent): peers.noteEchoed(sent, by: peer, at: now.monotonic)
     case .tip(let height): catchUp.note(tip: height, of: Int(peer))
     case .getBlocks(let height):
+      commits.noteCatchUp(at: now.monotonic)
       guard height <= committed else { return }
       peers.asked(by: peer, from: height, at: now.monotonic, into: &effects)
     case .blocks(let blocks) where blocks.isEmpty: noteMissingBlocks(at: peer)

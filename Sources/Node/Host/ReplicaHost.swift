@@ -423,6 +423,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     wake.cancel()
     submissions.giveUpAll()
     reads.expireAll()
+    committer.stop()
     discardSpeculation()
   }
 
@@ -575,6 +576,25 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     nextTicket += 1
     reads.add(read, ticket: nextTicket, deadline: Clock.monotonic.saturatingAdding(timeout))
     feed(.read(ticket: nextTicket))
+  }
+
+  /// STORE-3: calls `read` when the ledger holds every block and certificate that can be committed now, or after a second.
+  public func whenLedgerFlushed(then read: @escaping () -> Void) {
+    guard isStarted, !isHalted else { return read() }
+    let commits: UInt64 = replica.hurryCommit()
+    guard !committer.hasFinished(commits) else { return read() }
+    committer.wait(for: commits, then: read)
+    feed(.tick)
+  }
+
+  /// `whenLedgerFlushed` from any thread.
+  public func flushLedger() async {
+    let flushed: EventLoopFuture<Void> = loop.flatSubmit { [self] in
+      let promise: EventLoopPromise<Void> = loop.makePromise()
+      whenLedgerFlushed { promise.succeed() }
+      return promise.futureResult
+    }
+    try? await flushed.get()
   }
 
   /// Serves the parked reads if the state is final, and returns whether there were any.

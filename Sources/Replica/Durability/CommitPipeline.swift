@@ -4,14 +4,36 @@ import Primitives
 
 /// At most one commit is under way. It holds either blocks or only group certificates of earlier blocks.
 struct CommitPipeline {
+  /// STORE-3: how soon a commit is needed.
+  enum Pace {
+    /// After the commit interval, so that many blocks share its pages and syncs.
+    case grouped
+    /// After the pause that follows every commit.
+    case prompt
+    case urgent
+  }
+
+  /// So many commits may follow each other promptly after a quiet time.
+  private static let burst: Int64 = 3
+  /// How long commits stay prompt after a peer has asked for blocks.
+  private static let catchUpTime: Instant = 2 * Duration64.second
   private static let certificatePause: Instant = 50 * Duration64.millisecond
 
   /// Height of the ledger's last block.
   private(set) var committed: Height
   /// Highest height handed to `.commit`.
   private(set) var committing: Height
-  /// Before it no commit begins.
+  /// Commits begun since the start.
+  private(set) var begun: UInt64 = 0
+  /// The final blocks above `committing`.
+  var backlog: CommitBacklog
+  /// Before it no commit begins, at the pace last given to `mayBegin`.
   private(set) var commitAfter: Instant = .min
+  private var pauseEnd: Instant = .min
+  /// Each commit of blocks moves this on by one interval, from the present at the earliest.
+  private var paidUntil: Instant = .min
+  private var promptUntil: Instant = .min
+  private var isHurried: Bool = false
   private var commitBegan: Instant = 0
   /// Before it certificates are not committed without a block.
   private var certificatesAfter: Instant = .min
@@ -20,29 +42,48 @@ struct CommitPipeline {
   init(committed: Height) {
     self.committed = committed
     committing = committed
+    backlog = CommitBacklog(above: committed)
   }
 
   var isCommittingBlocks: Bool { committing != committed }
   private var isIdle: Bool { !isCommittingBlocks && !isCommittingCertificates }
 
-  /// An urgent commit does not wait for the pause after the last one.
-  func mayBegin(isUrgent: Bool, at now: Instant) -> Bool { isIdle && (isUrgent || now >= commitAfter) }
+  /// A reader waits for the next commit.
+  mutating func hurry() { isHurried = true }
 
-  mutating func beginBlocks(through height: Height, at now: Instant) {
+  /// A peer catches up from the ledger, and can only join the others if that is close to their last block.
+  mutating func noteCatchUp(at now: Instant) { promptUntil = now.saturatingAdding(Self.catchUpTime) }
+
+  mutating func mayBegin(_ pace: Pace, interval: Instant, at now: Instant) -> Bool {
+    let isGrouped: Bool = pace == .grouped && !isHurried && now >= promptUntil
+    commitAfter = isGrouped ? max(pauseEnd, paidUntil.subtracting(Self.burst * interval) ?? .min) : pauseEnd
+    return isIdle && (pace == .urgent || now >= commitAfter)
+  }
+
+  mutating func beginBlocks(through height: Height, interval: Instant, at now: Instant) {
     invariant(isIdle, "one commit at a time")
     invariant(height > committed, "a commit of blocks extends the ledger")
     committing = height
-    commitBegan = now
+    backlog = CommitBacklog(above: height)
+    // Early commits are not charged beyond the burst, so that no block waits longer than one interval.
+    paidUntil = min(max(paidUntil, now), now.saturatingAdding(Self.burst * interval)).saturatingAdding(interval)
+    begin(at: now)
   }
 
   /// Begins a commit without blocks; false if the last such commit was too recent.
   mutating func beginCertificates(at now: Instant) -> Bool {
     invariant(isIdle, "one commit at a time")
-    guard now >= certificatesAfter else { return false }
+    guard now >= certificatesAfter || isHurried else { return false }
     certificatesAfter = now.saturatingAdding(Self.certificatePause)
-    commitBegan = now
     isCommittingCertificates = true
+    begin(at: now)
     return true
+  }
+
+  private mutating func begin(at now: Instant) {
+    commitBegan = now
+    begun += 1
+    isHurried = false
   }
 
   /// The ledger is durable up to `height`. The next commit begins no earlier than `pauseFactor` times this one's duration
@@ -52,6 +93,6 @@ struct CommitPipeline {
     committed = max(committed, height)
     committing = committed
     let took: Instant = max(0, now.subtracting(commitBegan) ?? 0)
-    commitAfter = commitBegan.saturatingAdding(min(took.multiplied(by: pauseFactor) ?? .max, pauseMax))
+    pauseEnd = commitBegan.saturatingAdding(min(took.multiplied(by: pauseFactor) ?? .max, pauseMax))
   }
 }

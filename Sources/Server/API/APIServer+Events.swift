@@ -23,6 +23,8 @@ extension APIServer {
 
   func events(_ request: Request) async throws -> Response {
     let query = request.uri.queryParameters
+    // Blocks that the ledger has already do not change.
+    if try query["to"].flatMap({ Height($0) }) ?? .max > host.store.head()?.height ?? 0 { await host.flushLedger() }
     let newest = try host.store.head()
     let head = newest?.height ?? 0
     // The block of the genesis has no events.

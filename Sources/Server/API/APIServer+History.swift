@@ -25,9 +25,11 @@ extension APIServer {
     let final = try await read(options) { $1.height }
     let wanted = options.consistency == .local ? options.atLeast : final
     let deadline = Clock.monotonic + Self.readTimeout
+    if storedHeight < final || !isFound { await host.flushLedger() }
     while storedHeight < wanted {
       guard Clock.monotonic < deadline else { throw Self.tooOld(storedHeight, wanted) }
       try await Task.sleep(for: .milliseconds(2))
+      await host.flushLedger()
     }
   }
 

@@ -86,7 +86,10 @@ extension APIServer {
       case .accepted(let subscriber, let backlog, _, _): return (host.slot(of: subscriber), backlog)
       case .gone:
         let blocks: [StreamBlock] = try past.next()
-        if blocks.isEmpty { try await Task.sleep(for: .milliseconds(20)) }
+        if blocks.isEmpty {
+          await host.flushLedger()
+          try await Task.sleep(for: .milliseconds(5))
+        }
         try await writer.write(blocks)
         try await writer.tick()
       case .full, .ahead: return nil

@@ -1,0 +1,31 @@
+// The size of the final blocks that no commit has taken yet.
+
+import Gossip
+import Primitives
+
+/// Counts each block once, so that a step does not have to go through all of them.
+struct CommitBacklog {
+  /// The last block counted.
+  private(set) var height: Height
+  private var bytes: Int = 0
+  private var batchesByLane: [ValidatorIndex: Int] = [:]
+  private var batchesMost: Int = 0
+
+  init(above height: Height) { self.height = height }
+
+  /// Counts the block after `height`.
+  mutating func add(_ block: Block?) {
+    height += 1
+    for held in block?.batches ?? [] {
+      bytes += held.batch.encodedBytes
+      batchesByLane[held.batch.lane, default: 0] += 1
+      batchesMost = max(batchesMost, batchesByLane[held.batch.lane] ?? 0)
+    }
+  }
+
+  /// D9 counts a lane's batches from the last one in the ledger. The backlog takes at most half of that window, and leaves the
+  /// rest to what comes during its commit.
+  func isLarge(for settings: ReplicaSettings) -> Bool {
+    bytes >= min(settings.commitBytes, settings.lanes.bytesAhead / 2) || 2 * batchesMost >= settings.lanes.batchesAhead
+  }
+}
