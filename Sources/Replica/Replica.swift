@@ -192,6 +192,8 @@ public struct Replica {
 
   /// Runs what follows from the inputs until nothing moves: effects of the cores, execution, finality, reads.
   private mutating func advance(isExecuting: Bool, at now: Moment, into effects: inout [Effect]) {
+    // TSS-4: a turn may have no input, and must still notice a restored snapshot before it signs.
+    watchClock(now, into: &effects)
     repeat {
       drain(at: now, into: &effects)
       if isExecuting { execute(at: now, into: &effects) }
