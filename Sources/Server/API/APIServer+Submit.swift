@@ -51,6 +51,7 @@ extension APIServer {
           hint: "Send it again when `novation status` shows enough peers: the same bytes execute at most once.")
       }
     } catch {
+      if input.signatureValid { await host.flushLedger() }
       // The ledger's time is read before the receipt, so that a transaction without one is in no block up to that time.
       let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
       if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
@@ -111,22 +112,31 @@ extension APIServer {
   /// A client id was used before: what the transaction did that used it, if that asked for the same. Nil when it did not, or
   /// is not in the ledger in time.
   private func firstReceipt(_ hash: Digest, repeatedBy input: TransactionInput) async throws -> ReceiptDocument? {
-    for _ in 0..<100 {
-      if let known = try storedReceipt(hash) {
-        return try storedTransaction(hash).map { $0.asksTheSame(as: input.transaction) } ?? false ? known : nil
-      }
-      try await Task.sleep(for: .milliseconds(20))
-    }
-    return nil
+    guard let known = try await findInLedger(within: 2 * Duration64.second, { try storedReceipt(hash) }),
+      try storedTransaction(hash)?.asksTheSame(as: input.transaction) == true
+    else { return nil }
+    return known
   }
 
   /// Where the ledger has a transaction first, once it has the block at `height`; nil if that takes too long.
   private func firstReceipt(_ hash: Digest, by height: Height) async throws -> ReceiptDocument? {
-    for _ in 0..<250 {
-      if try host.store.head()?.height ?? 0 >= height { return try storedReceipt(hash) }
-      try await Task.sleep(for: .milliseconds(20))
+    let reached: Height? = try await findInLedger(within: Self.readTimeout) {
+      try host.store.head().flatMap { $0.height >= height ? $0.height : nil }
     }
-    return nil
+    return reached == nil ? nil : try storedReceipt(hash)
+  }
+
+  /// Hurries the ledger's commits until `find` has a result, for about `timeout` nanoseconds.
+  private func findInLedger<Found>(within timeout: Int64, _ find: () async throws -> Found?) async throws -> Found? {
+    if let found = try await find() { return found }
+    let deadline: Instant = Clock.monotonic + timeout
+    while true {
+      await host.flushLedger()
+      if let found = try await find() { return found }
+      guard Clock.monotonic < deadline else { return nil }
+      // The block cannot be committed yet.
+      try await Task.sleep(for: .milliseconds(2))
+    }
   }
 
   private func respond(_ document: ReceiptDocument, wait: Wait) async throws -> JSONReply {
@@ -219,14 +229,12 @@ extension APIServer {
   /// Waits for the certificate that covers a height: its own, or the next one above it.
   func proof(of height: Height) async throws -> CertificateDocument? {
     guard await host.waitProven(height, timeout: Self.readTimeout) else { return nil }
-    for _ in 0..<500 {
+    return try await findInLedger(within: Duration64.second) {
       if let recent = await host.recentCertificate(at: height), (try host.store.head()?.height ?? 0) >= height {
         return try certificateDocument(recent)
       }
-      if let stored = try host.store.certificate(covering: height) { return try certificateDocument(stored) }
-      try await Task.sleep(for: .milliseconds(2))
+      return try host.store.certificate(covering: height).map { try certificateDocument($0) }
     }
-    return nil
   }
 
   /// Prices for this validator to publish from now on; test networks only.

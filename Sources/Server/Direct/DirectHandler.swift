@@ -164,7 +164,6 @@ final class DirectHandler: ChannelDuplexHandler {
 
   private func resume() {
     guard let context else { return }
-    burst = 0
     while !isServing, let input = backlog.popFirst() { process(input, context) }
     completeRead(context)
     guard backlog.isEmpty, isReadPending else { return }

@@ -170,6 +170,7 @@ public struct NodeProcess: Sendable {
   }
 
   private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ apiGroup: MultiThreadedEventLoopGroup) async {
+    await works.host.flushLedger()
     try? await works.host.loop.submit {
       network.stop()
       works.host.stop()
