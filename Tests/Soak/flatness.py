@@ -15,7 +15,7 @@ CACHE_FILL_SECONDS = 450
 # Of the survivor's first-half peak. Three bounded tables still grow after 15 minutes, by about 1.5 MiB together: half
 # an hour of index prices, 8,192 reliability samples, and the hashes of the last 131,072 transactions of its own lane.
 MEMORY_TOLERANCE = 0.10
-# A restarted node has replayed up to 16 MiB of journal, and the allocator cannot return the free end of each heap.
+# A restarted node has replayed up to 8 MiB of journal, and the allocator cannot return the free end of each heap.
 RESTARTED_MEMORY_TOLERANCE = 0.50
 # Requests in flight and two checkpoint files come and go. One descriptor lost per fault would be 15.
 DESCRIPTOR_TOLERANCE = 6
@@ -24,7 +24,7 @@ DISK_TOLERANCE = 0.10
 # Four state syncs in a row keep a checkpoint, and the blocks after it, for up to this long (SYNC-4). With a shorter
 # retention the faults decide how large a ledger gets.
 CHECKPOINT_HOLD_SECONDS = 270
-# The journal is a sawtooth: it is rewritten at the first commit after it has passed 16 MiB.
+# The journal is a sawtooth: it is rewritten at the first commit after it has passed 8 MiB.
 JOURNAL_LIMIT = 20 * MIB
 
 

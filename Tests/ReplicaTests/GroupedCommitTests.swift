@@ -1,0 +1,62 @@
+import Clearing
+import Execution
+import Ledger
+import Primitives
+import Replica
+import Testing
+
+/// STORE-3: the ledger follows the journal at a distance.
+@Suite struct GroupedCommitTests {
+  let cluster: Cluster = Cluster()
+
+  /// Sends transfers to node 0 one after the other, and returns their receipts. `after` is called with each.
+  @discardableResult func trade(count: Int, after: (Receipt) -> Void = { _ in }) throws -> [Receipt] {
+    try (0..<count).map { _ in
+      let bytes: [UInt8] = cluster.transaction(100, [.transfer(to: AccountID(Cluster.key(101)), amount: 1)])
+      let ticket: UInt64 = cluster.submit(bytes, to: 0)
+      cluster.run(for: 5 * Duration64.second) { cluster.nodes[0].receipts[ticket] != nil }
+      let receipt: Receipt = try #require(cluster.nodes[0].receipts[ticket])
+      after(receipt)
+      return receipt
+    }
+  }
+
+  func stored(_ node: Int) -> Height { (try? cluster.nodes[node].store.head())?.height ?? 0 }
+
+  /// Trades until no ledger has the last `count` receipts.
+  func tradeAheadOfTheLedgers(by count: Int) throws -> [Receipt] {
+    var receipts: [Receipt] = try trade(count: count)
+    while (0..<4).contains(where: { stored($0) >= receipts[receipts.count - count].height }) {
+      try #require(receipts.count < 200)
+      receipts += try trade(count: 1)
+    }
+    return receipts
+  }
+
+  @Test func store3_blocksShareCommitsUnderLoadAndAllAreStoredInTheEnd() throws {
+    var heads: Set<Height> = []
+    let receipts: [Receipt] = try trade(count: 60) { _ in heads.insert(stored(0)) }
+    #expect(heads.count < 15)
+    cluster.run(for: cluster.settings.commitInterval + 50 * Duration64.millisecond)
+    #expect(try receipts.allSatisfy { try cluster.nodes[3].store.place(of: $0.transaction)?.height == $0.height })
+  }
+
+  @Test func store3_aReaderHurriesTheCommit() throws {
+    let receipts: [Receipt] = try tradeAheadOfTheLedgers(by: 4)
+    _ = cluster.nodes[0].replica?.hurryCommit()
+    cluster.push(0, .tick, after: 0)
+    cluster.run(for: Duration64.millisecond)
+    #expect(stored(0) >= receipts[receipts.count - 3].height)
+  }
+
+  @Test func store3_receiptsSurviveALossOfPowerOnAllNodes() throws {
+    let receipts: [Receipt] = try tradeAheadOfTheLedgers(by: 12)
+    for node in 0..<4 { cluster.crash(node) }
+    for node in 0..<4 { cluster.start(node) }
+    let last: Height = try #require(receipts.last).height
+    #expect(cluster.run(for: 10 * Duration64.second) { (0..<4).allSatisfy { stored($0) >= last } })
+    for node in cluster.nodes {
+      #expect(try receipts.allSatisfy { try node.store.block(at: $0.height)?.stateRoot == $0.stateRoot })
+    }
+  }
+}
