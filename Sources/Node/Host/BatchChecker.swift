@@ -4,6 +4,7 @@ import Clearing
 import Execution
 import NIOCore
 import NIOPosix
+import Platform
 import Primitives
 import Replica
 import Sodium
@@ -18,7 +19,11 @@ final class BatchChecker: @unchecked Sendable {
   }
 
   private static let inlineTransactionsMax: Int = 192
-  private static let inlineBytesMax: Int = 256 << 10
+  private static let inlineBytesMax: Int = 128 << 10
+  /// Bytes do not bound the time well, because a transaction may carry many signatures. After a check of at least `slowBytesMin`
+  /// that took longer than `slowTime`, the workers get everything for four times as long.
+  private static let slowBytesMin: Int = 8 << 10
+  private static let slowTime: Instant = 4 * Duration64.millisecond
 
   private let chain: Digest
   private let workers: NIOThreadPool
@@ -26,6 +31,7 @@ final class BatchChecker: @unchecked Sendable {
   private var jobs: [Job] = []
   private var transactionCount: Int = 0
   private var byteCount: Int = 0
+  private var inlineFrom: Instant = .min
   /// Called with the `.verified` input of a batch that a worker checked.
   var onVerified: (Input) -> Void = { _ in }
 
@@ -42,7 +48,7 @@ final class BatchChecker: @unchecked Sendable {
   func add(_ batch: Digest, _ transactions: [[UInt8]], rules: ProtocolRules) {
     let bytes: Int = transactions.reduce(0) { $0 + $1.count }
     guard transactionCount + transactions.count <= Self.inlineTransactionsMax, byteCount + bytes <= Self.inlineBytesMax,
-      jobs.first.map({ $0.rules.version == rules.version }) ?? true
+      jobs.first.map({ $0.rules.version == rules.version }) ?? true, Clock.monotonic >= inlineFrom
     else {
       let chain: Digest = chain
       return workers.runIfActive(eventLoop: loop) {
@@ -57,7 +63,10 @@ final class BatchChecker: @unchecked Sendable {
   /// Verifies the queued batches together, and returns a `.verified` input for each.
   func checkQueued() -> [Input] {
     guard let first = jobs.first else { return [] }
+    let began: Instant = Clock.monotonic
     defer {
+      let took: Instant = Clock.monotonic - began
+      if took > Self.slowTime, byteCount >= Self.slowBytesMin { inlineFrom = began + 5 * took }
       jobs.removeAll(keepingCapacity: true)
       (transactionCount, byteCount) = (0, 0)
     }

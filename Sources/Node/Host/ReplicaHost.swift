@@ -237,6 +237,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   /// Takes all waiting inputs, settles once, and writes once to each peer and the journal: twice if it executes a block.
   private func turn() {
+    let began: Instant = Clock.monotonic
     while !turnOpeners.isEmpty {
       let openers: [() -> Void] = turnOpeners
       turnOpeners = []
@@ -246,8 +247,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if isHalted { inbox.removeAll() }
     guard !isHalted, isSettleDue || !inbox.isEmpty else { return transmit() }
     isSettleDue = false
-    let began: Moment = Clock.now
-    acceptInputs(at: began)
+    acceptInputs(at: Clock.now)
     performEffects()
     if checker.hasQueued { checkBatches() }
     if replica.hasBlockToExecute, !isHalted {
@@ -266,7 +266,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if serveParked() || checker.hasQueued { settleSoon() }
     transmit()
     hub.follow(&replica)
-    metrics.turn.recordNanoseconds(Clock.monotonic - began.monotonic)
+    metrics.turn.recordNanoseconds(Clock.monotonic - began)
   }
 
   private func settleSoon() {

@@ -17,7 +17,7 @@ final class Submissions {
   private let clients: WaitingClients<Client>
   private let metrics: NodeMetrics
   /// Receipts that `sendReceipts` has yet to hand out.
-  private var receipts: [(ticket: UInt64, receipt: Receipt, at: Instant)] = []
+  private var receipts: [(ticket: UInt64, client: Client, receipt: Receipt, at: Instant)] = []
   private var finalSequence: UInt64 = 0
   private var stages: OrderStages = OrderStages()
   private(set) var finality: LatencyWindow = LatencyWindow()
@@ -61,13 +61,12 @@ final class Submissions {
 
   func finalize(_ ticket: UInt64, with receipt: Receipt, at now: Instant) {
     reliability.finalize(ticket, height: receipt.height, at: now)
-    receipts.append((ticket, receipt, now))
+    if let client = clients.remove(ticket) { receipts.append((ticket, client, receipt, now)) }
   }
 
   /// Each receipt costs a write to its client's socket, so the host calls this after the writes that consensus waits for.
   func sendReceipts() {
-    for (ticket, receipt, finalAt) in receipts {
-      guard let client = clients.remove(ticket) else { continue }
+    for (ticket, client, receipt, finalAt) in receipts {
       let taken: Int64 = max(0, finalAt - client.checked)
       finality.add(taken)
       metrics.finality.recordNanoseconds(taken)
@@ -88,5 +87,8 @@ final class Submissions {
 
   func giveUp(_ ticket: UInt64) { clients.remove(ticket)?.answer(.unknown) }
 
-  func giveUpAll() { clients.expireAll() }
+  func giveUpAll() {
+    sendReceipts()
+    clients.expireAll()
+  }
 }
