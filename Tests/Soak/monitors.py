@@ -64,7 +64,8 @@ class UsageSampler:
 
     def _sample(self, validator: Validator, pid: int) -> None:
         seconds, used = time.monotonic() - self._began, self.usage[validator.name]
-        journal = sum(allocated_bytes(validator.home / "ledger" / name) for name in ("journal", "journal.spare"))
+        journals = (validator.home / "ledger").glob("journal*")
+        journal = sum(allocated_bytes(path) for path in journals if path.suffix in ("", ".spare"))
         home = sum(map(allocated_bytes, validator.home.rglob("*")))
         values = [anonymous_bytes(pid) / MIB, open_descriptors(pid), (home - journal) / MIB, journal / MIB]
         for series, value in zip([used.memory, used.descriptors, used.disk, used.journal], values, strict=True):
