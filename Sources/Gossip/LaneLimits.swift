@@ -15,6 +15,8 @@ public enum LaneLimits {
   public static let batchBytes = sealBytes + transactionBytes + 4 * batchTransactions + 256
   /// How far one cut may advance a lane past its parent's, in batches.
   public static let batchesPerCut: UInt64 = 64
+  /// Batches of a lane that are ordered and not yet stored, and so do not count against its budget.
+  public static let unstoredBatches: UInt64 = 512
   /// Lanes of an epoch: what decoders accept.
   public static let lanes = 1024
   /// Requests of one `getBatches`.
@@ -46,7 +48,7 @@ public struct LaneSettings: Sendable, Hashable {
   public var lostAfter: Int64 = 30 * Duration64.second
   /// A batch that a cut named and that came this long after it was missed made the view slow (D5).
   public var slowAfter: Int64 = 100 * Duration64.millisecond
-  /// Own batches that may be ahead of the final cut, and their bytes; above either, clients are refused (D9).
+  /// Own batches that may be ahead of the ordered cut, and bytes ahead of the stored one; above either, clients are refused (D9).
   public var batchesAhead = 64
   public var bytesAhead = 8 << 20
   /// The same for the lane of a peer, with room for a peer that knows of later final blocks; above, batches are dropped.

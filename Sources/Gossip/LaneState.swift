@@ -59,6 +59,12 @@ struct Lane: Sendable {
     self.proofWindow = proofWindow
   }
 
+  /// D9: the sequence from which budgets of batches count. It follows the order, unless the ledger is far behind.
+  var budgetStart: UInt64 { max(chain.base.sequence, min(ordered, chain.base.sequence + LaneLimits.unstoredBatches)) }
+
+  /// Whether one more batch fits a budget of this many.
+  func hasRoom(within budget: Int) -> Bool { chain.tip.sequence < budgetStart + UInt64(budget) }
+
   /// The highest sequence that may be acknowledged now.
   var provableEnd: UInt64 { ordered.saturatingAdding(proofWindow) }
 

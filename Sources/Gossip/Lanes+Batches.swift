@@ -69,14 +69,15 @@ extension Lanes {
     keep(new, from: from, at: now, into: &effects)
   }
 
-  /// D9: unsolicited batches have a budget ahead of the final tip; what is fetched may use twice as much, and what a cut
+  /// D9: unsolicited batches have a budget ahead of the ordered tip; what is fetched may use twice as much, and what a cut
   /// names also at the cost of older loose ones. Nothing else may: an owner could drive out what this node has voted for.
   private mutating func hasRoom(for new: HeldBatch, want: Want?) -> Bool {
     let lane = lanes[Int(new.batch.lane)].chain
     let factor = want == nil ? 1 : 2
     let count = settings.foreignBatchesAhead * factor
     let bytes = settings.foreignBytesAhead * factor
-    guard new.batch.sequence <= lane.base.sequence + UInt64(count), lane.mainBytes + new.bytes <= bytes else {
+    let start: UInt64 = lanes[Int(new.batch.lane)].budgetStart
+    guard new.batch.sequence <= start + UInt64(count), lane.mainBytes + new.bytes <= bytes else {
       return false
     }
     if new.batch.previousHash == lane.tip.hash { return true }

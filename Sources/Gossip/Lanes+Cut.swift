@@ -66,6 +66,11 @@ extension Lanes {
     }
   }
 
+  /// Whether this node was told that everything up to `cut` is ordered.
+  public func isOrdered(_ cut: LaneCut) -> Bool {
+    lanes.indices.allSatisfy { cut.sequence(of: ValidatorIndex($0)) <= lanes[$0].ordered }
+  }
+
   /// How many lanes hold batches beyond `cut`. Nil if one of these batches fails `test`, is not held, or is one of many.
   public func countLanes(beyond cut: LaneCut, holdingOnly test: (LaneBatch) -> Bool) -> Int? {
     var count: Int = 0

@@ -72,7 +72,7 @@ extension Lanes {
     }
     let lane = Int(from)
     guard point.sequence > lanes[lane].ordered,
-      point.sequence <= lanes[lane].chain.base.sequence + UInt64(settings.foreignBatchesAhead)
+      point.sequence <= lanes[lane].budgetStart + UInt64(settings.foreignBatchesAhead)
     else { return }
     // On another branch than the main one all of it may be missing.
     let tip = lanes[lane].chain.tip.sequence
@@ -97,10 +97,11 @@ extension Lanes {
       lanes[lane].owedAck = nil
       lanes[lane].ackAllowedAt = now.saturatingAdding(settings.ackPause)
       let isKnown = lanes[lane].chain.vouched.contains(owed)
+      let unstored: Int = Int(lanes[lane].budgetStart - lanes[lane].chain.base.sequence)
       // D9: an owner that forks its lane gets no more than this node can keep; one that is refused asks again.
       guard
         lanes[lane].chain.vouch(
-          for: owed, count: settings.foreignBatchesAhead, bytes: settings.foreignBytesAhead)
+          for: owed, count: unstored + settings.foreignBatchesAhead, bytes: settings.foreignBytesAhead)
       else { continue }
       statistics.acks &+= 1
       let ack = LaneAck(point: owed, voter: index, signature: signer.sign(owed.ackBytes(chain: chain)))

@@ -7,12 +7,14 @@ extension Lanes {
   /// Whether a transaction of `bytes` would find room (D9).
   public func canAccept(bytes: Int = 0) -> Bool {
     guard let index, own.memory.isWhole else { return false }
-    let lane = lanes[Int(index)].chain
     // The open batch is below the sealing limit or waits for something else: then it must not grow either.
-    return lane.main.count < settings.batchesAhead && own.openBytes < LaneLimits.sealBytes
+    return lanes[Int(index)].hasRoom(within: settings.batchesAhead) && own.openBytes < LaneLimits.sealBytes
       && own.open.count < LaneLimits.batchTransactions
-      && lane.mainBytes + own.openBytes + bytes <= settings.bytesAhead
+      && lanes[Int(index)].chain.mainBytes + own.openBytes + bytes <= settings.bytesAhead
   }
+
+  /// Whether transactions of the own lane wait to be sealed.
+  public var hasOpenBatch: Bool { !own.open.isEmpty }
 
   /// Whether the own lane would refuse this as a repetition (D8).
   public func hasTaken(_ transaction: [UInt8]) -> Bool { own.remembered.contains(Blake2b.hash(transaction)) }
@@ -54,8 +56,7 @@ extension Lanes {
     return transactions
   }
 
-  mutating func submit(_ transaction: [UInt8], at now: Instant, into effects: inout [Effect]) {
-    let digest = Blake2b.hash(transaction)
+  mutating func submit(_ transaction: [UInt8], digest: Digest, at now: Instant, into effects: inout [Effect]) {
     if let refusal = refusal(of: transaction) {
       effects.append(.refused(transaction: digest, refusal))
       return
@@ -86,14 +87,15 @@ extension Lanes {
   /// that lost its end, and sealing at a used sequence would fork the lane. What hangs on a branch that finality has passed
   /// by has forked it already: then the lane goes on where it is final (D1).
   private func ownLaneIsWhole(_ index: ValidatorIndex) -> Bool {
-    let lane = lanes[Int(index)]
-    return own.memory.isWhole && lane.chain.tip.sequence >= lane.ordered && lane.chain.missingPredecessors.isEmpty
+    let lane: Int = Int(index)
+    return own.memory.isWhole && lanes[lane].chain.tip.sequence >= lanes[lane].ordered
+      && (lanes[lane].chain.loose.isEmpty || lanes[lane].chain.missingPredecessors.isEmpty)
   }
 
   /// D2: when the open batch is to be sealed; nil if there is none, or no room for it.
   func sealDue(at now: Instant) -> Instant? {
     guard let index, !own.open.isEmpty, ownLaneIsWhole(index),
-      lanes[Int(index)].chain.main.count < settings.batchesAhead
+      lanes[Int(index)].hasRoom(within: settings.batchesAhead)
     else { return nil }
     if isOpenBatchFull || !isInFlight { return now }
     // BOUND-1: proofs advance a lane by a limited number of batches, so a lane that needs them fills the later ones.
@@ -101,16 +103,17 @@ extension Lanes {
     return view < own.eagerUntil && isBeyondProofs ? nil : own.openSince.saturatingAdding(sealDelay)
   }
 
-  /// D2: a quarter of the time that ordering takes at present. A leader takes what there is once a view, so that more
-  /// batches than a few a view would cost signatures and gain nothing.
-  private var sealDelay: Int64 { min(max(settings.sealDelay, own.pace / 4), settings.sealDelayMax) }
+  /// D2: the time that ordering takes at present, which is longer than a view. So this timer fires only where views are slow or
+  /// have stopped; otherwise `Input.seal` comes first.
+  private var sealDelay: Int64 { min(max(settings.sealDelay, own.pace), settings.sealDelayMax) }
 
   var isOpenBatchFull: Bool {
     own.openBytes >= LaneLimits.sealBytes || own.open.count >= LaneLimits.batchTransactions
   }
 
-  mutating func sealIfDue(at now: Instant, into effects: inout [Effect]) {
-    guard let index, let due = sealDue(at: now), due <= now else { return }
+  /// Only while `sealDue` gives a time.
+  mutating func seal(at now: Instant, into effects: inout [Effect]) {
+    guard let index else { return }
     let wasInFlight = isInFlight
     let tip = lanes[Int(index)].chain.tip
     var batch = LaneBatch(

@@ -1,9 +1,9 @@
 // Dissemination: how transactions reach all validators before they are ordered. Rules D1 to D9 of the protocol.
 //
 // - D1  Each validator owns a lane: a hash chain of batches, each signed by its owner once and verified by others once.
-// - D2  A batch is sealed at once when nothing of the lane is in flight (sealed, not yet ordered), else at 64 KiB or after
-//       a quarter of the time that ordering takes, within `sealDelay` and `sealDelayMax`. The owner sends it to each
-//       peer directly and once: each byte crosses each link once.
+// - D2  A batch is sealed at once when nothing of the lane is in flight (sealed, not yet ordered), else at 64 KiB, with
+//       the owner's next first vote or proposal, or after the time that ordering takes, within `sealDelay` and
+//       `sealDelayMax`. The owner sends it to each peer directly and once: each byte crosses each link once.
 // - D3  f+1 acknowledgements of a tip prove that its data can be had. They are made on demand: when a tip was not ordered
 //       within `solicitAfter`, or three times what is usual at present, its owner solicits them, or at once while blocks
 //       lately named its tips with proofs. The reason is economy: a signature costs 24 us and its verification 59 us,
@@ -21,7 +21,7 @@
 //       at least max(2 views, 4 D), doubled for each view nullified in a row, before it entered the view, it had itself
 //       sent a proof above the cut's sequence, and it knows of no fork of the lane.
 // - D8  The engine executes a transaction at most once; a lane refuses repetitions within a bounded window.
-// - D9  Everything is bounded: see `LaneLimits` and `LaneSettings`. Own submissions beyond the budget ahead of the final
+// - D9  Everything is bounded: see `LaneLimits` and `LaneSettings`. Own submissions beyond the budget ahead of the ordered
 //       cut are refused with back-pressure, peers' batches beyond theirs are dropped and fetched later when needed.
 //
 // The host's duties: carry out effects in order; make `persist` durable before a later effect leaves (one sync for
@@ -39,7 +39,10 @@ public struct Lanes: Sendable {
     case start
     /// From a client of this node. With `isMoreComing` the host promises another input in the same turn, so that what came
     /// together shares one batch, and one signature: nothing but a full batch is sealed before that input.
-    case submit(transaction: [UInt8], isMoreComing: Bool = false)
+    /// `hash`: the BLAKE2b-256 of the transaction, if the host has it.
+    case submit(transaction: [UInt8], hash: Digest? = nil, isMoreComing: Bool = false)
+    /// This node is about to vote or propose, and the open batch can share that journal sync and write (D2).
+    case seal
     /// From a validator; an index of n or more stands for anybody else who is connected.
     case message(from: ValidatorIndex, LaneMessage)
     /// A batch whose signature the host has verified, with its header.
@@ -126,9 +129,10 @@ public struct Lanes: Sendable {
   public mutating func step(_ input: Input, at now: Instant, into effects: inout [Effect]) {
     switch input {
     case .start: start(at: now, into: &effects)
-    case .submit(let transaction, let isMoreComing):
-      submit(transaction, at: now, into: &effects)  // D2, D8, D9
+    case .submit(let transaction, let hash, let isMoreComing):
+      submit(transaction, digest: hash ?? Blake2b.hash(transaction), at: now, into: &effects)  // D2, D8, D9
       if isMoreComing && !isOpenBatchFull { return }
+    case .seal: if sealDue(at: now) != nil { seal(at: now, into: &effects) }
     case .message(let from, let message): receive(message, from: from, at: now, into: &effects)
     case .verified(let from, let batch, let header):
       receive(batch, header: header, isVerified: true, from: from, at: now, into: &effects)
@@ -151,7 +155,7 @@ public struct Lanes: Sendable {
     giveUpLostBatches(at: now, into: &effects)
     // Peers may have brought what this node had sealed and forgotten, and finality may have led to another branch.
     if isInFlight != (own.solicitAt != nil) { restartSolicitation(at: now) }
-    sealIfDue(at: now, into: &effects)
+    if let due = sealDue(at: now), due <= now { seal(at: now, into: &effects) }
     solicitIfDue(at: now, into: &effects)
     sendOwedAcks(at: now, into: &effects)
     askForWanted(at: now, into: &effects)

@@ -213,6 +213,28 @@ private let ms = Duration64.millisecond
     #expect(network.nodes[0].tip(of: 0)?.sequence == 4)
   }
 
+  @Test func d2TheOpenBatchIsSealedWithAVote() {
+    var network = LaneNetwork(n: 4)
+    for value in 0..<3 { network.step(0, .submit(transaction: number(value))) }
+    #expect(network.nodes[0].hasOpenBatch)
+    for _ in 0..<2 { network.step(0, .seal) }
+    #expect(network.nodes[0].tip(of: 0)?.sequence == 2 && !network.nodes[0].hasOpenBatch)
+  }
+
+  @Test func d9OrderedBatchesThatAwaitTheLedgerLeaveRoomUpToALimit() throws {
+    var network = LaneNetwork(n: 4)
+    var cut = LaneCut()
+    for value in 0..<1000 where network.nodes[0].canAccept() {
+      network.step(0, .submit(transaction: number(value)))
+      try network.run(for: 2 * ms)
+      cut = network.nodes[1].cut(over: cut)
+      for node in 0..<4 { network.step(node, .ordered(cut)) }
+    }
+    #expect(cut.sequence(of: 0) == LaneLimits.unstoredBatches + UInt64(network.settings.batchesAhead))
+    network.finalize(cut)
+    #expect(network.nodes[0].canAccept())
+  }
+
   @Test func d2EachBatchCrossesEachLinkOnce() throws {
     var network = LaneNetwork(n: 7)
     for round in 0..<10 {
