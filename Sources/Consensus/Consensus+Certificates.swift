@@ -59,7 +59,7 @@ extension Consensus {
     }
   }
 
-  /// CONS-8: whoever completes a certificate broadcasts it.
+  /// CONS-8: whoever completes a certificate passes it on.
   private mutating func complete(
     _ kind: CertificateKind, _ view: View, _ block: Digest?, root: Digest = .zero, _ votes: [Vote], _ now: Moment,
     _ effects: inout [Effect]
@@ -104,8 +104,8 @@ extension Consensus {
     guard isNews(certificate) else { return }
     effects.append(.persist(.certificate(certificate)))
     let opens = certificate.view >= view
-    // CONS-5, CONS-6: broadcast once. See READINGS in Consensus.swift for the relay of what opens a view.
-    if completed || opens { effects.append(.broadcast(.certificate(certificate))) }
+    // CONS-5, CONS-6: passed on once. See READINGS in Consensus.swift for the relay of what opens a view.
+    passOn(certificate, isOwed: completed || opens, now, &effects)
     install(certificate)
     if certificate.kind == .nullification { statistics.viewsNullified += 1 }
     if certificate.kind == .fastFinal { statistics.fastFinals += 1 }

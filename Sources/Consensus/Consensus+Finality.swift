@@ -22,6 +22,13 @@ extension Consensus {
     }
     guard hash == lastFinal.hash || held(hash)?.isFinal == true else { return }
     stateTarget = nil
+    // CONS-17: no vote is cast in a settled view, and the group's signature may need the share that this one carries.
+    decideStateVotes(now, &effects)
+    // The ledger keeps the votes on every state that has them, also where several were certified in one step.
+    for view in views.views(from: head.view + 1).prefix(while: { $0 < proof.view }) {
+      guard let block = views[view]?.blocks.first(where: \.isFinal), let earlier = block.stateProof else { continue }
+      settleState(earlier, block.hash, now, &effects)
+    }
     settleState(proof, hash, now, &effects)
   }
 

@@ -63,6 +63,8 @@ extension Consensus {
       var proposal = proposal
       // The one beside a header that is known was not looked at, and others will ask for the proposal.
       if let signed = known?.header { proposal.signature = signed.signature }
+      // What these proved is in the views, and in the journal, already.
+      (proposal.parentCertificate, proposal.nullifications) = (nil, [])
       store(proposal, hash, now)
     } else {
       store(proposal.signedHeader, hash, now)
@@ -149,7 +151,10 @@ extension Consensus {
       vote.view <= view + ConsensusLimits.viewWindow
     else { return }
     // The channel proves who sent it: a slow voter is not a silent one (CONS-1).
-    if peer == vote.voter { noteActivity(peer, vote.view) }
+    if peer == vote.voter {
+      noteActivity(peer, vote.view)
+      if vote.kind.carriesRoot { relay.noteState(of: vote.view, at: peer) }
+    }
     guard vote.view > head.view else {
       // The state is settled without it, but its share may be the one that the signature on it lacks.
       if vote.kind.carriesRoot, peer == vote.voter, !vote.frostShare.isEmpty {
@@ -176,7 +181,7 @@ extension Consensus {
     if vote.kind == .finalize, record.$finalize != nil { return }
     self.record(vote)
     if vote.kind.carriesRoot, peer == vote.voter { effects.append(.stateVote(vote, isCounted: true)) }
-    peers[Int(vote.voter)].note(vote)
+    if isJournaled(vote.kind) { peers[Int(vote.voter)].note(vote) }
     if Mutant.has(.lateVotersCounted), vote.kind == .first, let block = vote.block, let received = held(block)?.received
     {
       delay.add(now.monotonic - received.monotonic, leader: committee.leader(of: vote.view))

@@ -100,7 +100,7 @@ extension Consensus {
   /// What proves that `block` may be built upon, as far as it is held.
   func certificate(of block: Digest) -> Certificate? {
     let state = held(block)
-    return state?.notarization ?? state?.finality ?? highestFinal.flatMap { $0.block == block ? $0 : nil }
+    return state?.finality ?? state?.notarization ?? highestFinal.flatMap { $0.block == block ? $0 : nil }
   }
 
   /// CONS-1: time to order starts when there is something to order.

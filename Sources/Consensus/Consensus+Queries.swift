@@ -9,8 +9,7 @@ extension Consensus {
   /// This node's Finalize or Attest of the view, as far as it is remembered.
   public func hasVotedOnState(in view: View) -> Bool {
     guard let index, let place = views.place(of: view) else { return false }
-    return views.states[place].voters[Int(index)].$finalize != nil
-      || views.states[place].voters[Int(index)].$attest != nil
+    return views.states[place].voters[Int(index)].hasStateVote
   }
 
   public var isAmnesiac: Bool { amnesia.isActive }

@@ -115,7 +115,7 @@ extension Consensus {
   /// A peer remembers a vote of ours that we do not: the journal is older than what was sent.
   mutating func checkMemory(against vote: Vote, from peer: ValidatorIndex, _ effects: inout [Effect]) {
     guard let index, vote.voter == index, !amnesia.isActive, vote.view > floor, vote.view > head.view,
-      !own(in: vote.view).holds(vote)
+      isJournaled(vote.kind), !own(in: vote.view).holds(vote)
     else { return }
     guard vote.verify(committee: committee, scheme: scheme) else {
       return effects.append(.report(peer, .badRelay("memory")))

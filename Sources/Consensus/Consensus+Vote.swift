@@ -53,23 +53,32 @@ extension Consensus {
   }
 
   /// CONS-5: Finalize after a first notarize and nothing else. CONS-8: Attest for a block known to be final otherwise.
-  mutating func castState(in view: View, _ now: Moment, _ effects: inout [Effect]) {
+  /// CONS-17 prefers the Attest, and with `mayWait` gives the fast path a moment to allow it.
+  mutating func castState(in view: View, mayWait: Bool = true, _ now: Moment, _ effects: inout [Effect]) {
     guard mayVote(in: view) || mayAttestLastBlock(in: view), !hasVotedOnState(in: view), let state = views[view] else {
       return
     }
+    let prefersAttest: Bool = committee.protocolRules.attestsFinalBlocks
     for block in state.blocks where block.$notarization != nil || block.isFinal {
       // ASYNC-10: a void block is never executed. Its Finalize counts for the order alone and has no share.
       guard let root = block.root ?? orderOnlyRoot(for: block) else { continue }
       let own = own(in: view)
-      guard own.$finalize == nil, own.$attest == nil else { return }
+      guard !own.hasStateVote else { return }
       let isPure = own.fallbacks.isEmpty || Mutant.has(.finalizeAfterFallback)
-      if own.first?.block == block.hash, isPure, block.$notarization != nil, mayVote(in: view) {
-        cast(.finalize, in: view, for: block.hash, root: root, share: block.frostShare, now, &effects)
-      } else if block.isFinal {
+      let mayFinalize: Bool =
+        own.$first?.value.block == block.hash && isPure && block.$notarization != nil && mayVote(in: view)
+      if prefersAttest ? block.isFinal || block.$finality != nil : block.isFinal && !mayFinalize {
         cast(.attest, in: view, for: block.hash, root: root, share: block.frostShare, now, &effects)
+      } else if mayFinalize, prefersAttest, mayWait, block.root != nil, expectsFastFinality(of: block.hash, in: state) {
+        stateVotes.postpone(view, at: now.monotonic)
+      } else if mayFinalize {
+        cast(.finalize, in: view, for: block.hash, root: root, share: block.frostShare, now, &effects)
       }
     }
   }
+
+  /// CONS-17: an Attest contradicts no vote, so a node may forget it.
+  func isJournaled(_ kind: VoteKind) -> Bool { kind != .attest || !committee.protocolRules.attestsFinalBlocks }
 
   /// Signs, journals, counts and sends one vote. The data behind a notarize vote is journaled first.
   mutating func cast(
@@ -92,15 +101,24 @@ extension Consensus {
       }
     assert(allowed, "CONS-10: \(kind) in view \(view)")
     guard allowed else { return }
+    if kind == .first { decideStateVotes(now, &effects) }
     let vote = Vote(
       kind: kind, epoch: committee.epoch, view: view, block: block, stateRoot: root, frostShare: share, voter: index
     ).signed(by: signer, committee: committee)
     if !kind.carriesRoot, let block, let proposal = proposal(block), views[view]?.proposed != block {
       effects.append(.persist(.proposal(proposal)))
     }
-    effects.append(.persist(.vote(vote)))
-    effects.append(.broadcast(.vote(vote)))
-    if kind.carriesRoot { effects.append(.stateVote(vote, isCounted: true)) }
+    if isJournaled(kind) {
+      effects.append(.persist(.vote(vote)))
+      sendHeldAttests(&effects)
+      effects.append(.broadcast(.vote(vote)))
+    } else {
+      stateVotes.hold(vote, at: now.monotonic)
+    }
+    if kind.carriesRoot {
+      relay.noteState(of: view, at: index)
+      effects.append(.stateVote(vote, isCounted: true))
+    }
     if kind == .first && view == self.view { resend.arm(at: now.monotonic, delay: repairDelay) }
     record(vote)
   }

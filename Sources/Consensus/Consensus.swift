@@ -2,7 +2,7 @@
 // one validator's (or observer's) pure state machine.
 //
 // SPECIFICATION. n validators, at most f = floor((n-1)/3) Byzantine, partial synchrony. A view has one leader. Order is
-// final after two message delays when n - p validators vote, after three otherwise. Rules CONS-1 to CONS-15 stand as
+// final after two message delays when n - p validators vote, after three otherwise. Rules CONS-1 to CONS-17 stand as
 // numbers at their code; docs/spec/protocol.md has them in full, with liveness.
 //   CONS-1 enter, timers: +Timers                  CONS-2, CONS-13 propose: +Propose
 //   CONS-3, CONS-10 first vote, casting: +Vote     CONS-4 headers, evidence: +Messages
@@ -10,6 +10,7 @@
 //   CONS-9 fallback: +Fallback, VoteRules          CONS-11 standstill: +Status
 //   CONS-12 leaders: Committee                     CONS-14, CONS-15 validity: +Validity
 //   amnesia, restart: +Recovery                    ASYNC-10 void blocks: +LastBlock
+//   CONS-16 relay: CertificateRelay                CONS-17 state votes: StateVoteQueue
 //   TUNE-5 D: DelayEstimate                        TIME-1 old timestamps: +Backdating
 //
 // SAFETY, per view. If h is fast-final, at most p honest and f Byzantine validators first-voted otherwise. Each fallback
@@ -21,7 +22,7 @@
 //
 // READINGS of the specification where it leaves a choice:
 //  - A certificate that proves more serves as one that proves less: a fast final or final block is notarised.
-//  - Notarizations and nullifications are broadcast once by everybody who enters a view through them, not only by those
+//  - Notarizations and nullifications are passed on once by everybody who enters a view through them, not only by those
 //    who complete them: a Byzantine validator cannot give one to a single node and leave the others behind.
 //  - Consecutive non-final views (for D) leave out the view whose finality is still in flight.
 //  - FROST shares are outside the signed bytes of a vote, because certificates are gathered without them.
@@ -96,6 +97,8 @@ public struct Consensus: Sendable {
   var peers: [PeerState]
   var fetches: [Fetch] = []
   var certificateGap: CertificateGap?
+  var relay: CertificateRelay
+  var stateVotes: StateVoteQueue = StateVoteQueue()
 
   // CONS-10 and amnesia.
   var floor: View = 0
@@ -138,6 +141,7 @@ public struct Consensus: Sendable {
     views = ViewTable(validators: committee.n)
     delay = DelayEstimate(settings: settings, rules: committee.rules, own: index)
     peers = [PeerState](repeating: PeerState(budget: settings.answerBytesPerSecond), count: committee.n)
+    relay = CertificateRelay(validators: committee.n)
     if let certificate = recovered.head?.certificate {
       entry = certificate
       highestFinal = certificate
@@ -185,7 +189,12 @@ public struct Consensus: Sendable {
         evaluating.removeAll(keepingCapacity: true)
       }
       advanceFinality(now, &effects)
+      if let deadline = stateVoteDeadline, deadline <= now.monotonic {
+        decideStateVotes(now, &effects)
+        sendHeldAttests(&effects)
+      }
     } while !dirty.isEmpty
+    relayCertificates(now, &effects)
     proposeIfDue(now, &effects)
     fetchMissing(now, &effects)
   }

@@ -31,6 +31,10 @@ public struct ConsensusSettings: Sendable {
   public var statusInterval: Instant = Duration64.second
   /// CONS-11: the least time without progress that counts as standstill.
   public var standstillMin: Instant = 2 * Duration64.second
+  /// CONS-17: the longest that a state vote waits for a first vote to leave with, and the longest that an Attest does while
+  /// another block is due.
+  public var stateVoteWait: Instant = 10 * Duration64.millisecond
+  public var stateVoteWaitBusy: Instant = 50 * Duration64.millisecond
   /// Bytes a peer may pull each second.
   public var answerBytesPerSecond: Int64 = 8 << 20
 

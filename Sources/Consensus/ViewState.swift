@@ -42,6 +42,7 @@ struct VoterRecord: Sendable {
   var contradicted = false
 
   var isEmpty: Bool { $first == nil && fallbacks.isEmpty && $finalize == nil && $attest == nil }
+  var hasStateVote: Bool { $finalize != nil || $attest != nil }
   var all: [Vote] {
     var all = first.map { [$0] } ?? []
     all += fallbacks

@@ -35,6 +35,12 @@ public let newestProtocolVersion: ProtocolVersion = 2
   /// that block, so it covers the block that activates version 2.
   @inlinable public var voidBlocksAreUnlimited: Bool { includes(2) }
 
+  /// CONS-16: a certificate for a block is sent only to validators that turn out to need it.
+  @inlinable public var relaysCertificatesOnDemand: Bool { includes(2) }
+  /// CONS-17: a block that is known to be final gets an Attest, which is not journaled. A version 1 node would remind its
+  /// sender of it, and so cause amnesia.
+  @inlinable public var attestsFinalBlocks: Bool { includes(2) }
+
   // MARK: Dissemination
 
   /// BOUND-1: a block that is too large to fetch is invalid.

@@ -31,7 +31,7 @@ extension Replica {
         if isRepeated { ordering.allowRepetition(of: input.hash) }
         mempool.wait(for: input.hash, ticket: ticket)
         mempool.keepCheck(input)
-        return ordering.stepLanes(.submit(transaction: bytes, isMoreComing: isMoreComing), at: now)
+        return ordering.stepLanes(.submit(transaction: bytes, hash: input.hash, isMoreComing: isMoreComing), at: now)
       } else {
         effects.append(decline(input.hash, ticket: ticket, .backPressure))
       }
@@ -100,14 +100,13 @@ extension Replica {
     effects.append(.verify(batch: hash, batch.transactions, rules))
   }
 
-  /// CONS-2: what this leader proposes over `parent`. Nothing while execution lags too far behind order (CONS-15): the
-  /// request stays open and is answered when execution has caught up.
-  mutating func propose(in view: View, over parent: Digest, at now: Moment) {
+  /// CONS-2: consensus wants a proposal over `parent`. `tellWork` answers once a block is due (PACE-2).
+  mutating func requestProposal(in view: View, over parent: Digest) {
     proposals.request(in: view, over: parent)
     insertAncestors(through: parent)
-    answerProposal(at: now)
   }
 
+  /// Nothing is proposed while execution lags too far behind order (CONS-15): the request stays open until it has caught up.
   mutating func answerProposal(at now: Moment) {
     guard let (view, parent) = proposals.answerable, let parentBlock = blocks[parent] else { return }
     guard view >= consensus.view else { return proposals.closeRequest() }
@@ -119,6 +118,8 @@ extension Replica {
         ?? blocks.executedAncestor(of: parent, committed: committed)
     else { return }
     proposals.closeRequest()
+    // D2: the leader's own orders go into its proposal.
+    if last == nil, lanes.hasOpenBatch { ordering.stepLanes(.seal, at: now) }
     let cut = last == nil ? lanes.cut(over: parentBlock.cut) : parentBlock.cut.repeated
     ordering.stepConsensus(
       .proposalContent(

@@ -10,13 +10,17 @@ extension Replica {
   mutating func drain(at now: Moment, into effects: inout [Effect]) {
     while ordering.hasEffects {
       // What these add waits for the next pass.
-      let ofLanes = ordering.laneEffects.count
-      for place in 0..<ofLanes { perform(ordering.laneEffects[place], at: now, into: &effects) }
-      ordering.removeLaneEffects(first: ofLanes)
+      drainLanes(at: now, into: &effects)
       let ofConsensus = ordering.consensusEffects.count
       for place in 0..<ofConsensus { perform(ordering.consensusEffects[place], at: now, into: &effects) }
       ordering.removeConsensusEffects(first: ofConsensus)
     }
+  }
+
+  private mutating func drainLanes(at now: Moment, into effects: inout [Effect]) {
+    let ofLanes = ordering.laneEffects.count
+    for place in 0..<ofLanes { perform(ordering.laneEffects[place], at: now, into: &effects) }
+    ordering.removeLaneEffects(first: ofLanes)
   }
 
   private mutating func perform(_ effect: Consensus.Effect, at now: Moment, into effects: inout [Effect]) {
@@ -26,8 +30,14 @@ extension Replica {
     case .send where role.isObserver: break
     case .broadcast where role.isObserver: break
     case .send(let peer, let message): effects.append(.send(to: peer, bound(.consensus(message))))
-    case .broadcast(let message): effects.append(.broadcast(bound(.consensus(message))))
-    case .wantProposal(let view, _, let parentHash): propose(in: view, over: parentHash, at: now)
+    case .broadcast(let message):
+      // D2: the open batch shares the vote's sync, and reaches the next leader just before the vote that lets it propose.
+      if case .vote(let vote) = message, vote.kind == .first, lanes.hasOpenBatch {
+        ordering.stepLanes(.seal, at: now)
+        drainLanes(at: now, into: &effects)
+      }
+      effects.append(.broadcast(bound(.consensus(message))))
+    case .wantProposal(let view, _, let parentHash): requestProposal(in: view, over: parentHash)
     case .validate(let block, let proposal): validate(block, proposal, at: now)
     case .notarized(let block, let proposal):
       notarized(block, proposal)

@@ -26,9 +26,13 @@ extension Replica {
     // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
     let reached: View = committee.quorum == 1 ? consensus.lastFinalView : finalView
     if let wanted = reads.viewWanted, wanted > reached { return .urgent }
-    if let cut = blocks.cut(of: parent), lanes.hasWork(beyond: cut) {
+    let cut: LaneCut? = blocks.cut(of: parent)
+    if let cut, lanes.hasWork(beyond: cut) {
       guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else { return .urgent }
       return .prices(isComplete: count == committee.n && consensus.leader == index)
+    }
+    if let cut, parent != consensus.lastFinalHash, !lanes.isOrdered(cut) {
+      return .unfinalParent(dueAt: consensus.viewEntryTime + consensus.measuredDelay)
     }
     // PACE-3: only the leader, so that nobody's timer depends on it.
     let isPauseOver: Bool = now - consensus.viewEntryTime >= BlockPacer.progressInterval

@@ -19,6 +19,10 @@ public enum LivenessScenario: CaseIterable, Sendable {
   case backdating
   /// PACE-1 of docs/spec/pacing.md: an idle network with prices, which f validators withhold under odd seeds.
   case withheldPrices
+  /// CONS-16: one of four validators gets too few votes to form any certificate.
+  case withheldVotes
+  /// PACE-2: with one of four validators stopped, each order's block is notarised and cannot become final by its own votes.
+  case missedFinality
 
   /// The seed chooses the committee's size or the length of the dead end. No violation is what is expected.
   public func run(seed: UInt64) -> SimulationReport {
@@ -28,12 +32,19 @@ public enum LivenessScenario: CaseIterable, Sendable {
     case .lateVoters: watchDelay(simulation)
     case .backdating: watchTimestamps(simulation)
     case .withheldPrices: watchPrices(simulation)
+    case .withheldVotes: withholdVotes(simulation)
+    case .missedFinality: spoilFinality(simulation)
     }
     return simulation.finish()
   }
 
   private func options(seed: UInt64) -> SimulationOptions {
-    let validators: Int = self == .deadEnd ? 7 : 4 + Int(seed % 6)
+    let validators: Int =
+      switch self {
+      case .deadEnd: 7
+      case .withheldVotes, .missedFinality: 4
+      case .lateVoters, .backdating, .withheldPrices: 4 + Int(seed % 6)
+      }
     var options: SimulationOptions = .calm(seed: seed, validators: validators)
     options.network.latencyMean = Duration64.millisecond / 2
     options.network.isOrdered = false
@@ -52,8 +63,51 @@ public enum LivenessScenario: CaseIterable, Sendable {
       options.load.withholdingPrices = seed % 2 == 1 ? Set(faulty) : []
       // So that no heartbeat orders prices that would otherwise wait.
       options.heartbeat = 3 * Duration64.second
+    case .withheldVotes:
+      options.adversaries = [AdversaryAssignment(validator: 1, kind: .voteWithholder)]
+      options.heartbeat = 3 * Duration64.second
+    case .missedFinality: options.heartbeat = 3 * Duration64.second
     }
     return options
+  }
+
+  /// Validator 1 keeps its votes from validator 0, and the network loses those of validator 2.
+  private func withholdVotes(_ simulation: Simulation) {
+    simulation.begin()
+    simulation.advance(until: 20 * Duration64.second)
+    simulation.isBlocked = { from, to, message in
+      if case .consensus(.vote) = message { from == 2 && to == 0 } else { false }
+    }
+    for _ in 0..<12 {
+      requireOrder(within: 300 * Duration64.millisecond, "CONS-16: who lacks a certificate is sent one", simulation)
+    }
+    simulation.isBlocked = nil
+  }
+
+  private func spoilFinality(_ simulation: Simulation) {
+    simulation.begin()
+    simulation.advance(until: 20 * Duration64.second)
+    simulation.crash(simulation.hosts[3])
+    for _ in 0..<12 {
+      let height: Height = simulation.checker.height + 1
+      simulation.isBlocked = { [unowned simulation] _, to, message in
+        DeadEnd.withholds(message, from: simulation.hosts[to], at: height..<height + 1)
+      }
+      requireOrder(within: Duration64.second, "PACE-2: a block that is not final gets a child", simulation)
+    }
+    simulation.isBlocked = nil
+  }
+
+  /// Gives validator 0 a transaction, which has to be final there after `time`.
+  private func requireOrder(within time: Instant, _ rule: String, _ simulation: Simulation) {
+    let host: SimulatedHost = simulation.hosts[0]
+    let bytes: [UInt8] = simulation.transaction(by: host.signer, [.approveChange(1)])
+    simulation.submit(bytes, to: host)
+    simulation.advance(until: simulation.now + time)
+    let hash: Digest = Blake2b.hash(bytes)
+    if !simulation.checker.finals.prefix(Int(host.toldHeight)).contains(where: { $0.transactions.contains(hash) }) {
+      simulation.violate(rule, "height \(host.toldHeight)")
+    }
   }
 
   /// Once every leader has had three turns, D is within ten times the links' latency at every honest node.
@@ -93,8 +147,15 @@ public enum LivenessScenario: CaseIterable, Sendable {
     var seen: Set<Digest> = []
     simulation.isBlocked = { [unowned simulation] from, _, message in
       let host: SimulatedHost = simulation.hosts[from]
-      guard host.isHonest, case .consensus(.certificate(let certificate)) = message, let block = certificate.block,
-        seen.insert(block).inserted, let header = host.process?.replica.consensus.proposal(block)?.header
+      // CONS-16: a block that an honest validator first-voted for may never appear in a certificate on the wire.
+      let named: Digest? =
+        switch message {
+        case .consensus(.certificate(let certificate)): certificate.block
+        case .consensus(.vote(let vote)) where vote.kind == .first: vote.block
+        default: nil
+        }
+      guard host.isHonest, let block = named, seen.insert(block).inserted,
+        let header = host.process?.replica.consensus.proposal(block)?.header
       else { return false }
       let age: Timestamp = host.clock.wall(at: simulation.now) - header.timestamp
       if age > 2 * Duration64.second {
@@ -163,7 +224,7 @@ private struct DeadEnd {
   }
 
   /// One of the five remaining validators gets the proposal only after its first vote, so four at most send Finalize.
-  private static func withholds(_ message: PeerMessage, from host: SimulatedHost, at heights: Range<Height>) -> Bool {
+  static func withholds(_ message: PeerMessage, from host: SimulatedHost, at heights: Range<Height>) -> Bool {
     guard case .consensus(.proposal(let proposal)) = message, heights.contains(proposal.header.height),
       host.number == (proposal.header.leader == 0 ? 1 : 0)
     else { return false }

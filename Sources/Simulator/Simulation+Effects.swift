@@ -60,6 +60,10 @@ extension Simulation {
     }
     host.journal.complete()
     host.noteWritten(host.writing)
+    // CONS-16: most certificates are never sent.
+    for case .consensus(.certificate(let certificate)) in host.writing where host.adversary == nil {
+      checker.sees(certificate, from: host, self)
+    }
     report.largestJournal = max(report.largestJournal, host.journal.size)
     var ready: [Effect] = []
     host.gate.complete(into: &ready)

@@ -16,14 +16,17 @@ struct Bench {
   var journal: [JournalEntry] = []
 
   /// The validator under test leads none of the first `n - 1` views, unless asked for the leader of view 1.
-  init(n: Int = 4, leading: Bool = false, scheme: SignatureScheme = .standIn, amnesiac: Bool = false) {
+  init(
+    n: Int = 4, leading: Bool = false, scheme: SignatureScheme = .standIn, amnesiac: Bool = false,
+    rules: ProtocolRules = .newest
+  ) {
     signers = (0..<n).map { number in
       if scheme == .ed25519, let key = SigningKey(seed: [UInt8](repeating: UInt8(number + 1), count: 32)) {
         return .ed25519(key)
       }
       return .standIn(PublicKey(words: (7, 7, 7, UInt64(number))))
     }
-    committee = Committee(chain: chain, epoch: 0, keys: signers.map(\.publicKey))
+    committee = Committee(chain: chain, epoch: 0, keys: signers.map(\.publicKey), protocolRules: rules)
     index = committee.leader(of: leading ? 1 : View(n))
     node = Consensus(
       committee: committee, index: index, signer: signers[Int(index)], scheme: scheme,
@@ -66,7 +69,7 @@ struct Bench {
       cutHash: Proposal.hash(ofCut: Array(cut.utf8)), executedHeight: 0, executedRoot: executed ?? genesisRoot,
       timestamp: timestamp ?? now.wall, validatorSetHash: committee.setHash, historyRoot: .zero, leader: leader)
     let signature = signers[Int(leader)].sign(
-      Header.signingBytes(of: header.hash(chain: chain), under: .newest))
+      Header.signingBytes(of: header.hash(chain: chain), under: committee.protocolRules))
     return Proposal(
       header: header, signature: signature, cut: Array(cut.utf8), nullifications: nullifications)
   }
@@ -92,9 +95,10 @@ struct Bench {
     log.compactMap { if case .broadcast(.vote(let vote)) = $0 { vote } else { nil } }
   }
 
+  /// Certificates this node has formed or accepted since the log was cleared.
   func certificates(_ kind: CertificateKind) -> [Certificate] {
     log.compactMap {
-      if case .broadcast(.certificate(let certificate)) = $0, certificate.kind == kind { certificate } else { nil }
+      if case .persist(.certificate(let certificate)) = $0, certificate.kind == kind { certificate } else { nil }
     }
   }
 

@@ -14,6 +14,7 @@ import Wire
     bench.deliver(proposal)
     for voter in bench.others { bench.hear(.first, voter, 1, bench.hash(proposal)) }
     bench.step(.executed(block: bench.hash(proposal), stateRoot: .zero))
+    bench.wait(300 * millisecond)
     bench.step(.connected(bench.others[0]))
     bench.deliver(bench.proposal(view: 2, over: proposal, cut: "a"))
     bench.deliver(bench.proposal(view: 2, over: proposal, cut: "b"))

@@ -48,10 +48,10 @@ private let second = Duration64.second
     var bench = Bench()
     for certificate in early { bench.step(.message(from: bench.others[0], .certificate(certificate))) }
     #expect(bench.node.view == 2)
-    #expect(bench.certificates(.nullification).count == 1)
+    #expect(bench.log.count { if case .broadcast(.certificate) = $0 { true } else { false } } == 1)
     bench.log = []
     for certificate in early { bench.step(.message(from: bench.others[1], .certificate(certificate))) }
-    #expect(bench.certificates(.nullification).isEmpty)
+    #expect(!bench.log.contains { if case .broadcast(.certificate) = $0 { true } else { false } })
   }
 
   /// OBS-9: a block that came by catching up is proven by its certificate. Whoever is given its proposal next looks at
@@ -141,15 +141,16 @@ private let second = Duration64.second
   }
 
   @Test func c3VotesLateForANotarisedBlockThenFinalizes() {
-    var bench = Bench(n: 7)
+    var bench = Bench(n: 10)
     let proposal = bench.proposal(view: 1)
     bench.deliver(proposal, available: false)
-    for voter in bench.others.prefix(5) { bench.hear(.first, voter, 1, bench.hash(proposal)) }
+    for voter in bench.others.prefix(7) { bench.hear(.first, voter, 1, bench.hash(proposal)) }
     #expect(bench.node.view == 2)
     #expect(bench.votes.isEmpty)
     bench.step(.verdict(block: bench.hash(proposal), .available(omission: false)))
     #expect(bench.votes.map(\.kind) == [.first])
     bench.step(.executed(block: bench.hash(proposal), stateRoot: .zero))
+    bench.wait(ConsensusSettings().stateVoteWait)
     #expect(bench.votes.map(\.kind) == [.first, .finalize])
   }
 
@@ -258,6 +259,7 @@ private let second = Duration64.second
     #expect(bench.certificates(.notarization).count == 1 && bench.node.view == 2)
     #expect(bench.votes.map(\.kind) == [.first])
     bench.step(.executed(block: bench.hash(proposal), stateRoot: .zero))
+    bench.wait(ConsensusSettings().stateVoteWait)
     #expect(bench.votes.map(\.kind) == [.first, .finalize])
   }
 
@@ -306,6 +308,7 @@ private let second = Duration64.second
     // CONS-10: never Finalize after a fallback, though the block is notarised.
     for voter in bench.others.suffix(4) { bench.hear(.fallback, voter, 1, bench.hash(proposal)) }
     bench.step(.executed(block: bench.hash(proposal), stateRoot: .zero))
+    bench.wait(ConsensusSettings().stateVoteWait)
     #expect(!bench.votes.contains { $0.kind == .finalize })
   }
 

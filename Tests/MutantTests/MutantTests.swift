@@ -134,6 +134,8 @@ extension Mutant {
     case .lateVotersCounted: .liveness(.lateVoters)
     case .backdatedFallbackAtOnce: .liveness(.backdating)
     case .pricesAwaitEveryValidator: .liveness(.withheldPrices)
+    case .certificateNotRelayed: .liveness(.withheldVotes)
+    case .unfinalBlockAwaitsHeartbeat: .liveness(.missedFinality)
     default: .network(.none)
     }
   }

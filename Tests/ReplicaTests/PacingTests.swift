@@ -82,6 +82,15 @@ import Wire
     #expect((cluster.nodes[0].finalized.last?.header.timestamp ?? .max) - sent < 20 * Self.millisecond)
   }
 
+  @Test(arguments: [1, 2] as [ProtocolVersion]) func pace2_aLoneOrderTakesOneBlock(version: ProtocolVersion) {
+    let cluster = idle(version: version)
+    let height = cluster.heights[0]
+    cluster.submit(cluster.transaction(100, [.transfer(to: AccountID(Cluster.key(101)), amount: 5)]), to: 1)
+    cluster.run(for: 300 * Self.millisecond)
+    #expect(sizes(cluster, above: height) == [1])
+    #expect(cluster.nodes.allSatisfy { $0.proven == height + 1 })
+  }
+
   @Test func pace3_aValidatorChangeDoesNotWaitForHeartbeats() throws {
     let cluster = SuccessionTests.network()
     try #require(cluster.groupKey() != nil)

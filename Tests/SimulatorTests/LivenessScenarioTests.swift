@@ -11,6 +11,13 @@ import Testing
     #expect(report.successions == 1)
   }
 
+  @Test(arguments: [LivenessScenario.withheldVotes, .missedFinality])
+  func `CONS-16, PACE-2: an order waits for no heartbeat`(scenario: LivenessScenario) {
+    let report: SimulationReport = scenario.run(seed: 1)
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.height > 12)
+  }
+
   @Test(arguments: 0..<6 as Range<UInt64>) func `TUNE-5: late voters do not inflate D`(seed: UInt64) {
     let report: SimulationReport = LivenessScenario.lateVoters.run(seed: seed)
     #expect(report.violations.isEmpty, "\(report.violations)")

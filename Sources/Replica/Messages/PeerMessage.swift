@@ -98,7 +98,13 @@ extension PeerMessage {
 
   public var promise: Promise {
     switch self {
-    case .consensus(.vote(let vote)): vote.kind == .finalize || vote.kind == .attest ? .unhurried : .binding
+    case .consensus(.vote(let vote)):
+      switch vote.kind {
+      case .first, .fallback: .binding
+      case .finalize: .unhurried
+      // CONS-17: it shows that a block is final, which may rest on the sender's first vote.
+      case .attest: .votes
+      }
     case .consensus(.certificate), .blocks, .certificate: .votes
     case .consensus(.evidence), .consensus(.getProposal), .consensus(.getCertificates): .none
     case .lane(.getBatches), .lane(.getTip), .lane(.tip), .readProbe, .tip, .getBlocks, .nonces,

@@ -10,6 +10,8 @@ struct BlockPacer: Sendable {
     case none
     /// Price observations only. `isComplete`: this node leads and has every validator's. A voter cannot know that.
     case prices(isComplete: Bool)
+    /// Nothing new, but the parent holds transactions and is not final. It needs a child if that has not changed by `dueAt`.
+    case unfinalParent(dueAt: Instant)
     /// Nothing, but this node leads and a procedure that counts blocks is under way (PACE-3).
     case progress
     /// A transaction of a client, a key generation message, a read or a hand-over.
@@ -21,12 +23,12 @@ struct BlockPacer: Sendable {
   /// PACE-3: the time between blocks while a procedure counts them.
   static let progressInterval: Instant = 100 * Duration64.millisecond
 
+  /// When the work that is waiting becomes due; nil if there is none or it was due at once.
+  private(set) var dueAt: Instant?
   /// When the observations that are waiting become due.
-  private(set) var gatherEnd: Instant?
+  private var gatherEnd: Instant?
   /// Gathering begins anew in each view, so that no voter's wait ends long before its leader's.
   private var gatherView: View = 0
-  /// The work that was last found due was not urgent.
-  private var wasRoutine: Bool = false
   /// PACE-2: a request for a proposal is waiting for work or the heartbeat.
   private(set) var isHoldingProposal: Bool = false
 
@@ -41,13 +43,16 @@ struct BlockPacer: Sendable {
     } else {
       gatherEnd = nil
     }
-    if isDue { wasRoutine = work != .urgent }
+    dueAt = gatherEnd
+    if case .unfinalParent(let end) = work {
+      dueAt = end
+      isDue = now >= end && !Mutant.has(.unfinalBlockAwaitsHeartbeat)
+    }
     return isDue
   }
 
-  /// PACE-2: consensus asks the next leader for a proposal before it learns that the last block took all the work. After urgent work
-  /// that empty block is welcome, since it finalises a block that missed its own certificate.
-  mutating func proposalRequested() { isHoldingProposal = wasRoutine }
+  /// PACE-2: consensus asks the next leader for a proposal before it learns that the last block took all the work.
+  mutating func proposalRequested() { isHoldingProposal = true }
 
   /// Whether a held proposal is to be made now.
   mutating func releasesProposal(isDue: Bool) -> Bool {

@@ -19,8 +19,8 @@ struct ProposalQueue {
   /// The open request, unless the pacer is holding it back (PACE-2).
   var answerable: (view: View, parent: Digest)? { pacer.isHoldingProposal ? nil : wanted }
 
-  /// When the price observations that are waiting become due.
-  var gatherEnd: Instant? { pacer.gatherEnd }
+  /// When the work that is waiting becomes due.
+  var gatherEnd: Instant? { pacer.dueAt }
 
   mutating func request(in view: View, over parent: Digest) {
     wanted = (view, parent)

@@ -20,6 +20,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case blockStuffer
   case badRepairHelper
   case lateVoter, backdatingLeader
+  case voteWithholder
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -58,6 +59,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .versionForger: VersionForger(tools)
     case .stateLiar: StateLiar(tools)
     case .lateVoter: LateVoter()
+    case .voteWithholder: VoteWithholder()
     case .backdatingLeader: BackdatingLeader(tools)
     }
   }

@@ -1,0 +1,74 @@
+// CONS-16: a certificate for a block goes only to the validators that have not shown, a little later, that they can do without it.
+// Votes are broadcast, so normally every validator forms its own and nothing is sent.
+
+import Primitives
+
+/// The views whose certificates may still have to be sent, and how far each validator has voted on states.
+struct CertificateRelay: Sendable {
+  /// In the order in which their certificates were accepted.
+  private var pending: [(view: View, due: Instant)] = []
+  /// By validator: the highest view of a state vote that it sent, or of a state certificate that it was sent.
+  private var stateViews: [View]
+
+  init(validators: Int) { stateViews = [View](repeating: 0, count: validators) }
+
+  /// The view to look at next. Later ones wait for it.
+  var next: (view: View, due: Instant)? { pending.first }
+
+  mutating func schedule(_ view: View, at due: Instant) {
+    if !pending.contains(where: { $0.view == view }) { pending.append((view, due)) }
+  }
+
+  mutating func removeNext() { pending.removeFirst() }
+
+  mutating func noteState(of view: View, at validator: ValidatorIndex) {
+    stateViews[Int(validator)] = max(stateViews[Int(validator)], view)
+  }
+
+  func hasReachedState(of view: View, _ validator: Int) -> Bool { stateViews[validator] >= view }
+}
+
+extension Consensus {
+  /// Passes on a certificate that was just accepted. `isOwed`: this node completed it, or enters a view by it.
+  mutating func passOn(_ certificate: Certificate, isOwed: Bool, _ now: Moment, _ effects: inout [Effect]) {
+    // Nullifications are rare, and the next leader may be waiting for one.
+    if committee.protocolRules.relaysCertificatesOnDemand, index != nil, certificate.kind != .nullification {
+      // A peer may hold back its state vote for one wait (CONS-17), which then has to travel.
+      relay.schedule(certificate.view, at: now.monotonic + delay.base + longestStateVoteWait)
+    } else if isOwed {
+      effects.append(.broadcast(.certificate(certificate)))
+    }
+  }
+
+  /// Sends the certificates whose time has come, and forgets those that nobody needs.
+  mutating func relayCertificates(_ now: Moment, _ effects: inout [Effect]) {
+    while let (view, due) = relay.next {
+      // RECONF-2: whatever still waits when the next committee takes over is lost.
+      let mayWait: Bool = due > now.monotonic && lastBlocks.isEmpty
+      if mayWait, (0..<committee.n).contains(where: { mayLackCertificate(of: view, $0) }) { return }
+      relay.removeNext()
+      let lacking: [Int] = (0..<committee.n).filter { mayLackCertificate(of: view, $0) }
+      guard !lacking.isEmpty, !Mutant.has(.certificateNotRelayed) else { continue }
+      for certificate in certificatesToRelay(of: view) {
+        for peer in lacking { effects.append(.send(to: ValidatorIndex(peer), .certificate(certificate))) }
+      }
+      guard view <= head.view, let index else { continue }
+      for validator in lacking + [Int(index)] { relay.noteState(of: head.view, at: ValidatorIndex(validator)) }
+    }
+  }
+
+  private func mayLackCertificate(of view: View, _ peer: Int) -> Bool {
+    guard let index, peer != Int(index) else { return false }
+    guard view > head.view else {
+      // If this node settled the state without voting, the peer may be that one vote short of a quorum.
+      return !relay.hasReachedState(of: view, peer) || !relay.hasReachedState(of: view, Int(index))
+    }
+    return views.place(of: view).map { !views.states[$0].voters[peer].hasStateVote } ?? false
+  }
+
+  /// The strongest certificate of each block of the view. That of the settled state stands for all views up to it.
+  private func certificatesToRelay(of view: View) -> [Certificate] {
+    let blocks: [BlockState] = views[max(view, head.view)]?.blocks ?? []
+    return blocks.compactMap { $0.stateProof ?? $0.finality ?? $0.notarization }
+  }
+}
