@@ -30,8 +30,10 @@ public enum Blake2b {
     bytes.withUnsafeBytes { hash($0) }
   }
 
-  /// BLAKE2b-256.
+  /// BLAKE2b-256 of public data.
   public static func hash(_ bytes: UnsafeRawBufferPointer) -> Digest {
+    // Without AVX-512, libsodium is the faster of the two for a single message.
+    if Blake2bBackend.best == .avx512 { return Blake2bBackend.avx512.hash(bytes) }
     Sodium.start()
     return Digest.written { out in
       _ = crypto_generichash_blake2b(out, 32, bytes.pointer, UInt64(bytes.count), nil, 0)
@@ -58,20 +60,15 @@ public enum Blake2b {
 
   /// BLAKE2b-256 of `tag`, `a`, `b`: the node of a Merkle tree. 65 bytes, nothing allocated.
   public static func hashPair(tag: UInt8, _ a: Digest, _ b: Digest) -> Digest {
-    Sodium.start()
-    return withUnsafeTemporaryAllocation(byteCount: 72, alignment: 8) { input in
-      // One word of room in front keeps the digests aligned; the input starts at the tag, byte 7.
-      input.storeBytes(of: tag, toByteOffset: 7, as: UInt8.self)
-      input.storeBytes(of: a.words.0.bigEndian, toByteOffset: 8, as: UInt64.self)
-      input.storeBytes(of: a.words.1.bigEndian, toByteOffset: 16, as: UInt64.self)
-      input.storeBytes(of: a.words.2.bigEndian, toByteOffset: 24, as: UInt64.self)
-      input.storeBytes(of: a.words.3.bigEndian, toByteOffset: 32, as: UInt64.self)
-      input.storeBytes(of: b.words.0.bigEndian, toByteOffset: 40, as: UInt64.self)
-      input.storeBytes(of: b.words.1.bigEndian, toByteOffset: 48, as: UInt64.self)
-      input.storeBytes(of: b.words.2.bigEndian, toByteOffset: 56, as: UInt64.self)
-      input.storeBytes(of: b.words.3.bigEndian, toByteOffset: 64, as: UInt64.self)
-      return hash(UnsafeRawBufferPointer(rebasing: input[7...]))
+    var result: Digest = .zero
+    withUnsafePointer(to: (a, b)) { children in
+      withUnsafeMutablePointer(to: &result) { result in
+        withUnsafePointer(to: Blake2bPair(children: children, result: result)) {
+          Blake2bBackend.best.hash(pairs: UnsafeBufferPointer(start: $0, count: 1), tag: tag)
+        }
+      }
     }
+    return result
   }
 }
 
