@@ -14,6 +14,7 @@ public import Wire
 /// The one record of a table that has one.
 @frozen public struct SingletonKey: TableKey {
   @inlinable public init() {}
+  @inlinable public var tableHash: Int { 0 }
   public func encode(to writer: inout WireWriter) { writer.write(UInt8(0)) }
   public init(from reader: inout WireReader) throws(WireError) {
     guard try reader.read(UInt8.self) == 0 else { throw reader.invalid("singleton key") }

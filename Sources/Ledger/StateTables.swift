@@ -74,7 +74,9 @@ extension StateTables {
   @inlinable public mutating func sealBlock(into changes: inout [RecordChange]) {
     var visitor = SealBlock(changes: changes)
     changes = []
-    visit(&visitor)
+    // `visit` would pass over all tables several times, and most have not changed.
+    list(&visitor)
+    visitor.list.sortByTable()
     changes = visitor.finish()
   }
 

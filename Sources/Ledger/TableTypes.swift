@@ -109,18 +109,31 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
     first = changes.count
   }
 
+  /// Makes room for so many more changes, so that a large block does not move its changes again and again.
+  @inlinable mutating func reserve(_ count: Int) {
+    if changes.count + count > changes.capacity { changes.reserveCapacity(2 * changes.count + count + 16) }
+  }
+
+  /// Orders the new changes by table. Those of one table keep their order.
+  @usableFromInline mutating func sortByTable() {
+    guard changes.indices.dropFirst(first + 1).contains(where: { changes[$0].table < changes[$0 - 1].table }) else {
+      return
+    }
+    changes[first...].sort { $0.table < $1.table }
+  }
+
   /// Writes a key; returns where it lies.
   @inlinable mutating func write(_ key: some TableKey) -> Range<Int> {
-    let start = writer.bytes.count
+    let start = writer.count
     key.encode(to: &writer)
-    return start..<writer.bytes.count
+    return start..<writer.count
   }
 
   /// Adds a change of the record whose key was written before; nil: it is gone.
   @inlinable mutating func add(_ table: TableID, _ key: Range<Int>, _ record: (some TableRecord)?) {
-    let start = writer.bytes.count
+    let start = writer.count
     record?.encode(to: &writer)
-    let value = record == nil ? nil : start..<writer.bytes.count
+    let value = record == nil ? nil : start..<writer.count
     changes.append(RecordChange(table: table, key: key, value: value))
   }
 
@@ -128,7 +141,8 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
   @inlinable mutating func finish() -> [RecordChange] {
     var finished: [RecordChange] = []
     swap(&finished, &changes)
-    for place in first..<finished.count { finished[place].memory = writer.bytes }
+    let memory: [UInt8] = writer.finish()
+    for place in first..<finished.count { finished[place].memory = memory }
     return finished
   }
 }
@@ -140,7 +154,8 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
   /// After `changes`, which stay.
   @inlinable public init(changes: [RecordChange] = []) { list = ChangeList(changes) }
 
-  @inlinable public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) { table.sealBlock(into: &list) }
+  @inlinable @inline(__always)
+  public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) { table.sealBlock(into: &list) }
 
   /// The changes of all visited tables. Ends the gathering.
   @inlinable public mutating func finish() -> [RecordChange] { list.finish() }
@@ -165,7 +180,8 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
 @frozen public struct ReleaseBlock: TableVisitor {
   @inlinable public init() {}
 
-  @inlinable public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) { table.releaseBlock() }
+  @inlinable @inline(__always)
+  public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) { table.releaseBlock() }
 }
 
 /// VER-7: finds a table that holds records although its protocol version is not active.

@@ -29,10 +29,13 @@ extension Table {
 
   /// Closes the block and adds its net changes, ascending by key bytes, each key once. A record that ends as it began
   /// is not among them. The block can be rolled back until it is released.
-  @inlinable mutating func sealBlock(into list: inout ChangeList) {
+  @inlinable @inline(__always) mutating func sealBlock(into list: inout ChangeList) {
     blocks += 1
     // Most blocks leave most tables as they are.
-    guard !undo.isEmpty else { return }
+    if !undo.isEmpty { sealChanges(into: &list) }
+  }
+
+  @inlinable @inline(never) mutating func sealChanges(into list: inout ChangeList) {
     addChanges(of: undo, to: &list)
     sealed.append(SealedBlock(number: blocks, changes: undo))
     swap(&undo, &spare)
@@ -55,10 +58,13 @@ extension Table {
   }
 
   /// Makes the oldest sealed block permanent.
-  @inlinable public mutating func releaseBlock() {
+  @inlinable @inline(__always) public mutating func releaseBlock() {
     precondition(released < blocks, "no sealed block")
     released += 1
-    guard sealed.first?.number == released else { return }
+    if !sealed.isEmpty, sealed[0].number == released { releaseChanges() }
+  }
+
+  @inlinable @inline(never) mutating func releaseChanges() {
     // Mostly it is the only one, and taking the last moves nothing.
     var changes = (sealed.count == 1 ? sealed.removeLast() : sealed.removeFirst()).changes
     // The next block is about as large, so it gets the memory; that of genesis or of an odd large one goes.
@@ -74,7 +80,9 @@ extension Table {
       if !isUnchanged(slot, since: block[0].before) { addChange(list.write(block[0].key), at: slot, to: &list) }
       return
     }
-    for named in changedKeys(of: block, &list) { addChange(named.key, at: named.slot, to: &list) }
+    let keys: [NamedKey] = changedKeys(of: block, &list)
+    list.reserve(keys.count)
+    for named in keys { addChange(named.key, at: named.slot, to: &list) }
   }
 
   @inlinable func addChange(_ key: Range<Int>, at slot: Int32?, to list: inout ChangeList) {
@@ -115,9 +123,10 @@ extension Table {
         if isNamed { continue }
       }
       slots[slot].stamp = first + UInt64(order)
-      named.append(NamedKey(list.write(block[order].key), in: list.writer.bytes, order: order))
+      let key: Range<Int> = list.write(block[order].key)
+      named.append(NamedKey(key, in: list.writer, order: order))
     }
-    NamedKey.sort(&named, in: list.writer.bytes)
+    NamedKey.sort(&named, in: list.writer)
     keepChanged(&named, of: block)
     return named
   }
@@ -162,8 +171,8 @@ extension Table {
   /// Where its record is now, if there is one.
   @usableFromInline var slot: Int32?
 
-  @inlinable init(_ key: Range<Int>, in bytes: [UInt8], order: Int) {
-    prefix = bytes.withUnsafeBytes { bytes in
+  @inlinable init(_ key: Range<Int>, in writer: borrowing WireWriter, order: Int) {
+    prefix = writer.withBytes { bytes in
       if key.count >= 8 { return word(bytes, key.lowerBound) }
       return (0..<8).reduce(0) { $0 << 8 | ($1 < key.count ? UInt64(bytes[key.lowerBound + $1]) : 0) }
     }
@@ -172,8 +181,8 @@ extension Table {
   }
 
   /// Ascending by bytes, equal ones as they stand.
-  @usableFromInline static func sort(_ keys: inout [NamedKey], in bytes: [UInt8]) {
-    bytes.withUnsafeBytes { bytes in
+  @usableFromInline static func sort(_ keys: inout [NamedKey], in writer: borrowing WireWriter) {
+    writer.withBytes { bytes in
       // Most blocks change few records of a table: these are put in their places without any memory.
       guard keys.count > 24 else {
         for end in keys.indices.dropFirst() {

@@ -17,30 +17,72 @@ public typealias WireCodable = WireEncodable & WireDecodable
 
 /// Appends canonical bytes to one growing buffer.
 @frozen public struct WireWriter {
-  public var bytes: [UInt8]
+  /// All the room there is. Only the first `used` bytes are meaningful, so a write is a comparison and a store.
+  @usableFromInline var room: [UInt8]
+  @usableFromInline var used: Int = 0
 
-  @inlinable public init(capacity: Int = 256) {
-    bytes = []
-    bytes.reserveCapacity(capacity)
+  @inlinable public init(capacity: Int = 256) { room = Self.room(for: capacity) }
+
+  /// Bytes written so far.
+  @inlinable public var count: Int { used }
+
+  /// A copy of what was written. `finish`, `count` and `withBytes` do not copy.
+  @inlinable public var bytes: [UInt8] {
+    get { withBytes { Array($0) } }
+    set { (room, used) = (newValue, newValue.count) }
   }
 
-  @inlinable public mutating func write<T: FixedWidthInteger>(_ value: T) {
+  /// What was written, for the time of the call.
+  @inlinable public func withBytes<R>(_ body: (UnsafeRawBufferPointer) -> R) -> R {
+    room.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[..<used])) }
+  }
+
+  /// Hands over what was written, with the buffer's spare capacity, and leaves the writer empty.
+  public mutating func finish() -> [UInt8] {
+    var written: [UInt8] = []
+    swap(&written, &room)
+    written.removeLast(written.count - used)
+    used = 0
+    return written
+  }
+
+  @usableFromInline static func room(for capacity: Int) -> [UInt8] {
+    [UInt8](unsafeUninitializedCapacity: max(0, capacity)) { _, count in count = max(0, capacity) }
+  }
+
+  @usableFromInline @inline(never) mutating func grow(by size: Int) {
+    var larger: [UInt8] = Self.room(for: max(used + size, 2 * room.count))
+    larger.withUnsafeMutableBytes { larger in withBytes { larger.copyMemory(from: $0) } }
+    room = larger
+  }
+
+  @inlinable @inline(__always) public mutating func write<T: FixedWidthInteger>(_ value: T) {
     write(atMost: MemoryLayout<T>.size) { $0.write(value) }
   }
 
-  @inlinable public mutating func write(_ value: Bool) { bytes.append(value ? 1 : 0) }
+  @inlinable public mutating func write(_ value: Bool) { write(value ? 1 : 0 as UInt8) }
 
   @inlinable public mutating func write<Tag>(_ value: Bytes32<Tag>) { write(atMost: 32) { $0.write(value) } }
 
   @inlinable public mutating func write(_ value: Signature) { write(atMost: 64) { $0.write(value) } }
 
   /// Raw bytes without a count: the reader must know how many.
-  @inlinable public mutating func write(raw value: some Collection<UInt8>) { bytes.append(contentsOf: value) }
+  @inlinable public mutating func write(raw value: some Collection<UInt8>) {
+    guard value.withContiguousStorageIfAvailable({ copy(UnsafeRawBufferPointer($0)) }) == nil else { return }
+    for byte in value { write(byte) }
+  }
+
+  @usableFromInline mutating func copy(_ source: UnsafeRawBufferPointer) {
+    if source.count > room.count - used { grow(by: source.count) }
+    let start: Int = used
+    room.withUnsafeMutableBytes { UnsafeMutableRawBufferPointer(rebasing: $0[start...]).copyMemory(from: source) }
+    used += source.count
+  }
 
   /// A 32-bit count, then the bytes.
   @inlinable public mutating func write(bytes value: some Collection<UInt8>) {
     write(UInt32(truncatingIfNeeded: value.count))
-    bytes.append(contentsOf: value)
+    write(raw: value)
   }
 
   /// A 32-bit count of UTF-8 bytes, then the bytes.
@@ -48,20 +90,26 @@ public typealias WireCodable = WireEncodable & WireDecodable
 
   @inlinable public mutating func write(_ value: some WireEncodable) { value.encode(to: &self) }
 
-  /// Fields of fixed size, at most `size` bytes together: room is made for all of them at once, which costs a fifth of what
-  /// it costs for each. For records that every block changes by the thousand.
-  @inlinable public mutating func write(atMost size: Int, _ body: (inout WireFields) -> Void) {
-    withUnsafeTemporaryAllocation(byteCount: size, alignment: 8) { room in
-      var fields = WireFields(room)
+  /// Fields of fixed size, at most `size` bytes together. They are written in place after one check for room, so records that
+  /// every block changes by the thousand should use it.
+  @inlinable @inline(__always) public mutating func write(atMost size: Int, _ body: (inout WireFields) -> Void) {
+    if size > room.count &- used { grow(by: size) }
+    let start: Int = used
+    used &+= room.withUnsafeMutableBufferPointer { room in
+      let first: UnsafeMutablePointer<UInt8>? = room.baseAddress?.advanced(by: start)
+      var fields: WireFields = WireFields(UnsafeMutableRawBufferPointer(start: first, count: size))
       body(&fields)
-      bytes.append(contentsOf: UnsafeRawBufferPointer(rebasing: room[..<fields.count]))
+      return fields.count
     }
   }
 
   /// A 32-bit count, then the elements.
   @inlinable public mutating func write<T: WireEncodable>(_ values: [T]) {
     write(UInt32(truncatingIfNeeded: values.count))
-    for value in values { value.encode(to: &self) }
+    // By index, so that large elements are not copied.
+    values.withUnsafeBufferPointer { values in
+      for index in values.indices { values[index].encode(to: &self) }
+    }
   }
 
   /// One byte that says whether a value follows.
@@ -79,28 +127,28 @@ public typealias WireCodable = WireEncodable & WireDecodable
 
   @inlinable init(_ room: UnsafeMutableRawBufferPointer) { self.room = room }
 
-  @inlinable public mutating func write<T: FixedWidthInteger>(_ value: T) {
+  @inlinable @inline(__always) public mutating func write<T: FixedWidthInteger>(_ value: T) {
     precondition(count + MemoryLayout<T>.size <= room.count, "more fields than were announced")
     room.storeBytes(of: value.littleEndian, toByteOffset: count, as: T.self)
     count += MemoryLayout<T>.size
   }
 
-  @inlinable public mutating func write(_ value: Bool) { write(value ? 1 : 0 as UInt8) }
+  @inlinable @inline(__always) public mutating func write(_ value: Bool) { write(value ? 1 : 0 as UInt8) }
 
-  @inlinable public mutating func write<Tag>(_ value: Bytes32<Tag>) {
+  @inlinable @inline(__always) public mutating func write<Tag>(_ value: Bytes32<Tag>) {
     write(value.words.0.byteSwapped)
     write(value.words.1.byteSwapped)
     write(value.words.2.byteSwapped)
     write(value.words.3.byteSwapped)
   }
 
-  @inlinable public mutating func write(_ value: Signature) {
+  @inlinable @inline(__always) public mutating func write(_ value: Signature) {
     write(value.r)
     write(value.s)
   }
 
   /// As `WireWriter` writes an optional value.
-  @inlinable public mutating func write<Tag>(_ value: Bytes32<Tag>?) {
+  @inlinable @inline(__always) public mutating func write<Tag>(_ value: Bytes32<Tag>?) {
     write(value != nil)
     if let value { write(value) }
   }
@@ -113,7 +161,7 @@ extension WireEncodable {
   @inlinable public var wireBytes: [UInt8] {
     var writer = WireWriter(capacity: expectedBytes)
     encode(to: &writer)
-    return writer.bytes
+    return writer.finish()
   }
 }
 

@@ -23,6 +23,27 @@ import Wire
     try reader.finish()
   }
 
+  @Test(arguments: [0, 1, 7, 256]) func aWriterGrowsAndItsCopiesAreIndependent(capacity: Int) {
+    var writer: WireWriter = WireWriter(capacity: capacity)
+    var expected: [UInt8] = []
+    for number in 0..<100 as Range<UInt8> {
+      var copy: WireWriter = writer
+      writer.write(UInt16(number))
+      copy.write(UInt8.max)
+      #expect(copy.finish() == expected + [.max] && copy.count == 0)
+      writer.write(raw: 0..<number)
+      writer.write(raw: [UInt8](repeating: 7, count: Int(number)))
+      writer.write(atMost: 40) { $0.write(true) }
+      expected += [number, 0]
+      expected += 0..<number
+      expected += [UInt8](repeating: 7, count: Int(number)) + [1]
+      #expect(writer.bytes == expected && writer.count == expected.count)
+    }
+    writer.bytes = [5]
+    writer.write(false)
+    #expect(writer.finish() == [5, 0])
+  }
+
   @Test func refusesWhatIsNotCanonical() {
     #expect(throws: WireError(.invalid("boolean"), at: 1)) {
       var reader = WireReader([2])

@@ -10,6 +10,7 @@ public import Wire
 /// The one record of its table.
 public struct SystemKey: TableKey {
   public init() {}
+  public var tableHash: Int { 0 }
   public func encode(to writer: inout WireWriter) { writer.write(UInt8(0)) }
   public init(from reader: inout WireReader) throws(WireError) {
     guard try reader.read(UInt8.self) == 0 else { throw reader.invalid("system key") }
