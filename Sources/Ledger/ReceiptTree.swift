@@ -7,32 +7,21 @@ import Sodium
 public enum ReceiptTree {
   /// Root over receipts in the order of execution; zero for none.
   public static func root(_ receipts: [[UInt8]]) -> Digest {
-    var level = receipts.map(leaf)
-    while level.count > 1 {
-      var next: [Digest] = []
-      next.reserveCapacity((level.count + 1) / 2)
-      for place in stride(from: 0, to: level.count, by: 2) {
-        next.append(place + 1 < level.count ? node(level[place], level[place + 1]) : level[place])
-      }
-      level = next
-    }
+    var level: [Digest] = leaves(receipts)
+    while level.count > 1 { level = parents(of: level) }
     return level.first ?? .zero
   }
 
   /// The siblings on the way from a receipt to the root, lowest first. Empty also where there is no such receipt.
   public static func path(to index: Int, of receipts: [[UInt8]]) -> [Digest] {
     guard receipts.indices.contains(index) else { return [] }
-    var level = receipts.map(leaf)
+    var level: [Digest] = leaves(receipts)
     var place = index
     var path: [Digest] = []
     while level.count > 1 {
       let sibling = place ^ 1
       if sibling < level.count { path.append(level[sibling]) }
-      var next: [Digest] = []
-      for place in stride(from: 0, to: level.count, by: 2) {
-        next.append(place + 1 < level.count ? node(level[place], level[place + 1]) : level[place])
-      }
-      level = next
+      level = parents(of: level)
       place /= 2
     }
     return path
@@ -55,6 +44,22 @@ public enum ReceiptTree {
     return rest.isEmpty ? digest : nil
   }
 
-  private static func leaf(_ receipt: [UInt8]) -> Digest { Blake2b.hash(domain: "novation/receipt/v1", receipt) }
-  private static func node(_ left: Digest, _ right: Digest) -> Digest { Blake2b.hashPair(tag: 1, left, right) }
+  private static let domain: String = "novation/receipt/v1"
+  private static let nodeTag: UInt8 = 1
+
+  private static func leaf(_ receipt: [UInt8]) -> Digest { Blake2b.hash(domain: domain, receipt) }
+  private static func node(_ left: Digest, _ right: Digest) -> Digest { Blake2b.hashPair(tag: nodeTag, left, right) }
+
+  private static func leaves(_ receipts: [[UInt8]]) -> [Digest] {
+    var batch: Blake2bBatch = Blake2bBatch(capacity: receipts.count)
+    for receipt in receipts { batch.add(domain: domain, receipt) }
+    return batch.finish()
+  }
+
+  /// The last node of an odd level moves up unchanged.
+  private static func parents(of level: [Digest]) -> [Digest] {
+    var parents: [Digest] = Blake2b.hashAdjacentPairs(tag: nodeTag, level)
+    if !level.count.isMultiple(of: 2) { parents.append(level[level.count - 1]) }
+    return parents
+  }
 }

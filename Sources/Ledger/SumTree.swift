@@ -52,13 +52,16 @@ public struct SumTree: Sendable {
     var places = leaves.sorted()
     guard !places.isEmpty else { return }
     for place in places { set(leaf(place), at: place, in: 0) }
+    var batch: Blake2bBatch = Blake2bBatch(capacity: places.count)
     var level = 0
     repeat {
       places = Self.parents(of: places)
       for place in places {
         let (a, b, c) = (node(3 * place, in: level), node(3 * place + 1, in: level), node(3 * place + 2, in: level))
-        set(Self.join(a, b, c, overLeaves: level == 0), at: place, in: level + 1)
+        Self.withMessage(a, b, c, overLeaves: level == 0) { batch.add($0) }
+        set(Node(name: .zero, sum: a.sum &+ b.sum &+ c.sum), at: place, in: level + 1)
       }
+      for (place, name) in zip(places, batch.finish()) { levels[level + 1][place].name = name }
       level += 1
     } while levels[level].count > 1
   }
@@ -82,7 +85,14 @@ public struct SumTree: Sendable {
 
   /// Sums wrap: their owner keeps them in range, and nothing that comes in may stop a network.
   static func join(_ a: Node, _ b: Node, _ c: Node, overLeaves: Bool) -> Node {
-    let name: Digest = withUnsafeTemporaryAllocation(byteCount: 128, alignment: 8) { input in
+    Node(name: withMessage(a, b, c, overLeaves: overLeaves) { Blake2b.hash($0) }, sum: a.sum &+ b.sum &+ c.sum)
+  }
+
+  /// The bytes whose hash names the node over three children.
+  private static func withMessage<Result>(
+    _ a: Node, _ b: Node, _ c: Node, overLeaves: Bool, _ body: (UnsafeRawBufferPointer) -> Result
+  ) -> Result {
+    withUnsafeTemporaryAllocation(byteCount: 128, alignment: 8) { input in
       // The tag stands before the first word, byte 7, so that the children are aligned.
       input.storeBytes(of: overLeaves ? 0x20 : 0x21, toByteOffset: 7, as: UInt8.self)
       func write(_ node: Node, at offset: Int) {
@@ -95,9 +105,8 @@ public struct SumTree: Sendable {
       write(a, at: 8)
       write(b, at: 48)
       write(c, at: 88)
-      return Blake2b.hash(UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(input)[7...]))
+      return body(UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(input)[7...]))
     }
-    return Node(name: name, sum: a.sum &+ b.sum &+ c.sum)
   }
 
   /// The way from a leaf to the root.

@@ -42,6 +42,39 @@ struct ReferenceState {
     }
   }
 
+  /// An update divides changes by 32 bits of their paths at a time. The paths of these keys share more than that.
+  @Test func pathsWithALongCommonPrefixPartAndCollapse() {
+    let keys: [[UInt8]] = [[13, 20, 5, 0], [17, 134, 4, 0]]
+    let values: [[UInt8]?] = [nil, [1], [2]]
+    var (tree, reference) = (StateTree(), ReferenceState())
+    var random: SeededRandom = SeededRandom(seed: 3)
+    var deepest: Int = 0
+    for _ in 0..<200 {
+      let changes: [RecordChange] = (0..<random.below(4)).map { _ in
+        RecordChange(table: TableID(1), key: keys[Int(random.below(2))], value: values[Int(random.below(3))])
+      }
+      tree.update(changes)
+      reference.apply(changes)
+      #expect(tree.root == reference.root && tree.count == reference.values.count)
+      deepest = max(deepest, tree.proof(table: TableID(1), key: keys[0]).siblings.count)
+    }
+    #expect(deepest == 40)
+  }
+
+  @Test func aBuilderCarriesTheTreeAcrossItsBatches() {
+    var (builder, tree) = (StateTree.Builder(count: 0), StateTree())
+    // The last thousand replace records of the first batch.
+    let changes: [RecordChange] = (0..<34_000 as Range<UInt32>).map { number in
+      let key: [UInt8] = withUnsafeBytes(of: number % 33_000) { Array($0) }
+      return RecordChange(table: TableID(1), key: key, value: withUnsafeBytes(of: number) { Array($0) })
+    }
+    for change in changes { change.withBytes { builder.add(table: change.table, key: $0, value: $1 ?? $0) } }
+    tree.update(changes)
+    let built: StateTree = builder.finish()
+    #expect(built.root == tree.root && built.count == 33_000)
+    #expect(builder.finish().root == .zero)
+  }
+
   @Test func emptyTreeHasRootZero() {
     var tree = StateTree()
     #expect(tree.root == .zero && tree.count == 0)
