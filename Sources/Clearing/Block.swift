@@ -185,16 +185,18 @@ public struct BlockResult: Sendable {
 
 extension OrderOutcome: WireCodable {
   public func encode(to writer: inout WireWriter) {
-    writer.write(action)
-    writer.write(id)
-    writer.write(clientID != nil)
-    if let clientID { writer.write(clientID) }
-    writer.write(instrument)
-    writer.write(price != nil)
-    if let price { writer.write(price) }
-    writer.write(filled)
-    writer.write(remaining)
-    writer.write(state)
+    writer.write(atMost: 53) {
+      $0.write(action)
+      $0.write(id)
+      $0.write(clientID != nil)
+      if let clientID { $0.write(clientID) }
+      $0.write(instrument.raw)
+      $0.write(price != nil)
+      if let price { $0.write(price) }
+      $0.write(filled)
+      $0.write(remaining)
+      $0.write(state.rawValue)
+    }
     writer.write(error)
   }
 
@@ -213,15 +215,17 @@ extension OrderOutcome: WireCodable {
 
 extension FillOutcome: WireCodable {
   public func encode(to writer: inout WireWriter) {
-    writer.write(order)
-    writer.write(trade)
-    writer.write(instrument)
-    writer.write(side)
-    writer.write(price)
-    writer.write(quantity)
-    writer.write(fee)
-    writer.write(makerOrder)
-    writer.write(maker)
+    writer.write(atMost: 89) {
+      $0.write(order)
+      $0.write(trade)
+      $0.write(instrument.raw)
+      $0.write(side.rawValue)
+      $0.write(price)
+      $0.write(quantity)
+      $0.write(fee)
+      $0.write(makerOrder)
+      $0.write(maker)
+    }
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
@@ -250,6 +254,8 @@ extension ActionError: WireCodable {
 }
 
 extension TransactionOutcome: WireCodable {
+  public var expectedBytes: Int { 96 + 56 * orders.count + 89 * fills.count + 4 * errors.count }
+
   public func encode(to writer: inout WireWriter) {
     writer.write(hash)
     writer.write(input)

@@ -21,6 +21,9 @@ public struct BlockEvents: WireCodable, Hashable, Sendable {
     self.events = events
   }
 
+  /// The events of orders, cancels and fills average less than this.
+  public var expectedBytes: Int { 256 + 80 * events.count }
+
   public func encode(to writer: inout WireWriter) {
     writer.write(timestamp)
     writer.write(previous)

@@ -141,11 +141,13 @@ extension EventKind: WireCodable {
     case .trade(let trade): writer.write(trade)
     case .book(let event): writer.write(event)
     case .orderCancelled(let order, let account, let instrument, let remaining, let reason):
-      writer.write(order)
-      writer.write(account)
-      writer.write(instrument)
-      writer.write(remaining)
-      writer.write(reason)
+      writer.write(atMost: 57) {
+        $0.write(order)
+        $0.write(account)
+        $0.write(instrument.raw)
+        $0.write(remaining)
+        $0.write(reason.rawValue)
+      }
     case .price(let underlying, let expiry, let round, let price):
       writer.write(underlying)
       writer.write(expiry)

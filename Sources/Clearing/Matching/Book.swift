@@ -30,6 +30,8 @@ struct BookLevel: Sendable {
   /// Orders before this place are gone; they are dropped from the array now and then.
   private(set) var start = 0
   fileprivate(set) var orders: [BookOrder]
+  /// No order here has a higher priority. It saves a new order the cache miss of reading the last one.
+  private var highestPriority: UInt64 = 0
 
   /// `buffer` must be empty; only its capacity is used.
   fileprivate init(price: Price, buffer: [BookOrder]) {
@@ -44,8 +46,13 @@ struct BookLevel: Sendable {
   /// Place of the first order with at least this priority.
   func place(of priority: UInt64) -> Int {
     // Nearly all come to the end of the queue.
-    guard let last = orders.last, priority <= last.priority else { return orders.count }
-    var (first, count) = (start, orders.count - start)
+    guard priority <= highestPriority else { return orders.count }
+    // Fills and most cancels take an old order, so the range doubles from the front before it is halved.
+    var (first, count) = (start, 1)
+    while first + count <= orders.count, orders[first + count - 1].priority < priority {
+      (first, count) = (first + count, 2 * count)
+    }
+    count = min(count - 1, orders.count - first)
     while count > 0 {
       let half = count / 2
       // A choice of values, not of ways: the processor could not foresee it.
@@ -59,6 +66,7 @@ struct BookLevel: Sendable {
     total &+= order.remaining
     shown &+= order.shown
     let place = place(of: order.priority)
+    highestPriority = max(highestPriority, order.priority)
     if place == start, start > 0 {
       start -= 1
       orders[start] = order

@@ -61,7 +61,8 @@ extension ClearingHouse {
   /// Numbers of the account and the instrument of an order.
   typealias OrderPlace = (account: Int32, instrument: Int32)
 
-  private func numbers(of order: OrderRecord) -> OrderPlace? {
+  /// Not inlined, because the compiler then copies the whole engine around the two look-ups.
+  @inline(never) private func numbers(of order: OrderRecord) -> OrderPlace? {
     guard let account = accountNumber(order.account), let number = live.instrumentNumbers[order.instrument] else {
       return nil
     }

@@ -44,11 +44,23 @@ public struct Transaction: Hashable, Sendable {
 
   /// What the signature covers.
   public var signingBytes: [UInt8] {
-    var writer = WireWriter(capacity: 256)
-    writer.write(raw: Array("novation/transaction/v1".utf8))
+    var writer = WireWriter(capacity: expectedBytes)
+    writer.write(raw: Self.signingDomain)
     encodeBody(to: &writer)
-    return writer.bytes
+    return writer.finish()
   }
+
+  /// `signingBytes`, for a transaction that was decoded from `bytes`. Orders, amendments and cancels are not encoded again.
+  public func signingBytes(decodedFrom bytes: [UInt8]) -> [UInt8] {
+    // The verdict on a signature must not depend on every rare decoder accepting only canonical bytes.
+    guard actions.indices.allSatisfy({ actions[$0].isOrderEntry }) else { return signingBytes }
+    var writer: WireWriter = WireWriter(capacity: Self.signingDomain.count + bytes.count)
+    writer.write(raw: Self.signingDomain)
+    writer.write(raw: bytes.dropLast(64))
+    return writer.finish()
+  }
+
+  private static let signingDomain: [UInt8] = Array("novation/transaction/v1".utf8)
 
   /// Where the transaction goes inside a block: with its most aggressive action.
   public var orderClass: OrderClass {
@@ -78,6 +90,8 @@ public struct Transaction: Hashable, Sendable {
 }
 
 extension Transaction: WireCodable {
+  public var expectedBytes: Int { 224 + 48 * actions.count }
+
   public func encode(to writer: inout WireWriter) {
     encodeBody(to: &writer)
     writer.write(signature)
@@ -104,6 +118,15 @@ extension Transaction: WireCodable {
     guard bytes.count > start + 6, bytes[start] == 0, bytes[(start + 2)..<(start + 6)].elementsEqual([1, 0, 0, 0])
     else { return nil }
     return ActionTag(rawValue: bytes[start + 6])
+  }
+}
+
+extension Action {
+  fileprivate var isOrderEntry: Bool {
+    switch self {
+    case .place, .cancel, .amend: true
+    default: false
+    }
   }
 }
 

@@ -30,7 +30,7 @@ public enum TransactionCheck {
     all batch: [[UInt8]], chain: Digest, scheme: SignatureScheme, rules: ProtocolRules = .newest
   ) -> [TransactionInput] {
     let transactions: [Transaction?] = batch.map { decode($0, rules: rules) }
-    let verdicts: [Bool] = verifySigners(of: transactions, chain: chain, scheme: scheme)
+    let verdicts: [Bool] = verifySigners(of: transactions, decodedFrom: batch, chain: chain, scheme: scheme)
     return batch.indices.map { index in
       let hash: Digest = hash(of: batch[index])
       guard let transaction = transactions[index], verdicts[index], hasValidQuotes(transaction, scheme: scheme) else {
@@ -49,11 +49,14 @@ public enum TransactionCheck {
   }
 
   /// Whether each transaction decoded, belongs to this chain and was signed by its signer.
-  private static func verifySigners(of transactions: [Transaction?], chain: Digest, scheme: SignatureScheme) -> [Bool] {
+  private static func verifySigners(
+    of transactions: [Transaction?], decodedFrom batch: [[UInt8]], chain: Digest, scheme: SignatureScheme
+  ) -> [Bool] {
     var signed: [SignedMessage] = []
     signed.reserveCapacity(transactions.count)
-    for case let transaction? in transactions where transaction.chain == chain {
-      signed.append(SignedMessage(transaction.signature, transaction.signingBytes, by: transaction.signer))
+    for case (let transaction?, let bytes) in zip(transactions, batch) where transaction.chain == chain {
+      signed.append(
+        SignedMessage(transaction.signature, transaction.signingBytes(decodedFrom: bytes), by: transaction.signer))
     }
     let verdicts: [Bool] = scheme.verify(all: signed)
     if verdicts.count == transactions.count { return verdicts }
