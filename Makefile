@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo test test-full test-upgrade test-systemd soak campaign bench package format lint install clean
+.PHONY: help build demo test test-full test-upgrade test-systemd soak campaign bench bench-once package format lint install clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 14
@@ -30,8 +30,11 @@ soak: ## four validators with retention under load for 30 minutes, with a kill, 
 campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
 	@deploy/dev/campaign.sh
 
-bench: build ## throughput and latency of four validators on this machine, beside its limits
-	@deploy/dev/bench.sh
+bench: ## compare speed with the release and etcd; ARGS=--help lists options
+	@deploy/dev/bench/compare.py $(ARGS)
+
+bench-once: build ## one run of `novation bench` on four validators, with ARGS
+	@deploy/dev/bench.sh $(ARGS)
 
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 	@deploy/package.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures four validators on this machine: starts them, loads them, prints the figures beside the machine's own
-# limits, and stops them. Arguments go to `novation bench`. `make bench` builds first.
+# limits, and stops them. Arguments go to `novation bench`. `make bench-once` builds first.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 novation=.build/novation

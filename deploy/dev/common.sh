@@ -17,6 +17,14 @@ refuse() {
   exit 1
 }
 
+# The commit of the last release, and where release.sh keeps its executable.
+release=4c00b31
+release_cache=.build/releases/$release
+require_release() {
+  git cat-file -e "$release^{commit}" 2>/dev/null ||
+    refuse "commit $release is not in this clone's history: run git fetch --unshallow"
+}
+
 # Tests and executable share one configuration, so that each file is compiled once for both.
 swift_flags=(-c release)
 

@@ -7,8 +7,6 @@
 # builds this checkout. Paths are relative to the repository.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-release=4c00b31
-cache=.build/releases/$release
 old='' new='' data=../shared/data/deribit-chain seconds=120
 while [ $# -gt 0 ]; do
   [ $# -ge 2 ] || refuse "$1 needs a value; the options are --old, --new, --data and --seconds"
@@ -35,27 +33,16 @@ for candidate in python3 /usr/bin/python3; do
   fi
 done
 [ -n "$python" ] || refuse "needs Python 3.11 or newer with PyNaCl: apt-get install python3-nacl"
-git cat-file -e "$release^{commit}" 2>/dev/null ||
-  refuse "commit $release is not in this clone's history: run git fetch --unshallow"
+require_release
 
-mkdir -p "$cache"
-git show "$release:docs/examples/verify.py" >"$cache/verify.py"
-if [ -z "$old" ]; then
-  old=$cache/novation
-  if [ ! -x "$old" ]; then
-    say "building release $release; this takes about nine minutes, once"
-    mkdir -p "$cache/source"
-    git archive "$release" | tar -x -C "$cache/source"
-    "$cache/source/deploy/build.sh"
-    mv "$cache/source/.build/novation" "$old"
-    rm -rf "$cache/source"
-  fi
-fi
+mkdir -p "$release_cache"
+git show "$release:docs/examples/verify.py" >"$release_cache/verify.py"
+[ -n "$old" ] || old=$(deploy/dev/release.sh)
 if [ -z "$new" ]; then
   deploy/build.sh
   new=.build/novation
 fi
 
 say "upgrading from $old to $new"
-exec "$python" Tests/Release/upgrade.py --old "$old" --new "$new" --verifier "$cache/verify.py" --data "$data" \
-  --seconds "$seconds"
+exec "$python" Tests/Release/upgrade.py --old "$old" --new "$new" --verifier "$release_cache/verify.py" \
+  --data "$data" --seconds "$seconds"

@@ -7,7 +7,7 @@ deploy/build.sh --with-tests
 scripts=()
 if [ $# -eq 0 ]; then
   scripts=(--script Tests/System/test-package.sh)
-  for folder in Soak Runner; do scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$folder"); done
+  for folder in Soak Runner Bench; do scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$folder"); done
 fi
 say "testing"
 run_tests .build "${scripts[@]}" "$@"

@@ -1,0 +1,123 @@
+#!/usr/bin/env python3
+"""Measures this checkout, the last release and etcd in turns, and holds the
+medians against the speed targets (docs/benchmarks.md). Fails if a run fails,
+but not because a target is missed."""
+
+import argparse
+import json
+import os
+import signal
+import subprocess
+import sys
+import textwrap
+import time
+from pathlib import Path
+
+import systems
+import table
+from measure import FILLED, Session
+from systems import BenchError, say
+
+ROOT: Path = Path(__file__).resolve().parents[3]
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--rounds", type=int, default=5, metavar="N", help="runs of each system (default: 5)")
+    parser.add_argument("--seconds", type=float, default=3, metavar="S", help="measured length of a load (default: 3)")
+    parser.add_argument("--rows", help=f"some of {', '.join(table.ROWS)}, separated by commas (default: all)")
+    parser.add_argument("--new", type=Path, metavar="PATH", help="use this executable instead of building the checkout")
+    parser.add_argument("--old", type=Path, metavar="PATH", help="use this executable instead of building the release")
+    parser.add_argument("--dir", type=Path, default=Path("/var/tmp"), help="where the data goes (default: /var/tmp)")
+    parser.add_argument(
+        "--json",
+        type=Path,
+        default=ROOT / ".build/bench.json",
+        metavar="PATH",
+        help="where the table, its samples and all reports go (default: .build/bench.json)",
+    )
+    options = parser.parse_args()
+    options.rows = table.ROWS if options.rows is None else options.rows.split(",")
+    for row in options.rows:
+        if row not in table.ROWS:
+            parser.error(f"unknown row {row!r}; the rows are {', '.join(table.ROWS)}")
+    if options.rounds < 1:
+        parser.error("--rounds must be at least 1")
+    if not 1 <= options.seconds <= 120:
+        parser.error("--seconds must be from 1 to 120")
+    for given in (options.new, options.old):
+        if given and not (given.is_file() and os.access(given, os.X_OK)):
+            parser.error(f"{given} is not an executable")
+    return options
+
+
+def provide(script: str) -> Path:
+    """Runs a script that fetches or builds an executable and prints its path."""
+    return ROOT / subprocess.run([ROOT / script], stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+
+
+def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, Path]:
+    executables: dict[str, Path] = {}
+    if "etcd" in used:
+        executables["etcd"] = provide("deploy/dev/etcd.sh")
+    if "old" in used:
+        executables["old"] = options.old.resolve() if options.old else provide("deploy/dev/release.sh")
+    if not options.new:
+        subprocess.run([ROOT / "deploy/build.sh"], stdout=sys.stderr, check=True)
+    executables["new"] = options.new.resolve() if options.new else ROOT / ".build/novation"
+    return executables
+
+
+def compare(options: argparse.Namespace) -> None:
+    systems.require_disk(options.dir)
+    options.json.parent.mkdir(parents=True, exist_ok=True)
+    if options.json.is_dir() or not os.access(options.json.parent, os.W_OK):
+        raise BenchError(f"cannot write {options.json}; choose another file with --json")
+    targets = [target for target in table.TARGETS if target.row in options.rows]
+    wanted = table.needed(targets)
+    executables = find_executables(options, {system for _, system in wanted})
+    session = Session(executables, options.dir.resolve(), options.seconds, wanted)
+    began = time.monotonic()
+    for index in range(options.rounds):
+        say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
+        session.measure_round(index)
+    session.measure_network(FILLED, "new")
+    say(f"measured in {time.monotonic() - began:.0f} s")
+
+    results = [table.judge(target, session.samples) for target in targets]
+    cores = len(os.sched_getaffinity(0))
+    summary = (
+        f"{sum(result.is_met for result in results)} of {len(results)} targets met. "
+        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory is from one run. "
+        "The baseline is the release unless the row names another."
+    )
+    print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}\nSamples and reports: {options.json}")
+    document = {
+        "rounds": options.rounds,
+        "seconds": options.seconds,
+        "cores": cores,
+        "executables": {system: str(path) for system, path in executables.items()},
+        "table": [result.document() for result in results],
+        "samples": {f"{figure}/{system}": values for (figure, system), values in session.samples.items()},
+        "runs": session.reports,
+    }
+    options.json.write_text(json.dumps(document, indent=2) + "\n")
+
+
+def main() -> int:
+    options = parse_options()
+    for number in systems.STOP_SIGNALS:
+        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    try:
+        compare(options)
+    except (BenchError, OSError, ValueError, subprocess.CalledProcessError) as error:
+        say(f"bench: {error}")
+        return 1
+    except KeyError as error:
+        say(f"bench: a report lacks the figure {error}")
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,167 @@
+"""Turns runs of `novation bench` into samples. The new executable generates every load, whatever it is aimed at."""
+
+import json
+from collections import defaultdict
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import systems
+from systems import BenchError, say
+from table import Key, number
+
+Report = dict[str, Any]
+
+# Rejections are cheaper than orders, so many of them would flatter a figure. A few are normal: a trade can fill a quote
+# before its cancellation arrives.
+REJECTED_SHARE_MAX: float = 0.05
+
+
+@dataclass(frozen=True)
+class Phase:
+    """One run of `novation bench`, and the figures in its report."""
+
+    title: str
+    arguments: str
+    figures: dict[str, Callable[[Report], float]]
+
+
+def load(key: str) -> Callable[[Report], float]:
+    return lambda report: float(report["loads"][0][key])
+
+
+def latency(percentile: str) -> Callable[[Report], float]:
+    return lambda report: float(report["loads"][0]["latency"][f"{percentile}Milliseconds"])
+
+
+def signatures(kind: str) -> Callable[[Report], float]:
+    return lambda report: float(report["signatures"][f"{kind}PerSecond"])
+
+
+def reads_per_core(report: Report) -> float:
+    return 1e6 / float(report["reads"]["processorMicroseconds"])
+
+
+def largest_megabytes(report: Report) -> float:
+    return max(float(node["anonymousBytes"]) for node in report["memory"]) / 1e6
+
+
+@dataclass(frozen=True)
+class Network:
+    """Phases that share one devnet."""
+
+    title: str
+    options: str
+    phases: tuple[Phase, ...]
+
+
+FOUR: Network = Network(
+    "4 validators",
+    "",
+    (
+        Phase(
+            "signatures",
+            "--only signatures",
+            {
+                "libsodium": signatures("libsodium"),
+                "known": signatures("knownKeys"),
+                "unknown": signatures("unknownKeys"),
+            },
+        ),
+        Phase("local reads", "--only reads", {"reads": reads_per_core}),
+        Phase("single actions", "--only single", {"single": load("transactionsPerSecond")}),
+        Phase("1,000 tx/s", "--only held --rate 1000", {"p50At1000": latency("p50"), "p99At1000": latency("p99")}),
+        Phase("100 tx/s", "--only held --rate 100", {"p50At100": latency("p50"), "coresAt100": load("allNodeCores")}),
+        Phase("batches", "--only batch", {"batch": load("actionsPerSecond")}),
+    ),
+)
+CROWDED: Network = Network(
+    "200,000 accounts",
+    "--accounts 200000",
+    (Phase("single actions", "--only single", {"crowded": load("transactionsPerSecond")}),),
+)
+THIRTEEN: Network = Network(
+    "13 validators", "--validators 13", (Phase("100 tx/s", "--only held --rate 100", {"p50Of13": latency("p50")}),)
+)
+# The load after which release 0.1.0 had 258 MB.
+FILLED: Network = Network(
+    "memory",
+    "",
+    (Phase("1.2 M actions", "--only memory --actions 1200000 --connections 384", {"memory": largest_megabytes}),),
+)
+
+
+def load_faults(load: Report) -> list[str]:
+    faults = [f"{load[kind]} requests were {kind}" for kind in ("failed", "unknown", "unsent") if load[kind]]
+    size = max(1.0, load["actionsPerSecond"] / max(1.0, load["transactionsPerSecond"]))
+    share = (load["rejected"] + load["refusedOrders"] / size) / max(1, load["sent"])
+    if share > REJECTED_SHARE_MAX:
+        faults.append(f"{share:.0%} of the actions were rejected")
+    return faults
+
+
+def report_faults(report: Report) -> list[str]:
+    """Why the figures of a run that ended without an error still cannot be used."""
+    faults: list[str] = report["warnings"] + [fault for load in report["loads"] for fault in load_faults(load)]
+    if not report["check"].get("rootsEqual"):
+        faults.append("the state roots could not be compared")
+    return faults
+
+
+@dataclass
+class Session:
+    """Measures the wanted figures, and keeps their samples and the reports behind them."""
+
+    executables: dict[str, Path]
+    directory: Path
+    seconds: float
+    wanted: set[Key]
+    samples: dict[Key, list[float]] = field(default_factory=lambda: defaultdict(list))
+    reports: list[Report] = field(default_factory=list)
+
+    def measure_round(self, index: int) -> None:
+        """Systems that are compared run close together. Every other round is reversed, so that drift favours none."""
+        steps: list[Callable[[], None]] = [
+            partial(self.measure_network, FOUR, "old"),
+            partial(self.measure_network, FOUR, "new"),
+            self.measure_etcd,
+            partial(self.measure_network, CROWDED, "new"),
+            partial(self.measure_network, THIRTEEN, "old"),
+            partial(self.measure_network, THIRTEEN, "new"),
+        ]
+        for step in reversed(steps) if index % 2 else steps:
+            step()
+
+    def measure_network(self, network: Network, system: str) -> None:
+        phases = [phase for phase in network.phases if any((name, system) in self.wanted for name in phase.figures)]
+        if not phases:
+            return
+        say(f"  {system}, {network.title}")
+        with systems.devnet(self.executables[system], self.directory, *network.options.split()) as directory:
+            for phase in phases:
+                name = f"{system}, {network.title}, {phase.title}"
+                report = self.bench(name, report_faults, "--dir", str(directory), *phase.arguments.split())
+                self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
+
+    def measure_etcd(self) -> None:
+        if ("puts", "etcd") not in self.wanted:
+            return
+        say("  etcd, 3 members")
+        with systems.etcd(self.executables["etcd"], self.directory) as ports:
+            report = self.bench("etcd", load_faults, *(f"--etcd={port}" for port in ports))
+        self.record("puts", "etcd", {"puts": report["transactionsPerSecond"]})
+
+    def bench(self, name: str, faults: Callable[[Report], list[str]], *arguments: str) -> Report:
+        command = [str(self.executables["new"]), "bench", "--json", f"--seconds={self.seconds}", *arguments]
+        report: Report = json.loads(systems.run(command, 900))
+        self.reports.append({"run": name, "report": report})
+        if found := faults(report):
+            raise BenchError(f"{name}: " + "; ".join(found))
+        return report
+
+    def record(self, title: str, system: str, values: dict[str, float]) -> None:
+        for figure, value in values.items():
+            self.samples[figure, system].append(value)
+        say(f"    {title}: " + ", ".join(f"{figure} {number(value)}" for figure, value in values.items()))

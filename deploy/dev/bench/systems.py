@@ -1,0 +1,140 @@
+"""Starts and stops the systems under test: devnets of either executable, and an etcd cluster."""
+
+import contextlib
+import http.client
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+STOP_SIGNALS: tuple[signal.Signals, ...] = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+
+
+class BenchError(Exception):
+    """The comparison cannot give a figure that can be trusted."""
+
+
+def say(text: str) -> None:
+    print(text, file=sys.stderr, flush=True)
+
+
+def run(command: Sequence[str | Path], seconds: float) -> str:
+    """The output of a command that has to succeed in time. Shows a sign of life every ten seconds."""
+    name = " ".join(map(str, command))
+    began = time.monotonic()
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        try:
+            while True:
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    output, errors = process.communicate(timeout=10)
+                    break
+                elapsed = time.monotonic() - began
+                if elapsed > seconds:
+                    raise BenchError(f"no result after {elapsed:.0f} s from: {name}")
+                say(f"    still running after {elapsed:.0f} s")
+        finally:
+            process.kill()
+    if process.returncode != 0:
+        raise BenchError(f"exit code {process.returncode} from: {name}\n" + "\n".join(errors.splitlines()[-3:]))
+    return output
+
+
+@contextlib.contextmanager
+def uninterrupted() -> Iterator[None]:
+    """Keeps a second ^C from cutting the clean-up short. Child processes inherit the mask."""
+    previous = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
+    try:
+        yield
+    finally:
+        signal.pthread_sigmask(signal.SIG_SETMASK, previous)
+
+
+def require_disk(directory: Path) -> None:
+    if not directory.is_dir() or not os.access(directory, os.W_OK):
+        raise BenchError(f"{directory} is not a writable directory; choose one with --dir")
+    kind = run(["stat", "--file-system", "--format=%T", directory], 10).strip()
+    if kind in ("tmpfs", "ramfs"):
+        raise BenchError(f"{directory} is on {kind}, where a sync costs nothing; choose a disk with --dir")
+
+
+@contextlib.contextmanager
+def scratch(parent: Path) -> Iterator[Path]:
+    directory = Path(tempfile.mkdtemp(prefix="novation-bench.", dir=parent))
+    try:
+        yield directory
+    finally:
+        with uninterrupted():
+            shutil.rmtree(directory)
+        # The next system must not wait for this one's writes.
+        os.sync()
+
+
+@contextlib.contextmanager
+def devnet(executable: Path, parent: Path, *options: str) -> Iterator[Path]:
+    """A new, running devnet. Gives its directory."""
+    with scratch(parent) as directory:
+        try:
+            run([executable, "devnet", "up", "--dir", directory, "--detach", *options], 600)
+            yield directory
+        finally:
+            if (directory / "devnet.json").exists():
+                with uninterrupted():
+                    run([executable, "devnet", "down", "--dir", directory], 60)
+
+
+def free_ports(count: int) -> list[int]:
+    with contextlib.ExitStack() as stack:
+        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
+
+
+def is_healthy(port: int) -> bool:
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=2)) as connection:
+        try:
+            connection.request("GET", "/health")
+            return connection.getresponse().status == 200
+        except (OSError, http.client.HTTPException):
+            return False
+
+
+@contextlib.contextmanager
+def etcd(executable: Path, parent: Path) -> Iterator[list[int]]:
+    """A new cluster of three members with etcd's default settings. Gives their client ports."""
+    ports = free_ports(6)
+    clients, peers = ([f"http://127.0.0.1:{port}" for port in half] for half in (ports[:3], ports[3:]))
+    cluster = ",".join(f"m{member}={peer}" for member, peer in enumerate(peers))
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ETCD_")}
+    # The members talk HTTP to each other, which must not go through a proxy.
+    environment |= {"NO_PROXY": "*", "no_proxy": "*"}
+    members: list[subprocess.Popen[bytes]] = []
+    with scratch(parent) as directory, (directory / "log").open("wb") as log:
+        try:
+            for member, (client, peer) in enumerate(zip(clients, peers, strict=True)):
+                command = [
+                    str(executable),
+                    f"--name=m{member}",
+                    f"--data-dir={directory}/m{member}",
+                    f"--listen-client-urls={client}",
+                    f"--advertise-client-urls={client}",
+                    f"--listen-peer-urls={peer}",
+                    f"--initial-advertise-peer-urls={peer}",
+                    f"--initial-cluster={cluster}",
+                ]
+                members.append(subprocess.Popen(command, stdout=log, stderr=log, env=environment))
+            deadline = time.monotonic() + 30
+            while not all(map(is_healthy, ports[:3])):
+                if time.monotonic() > deadline or any(process.poll() is not None for process in members):
+                    last = (directory / "log").read_text(errors="replace").splitlines()[-3:]
+                    raise BenchError("\n".join(["etcd did not start", *last]))
+                time.sleep(0.1)
+            yield ports[:3]
+        finally:
+            with uninterrupted():
+                for process in members:
+                    process.kill()
+                    process.wait()

@@ -1,0 +1,116 @@
+"""The speed targets, and the arithmetic that holds measurements against them."""
+
+import statistics
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from fractions import Fraction
+from typing import Literal
+
+# A figure and the system that it was measured on.
+Key = tuple[str, str]
+Samples = Mapping[Key, Sequence[float]]
+
+
+@dataclass(frozen=True)
+class Target:
+    """One line of the table. The limit applies to the ratio to the baseline, or without a baseline to the value."""
+
+    row: str
+    title: str
+    value: Key
+    baseline: Key | None
+    bound: Literal[">=", "<="]
+    limit: Fraction
+
+
+def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
+    return Target(row, title, (figure, "new"), (figure, "old"), bound, limit)
+
+
+THIRD: Fraction = Fraction(1, 3)
+TARGETS: tuple[Target, ...] = (
+    against_release("single", "single-action transactions/s", "single", ">=", Fraction(3)),
+    Target("etcd", "  against etcd's puts/s", ("single", "new"), ("puts", "etcd"), ">=", Fraction(1)),
+    against_release("batch", "actions/s, 64 a transaction", "batch", ">=", Fraction(3)),
+    against_release("held1000", "p50 at 1,000 tx/s, ms", "p50At1000", "<=", THIRD),
+    against_release("held1000", "p99 at 1,000 tx/s, ms", "p99At1000", "<=", THIRD),
+    against_release("held100", "p50 at 100 tx/s, ms", "p50At100", "<=", THIRD),
+    against_release("held100", "cores used at 100 tx/s", "coresAt100", "<=", Fraction(1, 2)),
+    against_release("validators13", "13 validators, p50 at 100 tx/s, ms", "p50Of13", "<=", THIRD),
+    Target("signatures", "signatures/s against libsodium", ("known", "new"), ("libsodium", "new"), ">=", Fraction(4)),
+    Target("signatures", "  with keys never seen before", ("unknown", "new"), ("libsodium", "new"), ">=", Fraction(4)),
+    against_release("reads", "local reads/s a core", "reads", ">=", Fraction(2)),
+    Target("memory", "memory after 1.2 M actions, MB", ("memory", "new"), None, "<=", Fraction(200)),
+    Target(
+        "accounts", "tx/s, 200,000 accounts against few", ("crowded", "new"), ("single", "new"), ">=", Fraction(85, 100)
+    ),
+)
+ROWS: tuple[str, ...] = tuple(dict.fromkeys(target.row for target in TARGETS))
+
+
+@dataclass(frozen=True)
+class Result:
+    target: Target
+    value: float
+    baseline: float | None
+
+    @property
+    def ratio(self) -> float | None:
+        return None if self.baseline is None else self.value / self.baseline
+
+    @property
+    def is_met(self) -> bool:
+        measured = Fraction(self.value) / Fraction(1 if self.baseline is None else self.baseline)
+        return measured >= self.target.limit if self.target.bound == ">=" else measured <= self.target.limit
+
+    def document(self) -> dict[str, object]:
+        return {
+            "row": self.target.row,
+            "title": self.target.title.strip(),
+            "value": self.value,
+            "baseline": self.baseline,
+            "ratio": self.ratio,
+            "bound": self.target.bound,
+            "limit": float(self.target.limit),
+            "isMet": self.is_met,
+        }
+
+
+def needed(targets: Iterable[Target]) -> set[Key]:
+    """What has to be measured for these targets."""
+    return {key for target in targets for key in (target.value, target.baseline) if key is not None}
+
+
+def median(samples: Samples, key: Key) -> float:
+    """Raises ValueError rather than let a failed run pass as a figure."""
+    values = samples.get(key, ())
+    if not values or not all(value > 0 for value in values):
+        raise ValueError(f"{key[0]} of {key[1]} was not measured: {list(values)}")
+    return statistics.median(values)
+
+
+def judge(target: Target, samples: Samples) -> Result:
+    baseline = None if target.baseline is None else median(samples, target.baseline)
+    return Result(target, median(samples, target.value), baseline)
+
+
+def number(value: float) -> str:
+    return f"{value:,.0f}" if value >= 100 else f"{value:.2f}"
+
+
+def render(results: Iterable[Result]) -> str:
+    lines = [("figure", "new", "baseline", "ratio", "target", "")]
+    for result in results:
+        target = result.target
+        limit = str(target.limit) if target.limit.denominator <= 3 else f"{float(target.limit):g}"
+        lines.append(
+            (
+                target.title,
+                number(result.value),
+                "" if result.baseline is None else number(result.baseline),
+                "" if result.ratio is None else f"{result.ratio:.3f}",
+                f"{target.bound} {limit}",
+                "met" if result.is_met else "MISSED",
+            )
+        )
+    return "\n".join("{:<34} {:>9} {:>9} {:>7}  {:<8} {}".format(*line).rstrip() for line in lines)
