@@ -23,9 +23,9 @@ struct CommitBacklog {
     }
   }
 
-  /// D9 counts a lane's batches from the last one in the ledger. The backlog takes at most half of that window, and leaves the
-  /// rest to what comes during its commit.
+  /// D9 bounds what a lane holds above the ledger. The backlog takes at most half of that, and leaves the rest to what comes
+  /// during its commit.
   func isLarge(for settings: ReplicaSettings) -> Bool {
-    bytes >= min(settings.commitBytes, settings.lanes.bytesAhead / 2) || 2 * batchesMost >= settings.lanes.batchesAhead
+    bytes >= min(settings.commitBytes, settings.lanes.bytesAhead / 2) || 2 * batchesMost >= LaneLimits.unstoredBatches
   }
 }
