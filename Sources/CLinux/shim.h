@@ -1,9 +1,7 @@
 #include <malloc.h>
 #include <nss.h>
-#include <sys/epoll.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
-#include <sys/timerfd.h>
 #include <unistd.h>
 
 /// prctl(PR_SET_DUMPABLE): prctl takes variable arguments, which Swift cannot call.
