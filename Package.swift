@@ -27,6 +27,9 @@ let strict: [SwiftSetting] =
     .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
   ] + (fuzzing ? [.unsafeFlags(sanitized)] : []) + (mutated ? [.define("MUTANTS")] : [])
 
+/// A fuzzing build checks the memory accesses of the project's C too.
+let ownC: [CSetting] = fuzzing ? [.unsafeFlags(["-fsanitize=address"])] : []
+
 /// One of our modules with the modules of lower layers that it imports; `Tests/ArchitectureTests` holds them against the
 /// table of `docs/architecture.md`.
 func module(
@@ -56,13 +59,14 @@ let cores: [Target] = [
   .systemLibrary(name: "CLMDB", providers: [.apt(["liblmdb-dev"])]),
   .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
   .systemLibrary(name: "CLinux"),
-  .target(name: "CBlake2"),
+  .target(name: "CBlake2", cSettings: ownC),
+  .target(name: "CEdwards", dependencies: ["CSodium"], cSettings: ownC),
 
   module("Primitives", []),
   module("Wire", ["Primitives"]),
-  module("Sodium", ["CBlake2", "CSodium", "Primitives"]),
+  module("Sodium", ["CBlake2", "CEdwards", "CSodium", "Primitives"]),
   module("Pricing", ["Primitives"]),
-  module("Curve", ["Sodium", "Primitives"]),
+  module("Curve", ["CEdwards", "Sodium", "Primitives"]),
   module("Threshold", ["Curve", "Wire", "Sodium", "Primitives"]),
   module("Channel", ["Wire", "Sodium", "Primitives"]),
   module("Ledger", ["CBlake2", "Wire", "Sodium", "Primitives"]),

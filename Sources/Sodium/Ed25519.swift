@@ -72,22 +72,22 @@ extension SigningKey: CustomStringConvertible, CustomReflectable {
 
 public enum Ed25519 {
   /// False also for keys of small order, keys that are no point and signatures that are not canonical, so that nobody
-  /// can make a second valid signature out of a first. About 60 microseconds.
+  /// can make a second valid signature out of a first. The verdict is libsodium's (SIG-1).
   public static func verify(_ signature: Signature, _ message: [UInt8], by key: PublicKey) -> Bool {
     message.withUnsafeBytes { verify(signature, $0, by: key) }
   }
 
   public static func verify(_ signature: Signature, _ message: UnsafeRawBufferPointer, by key: PublicKey) -> Bool {
-    verifyWithLibsodium(signature, message, by: key)
+    Ed25519Verifier.shared.verify(signature, message, by: key)
   }
 
   /// One verdict for each signature, the same as it would get alone.
   public static func verify(all batch: [SignedMessage]) -> [Bool] {
-    batch.map { verify($0.signature, $0.message, by: $0.key) }
+    Ed25519Verifier.shared.verify(all: batch)
   }
 
   /// The name of the code that verifies signatures on this processor.
-  public static var backendName: String { "libsodium" }
+  public static var backendName: String { CurveBackend.fastest.name }
 
   /// libsodium's own verification: the reference for tests and benchmarks.
   public static func verifyWithLibsodium(_ signature: Signature, _ message: [UInt8], by key: PublicKey) -> Bool {

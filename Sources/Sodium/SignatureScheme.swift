@@ -1,4 +1,4 @@
-// How validators and traders sign: Ed25519, or in simulations a stand-in that costs a microsecond instead of ninety.
+// How validators and traders sign: Ed25519, or in simulations a much cheaper stand-in.
 
 public import Primitives
 

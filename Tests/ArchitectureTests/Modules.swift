@@ -20,12 +20,13 @@ struct Module {
     Module("CZlib", layer: 0, []),
     Module("CLinux", layer: 0, []),
     Module("CBlake2", layer: 0, []),
+    Module("CEdwards", layer: 0, ["CSodium"]),
     Module("Primitives", layer: 0, []),
     Module("Wire", layer: 1, []),
     // The pool of protected memory is shared between threads, and needs a lock.
-    Module("Sodium", layer: 1, ["CBlake2", "CSodium", "Synchronization"]),
+    Module("Sodium", layer: 1, ["CBlake2", "CEdwards", "CSodium", "Synchronization"]),
     Module("Pricing", layer: 1, []),
-    Module("Curve", layer: 2, ["Sodium"]),
+    Module("Curve", layer: 2, ["CEdwards", "Sodium"]),
     Module("Threshold", layer: 2, ["Curve", "Wire", "Sodium"]),
     Module("Channel", layer: 2, ["Wire", "Sodium"]),
     // The in-memory twin of the disk is a store like the other, shared between threads, and needs a lock.

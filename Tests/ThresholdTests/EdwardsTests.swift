@@ -73,9 +73,9 @@ import Threshold
     }
   }
 
-  @Test func sumsAgreeWithLibsodium() throws {
+  @Test(arguments: CurveBackend.supported) func sumsAgreeWithLibsodium(backend: CurveBackend) throws {
     var random = SeededRandom(seed: 2)
-    for count in [0, 1, 2, 3, 7, 21, 67] {
+    for count in [0, 1, 2, 3, 7, 16, 17, 67] {
       let scalars = (0..<count).map { $0 == 3 ? Scalar25519.zero : Make.scalar(&random) }
       let points = (0..<count).map { _ in Edwards25519.base(times: Make.scalar(&random)) }
       let base = Make.scalar(&random)
@@ -86,7 +86,51 @@ import Threshold
         guard let product = Edwards25519.multiply(point, by: scalar) else { continue }
         expected = try #require(Edwards25519.add(expected, product))
       }
-      #expect(EdwardsPoint.sum(terms, base: base).encoding == expected)
+      #expect(EdwardsPoint.sum(terms, base: base, backend: backend).encoding == expected)
+    }
+  }
+
+  /// Runs of ones and zeros in y give limbs at both ends of their range, in radix 2^51 and in radix 2^25.5. Most of these
+  /// points have mixed order, so the reference is libsodium's addition.
+  @Test(arguments: CurveBackend.supported) func extremeLimbsAgreeWithLibsodium(backend: CurveBackend) throws {
+    let neutral: PointEncoding = try Self.encoding(Self.smallOrder[0])
+    let boundaries: [Int] = [0, 5, 26, 51, 77, 102, 128, 153, 179, 204, 230, 255]
+    var encodings: [PointEncoding] = []
+    for low in boundaries {
+      for high in boundaries where high > low {
+        var bytes: [UInt8] = Array(repeating: 0, count: 32)
+        for bit in low..<high { bytes[bit / 8] |= 1 << UInt8(bit % 8) }
+        let encoding: PointEncoding = try #require(PointEncoding(bytes))
+        if Edwards25519.add(encoding, neutral) == encoding { encodings.append(encoding) }
+      }
+    }
+    #expect(encodings.count > 20)
+    let points: [EdwardsPoint] = try #require(EdwardsPoint.decode(encodings, backend: backend))
+    #expect(EdwardsPoint.encode(points) == encodings)
+    for (index, encoding) in encodings.enumerated() {
+      let scalar: Scalar25519 = Self.edgeScalars[index % Self.edgeScalars.count]
+      var expected: PointEncoding = neutral
+      for bit in (0..<253).reversed() {
+        if expected != neutral { expected = try #require(Edwards25519.add(expected, expected)) }
+        guard scalar.bytes.bit(bit ^ 7) else { continue }
+        expected = try #require(Edwards25519.add(expected, encoding))
+      }
+      #expect(EdwardsPoint.sum([(scalar, points[index])], backend: backend).encoding == expected)
+      #expect(FixedBase(points[index]).times(scalar).encoding == expected)
+    }
+  }
+
+  @Test(arguments: CurveBackend.supported) func oneBadEncodingSpoilsAList(backend: CurveBackend) throws {
+    let good: [PointEncoding] = (1...9).map { Edwards25519.base(times: Scalar25519($0)) }
+    let notOnCurve: String = "02" + String(repeating: "0", count: 62)
+    for count in 0...good.count {
+      let list: [PointEncoding] = Array(good[..<count])
+      #expect(EdwardsPoint.decode(list, backend: backend).map { EdwardsPoint.encode($0) } == list)
+      for hex in Self.notCanonical + [notOnCurve] {
+        var spoiled: [PointEncoding] = good
+        spoiled.insert(try Self.encoding(hex), at: count)
+        #expect(EdwardsPoint.decode(spoiled, backend: backend)?.count == nil)
+      }
     }
   }
 

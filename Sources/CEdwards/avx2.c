@@ -1,0 +1,125 @@
+// The AVX2 backend: four lanes, which hold one point, of ten limbs that have 26 and 25 bits in turn.
+//
+// A *carried* limb is below 1.01 * 2^26 if its index is even and 1.01 * 2^25 if it is odd. The second factor of `mul`
+// may have odd limbs up to 2^26, as a negated addend does. The multiplier reads 32 bits of each operand, and
+// 19 * 1.01 * 2^26 < 2^32. Each product in a column, with the factor 2 of two odd limbs, is below 1.03 * 2^52, and a
+// column has at most 1 + 9 * 19 = 172 of them, so a *wide* limb is below 178 * 2^52. The bias is 2^36 p, with limbs just
+// below 1024 * 2^52 (even) and 512 * 2^52 (odd). Three wide limbs and a bias stay below 1558 * 2^52 < 2^63.
+
+#include "backend.h"
+
+#ifdef __x86_64__
+#include <immintrin.h>
+
+#define TARGET "avx2"
+#define VECTOR INLINE __attribute__((target(TARGET)))
+#define LANES 4
+#define LIMBS 10
+#define SHUFFLE(x, y, a, b, c, d) __builtin_shufflevector(x, y, a, b, c, d)
+
+typedef uint64_t word __attribute__((vector_size(32)));
+typedef struct {
+  word limb[LIMBS];
+} elements;
+
+/// In assembly because the compiler, given the intrinsic, loses track of which operands fit in 32 bits across loops and
+/// falls back to 64-bit products.
+VECTOR word product(word a, word b) {
+  word r;
+  __asm__("vpmuludq %2, %1, %0" : "=x"(r) : "x"(a), "x"(b));
+  return r;
+}
+
+VECTOR int width(int i) { return 26 - i % 2; }
+
+VECTOR uint64_t mask(int i) { return (UINT64_C(1) << width(i)) - 1; }
+
+VECTOR uint64_t bias(int i) { return (i == 0 ? mask(i) - 18 : mask(i)) << 36; }
+
+VECTOR elements from_radix_51(const word limbs[5]) {
+  elements r;
+  UNROLLED for (int i = 0; i < 5; i++) {
+    r.limb[2 * i] = limbs[i] & mask(0);
+    r.limb[2 * i + 1] = limbs[i] >> 26;
+  }
+  return r;
+}
+
+VECTOR void to_radix_51(word limbs[5], elements a) {
+  UNROLLED for (int i = 0; i < 5; i++) limbs[i] = a.limb[2 * i] + (a.limb[2 * i + 1] << 26);
+}
+
+VECTOR void carry_limb(elements *a, int i) {
+  word excess = a->limb[i] >> width(i);
+  a->limb[i] &= mask(i);
+  if (i < 9) {
+    a->limb[i + 1] += excess;
+  } else {
+    word twice = excess + excess;
+    __asm__("" : "+x"(twice));  // Otherwise the compiler turns the shifts into a slower 64-bit product.
+    a->limb[0] += excess + twice + (twice << 3);
+  }
+}
+
+/// Two interleaved passes, from limbs 0 and 5, over limbs below 2^63. They leave less than 19 * 2^39 in limb 0 and 2^38
+/// in limb 5, so the last two carries add less than 2^18 to limb 1 and 2^13 to limb 6.
+VECTOR elements carry(elements a) {
+  UNROLLED for (int i = 0; i < 6; i++) {
+    carry_limb(&a, i % 5);
+    carry_limb(&a, i % 5 + 5);
+  }
+  return a;
+}
+
+/// Adds a product to a column at once. Left to itself, the compiler computes all products first and spills them.
+VECTOR void accumulate(word *column, word a, word b) {
+  *column += product(a, b);
+  __asm__("" : "+x"(*column));
+}
+
+VECTOR elements mul(elements a, elements b) {
+  word wrapped[10];
+  elements r = {{{0}}};
+  UNROLLED for (int j = 1; j < 10; j++) wrapped[j] = product(b.limb[j], (word){0} + 19);
+  UNROLLED for (int i = 0; i < 10; i++) {
+    UNROLLED for (int j = 0; j < 10; j++) {
+      accumulate(&r.limb[(i + j) % 10], a.limb[i] << (i & j & 1), i + j < 10 ? b.limb[j] : wrapped[j]);
+    }
+  }
+  return r;
+}
+
+/// The same columns as `mul`, with each product of two different limbs computed once.
+VECTOR elements square(elements a) {
+  word wrapped[10];
+  elements r = {{{0}}};
+  UNROLLED for (int j = 5; j < 10; j++) wrapped[j] = product(a.limb[j], (word){0} + 19);
+  UNROLLED for (int i = 0; i < 10; i++) {
+    UNROLLED for (int j = 0; j < 10; j++) {
+      if (j < i) continue;
+      accumulate(&r.limb[(i + j) % 10], a.limb[i] << ((i & j & 1) + (i != j)), i + j < 10 ? a.limb[j] : wrapped[j]);
+    }
+  }
+  return r;
+}
+
+#include "lanes.h"
+
+__attribute__((target(TARGET))) static point run(const step *chain, size_t length) {
+  elements sum = neutral_points();
+  for (const step *next = chain; next < chain + length; next++) {
+    for (int i = 0; i < next->doublings; i++) sum = double_points(sum);
+    word limbs[5];
+    UNROLLED for (int i = 0; i < 5; i++) {
+      memcpy(&limbs[i], next->term->limb[i], sizeof(word));
+      limbs[i] = signed_limb(limbs[i], zero - (uint64_t)next->subtract, i);
+    }
+    sum = add_points(sum, from_radix_51(limbs));
+  }
+  point result;
+  store_points(&result, sum);
+  return result;
+}
+
+const edwards_backend edwards_avx2 = {"avx2", run, NULL, root_powers};
+#endif

@@ -1,0 +1,27 @@
+// What a backend does. Every multiplication is first planned as a *chain* of doublings and additions (multiply.c), so
+// a backend knows nothing of scalars, tables or signatures.
+
+#pragma once
+
+#include "point.h"
+
+/// Double the running sum `doublings` times, then add or subtract a point.
+typedef struct {
+  const addend *term;
+  uint8_t doublings;
+  bool subtract;
+} step;
+
+struct edwards_backend {
+  const char *name;
+  /// Runs a chain, starting from the neutral point.
+  point (*run)(const step *chain, size_t length);
+  /// Runs two chains that have the same doublings at every step. NULL if that is no faster than running each.
+  void (*run_two)(point sums[2], const step *first, const step *second, size_t length);
+  /// Replaces each tight element with its `edwards_field_root_power`.
+  void (*root_powers)(field *elements, size_t count);
+};
+
+#ifdef __x86_64__
+extern const edwards_backend edwards_avx512_ifma, edwards_avx2;
+#endif

@@ -1,0 +1,86 @@
+// Edwards25519 arithmetic and Ed25519 verification (docs/spec/signatures.md).
+//
+// For public data only: running time and memory accesses depend on the values. All functions are thread-safe.
+// Encodings and scalars are 32 little-endian bytes, and a scalar must be below 2^253.
+
+#ifndef CEDWARDS_H
+#define CEDWARDS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/// The code for one instruction set. Every backend gives the same results.
+typedef struct edwards_backend edwards_backend;
+
+/// The backends that this processor and kernel support, fastest first; NULL past the last. Index 0 always exists.
+const edwards_backend *edwards_backend_at(size_t index);
+const char *edwards_backend_name(const edwards_backend *backend);
+
+// Points
+
+/// An integer modulo p = 2^255 - 19, in radix 2^51.
+typedef struct {
+  uint64_t limb[5];
+} edwards_field;
+
+/// Extended coordinates: x = X/Z, y = Y/Z, xy = T/Z.
+typedef struct {
+  edwards_field x, y, z, t;
+} edwards_point;
+
+edwards_point edwards_neutral(void);
+edwards_point edwards_base(void);
+edwards_point edwards_add(edwards_point a, edwards_point b);
+edwards_point edwards_negate(edwards_point a);
+/// 2^count times the point.
+edwards_point edwards_double(edwards_point a, unsigned count);
+bool edwards_equal(edwards_point a, edwards_point b);
+
+/// Decodes `count` consecutive encodings (RFC 8032, section 5.1.3). Where one is not canonical or not on the curve,
+/// `valid` is false and the point is neutral.
+void edwards_decode(const edwards_backend *backend, edwards_point *points, bool *valid, const void *encodings,
+                    size_t count);
+/// Writes `count` consecutive encodings, sharing inversions between them.
+void edwards_encode(void *encodings, const edwards_point *points, size_t count);
+
+/// The sum of scalars[i] * points[i], plus `base_scalar` times the base point unless it is NULL.
+edwards_point edwards_sum(const edwards_backend *backend, const void *scalars, const edwards_point *points,
+                          size_t count, const void *base_scalar);
+
+/// A point prepared for addition. Each row holds one limb of Y - X, Y + X, 2Z and 2dT, so that it loads as a vector.
+typedef struct {
+  uint64_t limb[5][4];
+} edwards_addend;
+
+/// The number of addends in the table of a fixed point.
+enum { EDWARDS_TABLE_SIZE = 65 };
+
+void edwards_table_build(edwards_addend *table, edwards_point point);
+edwards_point edwards_table_multiply(const edwards_backend *backend, const edwards_addend *table,
+                                     const void *scalar);
+
+// Signatures
+
+/// Tables for the keys that sign most often. It affects speed only, never a verdict.
+typedef struct edwards_cache edwards_cache;
+
+/// A cache of at most `capacity` tables of 10 KiB. NULL, which the functions below accept as an always empty cache, if
+/// `capacity` is zero or there is no memory.
+edwards_cache *edwards_cache_create(uint16_t capacity);
+void edwards_cache_destroy(edwards_cache *cache);
+bool edwards_cache_contains(edwards_cache *cache, const void *key);
+
+typedef struct {
+  /// 32 bytes each, declared as words so that Swift can fill them.
+  uint64_t r[4], s[4], key[4];
+  /// May be NULL if `length` is zero.
+  const uint8_t *message;
+  size_t length;
+} edwards_signed_message;
+
+/// Writes one verdict for each signature (rule SIG-1).
+void edwards_verify(const edwards_backend *backend, edwards_cache *cache, const edwards_signed_message *batch,
+                    bool *verdicts, size_t count);
+
+#endif

@@ -1,0 +1,122 @@
+// Point arithmetic for the vector backends. The four coordinates of a point occupy four lanes, so an addition or a
+// doubling takes two vector products (Hisil, Wong, Carter and Dawson, section 4), and a lone signature gains as much as
+// one in a batch.
+//
+// The including file defines:
+//   VECTOR                  the attributes of its functions
+//   LANES, LIMBS            the shape of `word`, a vector of 64-bit lanes, and of `elements`, one field element a lane
+//   SHUFFLE(x, y, a,b,c,d)  in each group of four lanes, picks lanes 0 to 3 of x or 4 to 7 of y
+//   from_radix_51, to_radix_51, carry, mul, square, bias
+//
+// `mul` and `square` take *carried* elements and return *wide* ones. A limb of `bias` belongs to a multiple of p and
+// is at least twice a wide limb. The formulas below add at most three wide elements and one bias before they carry,
+// and subtract at most two; the including file shows that this fits in 63 bits. A point is kept wide.
+
+#pragma once
+
+#define PERMUTE(x, a, b, c, d) SHUFFLE(x, x, a, b, c, d)
+/// Takes y in the lanes marked 1, and x in the others.
+#define BLEND(x, y, a, b, c, d) SHUFFLE(x, y, 4 * a, 1 + 4 * b, 2 + 4 * c, 3 + 4 * d)
+
+static const word zero = {0};
+
+VECTOR elements neutral_points(void) {
+  elements r = {{{0}}};
+  r.limb[0] = BLEND(zero, zero + 1, 0, 1, 1, 0);
+  return r;
+}
+
+/// One limb of an addend, negated in the lanes where `subtract` is all ones. A tight limb is at most the limb of 2p, so
+/// the result is below 2^52.
+VECTOR word signed_limb(word limb, word subtract, int i) {
+  word negated = SHUFFLE(limb, 2 * limb_of_p(i) - limb, 1, 0, 2, 7);
+  return (limb & ~subtract) | (negated & subtract);
+}
+
+/// From (E, H, G, F) to (X, Y, Z, T) = (EF, GH, GF, EH).
+VECTOR elements finish(elements ehgf) {
+  elements left, right;
+  ehgf = carry(ehgf);
+  UNROLLED for (int i = 0; i < LIMBS; i++) {
+    left.limb[i] = PERMUTE(ehgf.limb[i], 0, 2, 2, 0);
+    right.limb[i] = PERMUTE(ehgf.limb[i], 3, 1, 3, 1);
+  }
+  return mul(left, right);
+}
+
+VECTOR elements add_points(elements p, elements term) {
+  // (Y - X, Y + X, Z, T)
+  UNROLLED for (int i = 0; i < LIMBS; i++) {
+    word v = p.limb[i];
+    p.limb[i] = SHUFFLE(v, zero, 1, 0, 6, 7) + BLEND(v, bias(i) - v, 1, 0, 0, 0);
+  }
+  p = mul(carry(p), term);
+  // From (A, B, D, C) to (B - A, A + B, C + D, D - C).
+  UNROLLED for (int i = 0; i < LIMBS; i++) {
+    word v = p.limb[i];
+    p.limb[i] = PERMUTE(v, 1, 0, 3, 2) + BLEND(v, bias(i) - v, 1, 0, 0, 1);
+  }
+  return finish(p);
+}
+
+VECTOR elements double_points(elements p) {
+  // (X + Y, Y, X, Z)
+  UNROLLED for (int i = 0; i < LIMBS; i++) {
+    p.limb[i] = PERMUTE(p.limb[i], 0, 1, 0, 2) + SHUFFLE(p.limb[i], zero, 1, 5, 6, 7);
+  }
+  p = square(carry(p));
+  // From (S, YY, XX, ZZ) to (S - YY - XX, YY + XX, YY - XX, 2 ZZ - YY + XX).
+  UNROLLED for (int i = 0; i < LIMBS; i++) {
+    word v = p.limb[i], yy = PERMUTE(v, 1, 1, 1, 1), xx = PERMUTE(v, 2, 2, 2, 2);
+    word h = yy + xx, g = yy - xx;
+    word both = BLEND(h, g, 0, 0, 1, 1);
+    // The lanes of g may wrap, but each complete sum is positive.
+    p.limb[i] = BLEND(both, v + BLEND(zero, v, 0, 0, 0, 1) - both, 1, 0, 0, 1) + bias(i);
+  }
+  return finish(p);
+}
+
+/// Stores the first `count` lanes as tight elements.
+VECTOR void store_elements(field *out, elements wide, size_t count) {
+  word limbs[5];
+  to_radix_51(limbs, carry(wide));
+  for (size_t lane = 0; lane < count; lane++) {
+    field element;
+    for (int i = 0; i < 5; i++) element.limb[i] = limbs[i][lane];
+    out[lane] = field_carry(element);
+  }
+}
+
+VECTOR void store_points(point out[LANES / 4], elements wide) {
+  field parts[LANES];
+  store_elements(parts, wide, LANES);
+  memcpy(out, parts, sizeof parts);
+}
+
+/// Out of line, to keep the code of the exponentiation small: a^(2^squarings) b.
+__attribute__((noinline, target(TARGET))) static void square_and_mul(elements *a, int squarings, const elements *b) {
+  elements r = *a;
+  while (squarings-- > 0) r = carry(square(r));
+  *a = carry(mul(r, *b));
+}
+
+/// `edwards_field_root_power` with one element in each lane.
+__attribute__((target(TARGET))) static void root_powers(field *values, size_t count) {
+  while (count >= 2) {
+    size_t taken = smaller(LANES, count);
+    word limbs[5] = {{0}};
+    for (size_t lane = 0; lane < taken; lane++) {
+      for (int i = 0; i < 5; i++) limbs[i][lane] = values[lane].limb[i];
+    }
+    elements a = from_radix_51(limbs), r = a;
+    for (int bit = 6; bit >= 0; bit--) {
+      square_and_mul(&r, 250 >> (bit + 1), &r);
+      if (250 >> bit & 1) square_and_mul(&r, 1, &a);
+    }
+    square_and_mul(&r, 2, &a);
+    store_elements(values, r, taken);
+    values += taken;
+    count -= taken;
+  }
+  if (count == 1) *values = edwards_field_root_power(*values);
+}

@@ -1,0 +1,17 @@
+// Scalar point arithmetic on -x^2 + y^2 = 1 + d x^2 y^2, with the formulas of Hisil, Wong, Carter and Dawson, "Twisted
+// Edwards curves revisited" (2008). They are complete on this curve: no point is a special case, and Z is never zero.
+
+#pragma once
+
+#include "field.h"
+
+typedef edwards_point point;
+typedef edwards_addend addend;
+
+extern const addend edwards_neutral_addend;
+
+void edwards_prepare(addend *out, const point *p);
+/// Adds `q` to `p`, or subtracts it.
+void edwards_accumulate(point *p, const addend *q, bool subtract);
+/// Whether the encoding, whatever its sign bit, has the canonical y-coordinate of a point of order 1, 2, 4 or 8.
+bool edwards_has_small_order(const void *encoding);
