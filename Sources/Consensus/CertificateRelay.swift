@@ -9,6 +9,8 @@ struct CertificateRelay: Sendable {
   private var pending: [(view: View, due: Instant)] = []
   /// By validator: the highest view of a state vote that it sent, or of a state certificate that it was sent.
   private var stateViews: [View]
+  /// The last view whose leader was sent the certificate that opens it.
+  var promptedView: View = 0
 
   init(validators: Int) { stateViews = [View](repeating: 0, count: validators) }
 
@@ -16,7 +18,8 @@ struct CertificateRelay: Sendable {
   var next: (view: View, due: Instant)? { pending.first }
 
   mutating func schedule(_ view: View, at due: Instant) {
-    if !pending.contains(where: { $0.view == view }) { pending.append((view, due)) }
+    // The certificates of one view come close together, and a second entry costs one message at most.
+    if !pending.suffix(8).contains(where: { $0.view == view }) { pending.append((view, due)) }
   }
 
   mutating func removeNext() { pending.removeFirst() }
@@ -40,8 +43,24 @@ extension Consensus {
     }
   }
 
+  /// When a leader that has shown no sign of entering its view is sent the certificate: early enough to propose within 2D.
+  private var leaderPromptTime: Instant? {
+    guard committee.protocolRules.relaysCertificatesOnDemand, relay.promptedView < view, let index, leader != index,
+      $entry?.value.provesNotarization == true, !relay.hasReachedState(of: view - 1, Int(leader)),
+      views.place(of: view).map({ views.states[$0].blocks.isEmpty }) ?? true
+    else { return nil }
+    return enteredAt + delay.base / 2
+  }
+
+  /// When `relayCertificates` may have something to send; `Instant.max` for never.
+  var nextRelayTime: Instant { min(relay.next?.due ?? .max, leaderPromptTime ?? .max) }
+
   /// Sends the certificates whose time has come, and forgets those that nobody needs.
   mutating func relayCertificates(_ now: Moment, _ effects: inout [Effect]) {
+    if let time = leaderPromptTime, time <= now.monotonic, let entry {
+      relay.promptedView = view
+      effects.append(.send(to: leader, .certificate(entry)))
+    }
     while let (view, due) = relay.next {
       // RECONF-2: whatever still waits when the next committee takes over is lost.
       let mayWait: Bool = due > now.monotonic && lastBlocks.isEmpty

@@ -78,7 +78,7 @@ extension Consensus {
     }
     next = min(next, min(resend.at ?? .max, min(clockWait ?? .max, nextFetch ?? .max)))
     next = min(next, lastBlockResend.at ?? .max)
-    next = min(next, min(stateVoteDeadline ?? .max, relay.next?.due ?? .max))
+    next = min(next, min(stateVoteDeadline ?? .max, nextRelayTime))
     next = min(next, max(standstillAt, progressAt + standstillPatience))
     next = max(next, time)
     guard next != timerAt else { return }

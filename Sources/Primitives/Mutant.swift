@@ -31,7 +31,7 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   // Liveness and block time.
   case voidBlockNotFinalized, lateVotersCounted, backdatedFallbackAtOnce
   case pricesAwaitEveryValidator
-  case certificateNotRelayed, unfinalBlockAwaitsHeartbeat
+  case attestBeforeSync, certificateNotRelayed, unfinalBlockAwaitsHeartbeat
   // Bounds and answers to clients.
   case blockSizeUnchecked, resealedTransactionRefused
   // State sync.

@@ -246,8 +246,16 @@ struct Checker {
   /// Durable before sending: nothing leaves a node, and nothing is shown as final there, before its own votes in it are on its
   /// disk. What was said to a committee that is over decides nothing any more.
   private func requireWritten(_ vote: Vote, by host: SimulatedHost, _ simulation: Simulation) {
-    // CONS-17: an Attest need not be journaled.
-    if vote.kind == .attest, committees[vote.epoch]?.protocolRules.attestsFinalBlocks == true { return }
+    // CONS-17: an Attest need not be journaled, but the finality that it shows may rest on the first vote.
+    if vote.kind == .attest, committees[vote.epoch]?.protocolRules.attestsFinalBlocks == true {
+      if vote.epoch == host.epoch, vote.view > host.forgotten,
+        host.unsyncedFirstVotes.contains(where: { $0.view == vote.view })
+      {
+        simulation.violate(
+          "durable before sending", "node \(host.number): Attest before the first vote of view \(vote.view)")
+      }
+      return
+    }
     guard vote.epoch == host.epoch, vote.view > host.forgotten, !host.written.contains(WrittenVote(vote)) else {
       return
     }

@@ -145,6 +145,8 @@ final class SimulatedHost {
   /// Own votes on its disk, and the records of the write that is under way.
   var written: Set<WrittenVote> = []
   var writing: [JournalRecord] = []
+  /// First votes of this life that are not on its disk yet, with the count of journal records that covers each.
+  var unsyncedFirstVotes: [(view: View, records: UInt64)] = []
   /// What the next start would take it for.
   var isAmnesiacOnDisk = false
   var snapshot: (store: InMemoryStore, journal: SimulatedJournal, secrets: SecretBytes?)?

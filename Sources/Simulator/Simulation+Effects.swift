@@ -19,6 +19,9 @@ extension Simulation {
     var released: [Effect] = []
     swap(&released, &ready)
     host.gate.take(effects, into: &released)
+    for case .persist(.consensus(.vote(let vote))) in effects where vote.kind == .first {
+      host.unsyncedFirstVotes.append((vote.view, host.gate.taken))
+    }
     let isLiar = host.adversary?.liesAboutSync == true
     for effect in isLiar ? effects : released where host.isUp { release(effect, host) }
     while !released.isEmpty { released.removeLast() }
@@ -67,6 +70,7 @@ extension Simulation {
     report.largestJournal = max(report.largestJournal, host.journal.size)
     var ready: [Effect] = []
     host.gate.complete(into: &ready)
+    host.unsyncedFirstVotes.removeAll { [durable = host.gate.durable] in $0.records <= durable }
     if host.adversary?.liesAboutSync != true { for effect in ready where host.isUp { release(effect, host) } }
     guard host.isUp else { return }
     if let wanted = host.process?.replica.journalWanted, wanted <= host.gate.durable { return step(host, .tick) }

@@ -23,6 +23,7 @@ extension Simulation {
     }
     host.life += 1
     host.gate = DurabilityGate()
+    host.unsyncedFirstVotes = []
     host.isHurryScheduled = false
     host.wake = nil
     host.wakeNumber += 1

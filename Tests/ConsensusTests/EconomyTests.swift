@@ -35,7 +35,13 @@ import Testing
     let block: Digest = bench.hash(vote(&bench, voters: 2))
     bench.step(.executed(block: block, stateRoot: root))
     for voter in bench.others.prefix(voters) { bench.hear(.attest, voter, 1, block, root: root) }
-    bench.wait(relayDelay - 1)
+    bench.wait(100 * millisecond - 1)
+    #expect(relayed(bench).isEmpty)
+    // After D / 2 the next leader alone, and only once.
+    bench.wait(1)
+    #expect(Set(relayed(bench).keys) == Set(bench.others.dropFirst(voters)).intersection([bench.node.leader]))
+    bench.log = []
+    bench.wait(relayDelay - 100 * millisecond - 1)
     #expect(relayed(bench).isEmpty)
     bench.wait(1)
     #expect(Set(relayed(bench).keys) == Set(bench.others.dropFirst(voters)))

@@ -98,6 +98,15 @@ private final class Gate {
     #expect(take([certificate]) == ["certificate"])
   }
 
+  @Test func `CONS-17: an Attest waits for the first vote and for no other record`() throws {
+    let attest: Effect = .broadcast(.consensus(.vote(Vote(kind: .attest, epoch: 0, view: 1, block: .zero, voter: 0))))
+    #expect(take([.persist(record(1)), attest]).count == 1)
+    #expect(take([.persist(vote(.first)), attest]).isEmpty)
+    gate.value.hurry()
+    #expect(try #require(begin()).records.count == 2)
+    #expect(complete().count == 1)
+  }
+
   @Test func whatPromisesNothingPassesAtOnce() {
     #expect(take([.persist(record(1)), .broadcast(.tip(7))]) == ["tip 7"])
     #expect(begin() == nil)

@@ -103,7 +103,7 @@ extension PeerMessage {
       case .first, .fallback: .binding
       case .finalize: .unhurried
       // CONS-17: it shows that a block is final, which may rest on the sender's first vote.
-      case .attest: .votes
+      case .attest: Mutant.has(.attestBeforeSync) ? .none : .votes
       }
     case .consensus(.certificate), .blocks, .certificate: .votes
     case .consensus(.evidence), .consensus(.getProposal), .consensus(.getCertificates): .none
