@@ -272,7 +272,9 @@ struct Chaos {
       }
     }
     if random.below(40) == 0 { bytes.removeLast(Int(random.below(UInt64(bytes.count)))) }
-    return try? WireReader.decode(Transaction.self, from: bytes)
+    let decoded: Transaction? = try? WireReader.decode(Transaction.self, from: bytes)
+    #expect(decoded?.signingBytes(decodedFrom: bytes) == decoded?.signingBytes)
+    return decoded
   }
 }
 
