@@ -54,7 +54,7 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
 
   func handlerAdded(context: ChannelHandlerContext) {
     idle.start(context) { [self] in
-      if case .draining = phase { false } else { !exchanges.isEmpty && !isReceiving }
+      if case .draining = phase { false } else { exchanges.count > (isReceiving ? 1 : 0) }
     }
   }
 
