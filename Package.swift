@@ -61,6 +61,7 @@ let cores: [Target] = [
   .systemLibrary(name: "CLinux"),
   .target(name: "CBlake2", cSettings: ownC),
   .target(name: "CEdwards", dependencies: ["CSodium"], cSettings: ownC),
+  .target(name: "CPoll", cSettings: ownC),
 
   module("Primitives", []),
   module("Wire", ["Primitives"]),
@@ -218,8 +219,8 @@ let shell: [Target] = [
   module(
     "DevTools",
     [
-      "APIModel", "CLinux", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance", "Ledger",
-      "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync", "Storage",
+      "APIModel", "CLinux", "CPoll", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance",
+      "Ledger", "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync", "Storage",
       "Transport", "Wire",
     ],
     [

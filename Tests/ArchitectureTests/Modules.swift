@@ -21,6 +21,7 @@ struct Module {
     Module("CLinux", layer: 0, []),
     Module("CBlake2", layer: 0, []),
     Module("CEdwards", layer: 0, ["CSodium"]),
+    Module("CPoll", layer: 0, []),
     Module("Primitives", layer: 0, []),
     Module("Wire", layer: 1, []),
     // The pool of protected memory is shared between threads, and needs a lock.
@@ -49,7 +50,7 @@ struct Module {
     Module("Node", layer: 7, host),
     Module("Server", layer: 8, host.union(server).union(["Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
-    Module("DevTools", layer: 8, host.union(["Client", "CZlib", "Node", "Simulator", "UnixSignals"])),
+    Module("DevTools", layer: 8, host.union(["Client", "CPoll", "CZlib", "Node", "Simulator", "UnixSignals"])),
     Module(
       "novation", layer: 9,
       host.union(["ArgumentParser", "Client", "DevTools", "Maintenance", "Node", "Server", "Simulator", "Verifier"])),

@@ -2,12 +2,19 @@
 
 import Clearing
 import Client
-import Glibc
-import NIOCore
-import NIOPosix
 import Platform
 import Primitives
 import Sodium
+
+/// The parts of a benchmark, in the order in which they run. The loads come last, so that their newest receipts are not pruned
+/// before they are checked.
+public enum BenchPhase: String, CaseIterable, Sendable {
+  case machine, signatures, reads, linearizable, idle, single, held, batch
+  /// Runs until `BenchOptions.actions` have executed.
+  case memory
+
+  public static let standard: Set<BenchPhase> = Set(allCases).subtracting([.memory])
+}
 
 public struct BenchOptions: Sendable {
   /// The devnet under load; nil if only sockets are known.
@@ -23,6 +30,9 @@ public struct BenchOptions: Sendable {
   public var connections = 128
   public var seed: UInt64 = 1
   public var kills = false
+  public var phases: Set<BenchPhase> = BenchPhase.standard
+  /// Where the memory phase ends: the actions of all phases together.
+  public var actions: Int = 1_000_000
 
   public init() {}
 }
@@ -32,6 +42,7 @@ public struct Bench: Sendable {
   let progress: @Sendable (String) -> Void
   let network: BenchNetwork
   let devnet: Devnet?
+  let began: Instant
   /// Makes every run's client ids its own.
   let run = UInt64(Clock.wall / Duration64.millisecond)
 
@@ -50,47 +61,71 @@ public struct Bench: Sendable {
       options.sockets = found.document.nodes.prefix(found.validatorCount).map(\.socket)
       devnet = found
     }
+    return try await Bench(options, devnet: devnet, progress: progress).measure()
+  }
+
+  init(_ options: BenchOptions, devnet: Devnet?, progress: @escaping @Sendable (String) -> Void) async throws {
+    self.options = options
+    self.devnet = devnet
+    self.progress = progress
+    began = Clock.monotonic
     progress("reading the market")
-    let network = try await BenchNetwork(sockets: options.sockets)
-    let bench = Bench(options: options, progress: progress, network: network, devnet: devnet)
-    return try await bench.measure()
+    network = try await BenchNetwork(sockets: options.sockets)
   }
 
   private func measure() async throws -> BenchReport {
-    progress("measuring this machine")
-    let directory = options.directory.map { DevnetLayout(directory: $0).directory } ?? "/tmp"
-    let machine = try await MachineLimits.measure(in: directory)
-    var traders = (0..<options.connections).map { BenchTrader(seed: options.seed, number: $0, run: run) }
-    try await fund(traders.map(\.account))
-
-    let processes = network.sockets.indices.compactMap { devnet?.pid(of: $0) }
-    var phases = BenchPhases(network: network, options: options, processes: processes, progress: progress)
-    let idle = try await phases.idle(&traders)
-    let reads = try await phases.reads(of: traders.map(\.account), devnet)
-    let bound = Double(machine.cores) * machine.verificationsPerSecond / Double(network.sockets.count)
-    let saturated = try await phases.saturate(&traders, expected: bound * 1.2)
-    let rate = options.rate ?? saturated.transactionsPerSecond / 2
-    let held = try await phases.hold(&traders, rate: max(1, rate))
-    let batched = try await phases.batches(&traders, expected: max(400, 3 * 20_000 / Double(options.batch)))
-    var kill: BenchReport.Kill?
-    if options.kills, let devnet {
-      kill = try await phases.kill(devnet, &traders, rate: max(1, rate / 2))
+    let chosen: Set<BenchPhase> = options.phases
+    var figures: BenchFigures = BenchFigures(nodes: network.sockets.count, batchSize: options.batch)
+    if chosen.contains(.machine) {
+      progress("measuring this machine")
+      figures.machine = try await MachineLimits.measure(in: devnet?.layout.directory ?? "/tmp")
     }
-    progress("re-reading receipts")
-    let check = await phases.check(devnet)
-    let memory = memory()
+    if chosen.contains(.signatures) {
+      progress("verifying signatures")
+      figures.signatures = try SignatureSpeed.measure()
+    }
+    var phases: BenchPhases = BenchPhases(self, traders: try await fundedTraders())
+    figures.reads = try await phases.reads()
+    if chosen.contains(.idle) { figures.idle = try await phases.idle() }
+    if chosen.contains(.single) { figures.saturated = try await phases.saturate(size: 1) }
+    let rate: Double = options.rate ?? (figures.saturated?.transactionsPerSecond ?? 0) / 2
+    if chosen.contains(.held) { figures.held = try await phases.hold(rate: max(1, rate)) }
+    if chosen.contains(.batch) { figures.batched = try await phases.saturate(size: options.batch) }
+    if chosen.contains(.memory) { try await phases.fill(to: options.actions) }
+    if options.kills, let devnet { figures.kill = try await phases.kill(devnet, rate: max(1, rate / 2)) }
+    let check: BenchReport.Check = await check(phases)
+    let memory: [BenchReport.Memory] = memory()
+    if check.acknowledged > 0, check.readAgain == 0 {
+      phases.warnings.append("no receipt could be checked, because all were pruned; raise ledger.keep_blocks")
+    }
     return BenchReport(
-      chainId: network.chain.hex, nodes: network.sockets.count, machine: machine,
-      loads: [idle, saturated, held, batched], reads: reads, speculation: phases.speculation, check: check,
-      memory: memory, kill: kill,
-      lines: lines(machine, bound, [idle, saturated, held, batched], check, memory, kill, actions: phases.actions)
-        + reads.lines + phases.speculation.compactMap(\.line),
+      chainId: network.chain.hex, nodes: network.sockets.count, machine: figures.machine,
+      signatures: figures.signatures,
+      loads: figures.loads, reads: figures.reads, speculation: phases.speculation, check: check,
+      actions: phases.actions,
+      memory: memory, kill: figures.kill,
+      lines: figures.lines(check, memory, actions: phases.actions) + phases.speculation.compactMap(\.line),
       warnings: phases.warnings)
+  }
+
+  private func check(_ phases: BenchPhases) async -> BenchReport.Check {
+    let tally: ReceiptAudit.Tally = await phases.audit.check(ReceiptAudit.sample(of: phases.acknowledged))
+    let agreement: DevnetStatusDocument.Agreement? = await devnet?.statusDocument().agreement
+    return BenchReport.Check(
+      acknowledged: phases.acknowledged.count, readAgain: tally.checked, lost: tally.lost, notCheckable: tally.pruned,
+      rootsEqual: agreement?.rootsEqual, commonHeight: agreement?.height)
   }
 
   // MARK: Money
 
-  func fund(_ accounts: [AccountID]) async throws {
+  /// One trader for each connection.
+  func fundedTraders() async throws -> [BenchTrader] {
+    let traders: [BenchTrader] = (0..<options.connections).map { BenchTrader(seed: options.seed, number: $0, run: run) }
+    try await fund(traders.map(\.account))
+    return traders
+  }
+
+  private func fund(_ accounts: [AccountID]) async throws {
     progress("funding \(accounts.count) traders")
     let file = try LoadedKeyFile(path: options.custodian)
     let key = try file.file.open { () throws(KeyError) in
@@ -116,51 +151,5 @@ public struct Bench: Sendable {
       guard let pid = devnet.pid(of: node), let bytes = ProcessFigures.anonymousBytes(of: pid) else { return nil }
       return .init(node: devnet.document.nodes[node].name, anonymousBytes: bytes)
     }
-  }
-
-  // MARK: Figures asked
-
-  private func lines(
-    _ machine: MachineLimits, _ bound: Double, _ loads: [BenchReport.Load], _ check: BenchReport.Check,
-    _ memory: [BenchReport.Memory], _ kill: BenchReport.Kill?, actions: Int
-  ) -> [BenchReport.Line] {
-    func count(_ value: Double) -> String { HumanText.count(Int64(value.rounded())) }
-    func time(_ name: String, _ value: Double?) -> BenchReport.Line {
-      .init(name, DevnetStatusDocument.milliseconds(value) + " ms")
-    }
-    let (idle, saturated, held, batched) = (loads[0], loads[1], loads[2], loads[3])
-    let share = saturated.transactionsPerSecond / max(1, bound)
-    var lines: [BenchReport.Line] = [
-      .init(
-        "machine: Ed25519 verifications/s, one core (all \(machine.cores))",
-        "\(count(machine.verificationsPerSecond)) (\(count(machine.verificationsPerSecondAllCores)))"),
-      .init("machine: durable commits/s of 100 records", count(machine.durableCommitsPerSecond)),
-      time("one order on an idle network, p50", idle.latency.p50Milliseconds),
-      .init("single-action transactions/s", count(saturated.transactionsPerSecond)),
-      .init("  share of the signature verification limit (\(count(bound))/s)", "\(Int64(share * 100)) %"),
-      time("finality at \(count(held.transactionsPerSecond)) tx/s, p50", held.latency.p50Milliseconds),
-      time("finality at \(count(held.transactionsPerSecond)) tx/s, p99", held.latency.p99Milliseconds),
-      .init("order actions/s, \(options.batch) per transaction", count(batched.actionsPerSecond)),
-      .init(
-        name: "acknowledged transactions lost, of \(count(Double(check.readAgain))) checked", asked: "0",
-        measured: count(Double(check.lost)), isMet: check.lost == 0),
-      .init(
-        name: "state roots match on all nodes", asked: "yes",
-        measured: check.rootsEqual.map { $0 ? "yes" : "NO" } ?? "unknown", isMet: check.rootsEqual ?? false),
-    ]
-    if let most = memory.map(\.anonymousBytes).max() {
-      lines.append(
-        .init("largest anonymous memory of a node, after \(count(Double(actions))) actions", "\(most / 1_000_000) MB"))
-    }
-    if let kill {
-      lines += [
-        time("stall after killing \(kill.node)", kill.stallMilliseconds),
-        time("time until \(kill.node) votes after its restart", kill.votesAgainMilliseconds),
-        .init(
-          name: "acknowledged transactions lost in the kill, of \(count(Double(kill.readAgain)))", asked: "0",
-          measured: count(Double(kill.lost)), isMet: kill.lost == 0),
-      ]
-    }
-    return lines
   }
 }

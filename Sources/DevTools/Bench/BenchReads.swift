@@ -3,39 +3,45 @@
 import APIModel
 import Clearing
 import Client
-import Node
 import Platform
 import Primitives
 
 extension BenchPhases {
   private static let readers = 16
 
-  func reads(of accounts: [AccountID], _ devnet: Devnet?) async throws -> BenchReport.Reads {
-    let paths = accounts.map { RequestPath("accounts", $0.hex) }
-    progress("local reads")
-    let process = devnet?.pid(of: 0).map { String($0) }
-    let requests = paths.map { PreparedRequest(read: $0.with("consistency", "local")) }
-    // More than a node can answer.
-    let local = (0..<Int(options.seconds * 10_000)).map { requests[$0 % requests.count] }
-    let before = process.map { ProcessMetrics(of: $0).processorSeconds }
-    let answers = try await read(Array(repeating: local, count: Self.readers), .closed, seconds: options.seconds)
-    let after = process.map { ProcessMetrics(of: $0).processorSeconds }
-    progress("linearizable reads")
-    let linearizable = try await read(
-      [(0..<Bench.idleOrders).map { PreparedRequest(read: paths[$0 % paths.count]) }],
-      .single(pause: 10 * Duration64.millisecond), seconds: min(60, options.seconds))
-    let spent = before.flatMap { before in after.map { $0 - before } }
-    return BenchReport.Reads(
-      localPerSecond: Double(answers.finals) / answers.seconds,
-      processorMicroseconds: spent.map { $0 * 1e6 / Double(max(1, answers.finals)) },
-      linearizable: LatencySummary(linearizable.latencies), roundTripMilliseconds: await roundTrip())
+  /// Runs those of the two read phases that were chosen; nil if neither was.
+  mutating func reads() async throws -> BenchReport.Reads? {
+    guard !options.phases.isDisjoint(with: [.reads, .linearizable]) else { return nil }
+    let paths: [RequestPath] = accounts.map { RequestPath("accounts", $0.hex) }
+    var reads: BenchReport.Reads = BenchReport.Reads(linearizable: LatencySummary(LatencySamples()))
+    if options.phases.contains(.reads) {
+      var script: LoadScript = LoadScript()
+      script.repeats = true
+      for path in paths { script.add(get: path.with("consistency", "local").description) }
+      let outcome: LoadOutcome = try await read("local reads", Array(repeating: script, count: Self.readers), .closed)
+      reads.localPerSecond = outcome.finalsPerSecond
+      reads.processorMicroseconds = outcome.processCores.first.map { $0 * 1e6 / max(1, outcome.finalsPerSecond) }
+      reads.generatorCores = outcome.generatorCores
+      reads.startSeconds = Double(outcome.start - began) / Double(Duration64.second)
+    }
+    if options.phases.contains(.linearizable) {
+      var script: LoadScript = LoadScript()
+      for step in 0..<Bench.idleOrders { script.add(get: paths[step % paths.count].description) }
+      let pacing: Pacing = .single(pause: 10 * Duration64.millisecond)
+      reads.linearizable = LatencySummary(try await read("linearizable reads", [script], pacing).latencies)
+      reads.roundTripMilliseconds = await roundTrip()
+    }
+    return reads
   }
 
-  private func read(_ scripts: [[PreparedRequest]], _ pacing: Pacing, seconds: Double) async throws -> LoadOutcome {
-    let driver = LoadDriver(loop: loop)
-    try await driver.connect(scripts.count, to: [network.sockets[0]])
-    let outcome = try await driver.run(scripts, pacing, seconds: seconds)
-    await driver.close()
+  private mutating func read(_ name: String, _ scripts: [LoadScript], _ pacing: Pacing) async throws -> LoadOutcome {
+    let plan: LoadPlan = LoadPlan(
+      endpoints: [network.endpoints[0]], scripts: scripts, pacing: pacing, seconds: options.seconds,
+      processes: Array(processes.prefix(1)))
+    let outcome: LoadOutcome = try await plan.run(progress: reporter(name))
+    warnings += outcome.warnings(of: name)
+    if outcome.busy > 0 { warnings.append("\(name): the node limited the rate; raise limits.requests_per_second") }
+    if outcome.unknown > 0 { warnings.append("\(name): \(outcome.unknown) requests got no answer") }
     return outcome
   }
 
@@ -60,12 +66,17 @@ extension BenchReport.Reads {
       }
       return .init(name, DevnetStatusDocument.milliseconds(latency) + " ms" + (trips ?? ""))
     }
-    return [
-      .init(
-        "local reads/s per node core (\(HumanText.count(Int64(localPerSecond)))/s in total)",
-        perCore.map { HumanText.count(Int64($0)) } ?? "-"),
-      line("linearizable read on an idle network, p50", linearizable.p50Milliseconds),
-      line("linearizable read on an idle network, p99", linearizable.p99Milliseconds),
-    ]
+    var lines: [BenchReport.Line] = []
+    if let localPerSecond {
+      lines.append(
+        .init(
+          "local reads/s per node core (\(HumanText.count(Int64(localPerSecond)))/s in total)",
+          perCore.map { HumanText.count(Int64($0)) } ?? "-"))
+    }
+    if linearizable.samples > 0 {
+      lines.append(line("linearizable read on an idle network, p50", linearizable.p50Milliseconds))
+      lines.append(line("linearizable read on an idle network, p99", linearizable.p99Milliseconds))
+    }
+    return lines
   }
 }

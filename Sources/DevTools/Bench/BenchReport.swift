@@ -2,6 +2,7 @@
 
 public import APIModel
 public import Platform
+import Primitives
 
 public struct BenchReport: Codable, Sendable {
   public struct Line: Codable, Sendable {
@@ -15,11 +16,15 @@ public struct BenchReport: Codable, Sendable {
 
   public struct Load: Codable, Sendable {
     public var name: String
+    /// When the measured window opened, counted from the start of the benchmark. It locates the load in a profile.
+    public var startSeconds: Double
     public var seconds: Double
     public var transactionsPerSecond: Double
     public var actionsPerSecond: Double
     public var latency: LatencySummary
     public var sent: Int
+    /// Due at a held rate, but never sent because the network was too far behind.
+    public var unsent: Int
     public var rejected: Int
     public var refusedOrders: Int
     public var busy: Int
@@ -29,11 +34,16 @@ public struct BenchReport: Codable, Sendable {
     public var generatorCores: Double
     /// The same of each node, where its process is known.
     public var nodeCores: [Double]
+    /// Their sum; left out where no process is known.
+    public var allNodeCores: Double?
   }
 
   public struct Reads: Codable, Sendable {
-    /// Of one node's own state, over all connections together.
-    public var localPerSecond: Double
+    /// Of one node's own state, over all connections together; left out if that phase did not run.
+    public var localPerSecond: Double?
+    /// As in `Load`, for the local reads.
+    public var startSeconds: Double?
+    public var generatorCores: Double?
     /// Processor time of the node for one of them, with all else that it does meanwhile; null where its process is unknown.
     public var processorMicroseconds: Double?
     /// Reads that a quorum confirms, one at a time on a quiet network.
@@ -59,6 +69,8 @@ public struct BenchReport: Codable, Sendable {
     public var readAgain: Int
     /// Acknowledged transactions that another node does not have.
     public var lost: Int
+    /// Sampled besides `readAgain`, but in blocks that the other node has pruned.
+    public var notCheckable: Int
     public var rootsEqual: Bool?
     public var commonHeight: UInt64?
   }
@@ -73,6 +85,7 @@ public struct BenchReport: Codable, Sendable {
     public var acknowledged: Int
     public var readAgain: Int
     public var lost: Int
+    public var notCheckable: Int
     public var stallMilliseconds: Double
     /// From its restart to a certificate with its vote; null if none came in time.
     public var votesAgainMilliseconds: Double?
@@ -80,11 +93,15 @@ public struct BenchReport: Codable, Sendable {
 
   public var chainId: String
   public var nodes: Int
-  public var machine: MachineLimits
+  /// The results of phases that did not run are left out.
+  public var machine: MachineLimits?
+  public var signatures: SignatureSpeed?
   public var loads: [Load]
-  public var reads: Reads
+  public var reads: Reads?
   public var speculation: [Speculation]
   public var check: Check
+  /// Actions that had executed when `memory` was read.
+  public var actions: Int
   public var memory: [Memory]
   public var kill: Kill?
   public var lines: [Line]
@@ -94,30 +111,55 @@ public struct BenchReport: Codable, Sendable {
   public var isSound: Bool { check.lost == 0 && check.rootsEqual != false && (kill?.lost ?? 0) == 0 }
 
   public func render(style: Style) -> String {
-    var loadTable = TextTable([
-      .init("load"), .init("tx/s", .right), .init("actions/s", .right), .init("p50 ms", .decimal),
-      .init("p99 ms", .decimal), .init("p99.9 ms", .decimal), .init("sent", .right), .init("rejected", .right),
-      .init("rejected orders", .right), .init("busy", .right), .init("unknown", .right), .init("failed", .right),
-      .init("generator cores", .decimal),
-    ])
-    for load in loads {
-      loadTable.add([
-        .init(load.name), .init(count(load.transactionsPerSecond)), .init(count(load.actionsPerSecond)),
-        .init(DevnetStatusDocument.milliseconds(load.latency.p50Milliseconds)),
-        .init(DevnetStatusDocument.milliseconds(load.latency.p99Milliseconds)),
-        .init(DevnetStatusDocument.milliseconds(load.latency.p999Milliseconds)), .init(count(Double(load.sent))),
-        .init(count(Double(load.rejected))), .init(count(Double(load.refusedOrders))), .init(count(Double(load.busy))),
-        .init(count(Double(load.unknown)), load.unknown > 0 ? .yellow : nil),
-        .init(count(Double(load.failed)), load.failed > 0 ? .red : nil),
-        .init(DevnetStatusDocument.milliseconds(load.generatorCores)),
-      ])
-    }
     let notes = warnings.map { style(.yellow, "note: \(printable($0))") + "\n" }.joined()
     let measured = Line.table(lines).render(style: style)
-    return measured + "\n" + loadTable.render(style: style) + (notes.isEmpty ? "" : "\n" + notes)
+    let table: String = loads.isEmpty ? "" : "\n" + Load.render(loads, style: style)
+    return measured + table + (notes.isEmpty ? "" : "\n" + notes)
+  }
+}
+
+extension BenchReport.Load {
+  init(_ name: String, _ outcome: LoadOutcome, since began: Instant) {
+    self.init(
+      name: name, startSeconds: Double(outcome.start - began) / Double(Duration64.second), seconds: outcome.seconds,
+      transactionsPerSecond: outcome.finalsPerSecond, actionsPerSecond: Double(outcome.actions) / outcome.seconds,
+      latency: LatencySummary(outcome.latencies), sent: outcome.sent, unsent: outcome.unsent,
+      rejected: outcome.rejected,
+      refusedOrders: outcome.refusedOrders, busy: outcome.busy, unknown: outcome.unknown, failed: outcome.failed,
+      generatorCores: outcome.generatorCores, nodeCores: outcome.processCores,
+      allNodeCores: outcome.processCores.isEmpty ? nil : outcome.processCores.reduce(0, +))
   }
 
-  private func count(_ value: Double) -> String { HumanText.count(Int64(value.rounded())) }
+  /// Three narrow tables: speed, processor use, and what became of the requests.
+  public static func render(_ loads: [BenchReport.Load], style: Style) -> String {
+    func count(_ value: Int, _ colour: Style.Colour? = nil) -> TextTable.Cell {
+      TextTable.Cell(HumanText.count(Int64(value)), value > 0 ? colour : nil)
+    }
+    func decimal(_ value: Double?) -> TextTable.Cell { TextTable.Cell(DevnetStatusDocument.milliseconds(value)) }
+    var speed: TextTable = TextTable([
+      .init("load"), .init("tx/s", .right), .init("actions/s", .right), .init("p50 ms", .decimal),
+      .init("p99 ms", .decimal), .init("p99.9 ms", .decimal),
+    ])
+    var cores: TextTable = TextTable([.init("load"), .init("node cores", .decimal), .init("generator cores", .decimal)])
+    var requests: TextTable = TextTable([
+      .init("load"), .init("sent", .right), .init("rejected", .right), .init("rejected orders", .right),
+      .init("busy", .right), .init("unknown", .right), .init("failed", .right),
+    ])
+    for load in loads {
+      let name: TextTable.Cell = TextTable.Cell(load.name)
+      speed.add([
+        name, count(Int(load.transactionsPerSecond.rounded())), count(Int(load.actionsPerSecond.rounded())),
+        decimal(load.latency.p50Milliseconds), decimal(load.latency.p99Milliseconds),
+        decimal(load.latency.p999Milliseconds),
+      ])
+      cores.add([name, decimal(load.allNodeCores), decimal(load.generatorCores)])
+      requests.add([
+        name, count(load.sent), count(load.rejected), count(load.refusedOrders), count(load.busy),
+        count(load.unknown, .yellow), count(load.failed, .red),
+      ])
+    }
+    return [speed, cores, requests].map { $0.render(style: style) }.joined(separator: "\n")
+  }
 }
 
 extension BenchReport.Line {

@@ -68,18 +68,13 @@ extension Bench {
     }
     var options = options
     options.sockets = devnet.document.nodes.prefix(rogue).map(\.socket)
-    progress("reading the market")
-    let network = try await BenchNetwork(sockets: options.sockets)
-    let bench = Bench(options: options, progress: progress, network: network, devnet: devnet)
-    var traders = (0..<options.connections).map { BenchTrader(seed: options.seed, number: $0, run: bench.run) }
-    try await bench.fund(traders.map(\.account))
-    var phases = BenchPhases(
-      network: network, options: options, processes: (0..<rogue).compactMap { devnet.pid(of: $0) }, progress: progress)
+    let bench: Bench = try await Bench(options, devnet: devnet, progress: progress)
+    var phases: BenchPhases = BenchPhases(bench, traders: try await bench.fundedTraders())
     let rate = options.rate ?? 200
-    let healthy = try await bench.phase("all healthy", &phases, &traders, rate)
+    let healthy = try await bench.phase("all healthy", &phases, rate)
     Glibc.kill(pid, SIGTERM)
     while ChildProcess.isRunning(pid) { try await Task.sleep(for: .milliseconds(20)) }
-    let silent = try await bench.phase("one offline", &phases, &traders, rate)
+    let silent = try await bench.phase("one offline", &phases, rate)
 
     let genesis = try GenesisFile.read(devnet.layout.genesis)
     let key = try LoadedKeyFile(path: devnet.layout.identity(rogue)).file.open { () throws(KeyError) in
@@ -95,7 +90,7 @@ extension Bench {
       }
     for attacker in attackers { try await loop.flatSubmit { attacker.start() }.get() }
     let (began, processor) = (Clock.monotonic, try await loop.submit { ProcessFigures.threadProcessorTime }.get())
-    let besieged = try await bench.phase("one faulty, \(strangers) untrusted peers", &phases, &traders, rate)
+    let besieged = try await bench.phase("one faulty, \(strangers) untrusted peers", &phases, rate)
     let spent = try await loop.submit { ProcessFigures.threadProcessorTime }.get() - processor
     let elapsed = Clock.monotonic - began
     let counts = try await loop.submit {
@@ -112,9 +107,9 @@ extension Bench {
   }
 
   private func phase(
-    _ name: String, _ phases: inout BenchPhases, _ traders: inout [BenchTrader], _ rate: Double
+    _ name: String, _ phases: inout BenchPhases, _ rate: Double
   ) async throws -> SiegeReport.Phase {
-    let load = try await phases.hold(&traders, rate: rate)
+    let load = try await phases.hold(rate: rate)
     return SiegeReport.Phase(
       name: name, load: load, anonymousBytes: phases.processes.compactMap { ProcessFigures.anonymousBytes(of: $0) })
   }

@@ -4,7 +4,6 @@
 import APIModel
 import Clearing
 import Client
-import NIOCore
 import Platform
 import Primitives
 import Sodium
@@ -42,26 +41,34 @@ struct BenchTrader: Sendable {
     clientID = run << 20
   }
 
-  /// A signed transaction. Nonces of one millisecond count up, so that none repeats.
-  mutating func sign(_ actions: [Action], chain: Digest, mode: TransactionMode = .bestEffort) -> PreparedRequest {
-    counter &+= 1
-    let now = Clock.wall
-    var transaction = Transaction(
-      chain: chain, signer: key.publicKey, nonce: Nonce.make(time: now, random: counter),
-      expiry: now + Limits.nonceLifetime, mode: mode, actions: actions)
-    transaction.signature = key.sign(transaction.signingBytes)
-    let bytes = transaction.wireBytes
-    return PreparedRequest(transaction: bytes, hash: Blake2b.hash(bytes), actions: actions.count)
+  /// Signs `count` transactions of `size` actions, for a load that lasts `seconds`. They follow one that cancels all of the
+  /// account's orders, since the end of an earlier script may never have been sent.
+  mutating func script(of count: Int, size: Int, seconds: Double, on network: BenchNetwork) -> LoadScript {
+    var script: LoadScript = LoadScript()
+    open.removeAll()
+    sign([.cancel(.all)], chain: network.chain, at: Clock.wall, into: &script)
+    // A nonce is valid for three minutes, which signing and a long load could exceed. Later ones are therefore postdated.
+    let lead: Int64 = Int64(max(0, seconds - 60) * Double(Duration64.second)) / Int64(max(1, count))
+    for step in 0..<count {
+      let actions: [Action] = size == 1 ? [single(step, network.markets)] : batch(size, network.markets)
+      sign(actions, chain: network.chain, at: Clock.wall + lead * Int64(step), into: &script)
+    }
+    return script
   }
 
-  /// Forgets what is open and cancels it: prepared orders of an earlier load may never have been sent.
-  mutating func startAfresh() -> Action {
-    open.removeAll()
-    return .cancel(.all)
+  /// Nonces of one millisecond count up, so that none repeats.
+  private mutating func sign(_ actions: [Action], chain: Digest, at time: Timestamp, into script: inout LoadScript) {
+    counter &+= 1
+    var transaction = Transaction(
+      chain: chain, signer: key.publicKey, nonce: Nonce.make(time: time, random: counter),
+      expiry: time + Limits.nonceLifetime, mode: .bestEffort, actions: actions)
+    transaction.signature = key.sign(transaction.signingBytes)
+    let bytes = transaction.wireBytes
+    script.add(transaction: bytes, hash: Blake2b.hash(bytes), actions: actions.count)
   }
 
   /// Quote, quote, trade, cancel, cancel: the book neither grows nor empties.
-  mutating func single(_ step: Int, _ markets: [BenchMarket]) -> Action {
+  private mutating func single(_ step: Int, _ markets: [BenchMarket]) -> Action {
     switch step % 5 {
     case 0, 1: quote(markets)
     case 2: cross(markets)
@@ -70,10 +77,11 @@ struct BenchTrader: Sendable {
   }
 
   /// So many actions: quotes, a few trades, and the cancellation of the last batch's quotes.
-  mutating func batch(_ count: Int, _ markets: [BenchMarket]) -> [Action] {
-    let cancels = min(open.count, count * 7 / 16)
-    var actions = (0..<cancels).map { _ in cancel() }
+  private mutating func batch(_ count: Int, _ markets: [BenchMarket]) -> [Action] {
     let crossing = count / 8
+    // At least as many cancellations as quotes, or the account would reach its limit of open orders.
+    let cancels = min(open.count, (count - crossing + 1) / 2)
+    var actions = (0..<cancels).map { _ in cancel() }
     for _ in 0..<(count - cancels - crossing) { actions.append(quote(markets)) }
     for _ in 0..<crossing { actions.append(cross(markets)) }
     return actions
@@ -112,6 +120,8 @@ struct BenchNetwork: Sendable {
   let chain: Digest
   let markets: [BenchMarket]
   private static let marketsMax = 12
+
+  var endpoints: [LoadEndpoint] { sockets.map { .unix(path: $0) } }
 
   init(sockets: [String]) async throws(CommandFailure) {
     self.sockets = sockets

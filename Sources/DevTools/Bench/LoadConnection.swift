@@ -1,166 +1,72 @@
-// One keep-alive connection of the load generator: writes a prepared request, reads the reply with as little work as
-// possible, and says so. Not a general HTTP client: it takes replies with a Content-Length only.
+// One keep-alive connection of the load generator. It sends its script in order, one request at a time, so the orders of an
+// account stay in sequence. Replies need a Content-Length.
 
-import Client
-import Glibc
-import NIOCore
+import Platform
 import Primitives
 
-/// A request that is ready to be sent: a transaction, or a read, which has no actions.
-struct PreparedRequest: Sendable {
-  var bytes: ByteBuffer
-  var hash: Digest
-  var actions: Int
-
-  init(transaction: [UInt8], hash: Digest, actions: Int) {
-    let head =
-      "POST /v1/transactions?wait=final HTTP/1.1\r\nHost: novation\r\nContent-Type: application/octet-stream\r\n"
-      + "Content-Length: \(transaction.count)\r\n\r\n"
-    bytes = ByteBuffer()
-    bytes.reserveCapacity(head.utf8.count + transaction.count)
-    bytes.writeString(head)
-    bytes.writeBytes(transaction)
-    self.hash = hash
-    self.actions = actions
+final class LoadConnection {
+  /// A request that was sent, and the time from which its latency counts.
+  struct Flight {
+    var request: LoadScript.Request
+    var since: Instant
   }
-
-  init(read path: RequestPath) {
-    bytes = ByteBuffer(string: "GET \(path) HTTP/1.1\r\nHost: novation\r\n\r\n")
-    hash = .zero
-    actions = 0
-  }
-}
-
-/// What came of a request.
-enum LoadResult: Sendable {
-  /// Executed; `refused` of its orders were not accepted.
-  case final(refused: Int)
-  /// Final, and refused by the engine.
-  case rejected
-  /// A state, to a read.
-  case answered
-  /// Told to slow down: nothing happened.
-  case busy
-  /// The node does not know, or the connection ended.
-  case unknown
-  /// Anything else: a fault of the generator or of the node.
-  case failed(Int)
-}
-
-/// Confined to the event loop of its channel, as is its driver.
-final class LoadConnection: ChannelInboundHandler, @unchecked Sendable {
-  typealias InboundIn = ByteBuffer
-  typealias OutboundOut = ByteBuffer
 
   let node: Int
-  /// What this connection sends, in order; orders of one account stay in sequence.
-  var script: [PreparedRequest] = []
-  var next = 0
-  private(set) var inFlight: (request: PreparedRequest, since: Instant)?
-  private(set) var isOpen = true
-  private var channel: (any Channel)?
-  private var received = ByteBuffer()
-  private var bodyEnd: (status: Int, start: Int, end: Int)?
-  private let onReply: (LoadConnection, PreparedRequest, Instant, LoadResult) -> Void
+  let socket: LoadSocket
+  private let script: LoadScript
+  private var next: Int = 0
+  private var flight: Flight?
+  /// The start of a reply that arrives in pieces.
+  private var partial: [UInt8] = []
 
-  init(node: Int, onReply: @escaping (LoadConnection, PreparedRequest, Instant, LoadResult) -> Void) {
+  init(node: Int, to endpoint: LoadEndpoint, script: LoadScript) throws(CommandFailure) {
     self.node = node
-    self.onReply = onReply
+    self.script = script
+    socket = try LoadSocket(to: endpoint)
   }
 
-  var canSend: Bool { isOpen && inFlight == nil && next < script.count }
+  var hasRunOut: Bool { next == script.requests.count }
+  var canSend: Bool { flight == nil && socket.isOpen && !hasRunOut }
 
-  /// Sends the next request of the script; its latency counts from `since`.
-  func send(since: Instant) {
-    guard canSend, let channel else { return }
-    let request = script[next]
+  /// Sends the next request; only if `canSend`. False if the connection has ended.
+  func send(since: Instant) -> Bool {
+    let request: LoadScript.Request = script.requests[next]
     next += 1
-    inFlight = (request, since)
-    channel.writeAndFlush(request.bytes, promise: nil)
-  }
-
-  func close() { channel?.close(promise: nil) }
-
-  func channelActive(context: ChannelHandlerContext) { channel = context.channel }
-
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    var bytes = unwrapInboundIn(data)
-    if received.readableBytes == 0 { received = bytes } else { received.writeBuffer(&bytes) }
-    if bodyEnd == nil { readHead() }
-    guard let reply = bodyEnd, received.readableBytes >= reply.end else { return }
-    let result = judge(status: reply.status, body: reply.start..<reply.end)
-    received.moveReaderIndex(forwardBy: reply.end)
-    received = received.readableBytes == 0 ? ByteBuffer() : received
-    bodyEnd = nil
-    finish(result)
-  }
-
-  func channelInactive(context: ChannelHandlerContext) {
-    isOpen = false
-    finish(.unknown)
-  }
-
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
-
-  private func finish(_ result: LoadResult) {
-    guard let (request, since) = inFlight else { return }
-    inFlight = nil
-    onReply(self, request, since, result)
-  }
-
-  // MARK: Replies
-
-  private func readHead() {
-    received.withUnsafeReadableBytes { bytes in
-      guard let end = Self.find("\r\n\r\n", in: bytes), bytes.count > 12 else { return }
-      let digits = bytes[9..<12].map { Int($0) - 0x30 }
-      let head = String(decoding: bytes[..<end], as: UTF8.self).lowercased()
-      var length = 0
-      for line in head.split(separator: "\r\n") where line.hasPrefix("content-length:") {
-        length = line.split(separator: ":").last.map { $0.filter { $0 != " " } }.flatMap { Int($0) } ?? 0
-      }
-      bodyEnd = (digits[0] * 100 + digits[1] * 10 + digits[2], end + 4, end + 4 + max(0, length))
+    if script.repeats, hasRunOut { next = 0 }
+    guard socket.write(script.bytes, request.range) else {
+      socket.close()
+      return false
     }
+    flight = Flight(request: request, since: since)
+    return true
   }
 
-  private func judge(status: Int, body: Range<Int>) -> LoadResult {
-    switch status {
-    case 200 where inFlight?.request.actions == 0: return .answered
-    case 200:
-      return received.withUnsafeReadableBytes { bytes in
-        let body = UnsafeRawBufferPointer(rebasing: bytes[body])
-        guard Self.find("final\"", in: body) != nil else { return .unknown }
-        return .final(refused: Self.occurrences(of: "rejected\"", in: body))
-      }
-    case 422: return .rejected
-    case 429: return .busy
-    case 503: return .unknown
-    default: return .failed(status)
+  /// Reads from the readable socket. Returns the request under way once it has a result.
+  func receive(using buffer: UnsafeMutableRawBufferPointer) -> (flight: Flight, result: LoadResult)? {
+    guard let bytes: UnsafeRawBufferPointer = socket.read(into: buffer), let sent: Flight = flight else {
+      socket.close()
+      return flight.take().map { ($0, .unknown) }
     }
+    let isWhole: Bool = partial.isEmpty
+    if !isWhole { partial.append(contentsOf: bytes) }
+    guard let result: LoadResult = isWhole ? judge(bytes, sent) : partial.withUnsafeBytes({ judge($0, sent) }) else {
+      if isWhole { partial.append(contentsOf: bytes) }
+      return nil
+    }
+    if !isWhole { partial.removeAll(keepingCapacity: true) }
+    flight = nil
+    return (sent, result)
   }
 
-  private static func find(_ needle: StaticString, in bytes: UnsafeRawBufferPointer) -> Int? {
-    guard let base = bytes.baseAddress else { return nil }
-    let length = needle.utf8CodeUnitCount
-    var place = 0
-    while place + length <= bytes.count {
-      guard let hit = memchr(base + place, Int32(needle.utf8Start.pointee), bytes.count - length - place + 1) else {
-        return nil
-      }
-      place = UnsafeRawPointer(hit) - base
-      if memcmp(hit, needle.utf8Start, length) == 0 { return place }
-      place += 1
+  /// Nil until the whole reply has arrived.
+  private func judge(_ bytes: UnsafeRawBufferPointer, _ sent: Flight) -> LoadResult? {
+    guard let head: ReplyHead = ReplyHead(bytes) else { return nil }
+    guard let length: Int = head.bodyLength else {
+      socket.close()
+      return .failed(status: head.status)
     }
-    return nil
-  }
-
-  private static func occurrences(of needle: StaticString, in bytes: UnsafeRawBufferPointer) -> Int {
-    var rest = bytes
-    var count = 0
-    while let place = find(needle, in: rest) {
-      count += 1
-      rest = UnsafeRawBufferPointer(rebasing: rest[(place + needle.utf8CodeUnitCount)...])
-    }
-    return count
+    guard bytes.count - head.bodyStart >= length else { return nil }
+    let body: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[head.bodyStart...])
+    return LoadResult(status: head.status, body: body, isTransaction: sent.request.actions > 0)
   }
 }

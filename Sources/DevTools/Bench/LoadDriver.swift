@@ -1,220 +1,174 @@
-// Drives many connections from one event loop: closed loop (each connection sends as soon as it is answered) or open
-// loop (requests fall due at a rate, whatever the answers; latency counts from when a request was due, so that a
-// stalled server cannot hide).
+// The load generator's event loop: one thread drives all connections through one `LoadPlan`. It sleeps until a reply arrives
+// or the next request is due, and has no periodic tick.
 
-import NIOCore
-import NIOPosix
 import Platform
 import Primitives
 
-enum Pacing: Sendable {
-  /// One request of each connection under way at any time.
-  case closed
-  case open(perSecond: Double)
-  /// One at a time on the first connection, `pause` nanoseconds apart.
-  case single(pause: Int64)
-}
+struct LoadDriver: ~Copyable {
+  private let pacing: Pacing
+  private let processes: [Int32]
+  private let poller: LoadPoller
+  private let connections: [LoadConnection]
+  private let watch: SpeculationWatch?
+  private let buffer: UnsafeMutableRawBufferPointer
+  private let started: Instant
+  private let window: Range<Instant>
+  private var outcome: LoadOutcome = LoadOutcome()
+  private var inFlight: Int = 0
+  /// Closed loop: the connections that wait to send, earliest first.
+  private var paused: [(until: Instant, connection: LoadConnection)] = []
+  /// Open loop: the requests sent so far, and the connection that sent the last.
+  private var issued: Int = 0
+  private var turn: Int = 0
 
-/// What a run of the driver saw.
-struct LoadOutcome: Sendable {
-  var seconds = 0.0
-  /// Within the measured time.
-  var finals = 0
-  var actions = 0
-  /// Over the whole run, as is what follows.
-  var allActions = 0
-  var sent = 0
-  var answered = 0
-  var rejected = 0
-  var refusedOrders = 0
-  var busy = 0
-  var unknown = 0
-  var failed = 0
-  var lastFailure = 0
-  var latencies = LatencySamples()
-  var acknowledged: [(hash: Digest, node: Int)] = []
-  /// When finals arrived, by node; kept only when asked for.
-  var arrivals: [(at: Instant, node: Int)] = []
-  var ranOut = false
-}
-
-/// Confined to `loop` but for the `async` methods, which hop there.
-final class LoadDriver: @unchecked Sendable {
-  let loop: any EventLoop
-  private var connections: [LoadConnection] = []
-  private var outcome = LoadOutcome()
-  private var pacing = Pacing.closed
-  private var measureFrom: Instant = 0
-  private var deadline: Instant = 0
-  private var due: [Instant] = []
-  private var dueHead = 0
-  private var started: Instant = 0
-  private var issued = 0
-  private var turn = 0
-  private var keepsArrivals = false
-  private var ticker: RepeatedTask?
-  private var done: EventLoopPromise<LoadOutcome>?
-  /// Requests that may still be answered after the deadline.
+  /// How long after the window a reply may still arrive.
   private static let patience: Int64 = 20 * Duration64.second
+  /// How long after the window an overdue request is still sent.
+  private static let grace: Int64 = 2 * Duration64.second
+  private static let pauseWhenBusy: Int64 = 5 * Duration64.millisecond
 
-  init(loop: any EventLoop) { self.loop = loop }
+  /// Connects, and starts the clock.
+  init(_ plan: LoadPlan) throws {
+    let poller: LoadPoller = try LoadPoller()
+    let connections: [LoadConnection] = try plan.scripts.enumerated().map { number, script in
+      let node: Int = number % plan.endpoints.count
+      let connection: LoadConnection = try LoadConnection(node: node, to: plan.endpoints[node], script: script)
+      try poller.watch(connection.socket.descriptor, as: number)
+      return connection
+    }
+    let watch: SpeculationWatch? = plan.speculates ? try SpeculationWatch(of: plan.endpoints[0]) : nil
+    if let watch { try poller.watch(watch.socket.descriptor, as: connections.count) }
+    self.poller = poller
+    self.connections = connections
+    self.watch = watch
+    pacing = plan.pacing
+    processes = plan.processes
+    buffer = .allocate(byteCount: 256 << 10, alignment: 8)
+    started = Clock.monotonic
+    let start: Instant = started + plan.warmup
+    window = start..<start + Int64(plan.seconds * Double(Duration64.second))
+  }
 
-  /// Opens connections, spread over the sockets in turn.
-  func connect(_ count: Int, to sockets: [String]) async throws {
-    for number in 0..<count {
-      let node = number % sockets.count
-      let channel = ClientBootstrap(group: loop).channelInitializer { [self] channel in
-        channel.eventLoop.makeCompletedFuture {
-          let connection = LoadConnection(node: node) { [unowned self] in replied($0, $1, $2, $3) }
-          connections.append(connection)
-          try channel.pipeline.syncOperations.addHandler(connection)
-        }
+  deinit { buffer.deallocate() }
+
+  mutating func run(progress: (Int) -> Void) -> LoadOutcome {
+    if case .open = pacing {} else { paused = connections.map { (started, $0) } }
+    drive(until: window.lowerBound, progress)
+    let meter: ProcessorMeter = ProcessorMeter(processes)
+    drive(until: window.upperBound, progress)
+    (outcome.generatorCores, outcome.processCores) = meter.cores()
+    paused.removeAll()
+    drive(until: window.upperBound + Self.patience, progress)
+
+    outcome.start = window.lowerBound
+    let length: Int64 = max(Duration64.millisecond, min(Clock.monotonic, window.upperBound) - window.lowerBound)
+    outcome.seconds = Double(length) / Double(Duration64.second)
+    outcome.unknown += inFlight
+    if case .open(let rate) = pacing {
+      let scheduled: Double = Double(window.upperBound - started) / Double(Duration64.second) * rate
+      outcome.unsent = max(0, Int(scheduled) - issued)
+    }
+    outcome.speculation = watch?.recording
+    return outcome
+  }
+
+  /// Returns early once no request is under way or can follow, except that an open loop lasts for its whole window.
+  private mutating func drive(until end: Instant, _ progress: (Int) -> Void) {
+    let poller: LoadPoller = self.poller
+    var report: Instant = Clock.monotonic + Duration64.second
+    while true {
+      let now: Instant = Clock.monotonic
+      guard now < end else { return }
+      if now >= report {
+        progress(outcome.answered)
+        report = now + Duration64.second
       }
-      do {
-        _ = try await channel.connect(unixDomainSocketPath: sockets[node]).get()
-      } catch {
-        throw CommandFailure(.unreachable, "cannot connect to \(sockets[node]): \(error)")
-      }
+      let next: Instant? = sendDue(at: now)
+      guard next != nil || inFlight > 0 else { return }
+      poller.wait(until: min(next ?? .max, report, end)) { read($0) }
     }
   }
 
-  var connectionCount: Int { get async { (try? await loop.submit { self.connections.count }.get()) ?? 0 } }
-
-  func close() async {
-    _ = try? await loop.submit { [self] in
-      for connection in connections { connection.close() }
-      connections.removeAll()
-    }.get()
-  }
-
-  /// Runs scripts, one for each connection. The first `warmup` nanoseconds do not count.
-  func run(
-    _ scripts: [[PreparedRequest]], _ pacing: Pacing, seconds: Double, warmup: Int64 = 0, keepsArrivals: Bool = false
-  ) async throws -> LoadOutcome {
-    try await loop.flatSubmit { [self] in
-      let promise = loop.makePromise(of: LoadOutcome.self)
-      done = promise
-      outcome = LoadOutcome()
-      self.pacing = pacing
-      self.keepsArrivals = keepsArrivals
-      for (place, connection) in connections.enumerated() {
-        connection.script = place < scripts.count ? scripts[place] : []
-        connection.next = 0
-      }
-      started = Clock.monotonic
-      measureFrom = started + warmup
-      deadline = measureFrom + Int64(seconds * Double(Duration64.second))
-      outcome.seconds = seconds
-      (due, dueHead, issued, turn) = ([], 0, 0, 0)
-      begin()
-      return promise.futureResult
-    }.get()
-  }
-
-  private func begin() {
-    switch pacing {
-    case .closed: for connection in connections { send(connection, since: Clock.monotonic) }
-    case .single: if let first = connections.first { send(first, since: Clock.monotonic) }
-    case .open: break
-    }
-    ticker = loop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(1)) { [self] _ in tick() }
-  }
-
-  private func send(_ connection: LoadConnection, since: Instant) {
-    guard connection.canSend else {
-      if connection.isOpen, connection.inFlight == nil { outcome.ranOut = true }
-      return
-    }
-    outcome.sent += 1
-    connection.send(since: since)
-  }
-
-  private func tick() {
-    let now = Clock.monotonic
-    if now >= deadline {
-      let waiting = connections.contains { $0.inFlight != nil }
-      if !waiting || now > deadline + Self.patience { finish() }
-      return
-    }
+  /// Sends what is due. Returns when to look again, or nil if only a reply can lead to another request.
+  private mutating func sendDue(at now: Instant) -> Instant? {
     guard case .open(let rate) = pacing else {
-      if !connections.contains(where: { $0.inFlight != nil || $0.canSend }) { finish() }
+      while let first = paused.first, first.until <= now { sendNext(on: paused.removeFirst().connection) }
+      return paused.first?.until
+    }
+    while true {
+      let due: Instant = started + Int64(Double(issued) / rate * Double(Duration64.second))
+      guard due < window.upperBound else { return now < window.upperBound ? window.upperBound : nil }
+      guard due <= now else { return due }
+      guard now < window.upperBound + Self.grace, let connection: LoadConnection = nextFree() else { return nil }
+      issued += 1
+      send(on: connection, since: due)
+    }
+  }
+
+  private mutating func nextFree() -> LoadConnection? {
+    guard inFlight < connections.count else { return nil }
+    for _ in connections.indices {
+      turn = (turn + 1) % connections.count
+      if connections[turn].canSend { return connections[turn] }
+    }
+    return nil
+  }
+
+  private mutating func sendNext(on connection: LoadConnection) {
+    if connection.hasRunOut { outcome.ranOut = true }
+    if connection.canSend { send(on: connection, since: Clock.monotonic) }
+  }
+
+  private mutating func send(on connection: LoadConnection, since: Instant) {
+    outcome.sent += 1
+    if connection.send(since: since) { inFlight += 1 } else { outcome.unknown += 1 }
+  }
+
+  private mutating func read(_ token: Int) {
+    guard token < connections.count else {
+      watch?.receive(using: buffer)
       return
     }
-    let target = Int(Double(now - started) / Double(Duration64.second) * rate)
-    while issued < target {
-      due.append(started + Int64(Double(issued) / rate * Double(Duration64.second)))
-      issued += 1
-    }
-    sendDue()
-  }
-
-  private func sendDue() {
-    var tried = 0
-    while dueHead < due.count, tried < connections.count {
-      turn = (turn + 1) % connections.count
-      tried += 1
-      guard connections[turn].canSend else { continue }
-      tried = 0
-      send(connections[turn], since: due[dueHead])
-      dueHead += 1
-    }
-    if dueHead == due.count {
-      due.removeAll(keepingCapacity: true)
-      dueHead = 0
+    let connection: LoadConnection = connections[token]
+    guard let (flight, result) = connection.receive(using: buffer) else { return }
+    let now: Instant = Clock.monotonic
+    inFlight -= 1
+    record(result, of: flight, node: connection.node, at: now)
+    guard now < window.upperBound else { return }
+    switch (pacing, result) {
+    case (.open, _): break
+    case (.single(let pause), _): paused.append((now + pause, connection))
+    case (.closed, .busy): paused.append((now + Self.pauseWhenBusy, connection))
+    case (.closed, _): sendNext(on: connection)
     }
   }
 
-  private func replied(_ connection: LoadConnection, _ request: PreparedRequest, _ since: Instant, _ result: LoadResult)
-  {
-    let now = Clock.monotonic
+  private mutating func record(_ result: LoadResult, of flight: LoadConnection.Flight, node: Int, at now: Instant) {
     outcome.answered += 1
     switch result {
-    case .final(let refused):
+    case .final(let height, let refused):
       outcome.refusedOrders += refused
-      outcome.acknowledged.append((request.hash, connection.node))
-      if keepsArrivals { outcome.arrivals.append((now, connection.node)) }
-      count(request, since, now)
-    case .rejected:
+      outcome.acknowledged.append(Acknowledgement(hash: flight.request.hash, height: height, node: node, at: now))
+      count(flight, at: now)
+    case .rejected(let height):
       outcome.rejected += 1
-      outcome.acknowledged.append((request.hash, connection.node))
-      count(request, since, now)
-    case .answered: count(request, since, now)
+      outcome.acknowledged.append(Acknowledgement(hash: flight.request.hash, height: height, node: node, at: now))
+      count(flight, at: now)
+    case .answered: count(flight, at: now)
     case .busy: outcome.busy += 1
     case .unknown: outcome.unknown += 1
     case .failed(let status):
       outcome.failed += 1
       outcome.lastFailure = status
     }
-    guard now < deadline else { return }
-    switch pacing {
-    case .closed:
-      if case .busy = result {
-        loop.scheduleTask(in: .milliseconds(5)) { [self] in send(connection, since: Clock.monotonic) }
-      } else {
-        send(connection, since: now)
-      }
-    case .single(let pause):
-      loop.scheduleTask(in: .nanoseconds(pause)) { [self] in send(connection, since: Clock.monotonic) }
-    case .open: sendDue()
-    }
   }
 
-  private func count(_ request: PreparedRequest, _ since: Instant, _ now: Instant) {
-    outcome.allActions += request.actions
-    guard now >= measureFrom, now <= deadline else { return }
+  /// Throughput counts the replies within the window. Latency also counts later ones, which would be the slowest in a stall.
+  private mutating func count(_ flight: LoadConnection.Flight, at now: Instant) {
+    outcome.allActions += flight.request.actions
+    if now >= window.lowerBound { outcome.latencies.add(now - flight.since) }
+    guard window.contains(now) else { return }
     outcome.finals += 1
-    outcome.actions += request.actions
-    outcome.latencies.add(now - since)
-  }
-
-  private func finish() {
-    ticker?.cancel()
-    ticker = nil
-    // Due, but never sent: the server was too slow for this rate.
-    outcome.unknown += connections.count { $0.inFlight != nil }
-    let result = outcome
-    outcome = LoadOutcome()
-    done?.succeed(result)
-    done = nil
+    outcome.actions += flight.request.actions
   }
 }

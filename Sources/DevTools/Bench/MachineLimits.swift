@@ -2,7 +2,6 @@
 
 import Glibc
 import Ledger
-import Node
 import Platform
 import Primitives
 import Sodium
@@ -10,7 +9,7 @@ import Storage
 
 public struct MachineLimits: Codable, Sendable {
   public var cores: Int
-  /// Ed25519 verifications a second of one thread.
+  /// Ed25519 verifications a second of one thread, with libsodium.
   public var verificationsPerSecond: Double
   /// The same of all cores together.
   public var verificationsPerSecondAllCores: Double
@@ -37,7 +36,7 @@ public struct MachineLimits: Codable, Sendable {
     let start = Clock.monotonic
     var count = 0
     while Clock.monotonic - start < seconds * Duration64.second {
-      for _ in 0..<64 where Ed25519.verify(signature, message, by: key.publicKey) { count += 1 }
+      for _ in 0..<64 where Ed25519.verifyWithLibsodium(signature, message, by: key.publicKey) { count += 1 }
     }
     return perSecond(count, since: start)
   }
@@ -70,36 +69,5 @@ public struct MachineLimits: Codable, Sendable {
 
   private static func perSecond(_ count: Int, since start: Instant) -> Double {
     Double(count) * Double(Duration64.second) / Double(max(1, Clock.monotonic - start))
-  }
-}
-
-/// Memory and processor time of processes.
-enum ProcessFigures {
-  /// Resident bytes that no file backs; nil if the process is not there.
-  static func anonymousBytes(of pid: Int32) -> Int64? {
-    guard let bytes = try? FileAccess.read("/proc/\(pid)/status", limit: 64 << 10) else { return nil }
-    for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") where line.hasPrefix("RssAnon:") {
-      return line.split(separator: " ").compactMap { Int64($0) }.first.map { $0 * 1024 }
-    }
-    return nil
-  }
-
-  /// Processor time of a process, in nanoseconds; 0 if it is not there.
-  static func processorTime(of pid: Int32) -> Int64 {
-    Int64(ProcessMetrics(of: "\(pid)").processorSeconds * 1000) * Duration64.millisecond
-  }
-
-  /// Processor time of the calling thread, in nanoseconds.
-  static var threadProcessorTime: Int64 {
-    var time = timespec()
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-    return Int64(time.tv_sec) * Duration64.second + Int64(time.tv_nsec)
-  }
-
-  /// Processor time of this process, in nanoseconds.
-  static var ownProcessorTime: Int64 {
-    var time = timespec()
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
-    return Int64(time.tv_sec) * Duration64.second + Int64(time.tv_nsec)
   }
 }

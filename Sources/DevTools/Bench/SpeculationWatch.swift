@@ -5,41 +5,58 @@ import Client
 import Platform
 import Primitives
 
-struct SpeculationWatch: Sendable {
-  private let reader: Task<BenchReport.Speculation, Never>
+/// Only records the stream while the load runs. Parsing it would take processor time from the nodes.
+final class SpeculationWatch {
+  let socket: LoadSocket
+  private(set) var recording: SpeculationRecording = SpeculationRecording()
 
   /// Listens from now on.
-  init(load: String, socket: String) async throws {
-    let client = UnixHTTPClient(socket: socket)
-    let reply = try await client.events("/v1/stream?topics=blocks,trades&consistency=speculative")
-    guard case .events(let events) = reply else {
-      throw CommandFailure(
-        .failed, "\(socket) has no free slot for an event stream", hint: "close other streams, or raise limits.streams")
+  init(of endpoint: LoadEndpoint) throws(CommandFailure) {
+    socket = try LoadSocket(to: endpoint)
+    var script: LoadScript = LoadScript()
+    script.add(get: "/v1/stream?topics=blocks,trades&consistency=speculative")
+    if socket.write(script.bytes, script.bytes.indices) {
+      withUnsafeTemporaryAllocation(byteCount: 1024, alignment: 8) { (buffer: UnsafeMutableRawBufferPointer) in
+        while socket.isOpen, recording.head == nil { receive(using: buffer) }
+      }
     }
-    reader = Task { await Self.read(events, load) }
+    guard recording.head?.status == 200 else {
+      throw CommandFailure(
+        .failed, "\(endpoint) has no free slot for an event stream",
+        hint: "close other streams, or raise limits.streams")
+    }
   }
 
-  func end() async -> BenchReport.Speculation {
-    reader.cancel()
-    return await reader.value
+  func receive(using buffer: UnsafeMutableRawBufferPointer) {
+    guard let bytes: UnsafeRawBufferPointer = socket.read(into: buffer) else { return socket.close() }
+    recording.add(bytes, at: Clock.monotonic)
   }
+}
+
+/// The bytes of a chunked event stream, with their times of arrival.
+struct SpeculationRecording: Sendable {
+  private var bytes: [UInt8] = []
+  private var arrivals: [(end: Int, at: Instant)] = []
 
   private struct Named: Decodable { var hash: String }
 
-  private static func read(
-    _ events: AsyncThrowingStream<ServerSentEvent, any Error>, _ load: String
-  ) async -> BenchReport.Speculation {
+  var head: ReplyHead? { bytes.withUnsafeBytes { ReplyHead($0) } }
+
+  mutating func add(_ more: UnsafeRawBufferPointer, at time: Instant) {
+    bytes.append(contentsOf: more)
+    arrivals.append((bytes.count, time))
+  }
+
+  func summary(load: String) -> BenchReport.Speculation {
     var told: [String: Instant] = [:]
     var (trades, early, undone, ofBlock) = (0, 0, 0, 0)
     var leads = LatencySamples()
-    var iterator = events.makeAsyncIterator()
-    while let event = try? await iterator.next() {
-      let now = Clock.monotonic
+    forEachEvent { event, now in
       guard event.event != "trade" else {
         ofBlock += 1
-        continue
+        return
       }
-      guard let hash = JSONText.parse(Named.self, Array(event.data.utf8))?.hash else { continue }
+      guard let hash = JSONText.parse(Named.self, Array(event.data.utf8))?.hash else { return }
       switch event.event {
       case "speculative": told[hash] = now
       case "undone":
@@ -57,6 +74,29 @@ struct SpeculationWatch: Sendable {
     }
     return BenchReport.Speculation(
       load: load, trades: trades, early: early, undone: undone, lead: LatencySummary(leads))
+  }
+
+  /// An event has the time at which the end of its chunk arrived.
+  private func forEachEvent(_ body: (ServerSentEvent, Instant) -> Void) {
+    var parser: ServerSentEventParser = ServerSentEventParser()
+    var start: Int = head?.bodyStart ?? bytes.count
+    var arrival: Int = 0
+    while let chunk: Range<Int> = chunk(at: start) {
+      while arrivals[arrival].end < chunk.upperBound { arrival += 1 }
+      var events: [ServerSentEvent] = []
+      guard parser.read(bytes[chunk], into: &events) else { return }
+      for event in events { body(event, arrivals[arrival].at) }
+      start = chunk.upperBound + 2
+    }
+  }
+
+  /// The data of the chunk that starts at the offset; nil if it is incomplete.
+  private func chunk(at start: Int) -> Range<Int>? {
+    guard let end: Int = bytes.withUnsafeBytes({ $0.find("\r\n", from: start) }),
+      let size: UInt32 = UInt32(String(decoding: bytes[start..<end], as: UTF8.self), radix: 16),
+      end + 2 + Int(size) <= bytes.count
+    else { return nil }
+    return end + 2..<end + 2 + Int(size)
   }
 }
 

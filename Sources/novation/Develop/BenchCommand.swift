@@ -8,11 +8,11 @@ struct BenchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "bench", abstract: "Benchmark a running test network.",
     discussion: """
-      Measures the machine's limits, then sequential orders, account reads, saturation with single-action \
-      transactions, a sustained rate (half of saturation) and batches. It re-reads receipts from other nodes, and \
-      reports how long before finality a speculative reader sees trades. The load generator shares the cores with \
-      the nodes. Fails if an acknowledged transaction is lost or the nodes' states differ, but never because of \
-      speed. See docs/benchmarks.md.
+      Runs these phases: the machine's limits (machine), batch verification (signatures), account reads (reads, \
+      linearizable), sequential orders (idle), saturation with single-action transactions (single), a sustained \
+      rate (held) and batches (batch). It then re-reads receipts from other nodes; those in pruned blocks are \
+      reported as not checkable. The load generator shares the cores with the nodes. Fails if an acknowledged \
+      transaction is lost or the nodes' states differ, but never because of speed. See docs/benchmarks.md.
       """)
 
   @Option(help: "Directory of the devnet.") var dir: String?
@@ -24,6 +24,19 @@ struct BenchCommand: AsyncParsableCommand {
   @Option(help: "Actions per transaction in the batch phase, from 2 to 1024.") var batch = 64
   @Option(help: "Keep-alive connections across all nodes, from 4 to 1024.") var connections = 128
   @Option(help: "Seed for accounts and orders.") var seed: UInt64 = 1
+  @Option(help: ArgumentHelp("Run only these phases, separated by commas.", valueName: "phases")) var only: String?
+  @Option(
+    help: """
+      Add the phase "memory": continue until this many actions have executed, and then read the nodes' memory. \
+      (default with --only memory: 1000000)
+      """)
+  var actions: Int?
+  @Option(
+    name: .customLong("etcd"),
+    help: ArgumentHelp(
+      "Write to a test etcd on this port of 127.0.0.1 instead, for comparison; repeat for more members.",
+      valueName: "port"))
+  var etcdPorts: [Int] = []
   @Flag(help: "Also kill and restart the last node under load.") var kill = false
   @Flag(
     help: """
@@ -34,9 +47,7 @@ struct BenchCommand: AsyncParsableCommand {
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
-    guard (dir == nil) != sockets.isEmpty else { throw ValidationError("Give either --dir or --socket.") }
-    guard dir != nil || custodian != nil else { throw ValidationError("--socket needs --custodian") }
-    guard dir != nil || !(kill || siege) else { throw ValidationError("--kill and --siege need --dir") }
+    if etcdPorts.isEmpty { try validateNetwork() } else { try validateEtcd() }
     guard (1...120).contains(seconds) else {
       throw ValidationError("--seconds is \(seconds), but must be from 1 to 120.")
     }
@@ -47,6 +58,42 @@ struct BenchCommand: AsyncParsableCommand {
     guard rate.map({ $0 >= 1 && $0 <= 1_000_000 }) ?? true else {
       throw ValidationError("--rate is \(rate ?? 0), but must be from 1 to 1000000.")
     }
+  }
+
+  private func validateNetwork() throws {
+    guard (dir == nil) != sockets.isEmpty else { throw ValidationError("Give either --dir or --socket.") }
+    guard dir != nil || custodian != nil else { throw ValidationError("--socket needs --custodian") }
+    guard dir != nil || !(kill || siege) else { throw ValidationError("--kill and --siege need --dir") }
+    guard !siege || (only == nil && actions == nil) else {
+      throw ValidationError("--siege cannot be combined with --only or --actions.")
+    }
+    if let actions, !(1...1_000_000_000).contains(actions) {
+      throw ValidationError("--actions is \(actions), but must be from 1 to 1000000000.")
+    }
+    let phases: Set<BenchPhase> = try phases()
+    guard rate != nil || phases.contains(.single) || !(kill || phases.contains(.held)) else {
+      throw ValidationError("Without the phase \"single\", \(kill ? "--kill" : "the phase \"held\"") needs --rate.")
+    }
+  }
+
+  private func validateEtcd() throws {
+    guard dir == nil, sockets.isEmpty, custodian == nil, rate == nil, only == nil, actions == nil, !kill, !siege else {
+      throw ValidationError("--etcd can be combined only with --seconds, --connections, --seed and --json.")
+    }
+    if let port: Int = etcdPorts.first(where: { !(1...65_535).contains($0) }) {
+      throw ValidationError("--etcd is \(port), but must be from 1 to 65535.")
+    }
+  }
+
+  private func phases() throws -> Set<BenchPhase> {
+    let named: [BenchPhase]? = try only?.split(separator: ",", omittingEmptySubsequences: false).map { name in
+      guard let phase: BenchPhase = BenchPhase(rawValue: String(name)) else {
+        let known: String = BenchPhase.allCases.map(\.rawValue).joined(separator: ", ")
+        throw ValidationError("--only has the unknown phase \"\(printable(String(name)))\"; the phases are \(known).")
+      }
+      return phase
+    }
+    return (named.map { Set($0) } ?? BenchPhase.standard).union(actions == nil ? [] : [.memory])
   }
 
   func run() async throws {
@@ -60,9 +107,18 @@ struct BenchCommand: AsyncParsableCommand {
     options.connections = connections
     options.seed = seed
     options.kills = kill
+    options.phases = try phases()
+    options.actions = actions ?? options.actions
     let progress = Progress("bench")
     let report: BenchReport
     do {
+      if !etcdPorts.isEmpty {
+        let load: BenchReport.Load = try await EtcdBench.measure(ports: etcdPorts, options) { progress.update($0) }
+        progress.finish()
+        return json
+          ? Terminal.output.line(JSONText.render(load))
+          : Terminal.output.write(BenchReport.Load.render([load], style: Terminal.output.style))
+      }
       if siege {
         let report = try await Bench.besiege(options) { progress.update($0) }
         progress.finish()

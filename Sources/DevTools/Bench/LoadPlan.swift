@@ -1,0 +1,91 @@
+// What the load generator is asked to do, and what it saw.
+
+import Dispatch
+import Platform
+import Primitives
+
+enum Pacing: Sendable {
+  /// Closed loop: each connection sends as soon as it is answered.
+  case closed
+  /// Open loop: requests fall due at a fixed rate, whatever the answers. Latency counts from the time that a request was due,
+  /// so a stalled server cannot hide its delay by holding the generator back.
+  case open(perSecond: Double)
+  /// Closed loop with `pause` nanoseconds after each answer.
+  case single(pause: Int64)
+}
+
+struct LoadPlan: Sendable {
+  /// The connections are spread over these in turn.
+  var endpoints: [LoadEndpoint]
+  /// One for each connection.
+  var scripts: [LoadScript]
+  var pacing: Pacing
+  /// Length of the measured window. The run ends earlier if the scripts do.
+  var seconds: Double
+  /// Nanoseconds of load before the window.
+  var warmup: Int64 = 0
+  /// Servers whose processor time is measured.
+  var processes: [Int32] = []
+  /// Whether a speculative reader listens to the first endpoint meanwhile.
+  var speculates: Bool = false
+
+  /// Runs the load on a thread of its own. `progress` gets the number of replies about once a second.
+  func run(progress: @escaping @Sendable (Int) -> Void) async throws -> LoadOutcome {
+    try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<LoadOutcome, any Error>) in
+      DispatchQueue.global().async {
+        do {
+          var driver: LoadDriver = try LoadDriver(self)
+          continuation.resume(returning: driver.run(progress: progress))
+        } catch {
+          continuation.resume(throwing: error)
+        }
+      }
+    }
+  }
+}
+
+/// A transaction that a node reported as final.
+struct Acknowledgement: Sendable {
+  var hash: Digest
+  var height: Height
+  var node: Int
+  var at: Instant
+}
+
+struct LoadOutcome: Sendable {
+  // Of the measured window.
+  var start: Instant = 0
+  var seconds: Double = 0
+  var finals: Int = 0
+  var actions: Int = 0
+  var latencies: LatencySamples = LatencySamples()
+  var generatorCores: Double = 0
+  var processCores: [Double] = []
+
+  // Of the whole run.
+  var allActions: Int = 0
+  var sent: Int = 0
+  var answered: Int = 0
+  /// Due in an open loop, but no connection became free for them.
+  var unsent: Int = 0
+  var rejected: Int = 0
+  var refusedOrders: Int = 0
+  var busy: Int = 0
+  var unknown: Int = 0
+  var failed: Int = 0
+  var lastFailure: Int = 0
+  var acknowledged: [Acknowledgement] = []
+  /// Whether a connection of a closed loop reached the end of its script.
+  var ranOut: Bool = false
+  var speculation: SpeculationRecording?
+
+  var finalsPerSecond: Double { Double(finals) / seconds }
+
+  /// What makes the figures doubtful.
+  func warnings(of name: String) -> [String] {
+    var warnings: [String] = []
+    if failed > 0 { warnings.append("\(name): replies with unexpected status, last \(lastFailure)") }
+    if unsent > 0 { warnings.append("\(name): the rate was not held; \(unsent) requests were never sent") }
+    return warnings
+  }
+}

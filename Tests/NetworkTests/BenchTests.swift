@@ -1,0 +1,60 @@
+// `novation bench` as a checker: which phases it runs, and how it tells pruned receipts from lost ones. No speed is asserted.
+
+import Testing
+
+extension NetworkTests {
+  @Suite(.serialized) struct BenchTests {
+    private static let brief: [String] = ["--seconds", "1", "--connections", "8", "--json"]
+
+    private func bench(_ devnet: Devnet, _ arguments: [String]) -> Program.Result {
+      devnet.run(["bench", "--dir", devnet.directory] + arguments + Self.brief)
+    }
+
+    @Test func prunedReceiptsAreNotCheckableAndTheRestAreChecked() throws {
+      let devnet: Devnet = try Devnet(["--validators", "1", "--accounts", "10"], nodes: 1)
+      defer { devnet.tearDown() }
+      // With eight connections a block holds at most eight transactions, so 3,000 of them fill far more than the 100 kept.
+      let result: Program.Result = bench(devnet, ["--only", "memory", "--actions", "6000", "--batch", "2"])
+      try #require(result.code == 0, result.summary)
+      let check: JSON = result.json["check"]
+      #expect(check["lost"].integer == 0 && check["notCheckable"].integer > 0, result.summary)
+      #expect(check["readAgain"].integer >= 50, result.summary)
+      #expect(check["readAgain"].integer + check["notCheckable"].integer == 500, result.summary)
+      #expect(result.json["actions"].integer >= 6000 && result.json["memory"][0]["anonymousBytes"].integer > 0)
+    }
+
+    @Test func aReceiptThatIsMissingFromAStoredBlockIsLost() throws {
+      let first: Devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { first.tearDown() }
+      // Another chain has blocks at the same heights, without these transactions.
+      let second: Devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { second.tearDown() }
+      try second.grow(beyond: first.api(0).height + 200, on: 0)
+      let nodes: [String] = ["--socket", first.socket(0), "--socket", second.socket(0)]
+      let result: Program.Result = first.run(
+        ["bench", "--custodian", first.keyPath("custodian"), "--only", "idle"] + nodes + Self.brief)
+      let check: JSON = result.json["check"]
+      #expect(result.code == 1, result.summary)
+      #expect(check["lost"].integer > 0 && check["lost"].integer == check["acknowledged"].integer, result.summary)
+      #expect(check["notCheckable"].integer == 0, result.summary)
+    }
+
+    @Test func onlyTheChosenPhasesRunAndAHeldRateSendsItsWholeSchedule() throws {
+      let devnet: Devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let result: Program.Result = bench(devnet, ["--only", "reads,held", "--rate", "50"])
+      try #require(result.code == 0, result.summary)
+      let report: JSON = result.json
+      #expect(report.keys.isDisjoint(with: ["machine", "signatures"]) && report["loads"].list.count == 1)
+      #expect(report["reads"].keys.isSuperset(of: ["localPerSecond", "processorMicroseconds"]))
+      // One second of warm-up and one measured.
+      #expect(report["loads"][0]["sent"].integer == 100 && report["check"]["readAgain"].integer == 100, result.summary)
+      #expect(report["loads"][0].keys.contains("allNodeCores") && report["warnings"].list.isEmpty, result.summary)
+      #expect(report["speculation"][0]["trades"].integer > 0, result.summary)
+
+      #expect(bench(devnet, ["--only", "held"]).code == 2)
+      #expect(bench(devnet, ["--only", "single,nothing"]).code == 2)
+      #expect(bench(devnet, ["--etcd", "1"]).code == 2)
+    }
+  }
+}
