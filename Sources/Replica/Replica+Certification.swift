@@ -181,7 +181,12 @@ extension Replica {
       certifier.expireRounds(finalView: finalView)
     }
     certifier.noteAttended(to: height, view: view)
-    prepareNonces(height, into: &effects)
+    prepareNonces(ahead: Certifier.noncesAhead, into: &effects)
+  }
+
+  /// This node has just cast a first vote. Nonces that are nearly due share its write to each peer.
+  mutating func announceNoncesWithVote(into effects: inout [Effect]) {
+    prepareNonces(ahead: Certifier.noncesAhead + Certifier.noncesEarly, into: &effects)
   }
 
   private mutating func adoptKeys() {
@@ -191,16 +196,16 @@ extension Replica {
     for keys in [isCommitteeOver ? nil : schedule.active, next].compactMap({ $0 }) { certifier.adopt(keys) }
   }
 
-  private mutating func prepareNonces(_ height: Height, into effects: inout [Effect]) {
+  private mutating func prepareNonces(ahead: View, into effects: inout [Effect]) {
     let schedule = system.finalKeys
     guard certifier.own != nil, let active = schedule.active else { return }
     var epochs = [active.epoch]
     if let pending = schedule.pending, schedule.successors == nil,
-      schedule.blocksToNextEpoch(after: height) ?? .max <= Certifier.preparationBlocks
+      schedule.blocksToNextEpoch(after: finalHeight) ?? .max <= Certifier.preparationBlocks
     {
       epochs.append(pending.epoch)
     }
-    for batch in certifier.prepareNonces(after: consensus.view, epochs: epochs) {
+    for batch in certifier.prepareNonces(after: consensus.view, ahead: ahead, epochs: epochs) {
       effects.append(.broadcast(bound(.nonces(batch))))
     }
   }

@@ -37,6 +37,7 @@ extension Replica {
         drainLanes(at: now, into: &effects)
       }
       effects.append(.broadcast(bound(.consensus(message))))
+      if case .vote(let vote) = message, vote.kind == .first { announceNoncesWithVote(into: &effects) }
     case .wantProposal(let view, _, let parentHash): requestProposal(in: view, over: parentHash)
     case .validate(let block, let proposal): validate(block, proposal, at: now)
     case .notarized(let block, let proposal):

@@ -23,6 +23,8 @@ struct Certifier {
   /// Nonces are ready for this many views to come, and made so many at a time.
   static let noncesAhead: View = 12
   static let noncesAtOnce: View = 8
+  /// A batch is announced this many views before it is needed if it can travel with a first vote.
+  static let noncesEarly: View = 2
   /// Views after which a share that has not come is missed, and after which nobody waits for it any more.
   static let missedAfter: View = 4
   static let patience: View = 16
@@ -147,11 +149,11 @@ struct Certifier {
   }
 
   /// Nonces for the views to come, where there are too few: what to announce. `epochs`: those whose shares may sign soon.
-  private mutating func prepare(after view: View, epochs: [Epoch]) -> [NonceBatch] {
+  private mutating func prepare(after view: View, ahead: View, epochs: [Epoch]) -> [NonceBatch] {
     invariant(signers.count == preparedThrough.count, "each signer has one nonce horizon")
     var batches: [NonceBatch] = []
     for place in signers.indices where epochs.contains(signers[place].keyEpoch) {
-      guard preparedThrough[place] < view + Self.noncesAhead else { continue }
+      guard preparedThrough[place] < view + ahead else { continue }
       let first = max(preparedThrough[place], view) + 1
       var commitments: [CommitmentEighths] = []
       for view in first..<first + Self.noncesAtOnce {
@@ -226,9 +228,9 @@ extension Certifier {
   mutating func forgetNonces(of peer: ValidatorIndex) { choice.forget(Participant(peer) + 1) }
 
   /// Makes this node's nonces for the coming views, and returns what to announce.
-  mutating func prepareNonces(after view: View, epochs: [Epoch]) -> [NonceBatch] {
+  mutating func prepareNonces(after view: View, ahead: View, epochs: [Epoch]) -> [NonceBatch] {
     guard let own else { return [] }
-    let batches: [NonceBatch] = prepare(after: view, epochs: epochs)
+    let batches: [NonceBatch] = prepare(after: view, ahead: ahead, epochs: epochs)
     for batch in batches { choice.take(batch, of: own) }
     return batches
   }

@@ -107,7 +107,9 @@ extension PeerMessage {
       }
     case .consensus(.certificate), .blocks, .certificate: .votes
     case .consensus(.evidence), .consensus(.getProposal), .consensus(.getCertificates): .none
-    case .lane(.getBatches), .lane(.getTip), .lane(.tip), .readProbe, .tip, .getBlocks, .nonces,
+    // They promise nothing, but wait so as to leave in one write with the vote that they follow.
+    case .nonces: .votes
+    case .lane(.getBatches), .lane(.getTip), .lane(.tip), .readProbe, .tip, .getBlocks,
       .share, .transaction, .overlay, .echo, .getState, .state:
       .none
     case .repair: .none

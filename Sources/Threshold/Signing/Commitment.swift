@@ -36,17 +36,7 @@ public struct NonceCommitment: Sendable {
 
   /// Many at once: the encodings share one inversion.
   public static func expand(_ list: [CommitmentEighths]) throws(FrostError) -> [NonceCommitment] {
-    var points: [EdwardsPoint] = []
-    points.reserveCapacity(2 * list.count)
-    for eighths in list {
-      guard let hiding = EdwardsPoint(eighths.hiding), let binding = EdwardsPoint(eighths.binding) else {
-        throw .invalidPoint
-      }
-      let (eightHidings, eightBindings) = (hiding.timesEight(), binding.timesEight())
-      guard !eightHidings.isNeutral, !eightBindings.isNeutral else { throw .invalidPoint }
-      points.append(eightHidings)
-      points.append(eightBindings)
-    }
+    guard let points = CommitmentEighths.points(of: list) else { throw .invalidPoint }
     let encodings = EdwardsPoint.encode(points)
     return list.indices.map { place in
       NonceCommitment(
@@ -67,9 +57,16 @@ public struct CommitmentEighths: Hashable, Sendable, WireCodable {
     self.binding = binding
   }
 
-  /// Whether both are points and neither of small order: all that `NonceCommitment` asks, without its encodings.
-  var isValid: Bool {
-    [hiding, binding].allSatisfy { encoding in EdwardsPoint(encoding).map { !$0.timesEight().isNeutral } ?? false }
+  /// The hiding and the binding point of each commitment in turn. Nil if any eighth is no point, or is of small order.
+  static func points(of list: [CommitmentEighths]) -> [EdwardsPoint]? {
+    var encodings: [PointEncoding] = []
+    encodings.reserveCapacity(2 * list.count)
+    for eighths in list {
+      encodings.append(eighths.hiding)
+      encodings.append(eighths.binding)
+    }
+    guard let points = EdwardsPoint.decode(encodings)?.map({ $0.timesEight() }) else { return nil }
+    return points.contains(where: \.isNeutral) ? nil : points
   }
 
   public func encode(to writer: inout WireWriter) {

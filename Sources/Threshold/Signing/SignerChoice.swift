@@ -165,9 +165,10 @@ public struct SignerChoice: Sendable {
   /// the group is excluded.
   public mutating func plan(for view: View, keys: GroupKeys) -> SigningPlan? {
     while let plan = draft(for: view, keys: keys) {
-      let wrong = plan.entries.filter { !$0.commitment.isValid }
-      if wrong.isEmpty { return plan }
-      for entry in wrong { exclude(entry.participant, keyEpoch: keys.epoch) }
+      if CommitmentEighths.points(of: plan.entries.map(\.commitment)) != nil { return plan }
+      for entry in plan.entries where CommitmentEighths.points(of: [entry.commitment]) == nil {
+        exclude(entry.participant, keyEpoch: keys.epoch)
+      }
     }
     return nil
   }
