@@ -20,9 +20,16 @@ def judge(figure: str, new: list[float], old: list[float]) -> table.Result:
     return table.judge(target(figure), {(figure, "new"): new, (figure, "old"): old})
 
 
-def load(**changes: float) -> measure.Report:
-    counts = {"failed": 0, "unknown": 0, "unsent": 0, "rejected": 0, "refusedOrders": 0}
-    return {"transactionsPerSecond": 100, "actionsPerSecond": 6400, "sent": 400} | counts | changes
+def load(**changes: float | str) -> measure.Report:
+    counts = {"busy": 0, "failed": 0, "unknown": 0, "unsent": 0, "rejected": 0, "refusedOrders": 0}
+    return {
+        "name": "saturated",
+        "transactionsPerSecond": 100,
+        "actionsPerSecond": 6400,
+        "sent": 400,
+        **counts,
+        **changes,
+    }
 
 
 class TableTests(unittest.TestCase):
@@ -65,6 +72,12 @@ class GuardTests(unittest.TestCase):
         self.assertEqual(measure.load_faults(load(rejected=10, refusedOrders=64)), [])
         self.assertEqual(measure.load_faults(load(unknown=1)), ["1 requests were unknown"])
         self.assertEqual(measure.load_faults(load(refusedOrders=6400)), ["25% of the actions were rejected"])
+
+    def test_a_held_rate_may_not_shed_load(self) -> None:
+        self.assertEqual(measure.load_faults(load(busy=3)), [])
+        self.assertEqual(
+            measure.load_faults(load(busy=3, name="held at 100 tx/s")), ["3 requests were refused as busy"]
+        )
 
     def test_a_warning_or_an_unknown_state_root_makes_a_report_unusable(self) -> None:
         report: measure.Report = {"warnings": [], "loads": [load()], "check": {"rootsEqual": True}}

@@ -95,6 +95,9 @@ FILLED: Network = Network(
 
 def load_faults(load: Report) -> list[str]:
     faults = [f"{load[kind]} requests were {kind}" for kind in ("failed", "unknown", "unsent") if load[kind]]
+    # At saturation a refusal only costs throughput. At a held rate it would shed the slowest requests.
+    if load["busy"] and load["name"].startswith("held"):
+        faults.append(f"{load['busy']} requests were refused as busy")
     size = max(1.0, load["actionsPerSecond"] / max(1.0, load["transactionsPerSecond"]))
     share = (load["rejected"] + load["refusedOrders"] / size) / max(1, load["sent"])
     if share > REJECTED_SHARE_MAX:
