@@ -53,6 +53,8 @@ public let newestProtocolVersion: ProtocolVersion = 2
 
   /// STORE-1, STORE-2: blocks are stored in forms that the version 1 program cannot read.
   @inlinable public var storesBlocksCompactly: Bool { includes(2) }
+  /// STORE-5: group certificates are journaled, in a record that the version 1 program cannot read.
+  @inlinable public var journalsGroupCertificates: Bool { includes(2) }
 
   // MARK: Keys
 

@@ -134,6 +134,16 @@ extension Replica {
     stopIfOutdated(into: &effects)
   }
 
+  /// STORE-5: a signing round cannot be repeated, so its certificate has to outlast a crash before the next commit.
+  var journalsCertificates: Bool { role.isValidator && committee.protocolRules.journalsGroupCertificates }
+
+  /// They are verified again, since the group's key may have been replaced after they were journaled.
+  mutating func restoreCertificates(into effects: inout [Effect]) {
+    for certificate in journal.takeRecoveredCertificates() {
+      _ = take(certificate, inBlockAt: certificate.height, into: &effects)
+    }
+  }
+
   /// Replaces the journal by what is still of use in it, when it is too large and at least half of it is not.
   private mutating func truncateJournalIfDue(into effects: inout [Effect]) {
     guard role.isValidator, journal.needsTruncation(bytesMax: settings.journalBytesMax) else { return }
@@ -147,6 +157,7 @@ extension Replica {
       }
     }
     records += lanes.journalSnapshot().map(JournalRecord.lane)
+    if journalsCertificates { records += certifier.pending.map(JournalRecord.groupCertificate) }
     journal.truncate(to: records, into: &effects)
   }
 }

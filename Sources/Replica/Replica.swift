@@ -89,7 +89,7 @@ public struct Replica {
     blocks = BlockTree(base: base)
     executor = BlockExecutor(clearing: clearing, system: system, tree: tree)
     commits = CommitPipeline(committed: base.header.height)
-    journal = JournalProgress(isOfFormerCommittee: recovery.lastEpoch < committee.epoch)
+    journal = JournalProgress(recovery, epoch: committee.epoch)
     reads = ReadIndex(validators: committee.n, bootId: bootId)
 
     peers = ValidatorPeers(
@@ -158,6 +158,7 @@ public struct Replica {
         to: committee.epoch, isAmnesiac: consensus.isAmnesiac || role.mayHaveForgottenVotes, into: &effects)
       expectValidators(at: now.monotonic, into: &effects)
       start(at: now)
+      restoreCertificates(into: &effects)
       stopIfOutdated(into: &effects)
     case .connected(let peer) where isObserver(peer): admit(peer, at: now, into: &effects)
     case .disconnected(let peer) where isObserver(peer):

@@ -7,7 +7,20 @@ import Testing
 
 /// STORE-3: the ledger follows the journal at a distance.
 @Suite struct GroupedCommitTests {
-  let cluster: Cluster = Cluster()
+  let cluster: Cluster
+
+  init() { self.init(epochBlocks: 0) }
+
+  init(epochBlocks: UInt64) {
+    var settings: ReplicaSettings = ReplicaSettings()
+    settings.commitInterval = 5 * Duration64.second
+    cluster = Cluster(settings: settings, epochBlocks: epochBlocks)
+  }
+
+  func restartAll() {
+    for node in 0..<4 { cluster.crash(node) }
+    for node in 0..<4 { cluster.start(node) }
+  }
 
   /// Sends transfers to node 0 one after the other, and returns their receipts. `after` is called with each.
   @discardableResult func trade(count: Int, after: (Receipt) -> Void = { _ in }) throws -> [Receipt] {
@@ -49,14 +62,28 @@ import Testing
     #expect(stored(0) >= receipts[receipts.count - 3].height)
   }
 
-  @Test func store3_receiptsSurviveALossOfPowerOnAllNodes() throws {
-    let receipts: [Receipt] = try tradeAheadOfTheLedgers(by: 12)
-    for node in 0..<4 { cluster.crash(node) }
-    for node in 0..<4 { cluster.start(node) }
+  /// More blocks than consensus retains. A validator that was cut off has journaled none of them.
+  @Test(arguments: [false, true]) func store3_receiptsSurviveALossOfPowerOnAllNodes(isOneCutOff: Bool) throws {
+    if isOneCutOff { cluster.isCut = { $0 == 3 || $1 == 3 } }
+    let receipts: [Receipt] = try tradeAheadOfTheLedgers(by: 40)
+    restartAll()
+    cluster.isCut = { _, _ in false }
     let last: Height = try #require(receipts.last).height
-    #expect(cluster.run(for: 10 * Duration64.second) { (0..<4).allSatisfy { stored($0) >= last } })
+    #expect(cluster.run(for: 20 * Duration64.second) { (0..<4).allSatisfy { stored($0) >= last } })
     for node in cluster.nodes {
       #expect(try receipts.allSatisfy { try node.store.block(at: $0.height)?.stateRoot == $0.stateRoot })
     }
+  }
+
+  @Test func store5_groupCertificatesSurviveALossOfPowerOnAllNodes() throws {
+    let signing: Self = Self(epochBlocks: 2_000)
+    let cluster: Cluster = signing.cluster
+    try #require(cluster.certifies())
+    let receipts: [Receipt] = try signing.tradeAheadOfTheLedgers(by: 12)
+    let heights: [Height] = receipts.suffix(12).map(\.height).filter { $0 <= cluster.nodes[0].certified }
+    try #require(heights.count >= 8)
+    signing.restartAll()
+    #expect(cluster.run(for: 20 * Duration64.second) { signing.stored(0) >= receipts[receipts.count - 1].height })
+    #expect(try heights.allSatisfy { try cluster.nodes[0].store.certificate(at: $0) != nil })
   }
 }

@@ -2,6 +2,7 @@
 
 import Consensus
 import Primitives
+import Threshold
 import Wire
 
 /// Emits every journal effect, so that its count of records matches that of `DurabilityGate`.
@@ -19,8 +20,18 @@ struct JournalProgress {
   private var bytesLive: Int = 0
   /// RECONF-5: the journal as it was found does not name this committee.
   private var isOfFormerCommittee: Bool
+  private var recoveredCertificates: [GroupCertificate]
 
-  init(isOfFormerCommittee: Bool) { self.isOfFormerCommittee = isOfFormerCommittee }
+  init(_ recovery: Recovery, epoch: Epoch) {
+    isOfFormerCommittee = recovery.lastEpoch < epoch
+    recoveredCertificates = recovery.groupCertificates
+  }
+
+  /// STORE-5: the group certificates that the journal held at the start.
+  mutating func takeRecoveredCertificates() -> [GroupCertificate] {
+    defer { recoveredCertificates = [] }
+    return recoveredCertificates
+  }
 
   /// Takes the host's figures before a step.
   mutating func update(bytes: Int, taken: UInt64?, durable: UInt64) {

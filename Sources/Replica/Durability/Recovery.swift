@@ -6,6 +6,7 @@ import Gossip
 public import Ledger
 public import Primitives
 public import StateSync
+import Threshold
 
 /// What a node finds when it starts: its ledger's last block and state, and its journal.
 public struct Recovery: Sendable {
@@ -42,6 +43,14 @@ public struct Recovery: Sendable {
   var lastEpoch: Epoch {
     for case .epoch(let epoch) in journal.reversed() { return epoch }
     return 0
+  }
+
+  /// STORE-5: those of the journal that the ledger may lack, newest record first. One can come a few blocks after its own.
+  var groupCertificates: [GroupCertificate] {
+    let lowest: Height = head?.proposal.header.height.subtracting(ConsensusLimits.executionLag) ?? 0
+    return journal.reversed().compactMap { record in
+      if case .groupCertificate(let certificate) = record, certificate.height >= lowest { certificate } else { nil }
+    }
   }
 
   /// RECONF-5: amnesia goes with the node. It stopped between the last block of a committee and the new one's journal.
@@ -108,6 +117,7 @@ struct JournalEntries {
       case .epoch(let next): current = next
       case .consensus(let entry): if current == epoch { consensus.append(entry) }
       case .lane(let entry): if current == epoch { lanes.append(entry) }
+      case .groupCertificate: break
       }
     }
   }

@@ -312,6 +312,8 @@ public enum JournalRecord: Sendable, WireCodable {
   case lane(LaneJournalEntry)
   /// What follows is of this committee; what comes before the first one is of committee 0.
   case epoch(Epoch)
+  /// STORE-5: it may not be in the ledger yet.
+  indirect case groupCertificate(GroupCertificate)
 
   /// A vote of any kind.
   public var isVote: Bool { if case .consensus(.vote) = self { true } else { false } }
@@ -326,6 +328,7 @@ public enum JournalRecord: Sendable, WireCodable {
     case .consensus(let entry): 2 + entry.expectedBytes
     case .lane(let entry): 2 + entry.expectedBytes
     case .epoch: 9
+    case .groupCertificate(let certificate): 1 + certificate.expectedBytes
     }
   }
 
@@ -340,6 +343,9 @@ public enum JournalRecord: Sendable, WireCodable {
     case .epoch(let epoch):
       writer.write(UInt8(3))
       writer.write(epoch)
+    case .groupCertificate(let certificate):
+      writer.write(UInt8(4))
+      writer.write(certificate)
     }
   }
 
@@ -348,6 +354,7 @@ public enum JournalRecord: Sendable, WireCodable {
     case 1: self = .consensus(try JournalEntry(from: &reader))
     case 2: self = .lane(try LaneJournalEntry(from: &reader))
     case 3: self = .epoch(try reader.readOrdinal())
+    case 4: self = .groupCertificate(try GroupCertificate(from: &reader))
     default: throw reader.invalid("journal record kind")
     }
   }
