@@ -3,8 +3,8 @@
 // A *carried* limb is below 1.01 * 2^26 if its index is even and 1.01 * 2^25 if it is odd. The second factor of `mul`
 // may have odd limbs up to 2^26, as a negated addend does. The multiplier reads 32 bits of each operand, and
 // 19 * 1.01 * 2^26 < 2^32. Each product in a column, with the factor 2 of two odd limbs, is below 1.03 * 2^52, and a
-// column has at most 1 + 9 * 19 = 172 of them, so a *wide* limb is below 178 * 2^52. The bias is 2^36 p, with limbs just
-// below 1024 * 2^52 (even) and 512 * 2^52 (odd). Three wide limbs and a bias stay below 1558 * 2^52 < 2^63.
+// column has at most 1 + 9 * 19 = 172 of them, so a *wide* limb is below 178 * 2^52. The bias is 2^36 p, with limbs
+// just below 1024 * 2^52 (even) and 512 * 2^52 (odd). Three wide limbs and a bias stay below 1558 * 2^52 < 2^63.
 
 #include "backend.h"
 
@@ -45,8 +45,12 @@ VECTOR elements from_radix_51(const word limbs[5]) {
   return r;
 }
 
+/// From carried limbs to tight ones. An odd limb exceeds 25 bits by a carry of at most 1, and the last has none.
 VECTOR void to_radix_51(word limbs[5], elements a) {
-  UNROLLED for (int i = 0; i < 5; i++) limbs[i] = a.limb[2 * i] + (a.limb[2 * i + 1] << 26);
+  UNROLLED for (int i = 0; i < 5; i++) {
+    limbs[i] = a.limb[2 * i] + ((a.limb[2 * i + 1] & mask(1)) << 26);
+    if (i > 0) limbs[i] += a.limb[2 * i - 1] >> 25;
+  }
 }
 
 VECTOR void carry_limb(elements *a, int i) {
@@ -121,5 +125,5 @@ __attribute__((target(TARGET))) static point run(const step *chain, size_t lengt
   return result;
 }
 
-const edwards_backend edwards_avx2 = {"avx2", run, NULL, root_powers};
+const edwards_backend edwards_avx2 = {"avx2", run, NULL, tabulate, root_powers};
 #endif

@@ -62,32 +62,38 @@ VECTOR elements fold(const word column[10]) {
   return r;
 }
 
+/// The high halves come first, so that one doubling of each column gives them their weight.
 VECTOR elements mul(elements a, elements b) {
-  word low[10] = {{0}}, high[10] = {{0}};
-  UNROLLED for (int i = 4; i >= 0; i--) {
-    UNROLLED for (int j = 4; j >= 0; j--) {
-      low[i + j] = add_low(low[i + j], a.limb[i], b.limb[j]);
-      high[i + j + 1] = add_high(high[i + j + 1], a.limb[i], b.limb[j]);
-    }
+  word column[10] = {{0}};
+  UNROLLED for (int n = 24; n >= 0; n--) {
+    int i = n / 5, j = n % 5;
+    column[i + j + 1] = add_high(column[i + j + 1], a.limb[i], b.limb[j]);
   }
-  UNROLLED for (int k = 0; k < 10; k++) low[k] += high[k] << 1;
-  return fold(low);
+  UNROLLED for (int k = 0; k < 10; k++) column[k] += column[k];
+  UNROLLED for (int n = 24; n >= 0; n--) {
+    int i = n / 5, j = n % 5;
+    column[i + j] = add_low(column[i + j], a.limb[i], b.limb[j]);
+  }
+  return fold(column);
 }
 
-/// The same columns as `mul`, with each product of two different limbs computed once.
+/// The same columns as `mul`, with each product of two different limbs computed once. The halves of products are added
+/// in the order of their weights: 4, 2, then 1.
 VECTOR elements square(elements a) {
-  word once[10] = {{0}}, twice[10] = {{0}}, four_times[10] = {{0}};
-  UNROLLED for (int i = 4; i >= 0; i--) {
-    once[2 * i] = add_low(once[2 * i], a.limb[i], a.limb[i]);
-    twice[2 * i + 1] = add_high(twice[2 * i + 1], a.limb[i], a.limb[i]);
-    UNROLLED for (int j = 4; j >= 0; j--) {
-      if (j >= i) continue;
-      twice[i + j] = add_low(twice[i + j], a.limb[i], a.limb[j]);
-      four_times[i + j + 1] = add_high(four_times[i + j + 1], a.limb[i], a.limb[j]);
-    }
+  word column[10] = {{0}};
+  UNROLLED for (int n = 24; n >= 0; n--) {
+    int i = n / 5, j = n % 5;
+    if (j < i) column[i + j + 1] = add_high(column[i + j + 1], a.limb[i], a.limb[j]);
   }
-  UNROLLED for (int k = 0; k < 10; k++) once[k] += (twice[k] << 1) + (four_times[k] << 2);
-  return fold(once);
+  UNROLLED for (int k = 0; k < 10; k++) column[k] += column[k];
+  UNROLLED for (int n = 24; n >= 0; n--) {
+    int i = n / 5, j = n % 5;
+    if (j < i) column[i + j] = add_low(column[i + j], a.limb[i], a.limb[j]);
+    if (j == i) column[i + j + 1] = add_high(column[i + j + 1], a.limb[i], a.limb[j]);
+  }
+  UNROLLED for (int k = 0; k < 10; k++) column[k] += column[k];
+  UNROLLED for (int i = 4; i >= 0; i--) column[2 * i] = add_low(column[2 * i], a.limb[i], a.limb[i]);
+  return fold(column);
 }
 
 #include "lanes.h"
@@ -127,5 +133,5 @@ __attribute__((target(TARGET))) static void run_two(point out[2], const step *fi
   store_points(out, sums);
 }
 
-const edwards_backend edwards_avx512_ifma = {"avx512-ifma", run, run_two, root_powers};
+const edwards_backend edwards_avx512_ifma = {"avx512-ifma", run, run_two, tabulate, root_powers};
 #endif

@@ -13,11 +13,21 @@ static point run(const step *chain, size_t length) {
   return sum;
 }
 
+static void tabulate(multiples *tables, const point *points, size_t count) {
+  for (size_t i = 0; i < count; i++) {
+    point multiple = points[i];
+    for (int k = 0; k < MULTIPLES; k++) {
+      if (k > 0) edwards_accumulate(&multiple, &tables[i][0], false);
+      edwards_prepare(&tables[i][k], &multiple);
+    }
+  }
+}
+
 static void root_powers(field *elements, size_t count) {
   for (size_t i = 0; i < count; i++) elements[i] = edwards_field_root_power(elements[i]);
 }
 
-static const edwards_backend portable = {"portable", run, NULL, root_powers};
+static const edwards_backend portable = {"portable", run, NULL, tabulate, root_powers};
 
 static const edwards_backend *supported[3];
 static size_t supported_count;

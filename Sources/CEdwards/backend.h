@@ -12,12 +12,17 @@ typedef struct {
   bool subtract;
 } step;
 
+/// 1 to 16 times a point.
+enum { MULTIPLES = 16 };
+typedef addend multiples[MULTIPLES];
+
 struct edwards_backend {
   const char *name;
   /// Runs a chain, starting from the neutral point.
   point (*run)(const step *chain, size_t length);
   /// Runs two chains that have the same doublings at every step. NULL if that is no faster than running each.
   void (*run_two)(point sums[2], const step *first, const step *second, size_t length);
+  void (*tabulate)(multiples *tables, const point *points, size_t count);
   /// Replaces each tight element with its `edwards_field_root_power`.
   void (*root_powers)(field *elements, size_t count);
 };

@@ -44,13 +44,17 @@ VECTOR elements finish(elements ehgf) {
   return mul(left, right);
 }
 
-VECTOR elements add_points(elements p, elements term) {
-  // (Y - X, Y + X, Z, T)
+/// (Y - X, Y + X, Z, T), carried.
+VECTOR elements difference_and_sum(elements p) {
   UNROLLED for (int i = 0; i < LIMBS; i++) {
     word v = p.limb[i];
     p.limb[i] = SHUFFLE(v, zero, 1, 0, 6, 7) + BLEND(v, bias(i) - v, 1, 0, 0, 0);
   }
-  p = mul(carry(p), term);
+  return carry(p);
+}
+
+VECTOR elements add_points(elements p, elements term) {
+  p = mul(difference_and_sum(p), term);
   // From (A, B, D, C) to (B - A, A + B, C + D, D - C).
   UNROLLED for (int i = 0; i < LIMBS; i++) {
     word v = p.limb[i];
@@ -81,16 +85,46 @@ VECTOR void store_elements(field *out, elements wide, size_t count) {
   word limbs[5];
   to_radix_51(limbs, carry(wide));
   for (size_t lane = 0; lane < count; lane++) {
-    field element;
-    for (int i = 0; i < 5; i++) element.limb[i] = limbs[i][lane];
-    out[lane] = field_carry(element);
+    for (int i = 0; i < 5; i++) out[lane].limb[i] = limbs[i][lane];
   }
+}
+
+/// Fills the first `count` lanes from tight elements, and the others with zero.
+VECTOR elements load_elements(const field *values, size_t count) {
+  uint64_t lanes[5][LANES] = {{0}};
+  for (size_t lane = 0; lane < count; lane++) {
+    for (int i = 0; i < 5; i++) lanes[i][lane] = values[lane].limb[i];
+  }
+  word limbs[5];
+  memcpy(limbs, lanes, sizeof limbs);
+  return from_radix_51(limbs);
 }
 
 VECTOR void store_points(point out[LANES / 4], elements wide) {
   field parts[LANES];
   store_elements(parts, wide, LANES);
   memcpy(out, parts, sizeof parts);
+}
+
+__attribute__((target(TARGET))) static void tabulate(multiples *tables, const point *points, size_t count) {
+  field parts[LANES];
+  for (int lane = 0; lane < LANES; lane++) parts[lane] = lane % 4 == 3 ? edwards_twice_d : (field){{1 + lane % 4 / 2}};
+  const elements factors = load_elements(parts, LANES);  // (1, 1, 2, 2d)
+  for (size_t first = 0; first < count; first += LANES / 4) {
+    size_t taken = smaller(LANES / 4, count - first);
+    memcpy(parts, points + first, taken * sizeof(point));
+    elements multiple = load_elements(parts, 4 * taken), once = {{{0}}};
+    for (int k = 0; k < MULTIPLES; k++) {
+      if (k > 0) multiple = add_points(multiple, once);
+      elements prepared = carry(mul(difference_and_sum(multiple), factors));
+      if (k == 0) once = prepared;
+      word limbs[5];
+      to_radix_51(limbs, prepared);
+      for (size_t way = 0; way < taken; way++) {
+        UNROLLED for (int i = 0; i < 5; i++) memcpy(tables[first + way][k].limb[i], (char *)&limbs[i] + 32 * way, 32);
+      }
+    }
+  }
 }
 
 /// Out of line, to keep the code of the exponentiation small: a^(2^squarings) b.
@@ -104,11 +138,7 @@ __attribute__((noinline, target(TARGET))) static void square_and_mul(elements *a
 __attribute__((target(TARGET))) static void root_powers(field *values, size_t count) {
   while (count >= 2) {
     size_t taken = smaller(LANES, count);
-    word limbs[5] = {{0}};
-    for (size_t lane = 0; lane < taken; lane++) {
-      for (int i = 0; i < 5; i++) limbs[i][lane] = values[lane].limb[i];
-    }
-    elements a = from_radix_51(limbs), r = a;
+    elements a = load_elements(values, taken), r = a;
     for (int bit = 6; bit >= 0; bit--) {
       square_and_mul(&r, 250 >> (bit + 1), &r);
       if (250 >> bit & 1) square_and_mul(&r, 1, &a);

@@ -10,7 +10,6 @@
 enum {
   WINDOW_BITS = 5,
   WINDOWS = 51,
-  MULTIPLES = 1 << (WINDOW_BITS - 1),
 
   /// A comb covers 260 bits as 20 rows of 13 columns. The rows are split into blocks with one *tooth* for each row.
   ROWS = 20,
@@ -25,6 +24,7 @@ enum {
 };
 
 #define TABLE_SIZE(teeth) (1 + (ROWS / (teeth) << ((teeth) - 1)))
+_Static_assert(MULTIPLES == 1 << (WINDOW_BITS - 1), "a signed window selects one multiple");
 _Static_assert(TABLE_SIZE(KEY_TEETH) == EDWARDS_TABLE_SIZE, "the header states the size of a key's table");
 
 /// A scalar as words, with room for the rows above bit 255.
@@ -48,17 +48,12 @@ static unsigned bits_at(const number *n, unsigned position, unsigned count) {
 
 /// A point and its scalar, as digits from -16 to 16.
 typedef struct {
-  addend multiples[MULTIPLES];
+  const addend *table;
   int8_t digits[WINDOWS];
 } windowed_term;
 
-static void window(windowed_term *term, const point *p, const uint8_t *scalar) {
-  point multiple = *p;
-  edwards_prepare(&term->multiples[0], p);
-  for (int i = 1; i < MULTIPLES; i++) {
-    edwards_accumulate(&multiple, &term->multiples[0], false);
-    edwards_prepare(&term->multiples[i], &multiple);
-  }
+static void window(windowed_term *term, const multiples table, const uint8_t *scalar) {
+  term->table = table;
   // The top window of a scalar below 2^253 is at most 7, so it absorbs the last carry.
   number n = number_from(scalar);
   int carry = 0;
@@ -71,15 +66,15 @@ static void window(windowed_term *term, const point *p, const uint8_t *scalar) {
 
 static step window_step(const windowed_term *term, int index) {
   int digit = term->digits[index];
-  return (step){digit == 0 ? &edwards_neutral_addend : &term->multiples[__builtin_abs(digit) - 1], 0, digit < 0};
+  return (step){digit == 0 ? &edwards_neutral_addend : &term->table[__builtin_abs(digit) - 1], 0, digit < 0};
 }
 
 // Combs
 //
 // An odd number n below 2^260 is the sum of +-2^i over i < 260, where the sign is plus if bit i of (n >> 1) + 2^259 is
 // set. In each block, a column selects one of the sums of +-2^(13 row) P over the block's rows. The table holds those
-// whose top tooth is positive, and the others are their negations. An even scalar is treated as the next odd number, and
-// P, the table's last entry, is then subtracted.
+// whose top tooth is positive, and the others are their negations. An even scalar is treated as the next odd number,
+// and P, the table's last entry, is then subtracted.
 
 static void build_comb(addend *table, point p, int teeth) {
   const unsigned entries = 1u << (teeth - 1);
@@ -174,11 +169,13 @@ static size_t plan(step *chain, const windowed_term *windowed, size_t windowed_c
 
 static point sum_group(const edwards_backend *backend, const uint8_t *scalars, const point *points, size_t count,
                        const uint8_t *base_scalar) {
+  multiples tables[TERMS_MAX];
   windowed_term terms[TERMS_MAX];
   combed_term base;
   step chain[TERMS_MAX * WINDOWS + BASE_STEPS];
   if (base_scalar) comb_base(&base, base_scalar);
-  for (size_t i = 0; i < count; i++) window(&terms[i], &points[i], scalars + 32 * i);
+  if (count > 0) backend->tabulate(tables, points, count);
+  for (size_t i = 0; i < count; i++) window(&terms[i], tables[i], scalars + 32 * i);
   return backend->run(chain, plan(chain, terms, count, &base, base_scalar ? 1 : 0));
 }
 
@@ -194,13 +191,15 @@ point edwards_sum(const edwards_backend *backend, const void *scalars, const poi
 
 void edwards_sum_twice(const edwards_backend *backend, point sums[2], const point points[2],
                        const uint8_t *const scalars[2], const uint8_t *const base_scalars[2]) {
+  multiples tables[2];
   windowed_term terms[2];
   step chains[2][WINDOWS + BASE_STEPS];
   size_t length = 0;
+  backend->tabulate(tables, points, 2);
   for (int i = 0; i < 2; i++) {
     combed_term base;
     comb_base(&base, base_scalars[i]);
-    window(&terms[i], &points[i], scalars[i]);
+    window(&terms[i], tables[i], scalars[i]);
     length = plan(chains[i], &terms[i], 1, &base, 1);
   }
   if (backend->run_two) {

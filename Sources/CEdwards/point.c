@@ -2,7 +2,8 @@
 
 #include "point.h"
 
-static const field twice_d = {{0x69b9426b2f159, 0x35050762add7a, 0x3cf44c0038052, 0x6738cc7407977, 0x2406d9dc56dff}};
+const field edwards_twice_d = {
+    {0x69b9426b2f159, 0x35050762add7a, 0x3cf44c0038052, 0x6738cc7407977, 0x2406d9dc56dff}};
 
 const addend edwards_neutral_addend = {{{1, 1, 2, 0}}};
 
@@ -16,7 +17,7 @@ point edwards_base(void) {
 
 void edwards_prepare(addend *out, const point *p) {
   const field parts[4] = {field_sub(p->y, p->x), field_carry(field_add(p->y, p->x)),
-                          field_carry(field_add(p->z, p->z)), field_mul(p->t, twice_d)};
+                          field_carry(field_add(p->z, p->z)), field_mul(p->t, edwards_twice_d)};
   UNROLLED for (int i = 0; i < 5; i++) {
     UNROLLED for (int part = 0; part < 4; part++) out->limb[i][part] = parts[part].limb[i];
   }

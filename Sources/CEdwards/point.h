@@ -8,6 +8,7 @@
 typedef edwards_point point;
 typedef edwards_addend addend;
 
+extern const field edwards_twice_d;
 extern const addend edwards_neutral_addend;
 
 void edwards_prepare(addend *out, const point *p);

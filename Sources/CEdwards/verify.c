@@ -2,10 +2,10 @@
 // Signatures in a batch share vector lanes and an inversion, but never an equation.
 
 #include <sodium/crypto_core_ed25519.h>
+#include <sodium/crypto_hash_sha512.h>
 
 #include "cache.h"
 #include "multiply.h"
-#include "sha512.h"
 
 /// How many signatures are verified together; it bounds the stack.
 enum { GROUP = 32 };
@@ -32,6 +32,18 @@ static bool is_below_group_order(const uint64_t s[4]) {
 /// A non-canonical key fails later, when it is decoded, and a non-canonical R never equals the encoding of R'.
 static bool is_well_formed(const edwards_signed_message *item) {
   return is_below_group_order(item->s) && !edwards_has_small_order(item->r) && !edwards_has_small_order(item->key);
+}
+
+/// SHA-512(R || key || message) modulo L. These functions of libsodium need no initialisation.
+static void compute_challenge(uint8_t challenge[32], const edwards_signed_message *item) {
+  crypto_hash_sha512_state state;
+  uint8_t digest[64];
+  crypto_hash_sha512_init(&state);
+  crypto_hash_sha512_update(&state, (const uint8_t *)item->r, 32);
+  crypto_hash_sha512_update(&state, (const uint8_t *)item->key, 32);
+  if (item->length > 0) crypto_hash_sha512_update(&state, item->message, item->length);
+  crypto_hash_sha512_final(&state, digest);
+  crypto_core_ed25519_scalar_reduce(challenge, digest);
 }
 
 /// Decodes and negates the keys. Drops the signatures whose key is no point, and returns how many are left.
@@ -73,9 +85,7 @@ static void verify_group(const edwards_backend *backend, edwards_cache *cache, c
     verdicts[i] = false;
     if (!is_well_formed(&batch[i])) continue;
     pending next = {&batch[i], &verdicts[i], {0}, edwards_cache_acquire(cache, batch[i].key)};
-    uint8_t digest[64];
-    edwards_challenge_hash(digest, &batch[i]);
-    crypto_core_ed25519_scalar_reduce(next.challenge, digest);
+    compute_challenge(next.challenge, &batch[i]);
     *(next.entry ? &known[known_count++] : &unknown[unknown_count++]) = next;
   }
 
