@@ -12,7 +12,7 @@ public struct NonceCommitment: Sendable {
   let hidingPoint: EdwardsPoint
   let bindingPoint: EdwardsPoint
 
-  /// From the points themselves, with the full check of RFC 9591, section 6.1. About 90 microseconds.
+  /// From the points themselves, with the full check of RFC 9591, section 6.1.
   public init(hiding: PointEncoding, binding: PointEncoding) throws(FrostError) {
     guard let hidingPoint = EdwardsPoint(hiding), let bindingPoint = EdwardsPoint(binding),
       hidingPoint.isGroupElement, bindingPoint.isGroupElement

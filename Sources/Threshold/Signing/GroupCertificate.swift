@@ -28,7 +28,7 @@ public struct GroupCertificate: Hashable, Sendable, WireCodable {
       chain: chain, epoch: epoch, view: view, height: height, headerHash: headerHash, stateRoot: stateRoot)
   }
 
-  /// About 60 microseconds.
+  /// Costs one Ed25519 verification.
   public func verify(chain: Digest, groupKey: PublicKey) -> Bool {
     Ed25519.verify(signature, statement(chain: chain).message, by: groupKey)
   }

@@ -72,7 +72,7 @@ public struct SigningSession: Sendable {
       challenge: weightedChallenge(of: participant))
   }
 
-  /// TSS-6: whether a share is right for its sender's public share: section 5.3. About 100 microseconds.
+  /// TSS-6: whether a share is right for its sender's public share: section 5.3.
   public func verify(_ share: Scalar25519, of participant: Participant, publicShare: EdwardsPoint) -> Bool {
     guard let place = place(of: participant) else { return false }
     // zB = D + rho E + c lambda Y, as one sum that must vanish.
