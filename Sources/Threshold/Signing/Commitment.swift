@@ -29,7 +29,7 @@ public struct NonceCommitment: Sendable {
   }
 
   /// From what travels. A point of the curve times eight is in the prime-order group, so nothing else is left to check
-  /// but that it is not neutral: a ninth of the price of the check above, with the same result.
+  /// but that it is not neutral: far cheaper than the check above, with the same result.
   public init(_ eighths: CommitmentEighths) throws(FrostError) {
     self = try Self.expand([eighths])[0]
   }
