@@ -251,7 +251,7 @@ public struct Replica {
   private func nextWake(after now: Instant) -> Instant {
     // Nobody waits for an observer's word.
     var wake = min(now + (role.isObserver ? CatchUp.tipInterval : 100 * Duration64.millisecond), ordering.nextWake)
-    if let end = proposals.gatherEnd, end > now { wake = min(wake, end) }
+    if let end = proposals.dueAt, end > now { wake = min(wake, end) }
     if commits.commitAfter > now { wake = min(wake, commits.commitAfter) }
     if let due = reads.dueAt(pause: readPause) { wake = min(wake, due) }
     return max(wake, now)

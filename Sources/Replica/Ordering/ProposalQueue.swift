@@ -20,7 +20,7 @@ struct ProposalQueue {
   var answerable: (view: View, parent: Digest)? { pacer.isHoldingProposal ? nil : wanted }
 
   /// When the work that is waiting becomes due.
-  var gatherEnd: Instant? { pacer.dueAt }
+  var dueAt: Instant? { pacer.dueAt }
 
   mutating func request(in view: View, over parent: Digest) {
     wanted = (view, parent)
