@@ -107,7 +107,7 @@ extension BenchReport.Speculation {
     guard early > 0 else { return nil }
     let (p50, p99) = (lead.p50Milliseconds, lead.p99Milliseconds)
     return .init(
-      name: "speculative lead over finality, \(load), p50 and p99", asked: "",
+      name: "speculative lead, \(load), p50 and p99", asked: "",
       measured: "\(DevnetStatusDocument.milliseconds(p50)) and \(DevnetStatusDocument.milliseconds(p99)) ms")
   }
 }

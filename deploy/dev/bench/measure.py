@@ -167,4 +167,5 @@ class Session:
     def record(self, title: str, system: str, values: dict[str, float]) -> None:
         for figure, value in values.items():
             self.samples[figure, system].append(value)
-        say(f"    {title}: " + ", ".join(f"{figure} {number(value)}" for figure, value in values.items()))
+        shown = (f"{figure} {number(value)}" if len(values) > 1 else number(value) for figure, value in values.items())
+        say(f"    {title}: {', '.join(shown)}")
