@@ -13,7 +13,8 @@ import Wire
 
 extension Replica {
   /// Commits the final, executed blocks up to the highest one whose state Q validators have signed.
-  mutating func commitProven(at now: Instant, into effects: inout [Effect]) {
+  mutating func commitProven(at moment: Moment, into effects: inout [Effect]) {
+    let now: Instant = moment.monotonic
     let finalHeight = finalHeight
     while commits.backlog.height < finalHeight {
       let block: Block? = uncommittedBlock(at: commits.backlog.height + 1)
@@ -38,7 +39,8 @@ extension Replica {
       changes.append(executed.result.changes)
     }
     guard let top = blocks[blocks.finalChain[last]] else { return }
-    commits.beginBlocks(through: top.header.height, interval: settings.commitInterval, at: now)
+    commits.beginBlocks(
+      through: top.header.height, interval: settings.commitInterval, slot: commitSlot(at: moment), at: now)
     checkpoints.beginCommit(through: commits.committing, manifest: checkpoint == nil ? nil : top.manifest)
     var meta = [LedgerMeta.history: top.history.wireBytes]
     if top.history.count.isMultiple(of: 2) {
@@ -60,6 +62,14 @@ extension Replica {
     // A validator passes blocks on to its observers when they are in its ledger.
     let isAwaited: Bool = checkpoints.isWanted || (role.isValidator && observerService.count > 0)
     return isAwaited || commits.backlog.isLarge(for: settings) ? .prompt : .grouped
+  }
+
+  /// STORE-3: validators take turns by the wall clock, so that a quorum is never busy with its commits at once.
+  private func commitSlot(at now: Moment) -> Instant {
+    let interval: Instant = settings.commitInterval
+    guard let index, interval > 0 else { return now.monotonic }
+    let offset: Instant = interval / Instant(committee.n) * Instant(index)
+    return now.monotonic - (now.wall % interval - offset + 2 * interval) % interval
   }
 
   /// The place in `finalChain` of the last block that can be committed.

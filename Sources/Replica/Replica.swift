@@ -214,7 +214,7 @@ public struct Replica {
       askForBlocks(at: now.monotonic, into: &effects)
     }
     if role.isObserver { passOn(at: now.monotonic, into: &effects) }
-    commitProven(at: now.monotonic, into: &effects)
+    commitProven(at: now, into: &effects)
     observerService.announce(
       committed: committed, highestCertified: certifier.highestCertified, newest: certifier.newest, at: now.monotonic,
       into: &effects)

@@ -1,4 +1,5 @@
 import Clearing
+import Consensus
 import Execution
 import Ledger
 import Primitives
@@ -52,6 +53,25 @@ import Testing
     #expect(heads.count < 15)
     cluster.run(for: cluster.settings.commitInterval + 50 * Duration64.millisecond)
     #expect(try receipts.allSatisfy { try cluster.nodes[3].store.place(of: $0.transaction)?.height == $0.height })
+  }
+
+  @Test func store3_validatorsTakeTurnsToCommit() throws {
+    try trade(count: 30)
+    let interval: Instant = cluster.settings.commitInterval
+    cluster.run(for: interval)
+    var heads: [Height] = (0..<4).map(stored)
+    var quarters: [[Instant]] = Array(repeating: [], count: 4)
+    cluster.run(for: 2 * interval) {
+      for node in 0..<4 where stored(node) != heads[node] {
+        heads[node] = stored(node)
+        quarters[node].append(cluster.moment.wall % interval / (interval / 4))
+      }
+      return false
+    }
+    for node in 0..<4 {
+      let index: ValidatorIndex = try #require(cluster.nodes[node].replica?.index)
+      #expect(Set(quarters[node]) == [Instant(index)])
+    }
   }
 
   @Test func store3_aReaderHurriesTheCommit() throws {

@@ -60,13 +60,14 @@ struct CommitPipeline {
     return isIdle && (pace == .urgent || now >= commitAfter)
   }
 
-  mutating func beginBlocks(through height: Height, interval: Instant, at now: Instant) {
+  /// `slot` is the latest time, within the last interval, that was this node's turn for a grouped commit.
+  mutating func beginBlocks(through height: Height, interval: Instant, slot: Instant, at now: Instant) {
     invariant(isIdle, "one commit at a time")
     invariant(height > committed, "a commit of blocks extends the ledger")
     committing = height
     backlog = CommitBacklog(above: height)
-    // Early commits are not charged beyond the burst, so that no block waits longer than one interval.
-    paidUntil = min(max(paidUntil, now), now.saturatingAdding(Self.burst * interval)).saturatingAdding(interval)
+    // Early commits are not charged beyond the burst, so that no block waits beyond the next slot.
+    paidUntil = min(max(paidUntil, now), slot.saturatingAdding(Self.burst * interval)).saturatingAdding(interval)
     begin(at: now)
   }
 
