@@ -139,8 +139,9 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
 
   private func write(_ bytes: [UInt8]) {
     guard !bytes.isEmpty else { return }
-    // The channel has normally released the buffer by now, and its memory is used again.
-    if outgoing.capacity > Self.keptBytesMax { outgoing = ByteBuffer() }
+    // Normally the channel has released the buffer by now, and its memory is used again. A write that has to queue must not
+    // take a large buffer with it, or a slow reader would pin far more memory than its backlog.
+    if outgoing.capacity > Self.keptBytesMax || !channel.isWritable { outgoing = ByteBuffer() }
     outgoing.clear()
     bytes.withUnsafeBytes { _ = outgoing.writeBytes($0) }
     context?.writeAndFlush(NIOAny(outgoing), promise: nil)

@@ -245,7 +245,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }
     isTurnScheduled = false
     if isHalted { inbox.removeAll() }
-    guard !isHalted, isSettleDue || !inbox.isEmpty else { return transmit() }
+    guard !isHalted, isSettleDue || !inbox.isEmpty || checker.hasQueued else { return transmit() }
     isSettleDue = false
     acceptInputs(at: Clock.now)
     performEffects()
@@ -263,7 +263,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     replica.settle(at: Clock.now, into: &effects)
     performEffects()
     // Execution may have paused for the readers' sake.
-    if serveParked() || checker.hasQueued { settleSoon() }
+    if serveParked() { isSettleDue = true }
+    if isSettleDue || checker.hasQueued { scheduleTurn() }
     transmit()
     hub.follow(&replica)
     metrics.turn.recordNanoseconds(Clock.monotonic - began)

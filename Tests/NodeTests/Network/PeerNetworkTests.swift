@@ -329,6 +329,21 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     #expect(try await stations[0].sees(.down(1)))
   }
 
+  @Test func aPeerThatStopsReadingIsDisconnectedAtTheBacklogLimit() async throws {
+    let (_, stations) = try network(2)
+    defer { for station in stations { station.stop() } }
+    try await meet(stations)
+    try await stations[1].rest(0)
+    let message: String = String(repeating: "x", count: 256 << 10)
+    var sent: Int = 0
+    // The kernel's buffers take some megabytes first.
+    while sent < 256, try await stations[0].hasLostNobody() {
+      try await stations[0].say(message, to: 1)
+      sent += 1
+    }
+    #expect((5..<256).contains(sent), "the limit is four messages")
+  }
+
   /// Dials that fail take nobody's place among those who come in.
   @Test func unreachableValidatorsKeepNobodyOut() async throws {
     let ports = try freePorts(2)
