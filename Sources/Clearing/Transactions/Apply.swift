@@ -13,11 +13,6 @@ extension ClearingHouse {
   public mutating func apply(_ input: BlockInput, into result: inout BlockResult) {
     result.removeAll()
     block.open(parent: totals.height)
-    // The caller usually keeps the last block's buffers. An action has one or two events, and growing would move them all.
-    let actions: Int = input.transactions.indices.reduce(0) {
-      $0 + (input.transactions[$1].transaction?.actions.count ?? 0)
-    }
-    block.events.reserveCapacity(2 * actions)
     result.outcomes.reserveCapacity(input.transactions.count)
     totals.height = input.height
     totals.timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
@@ -49,7 +44,7 @@ extension ClearingHouse {
     storeCommands()
     invariant(!transaction.isOpen && !live.hasSavepoint, "a transaction is still open at the end of the block")
     seal(into: &result.changes)
-    block.close(movingEventsTo: &result.events)
+    block.close(copyingEventsTo: &result.events)
   }
 
   /// The defaults open an internal transaction, for work that the engine starts itself.

@@ -3,6 +3,9 @@
 import Primitives
 
 struct BlockContext: Sendable {
+  /// An expiry can have far more events than other blocks, so its buffer is handed over instead of copied and kept.
+  private static let keptEventsMax: Int = 1 << 15
+
   private(set) var isOpen: Bool = false
   /// The height of the previous block. The audits read it after the block has closed.
   var parent: Height = 0
@@ -43,13 +46,16 @@ struct BlockContext: Sendable {
     movesLeft = Limits.maxLiquidationMoves
   }
 
-  /// Exchanges the block's events for an empty buffer, which the next block reuses.
-  mutating func close(movingEventsTo buffer: inout [Event]) {
+  /// Copies the block's events into an empty buffer. Hosts keep the events of many blocks, so these get no spare capacity, and
+  /// the next block writes into memory that needs no growing.
+  mutating func close(copyingEventsTo buffer: inout [Event]) {
     invariant(isOpen, "no block is open")
     invariant(commands.used.isEmpty && commands.orders.isEmpty, "used nonces or client ids were not stored")
     invariant(touchedFeeds.isEmpty, "observations arrived after the rounds were completed")
     isOpen = false
-    swap(&events, &buffer)
+    guard events.count <= Self.keptEventsMax else { return swap(&events, &buffer) }
+    buffer.append(contentsOf: events)
+    events.removeAll(keepingCapacity: true)
   }
 
   // MARK: Rolled-back work
