@@ -105,7 +105,7 @@ public final class LMDBStore: LedgerStore {
     return file
   }
 
-  /// Closes the file; everything after this throws `closed`.
+  /// Closes the file; everything after this throws `closed`. The directory stays locked until the store is released.
   public func close() { environment.close() }
 
   /// Marks a new file as this chain's, or checks that it is.

@@ -13,7 +13,11 @@ final class PosixFile: Sendable {
     self.descriptor = descriptor
   }
 
-  deinit { close(descriptor) }
+  deinit {
+    // Closing is not enough: a process that another thread is spawning shares the lock until it has executed its program.
+    flock(descriptor, LOCK_UN)
+    close(descriptor)
+  }
 
   /// Nil if there is no such file. Does not wait at a named pipe.
   static func open(_ path: String, readOnly: Bool = false) throws(StoreError) -> PosixFile? {

@@ -38,18 +38,20 @@ import Testing
   @Test func store4_placesSurviveRestartsAndCopies() throws {
     var random: SeededRandom = SeededRandom(seed: 1)
     var hashes: [Digest] = []
-    var store: LMDBStore = try open()
-    // More than a whole sweep, with a restart in the middle of the first.
-    for round: Height in 0..<30 {
-      let commit: LedgerCommit = commit(from: 3 * round, padding: 900_000, hashes: &hashes, &random)
-      try store.commit(commit)
-      try model.commit(commit)
-      guard round == 3 || round == 29 else { continue }
+    // More than a whole sweep, with a restart early in the first.
+    for rounds: Range<Height> in [0..<4, 4..<30] {
+      let store: LMDBStore = try open()
+      defer { store.close() }
       try expectAgreement(store, on: hashes)
-      store.close()
-      store = try open()
+      for round in rounds {
+        let commit: LedgerCommit = commit(from: 3 * round, padding: 900_000, hashes: &hashes, &random)
+        try store.commit(commit)
+        try model.commit(commit)
+      }
       try expectAgreement(store, on: hashes)
     }
+    let store: LMDBStore = try open()
+    try expectAgreement(store, on: hashes)
     #expect(try store.verify().transactions == Set(hashes).count)
     try store.copy(to: scratch.path + "/part", blocksFrom: 80)
     let part: LMDBStore = try open("part")

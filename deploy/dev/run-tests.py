@@ -24,8 +24,6 @@ from typing import Literal
 Lane = Literal["waiting", "computing"]
 
 WAITING_TARGETS: tuple[str, ...] = ("NetworkTests", "NodeTests")
-# A process that one test spawns holds every open file until it execs, and with them another test's ledger lock.
-SERIAL_TARGETS: tuple[str, ...] = ("StorageTests",)
 # These start first, so that no long job is left to run alone at the end.
 LONGEST: tuple[str, ...] = (
     "SimulatorTests",
@@ -167,8 +165,7 @@ def swift_jobs(executable: str, pattern: str) -> list[Job]:
         selection: str = "|".join(sorted(re.escape(test) for test in tests))
         if not is_waiting and not pattern:
             selection = re.escape(f"{name}.")
-        is_serial: bool = is_waiting or name in SERIAL_TARGETS
-        options: tuple[str, ...] = ("--filter", f"^({selection})", *(["--no-parallel"] if is_serial else []))
+        options: tuple[str, ...] = ("--filter", f"^({selection})", *(["--no-parallel"] if is_waiting else []))
         jobs.append(Job(name, "waiting" if is_waiting else "computing", base + options, frozenset(tests)))
     return jobs
 
