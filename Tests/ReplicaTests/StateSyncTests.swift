@@ -39,6 +39,13 @@ import Wire
     }
   }
 
+  /// The ledger follows finality at a distance (STORE-3).
+  private func storeOneMoreBlock(_ cluster: Cluster) {
+    trade(cluster, for: 1)
+    let height: Height = cluster.heights[0]
+    #expect(cluster.run(for: 5 * Self.second) { (try? cluster.nodes[0].store.head())?.height ?? 0 >= height })
+  }
+
   private func isInSync(_ cluster: Cluster, _ node: Int) -> Bool {
     cluster.heights[node] + 2 >= (cluster.heights.prefix(4).max() ?? 0)
       && cluster.nodes[node].replica?.isBehind == false
@@ -102,7 +109,7 @@ import Wire
     let archive = InMemoryArchive()
     var made: Checkpoint?
     while made == nil {
-      trade(cluster, for: 1)
+      storeOneMoreBlock(cluster)
       made = try? Cluster.checkpoint(of: cluster.nodes[0].store, into: archive)
     }
     let checkpoint = try #require(made)
@@ -139,7 +146,7 @@ import Wire
     let later = InMemoryArchive()
     var next: Checkpoint?
     while next == nil {
-      trade(cluster, for: 1)
+      storeOneMoreBlock(cluster)
       next = try? Cluster.checkpoint(of: cluster.nodes[0].store, into: later)
     }
     #expect(throws: StoreError.self) { try next?.load(later, into: other, chain: cluster.genesis.chain) }
@@ -158,7 +165,7 @@ import Wire
     let archive = InMemoryArchive()
     var made: Checkpoint?
     while made == nil {
-      trade(cluster, for: 1)
+      storeOneMoreBlock(cluster)
       made = try? Cluster.checkpoint(of: cluster.nodes[0].store, into: archive)
     }
     let checkpoint = try #require(made)
