@@ -18,6 +18,8 @@ final class JournalDriver: @unchecked Sendable {
   private let patience: LoopTimer
   private var patientSince: Instant?
   private var gate: DurabilityGate = DurabilityGate()
+  /// STORE-5: a group certificate is in no write yet. Nothing waits for it, but the next vote may be a heartbeat away.
+  private var hasUnwrittenCertificate: Bool = false
   private var isStopped: Bool = false
   private(set) var bytes: Int
   /// When the write that is under way began.
@@ -39,16 +41,19 @@ final class JournalDriver: @unchecked Sendable {
   var durable: UInt64 { gate.durable }
 
   /// Moves to `ready` the effects that need no write.
-  func take(_ effects: [Effect], into ready: inout [Effect]) { gate.take(effects, into: &ready) }
+  func take(_ effects: [Effect], into ready: inout [Effect]) {
+    for case .persist(.groupCertificate) in effects { hasUnwrittenCertificate = true }
+    gate.take(effects, into: &ready)
+  }
 
   /// Begins a write if an effect waits for one, or the replica waits for `wanted` records.
   func write(through wanted: UInt64?) {
     guard !isStopped else { return }
     gate.hurry(through: wanted)
-    if gate.isPatient { waitForCompany() }
+    if gate.isPatient || hasUnwrittenCertificate { waitForCompany() }
     guard let write = gate.beginWrite() else { return }
     let began: Instant = Clock.monotonic
-    (writeBegan, patientSince) = (began, nil)
+    (writeBegan, patientSince, hasUnwrittenCertificate) = (began, nil, false)
     writer.perform(write, on: loop).whenComplete { [self] result in
       writeBegan = nil
       duration.recordNanoseconds(Clock.monotonic - began)
@@ -77,6 +82,7 @@ final class JournalDriver: @unchecked Sendable {
     let now: Instant = Clock.monotonic
     let since: Instant = patientSince ?? now
     patientSince = since
-    if now - since >= Self.unhurriedWait { gate.hurry() } else { patience.fire(by: since + Self.unhurriedWait) }
+    guard now - since >= Self.unhurriedWait else { return patience.fire(by: since + Self.unhurriedWait) }
+    gate.hurry(through: gate.taken)
   }
 }
