@@ -354,7 +354,7 @@ public struct Devnet: Sendable {
     return document.instruments.allSatisfy { $0.markPrice != nil || $0.state == "settled" }
   }
 
-  /// Waits until every node serves and has seen the chain advance, the group key is made, and the first prices are there.
+  /// Waits until every node serves and has seen the chain advance, the group key has certified a block, and the first prices are there.
   public func waitReady(timeoutSeconds: Int, progress: (String) -> Void) async throws {
     var first: [Int: UInt64] = [:]
     var ready: Set<Int> = []
@@ -365,7 +365,9 @@ public struct Devnet: Sendable {
           throw stopped(node)
         }
         guard let status = await status(of: node) else { continue }
-        if let seen = first[node], status.height > seen, !status.syncing, status.groupKey != nil {
+        if let seen = first[node], status.height > seen, !status.syncing, status.groupKey != nil,
+          status.certifiedHeight > 0
+        {
           ready.insert(node)
         }
         if first[node] == nil { first[node] = status.height }
