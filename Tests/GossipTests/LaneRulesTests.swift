@@ -447,7 +447,7 @@ private let ms = Duration64.millisecond
   @Test func d2d3WaitsFollowThePaceOfOrdering() throws {
     var network = LaneNetwork(n: 4)
     var cut = LaneCut()
-    // Ordering takes 40 ms each time: a quarter of it to collect, three times it before anybody is asked.
+    // Ordering takes 40 ms each time: the longest delay to collect, three times that pace before anybody is asked.
     for round in 0..<10 {
       network.step(0, .submit(transaction: number(round)))
       try network.run(for: 40 * ms)
@@ -458,11 +458,11 @@ private let ms = Duration64.millisecond
     network.step(0, .submit(transaction: number(100)))
     network.step(0, .submit(transaction: number(101)))
     #expect(network.nodes[0].tip(of: 0)?.sequence == 11)
-    try network.run(for: 9 * ms)
+    try network.run(for: 19 * ms)
     #expect(network.nodes[0].tip(of: 0)?.sequence == 11)
     try network.run(for: 2 * ms)
     #expect(network.nodes[0].tip(of: 0)?.sequence == 12)
-    try network.run(for: 100 * ms)
+    try network.run(for: 90 * ms)
     #expect(network.kinds[1] == solicited)
     try network.run(for: 40 * ms)
     #expect(network.kinds[1] > solicited)

@@ -49,10 +49,15 @@ import Testing
     #expect(forked > 0)
   }
 
+  /// About one seed in four shares a loss, and any change of timing moves which. So seeds are added until every mark is reached.
   @Test func norWhileAccountsAreLiquidated() {
-    let reports = (1...6).map { Simulation(.crisis(seed: $0)).run() }
-    for report in reports { #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)") }
-    for mark in SimulationFamily.crisis.marks { #expect(reports.contains { $0.judged > 0 && $0.marks[mark] > 0 }) }
+    var unreached: [Mark] = SimulationFamily.crisis.marks
+    for seed in 10..<50 as Range<UInt64> where seed < 16 || !unreached.isEmpty {
+      let report: SimulationReport = Simulation(.crisis(seed: seed)).run()
+      #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
+      unreached.removeAll { report.judged > 0 && report.marks[$0] > 0 }
+    }
+    #expect(unreached.isEmpty)
   }
 
   @Test func norWhileSharesChange() {

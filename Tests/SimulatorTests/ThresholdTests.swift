@@ -101,9 +101,10 @@ import Testing
   /// seeds as `NOVATION_CAMPAIGN` says, 1,000 restarts with 20 of them.
   @Test(arguments: 1...UInt64(max(TestVolume.choose(quick: 1, full: 4), campaign)))
   func t3t4NoNonceIsUsedTwiceWhateverRestarts(seed: UInt64) {
-    let report = Simulation(
-      restless(seed, [.crash, .crashAll, .olderDisk, .lostJournal, .clockJump, .isolateOne, .stall])
-    ).run()
+    var options = restless(seed, [.crash, .crashAll, .olderDisk, .lostJournal, .clockJump, .isolateOne, .stall])
+    // Epochs count blocks, and enough of them have to fit between the faults.
+    options.heartbeat = 50 * Duration64.millisecond
+    let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations.prefix(3))")
     #expect(report.restarts > 20 && report.certified > 0 && report.keyEpochs >= 2, "\(report.restarts) restarts")
     show(
