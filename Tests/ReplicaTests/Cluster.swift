@@ -260,6 +260,9 @@ final class Cluster {
     var recovery = Recovery(
       head: head, history: history, journal: node.journal, amnesiac: amnesiac, recentRoots: roots)
     recovery.genesis = genesis.block
+    if let bytes = try? node.store.meta(LedgerMeta.ballot) {
+      recovery.ballot = try? WireReader.decode(OwnBallot.self, from: bytes)
+    }
     if let archive = node.fetched, let bytes = archive.read(Checkpoint.place),
       let checkpoint = try? WireReader.decode(Checkpoint.self, from: bytes)
     {

@@ -176,7 +176,7 @@ import Wire
     #expect(shelf.historyEnd(last: last, kept: 100) == checkpoint.height)
     shelf.add(checkpoint, in: archive)
     #expect(shelf.historyEnd(last: last, kept: 100) == checkpoint.height)
-    #expect(shelf.historyEnd(last: last, kept: 5_010) == last - 5_010)
+    #expect(shelf.historyEnd(last: last, kept: 5_001) == checkpoint.height - 1)
     // Not for ever.
     #expect(shelf.historyEnd(last: last + 1_000_000, kept: 100) == last + 1_000_000 - 100 - 2 * Checkpoint.age)
     var other = CheckpointShelf()
