@@ -13,7 +13,7 @@ public struct ReplicaSettings: Sendable {
   public var journalBytesMax = 8 << 20
   /// STORE-3: under load, blocks are committed together this often, or as soon as their batches have `commitBytes`.
   public var commitInterval: Instant = 200 * Duration64.millisecond
-  public var commitBytes: Int = 2 << 20
+  public var commitBytes: Int = 512 << 10
   /// A commit begins at the earliest this many times its predecessor's duration after that began, so that what changes
   /// in many blocks is written once; and at most `commitPauseMax` after it, since peers catch up from what is committed.
   public var commitPause: Int64 = 2

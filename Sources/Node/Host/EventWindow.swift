@@ -36,7 +36,7 @@ public struct StreamBlock: Sendable {
 /// The newest blocks, without a gap. Old ones go when there are too many, or too many events in them.
 struct EventWindow: Sendable {
   static let blocksMax = 8192
-  static let eventsMax = 100_000
+  static let eventsMax = 50_000
 
   private var blocks: [StreamBlock?] = Array(repeating: nil, count: blocksMax)
   private(set) var first: Height = 1
