@@ -144,10 +144,10 @@ extension Mutant {
   var seed: UInt64 { Self.seeds[self] ?? 1 }
 
   private static let seeds: [Mutant: UInt64] = [
-    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 21, .finalizeAfterFallback: 14,
-    .voteUnverified: 5, .headerUnverified: 17, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 16,
-    .timestampUnchecked: 13, .amnesiacVotes: 21, .amnesiaFloorForgotten: 9, .votesNotRewritten: 42,
-    .batchesNotRewritten: 1, .readAsksOnlyItself: 3, .readBeforeExecution: 103, .journalChecksumIgnored: 21,
+    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 23, .finalizeAfterFallback: 16,
+    .voteUnverified: 5, .headerUnverified: 18, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 16,
+    .timestampUnchecked: 13, .amnesiacVotes: 21, .amnesiaFloorForgotten: 11, .votesNotRewritten: 42,
+    .batchesNotRewritten: 1, .readAsksOnlyItself: 5, .readBeforeExecution: 110, .journalChecksumIgnored: 21,
     .journalEndMarkIgnored: 2, .rollbackKeepsTree: 78, .lastComeFirstServed: 7, .settlementUnrounded: 3,
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
     .seedNotRenewed: 6, .epochIgnoresTime: 2,
