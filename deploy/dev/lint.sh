@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Holds the sources against .swift-format and, where the tools are installed, the scripts against shellcheck and the Python
-# against ruff and mypy.
+# Holds the sources against .swift-format and the C compiler's warnings and, where the tools are installed, the scripts
+# against shellcheck and the Python against ruff and mypy.
 # With --fix it rewrites the Swift sources instead.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -10,6 +10,9 @@ if [ "${1:-}" = --fix ]; then
 fi
 
 swift format lint --strict --parallel --recursive "${swift_paths[@]}"
+for source in Sources/C*/*.c; do
+  clang -fsyntax-only -Wall -Wextra -Werror -I "${source%/*}/include" "$source"
+done
 scripts=(deploy/*.sh deploy/*/*.sh deploy/debian/{postinst,prerm,postrm} Tests/*/*.sh .ci/run)
 for script in "${scripts[@]}"; do bash -n "$script"; done
 # It does not see what common.sh sets: names that come from there or are for there, calls by "$@",
