@@ -21,7 +21,7 @@ import Wire
     let kinds: [[UInt8]] = [good, forged, Self.signed(by: key, chain: .zero), undecodable]
     #expect(TransactionCheck.run(all: [], chain: Self.chain, scheme: .ed25519).isEmpty)
     for mix in 0..<64 {
-      let batch: [[UInt8]] = [kinds[mix % 4], kinds[mix / 4 % 4], kinds[mix / 16]]
+      let batch: [[UInt8]] = [kinds[mix % 4], kinds[mix / 4 % 4], kinds[mix / 16]] + kinds.prefix(mix % 5)
       let inputs: [TransactionInput] = TransactionCheck.run(all: batch, chain: Self.chain, scheme: .ed25519)
       #expect(inputs.map(\.signatureValid) == batch.map { $0 == good })
       #expect(inputs.map { $0.transaction == nil } == batch.map { $0 == undecodable })

@@ -31,8 +31,9 @@ public enum TransactionCheck {
   ) -> [TransactionInput] {
     let transactions: [Transaction?] = batch.map { decode($0, rules: rules) }
     let verdicts: [Bool] = verifySigners(of: transactions, decodedFrom: batch, chain: chain, scheme: scheme)
+    let hashes: [Digest] = hashes(of: batch)
     return batch.indices.map { index in
-      let hash: Digest = hash(of: batch[index])
+      let hash: Digest = hashes[index]
       guard let transaction = transactions[index], verdicts[index], hasValidQuotes(transaction, scheme: scheme) else {
         return TransactionInput(hash: hash, transaction: transactions[index], signatureValid: false, rules: rules)
       }
@@ -40,6 +41,14 @@ public enum TransactionCheck {
         hash: hash, transaction: transaction, signatureValid: true,
         evidence: EvidenceCheck.verdict(on: transaction, chain: chain, scheme: scheme, rules: rules), rules: rules)
     }
+  }
+
+  /// Vector lanes pay only when most of them are filled.
+  private static func hashes(of batch: [[UInt8]]) -> [Digest] {
+    guard batch.count >= 4 else { return batch.map { hash(of: $0) } }
+    var lanes: Blake2bBatch = Blake2bBatch(capacity: batch.count)
+    for bytes in batch { bytes.withUnsafeBytes { lanes.add($0) } }
+    return lanes.finish()
   }
 
   private static func decode(_ bytes: [UInt8], rules: ProtocolRules) -> Transaction? {
