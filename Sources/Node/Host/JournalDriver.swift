@@ -11,6 +11,8 @@ import Replica
 final class JournalDriver: @unchecked Sendable {
   /// How long an unhurried message waits for another to share its write.
   private static let unhurriedWait: Instant = 2 * Duration64.millisecond
+  /// STORE-5: the same for a group certificate. Nothing waits for it, but the next vote may be a heartbeat away.
+  private static let certificateWait: Instant = 25 * Duration64.millisecond
 
   private let writer: JournalWriter
   private let loop: any EventLoop
@@ -18,8 +20,8 @@ final class JournalDriver: @unchecked Sendable {
   private let patience: LoopTimer
   private var patientSince: Instant?
   private var gate: DurabilityGate = DurabilityGate()
-  /// STORE-5: a group certificate is in no write yet. Nothing waits for it, but the next vote may be a heartbeat away.
-  private var hasUnwrittenCertificate: Bool = false
+  /// Since when a group certificate has been in no write.
+  private var certificateSince: Instant?
   private var isStopped: Bool = false
   private(set) var bytes: Int
   /// When the write that is under way began.
@@ -42,7 +44,7 @@ final class JournalDriver: @unchecked Sendable {
 
   /// Moves to `ready` the effects that need no write.
   func take(_ effects: [Effect], into ready: inout [Effect]) {
-    for case .persist(.groupCertificate) in effects { hasUnwrittenCertificate = true }
+    for case .persist(.groupCertificate) in effects { certificateSince = certificateSince ?? Clock.monotonic }
     gate.take(effects, into: &ready)
   }
 
@@ -50,10 +52,11 @@ final class JournalDriver: @unchecked Sendable {
   func write(through wanted: UInt64?) {
     guard !isStopped else { return }
     gate.hurry(through: wanted)
-    if gate.isPatient || hasUnwrittenCertificate { waitForCompany() }
+    if gate.isPatient { waitForCompany() }
+    if let certificateSince { hurry(at: certificateSince + Self.certificateWait) }
     guard let write = gate.beginWrite() else { return }
     let began: Instant = Clock.monotonic
-    (writeBegan, patientSince, hasUnwrittenCertificate) = (began, nil, false)
+    (writeBegan, patientSince, certificateSince) = (began, nil, nil)
     writer.perform(write, on: loop).whenComplete { [self] result in
       writeBegan = nil
       duration.recordNanoseconds(Clock.monotonic - began)
@@ -79,10 +82,12 @@ final class JournalDriver: @unchecked Sendable {
 
   /// On a quiet network no other message brings the write that unhurried ones wait for.
   private func waitForCompany() {
-    let now: Instant = Clock.monotonic
-    let since: Instant = patientSince ?? now
+    let since: Instant = patientSince ?? Clock.monotonic
     patientSince = since
-    guard now - since >= Self.unhurriedWait else { return patience.fire(by: since + Self.unhurriedWait) }
-    gate.hurry(through: gate.taken)
+    hurry(at: since + Self.unhurriedWait)
+  }
+
+  private func hurry(at due: Instant) {
+    if Clock.monotonic >= due { gate.hurry(through: gate.taken) } else { patience.fire(by: due) }
   }
 }
