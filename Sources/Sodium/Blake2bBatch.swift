@@ -59,8 +59,8 @@ public struct Blake2bBatch: Sendable {
     return digests
   }
 
-  /// `write` must fill the whole message.
-  @inline(__always) private mutating func add(length: Int, _ write: (UnsafeMutableRawBufferPointer) -> Void) {
+  /// Adds a message of `length` bytes, all of which `write` must fill.
+  @inline(__always) public mutating func add(length: Int, _ write: (UnsafeMutableRawBufferPointer) -> Void) {
     let padded: Int = (max(length, 1) + Self.blockBytes - 1) / Self.blockBytes * Self.blockBytes
     blocks.append(addingCapacity: padded) { span in
       span.withUnsafeMutableBufferPointer { room, count in

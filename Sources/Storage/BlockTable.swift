@@ -23,25 +23,34 @@ struct BlockTable {
   /// LMDB keeps a value in a shared page up to about half a page.
   private static let sharedBytesMax: Int = 2000
 
+  /// Enough to fill the lanes of `ChecksumBatch`, without holding a second copy of a whole commit.
+  private static let encodedAtOnce: Int = 16
+
   private static func endKey(_ height: Height) -> [UInt8] { height.keyBytes + [1] }
 
   /// Whether a key of the table is a block's, and not that of a block's end.
   static func isBlockKey(_ key: [UInt8]) -> Bool { key.count == 8 }
 
-  /// Stores a block, packed if that is allowed and makes it smaller. Returns whether it was packed.
-  func put(_ block: StoredBlock, mayPack: Bool) throws(StoreError) -> Bool {
-    let plain: [UInt8] = block.wireBytes
-    guard mayPack, let packed = Self.pack(plain) else {
-      try transaction.put(.blocks, block.height.keyBytes, plain, .append)
-      return false
+  /// Stores consecutive blocks, each packed if that is allowed and makes it smaller. Returns whether any was packed.
+  func put(_ blocks: [(block: StoredBlock, mayPack: Bool)]) throws(StoreError) -> Bool {
+    var isAnyPacked: Bool = false
+    for start in stride(from: 0, to: blocks.count, by: Self.encodedAtOnce) {
+      var entries: [(key: [UInt8], value: [UInt8])] = []
+      for (block, mayPack) in blocks[start...].prefix(Self.encodedAtOnce) {
+        let plain: [UInt8] = block.wireBytes
+        let packed: [UInt8]? = mayPack ? Self.pack(plain) : nil
+        entries += packed.map { Self.entries(packed: $0, at: block.height) } ?? [(block.height.keyBytes, plain)]
+        isAnyPacked = isAnyPacked || packed != nil
+      }
+      try transaction.put(.blocks, entries, .append)
     }
-    let whole: Int = (packed.count + Self.pageOverhead) / Self.pageBytes * Self.pageBytes - Self.pageOverhead
-    let split: Int = whole > 0 && packed.count - whole <= Self.sharedBytesMax ? whole : packed.count
-    try transaction.put(.blocks, block.height.keyBytes, Array(packed[..<split]), .append)
-    if split < packed.count {
-      try transaction.put(.blocks, Self.endKey(block.height), Array(packed[split...]), .append)
-    }
-    return true
+    return isAnyPacked
+  }
+
+  private static func entries(packed: [UInt8], at height: Height) -> [(key: [UInt8], value: [UInt8])] {
+    let whole: Int = (packed.count + pageOverhead) / pageBytes * pageBytes - pageOverhead
+    guard whole > 0, (1...sharedBytesMax).contains(packed.count - whole) else { return [(height.keyBytes, packed)] }
+    return [(height.keyBytes, Array(packed[..<whole])), (endKey(height), Array(packed[whole...]))]
   }
 
   func block(at height: Height) throws(StoreError) -> StoredBlock? {

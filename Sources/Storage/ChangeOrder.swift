@@ -46,6 +46,8 @@ struct ChangeOrder: ~Copyable {
 
   deinit { keys.deallocate() }
 
+  var count: Int { entries.count }
+
   /// Calls `body` with each key as the ledger stores it, and the record's value; nil for a record that is deleted.
   func forEach(
     _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) throws(StoreError) -> Void

@@ -31,17 +31,17 @@ extension LMDBStore {
     }
   }
 
-  /// Reads blocks from the oldest on until they add up to `bytes` as stored, or `end` is reached. Returns the height after
-  /// the last block read, and the sum.
+  /// Counts blocks from the oldest on until they add up to `bytes` as stored, or `end` is reached. Returns the height after
+  /// the last block counted, and the sum.
   public func oldestBlocks(
     upTo bytes: Int, below end: Height
   ) throws(StoreError) -> (end: Height, bytes: Int) {
     try environment.read { (view) throws(StoreError) in
       var found: (end: Height, bytes: Int) = (0, 0)
-      try view.walk(.blocks) { (key, value) throws(StoreError) in
+      try view.scanLengths(.blocks) { key, length in
         let height: Height = Height(keyBytes: key)
         guard height < end else { return false }
-        found = (height + 1, found.bytes + value.count)
+        found = (height + 1, found.bytes + length)
         return found.bytes < bytes
       }
       return found

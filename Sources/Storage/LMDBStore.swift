@@ -161,26 +161,23 @@ extension LMDBStore {
       // Blocks that a restore adds to a compressed ledger are compressed too.
       let isPacked: Bool = try transaction.get(.meta, Key.format) == StoredHeight(Self.packedFormat).wireBytes
       var before: Timestamp = head?.timestamp ?? .max
+      var blocks: [(block: StoredBlock, mayPack: Bool)] = []
       for block in commit.blocks {
         let followsPause: Bool = block.timestamp.subtracting(before) ?? 0 >= Self.packingPause
-        try Self.add(block, mayPack: (commit.allowsCompression || isPacked) && followsPause, in: transaction)
+        blocks.append((block, (commit.allowsCompression || isPacked) && followsPause))
         before = block.timestamp
       }
+      if try BlockTable(transaction: transaction).put(blocks) { try Self.raiseFormat(in: transaction) }
+      try transaction.put(.heights, commit.blocks.map { ($0.hash.bytes, StoredHeight($0.height).wireBytes) }, .replace)
       if let last = commit.blocks.last {
         try transaction.put(.meta, Key.head, LedgerHead(of: last).wireBytes)
         if head == nil { try transaction.put(.meta, Key.first, StoredHeight(commit.blocks[0].height).wireBytes) }
       }
       // Records without a block come in their order, when a ledger is made from a state.
       let mode: TableWriter.Mode = commit.blocks.isEmpty ? .append : .replace
-      try transaction.withWriter(of: .records) { (writer) throws(StoreError) in
-        try changes.forEach { (key, value) throws(StoreError) in
-          if let value { try writer.put(key, value, mode) } else { try writer.remove(key) }
-        }
-      }
-      for certificate in commit.certificates {
-        try transaction.put(.certificates, certificate.height.keyBytes, certificate.bytes, .append)
-      }
-      for events in commit.events { try transaction.put(.events, events.height.keyBytes, events.bytes, .append) }
+      try Self.write(changes, mode, in: transaction)
+      try transaction.put(.certificates, commit.certificates.map { ($0.height.keyBytes, $0.bytes) }, .append)
+      try transaction.put(.events, commit.events.map { ($0.height.keyBytes, $0.bytes) }, .append)
       for (name, value) in commit.meta { try transaction.put(.notes, Array(name.utf8), value) }
     }
   }
@@ -192,9 +189,20 @@ extension LMDBStore {
     try transaction.put(.meta, Key.format, StoredHeight(packedFormat).wireBytes)
   }
 
-  private static func add(_ block: StoredBlock, mayPack: Bool, in transaction: Transaction) throws(StoreError) {
-    if try BlockTable(transaction: transaction).put(block, mayPack: mayPack) { try raiseFormat(in: transaction) }
-    try transaction.put(.heights, block.hash.bytes, StoredHeight(block.height).wireBytes)
+  private static func write(
+    _ changes: borrowing ChangeOrder, _ mode: TableWriter.Mode, in transaction: Transaction
+  ) throws(StoreError) {
+    var batch: ChecksumBatch = ChecksumBatch(of: .records, capacity: changes.count)
+    try changes.forEach { (key, value) throws(StoreError) in if let value { batch.add(key, value) } }
+    let checksums: [UInt64] = batch.finish()
+    var written: Int = 0
+    try transaction.withWriter(of: .records) { (writer) throws(StoreError) in
+      try changes.forEach { (key, value) throws(StoreError) in
+        guard let value else { return try writer.remove(key) }
+        try writer.put(key, value, checksum: checksums[written], mode)
+        written += 1
+      }
+    }
   }
 
   @discardableResult public func prune(below height: Height, limit: Int) throws(StoreError) -> Int {

@@ -14,15 +14,16 @@ struct TableWriter {
   }
 
   let cursor: OpaquePointer
-  let table: Schema
   let path: String
 
-  func put(_ key: [UInt8], _ value: [UInt8], _ mode: Mode = .replace) throws(StoreError) {
-    try check(key.withUnsafeBytes { key in value.withUnsafeBytes { store(key, $0, mode) } })
+  func put(_ key: [UInt8], _ value: [UInt8], checksum: UInt64, _ mode: Mode) throws(StoreError) {
+    try check(key.withUnsafeBytes { key in value.withUnsafeBytes { store(key, $0, checksum, mode) } })
   }
 
-  func put(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ mode: Mode) throws(StoreError) {
-    try check(store(key, value, mode))
+  func put(
+    _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, checksum: UInt64, _ mode: Mode
+  ) throws(StoreError) {
+    try check(store(key, value, checksum, mode))
   }
 
   /// Changes no page if there is no such key.
@@ -35,7 +36,9 @@ struct TableWriter {
   }
 
   /// Returns LMDB's status.
-  private func store(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ mode: Mode) -> Int32 {
+  private func store(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ checksum: UInt64, _ mode: Mode)
+    -> Int32
+  {
     let flags: Int32 =
       switch mode {
       case .replace: 0
@@ -45,9 +48,9 @@ struct TableWriter {
     var place: MDB_val = Self.value(key)
     var room: MDB_val = MDB_val(mv_size: value.count + 8, mv_data: nil)
     let code: Int32 = mdb_cursor_put(cursor, &place, &room, UInt32(MDB_RESERVE | flags))
-    if code == MDB_KEYEXIST, mode != .replace { return mode == .append ? store(key, value, .replace) : 0 }
+    if code == MDB_KEYEXIST, mode != .replace { return mode == .append ? store(key, value, checksum, .replace) : 0 }
     guard code == 0, let data = room.mv_data else { return code }
-    data.storeBytes(of: Transaction.checksum(table, key, value).littleEndian, as: UInt64.self)
+    data.storeBytes(of: checksum.littleEndian, as: UInt64.self)
     if let base = value.baseAddress { data.advanced(by: 8).copyMemory(from: base, byteCount: value.count) }
     return 0
   }

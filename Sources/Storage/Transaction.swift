@@ -44,13 +44,28 @@ struct Transaction {
   }
 
   func put(_ table: Schema, _ key: [UInt8], _ value: [UInt8], _ mode: TableWriter.Mode = .replace) throws(StoreError) {
-    try withWriter(of: table) { (writer) throws(StoreError) in try writer.put(key, value, mode) }
+    let checksum: UInt64 = key.withUnsafeBytes { key in value.withUnsafeBytes { Self.checksum(table, key, $0) } }
+    try withWriter(of: table) { (writer) throws(StoreError) in try writer.put(key, value, checksum: checksum, mode) }
+  }
+
+  /// The same for several entries, whose checksums are computed side by side.
+  func put(
+    _ table: Schema, _ entries: [(key: [UInt8], value: [UInt8])], _ mode: TableWriter.Mode
+  ) throws(StoreError) {
+    var batch: ChecksumBatch = ChecksumBatch(of: table, capacity: entries.count)
+    for (key, value) in entries { key.withUnsafeBytes { key in value.withUnsafeBytes { batch.add(key, $0) } } }
+    let checksums: [UInt64] = batch.finish()
+    try withWriter(of: table) { (writer) throws(StoreError) in
+      for (entry, checksum) in zip(entries, checksums) {
+        try writer.put(entry.key, entry.value, checksum: checksum, mode)
+      }
+    }
   }
 
   func withWriter(of table: Schema, _ body: (TableWriter) throws(StoreError) -> Void) throws(StoreError) {
     let cursor: OpaquePointer = try open(table)
     defer { mdb_cursor_close(cursor) }
-    try body(TableWriter(cursor: cursor, table: table, path: path))
+    try body(TableWriter(cursor: cursor, path: path))
   }
 
   /// Whether there was such a key.
@@ -100,6 +115,20 @@ struct Transaction {
     }
   }
 
+  /// The key and the value's length of every entry, ascending, until `body` returns false. Values are neither read nor checked.
+  func scanLengths(_ table: Schema, _ body: (_ key: [UInt8], _ length: Int) -> Bool) throws(StoreError) {
+    let cursor: OpaquePointer = try open(table)
+    defer { mdb_cursor_close(cursor) }
+    var (key, value): (MDB_val, MDB_val) = (MDB_val(), MDB_val())
+    var code: Int32 = mdb_cursor_get(cursor, &key, &value, MDB_FIRST)
+    while code == 0 {
+      let bytes: [UInt8] = Array(UnsafeRawBufferPointer(start: key.mv_data, count: key.mv_size))
+      guard body(bytes, max(0, value.mv_size - 8)) else { return }
+      code = mdb_cursor_get(cursor, &key, &value, MDB_NEXT)
+    }
+    guard code == MDB_NOTFOUND else { throw Environment.failure("read", path, code) }
+  }
+
   // MARK: - Parts
 
   private func open(_ table: Schema) throws(StoreError) -> OpaquePointer {
@@ -139,15 +168,11 @@ struct Transaction {
     return UInt64(littleEndian: stored.loadUnaligned(as: UInt64.self)) == checksum(table, key, value) ? value : nil
   }
 
-  static func checksum(
+  private static func checksum(
     _ table: Schema, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer
   ) -> UInt64 {
     withUnsafeTemporaryAllocation(byteCount: key.count + value.count + 3, alignment: 1) { input in
-      input[0] = UInt8(table.rawValue)
-      input[1] = UInt8(truncatingIfNeeded: key.count)
-      input[2] = UInt8(truncatingIfNeeded: key.count >> 8)
-      UnsafeMutableRawBufferPointer(rebasing: input[3...]).copyMemory(from: key)
-      UnsafeMutableRawBufferPointer(rebasing: input[(3 + key.count)...]).copyMemory(from: value)
+      ChecksumBatch.writeMessage(table, key, value, to: input)
       return Blake2b.hash(UnsafeRawBufferPointer(input)).words.0
     }
   }

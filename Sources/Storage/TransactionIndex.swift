@@ -209,9 +209,7 @@ final class TransactionIndex: Sendable {
   private static func write(
     _ entries: [(key: Digest, value: TransactionPlace)], in transaction: Transaction
   ) throws(StoreError) {
-    try transaction.withWriter(of: .transactions) { (writer) throws(StoreError) in
-      for (hash, place) in entries { try writer.put(hash.bytes, place.wireBytes, .unlessPresent) }
-    }
+    try transaction.put(.transactions, entries.map { ($0.key.bytes, $0.value.wireBytes) }, .unlessPresent)
   }
 
   private static func entries(of block: StoredBlock) -> [(key: Digest, value: TransactionPlace)] {

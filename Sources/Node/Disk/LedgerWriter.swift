@@ -113,7 +113,7 @@ public final class LedgerWriter: @unchecked Sendable {
 
   /// Removing needs free pages too: in a map that is nearly full, fewer blocks are tried.
   private func remove(from first: Height, below end: Height) throws(StoreError) -> Bool {
-    var count: Int = Int(end - first)
+    var count: Int = Int(end.subtracting(first) ?? 0)
     while count > 0 {
       do throws(StoreError) {
         return try store.prune(below: end, limit: count) > 0
