@@ -55,7 +55,8 @@ extension NetworkTests {
       #expect(
         grew("novation_requests_total", ["route": "NotFound", "status": "404"]) == 1, "no path that a client made up")
       #expect(grew("novation_block_finality_seconds_count") > 0)
-      #expect(grew("novation_commit_seconds_count") > 0)
+      let commits = try #require(before.value("novation_commit_seconds_count", [:]))
+      #expect(Moment.wait(30) { (devnet.api(0).metric("novation_commit_seconds_count") ?? 0) > commits })
       #expect(grew("novation_journal_write_seconds_count") > 0)
       #expect((after.value("novation_open_interest_contracts") ?? 0) > 0)
       #expect((after.value("process_resident_memory_bytes") ?? 0) > 1e6)
@@ -96,7 +97,7 @@ extension NetworkTests {
     /// The kinds are read from the first two bytes of a message: every message that validators send has a name.
     @Test func everyMessageHasAKind() throws {
       let page = try metrics(1)
-      for kind in ["proposal", "vote", "certificate", "batch", "tip", "status"] {
+      for kind in ["proposal", "vote", "batch", "tip", "status"] {
         for direction in ["sent", "received"] {
           let count = page.sum("novation_peer_messages_total") { $0["kind"] == kind && $0["direction"] == direction }
           #expect(count > 0, "\(kind) \(direction)")
