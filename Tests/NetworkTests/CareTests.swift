@@ -143,7 +143,13 @@ extension NetworkTests {
     @Test func aDamagedBlockOfThePastIsFetchedAgain() throws {
       defer { devnet.tearDown() }
       let future = try devnet.future()
-      let height = devnet.place("buy", future.name, "0.01", at: future.low).json["height"].integer
+      // A compressed block cannot be found in the file, but its certificate can.
+      var height: Int = 0
+      let isCertified: Bool = Moment.wait(60) {
+        height = devnet.place("buy", future.name, "0.01", at: future.low, node: 3, ["--proven"]).json["height"].integer
+        return height > 0 && devnet.api(3).get("/v1/certificates/\(height)").json["height"].integer == height
+      }
+      try #require(isCertified, devnet.logs())
       // A start reads the latest blocks.
       try devnet.grow(beyond: height + 30, on: 3)
       let path = "/v1/blocks/\(height)"

@@ -59,7 +59,8 @@ extension NetworkTests {
       try #require(devnet.restart(3).code == 0, devnet.logs())
       #expect(Moment.wait(30) { devnet.api(3).get("/v1/blocks/30").status == 404 }, devnet.logs())
       #expect(devnet.api(0).get("/v1/blocks/30").status == 200)
-      #expect(devnet.run(["status", "--socket", devnet.socket(3)]).output.contains("not growing"))
+      // Growth is known only after five seconds of blocks.
+      #expect(Moment.wait(30) { devnet.run(["status", "--socket", devnet.socket(3)]).output.contains("not growing") })
       #expect(try gauge("novation_ledger_days_left", of: 3) == .infinity)
       #expect(growthFinding(of: 3)?["detail"].text.contains("not growing") == true)
       #expect(devnet.advances([3]) && devnet.agrees(), devnet.logs())

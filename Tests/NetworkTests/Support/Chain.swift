@@ -17,7 +17,8 @@ extension API {
 
   /// The longest time between two consecutive blocks from `height` on, by their own timestamps, in seconds.
   func longestGap(from height: Int) -> Double {
-    let last = status["storedHeight"].integer
+    let last: Int = status["height"].integer
+    _ = Moment.wait(30) { status["storedHeight"].integer >= last }
     let clock: Clock = /T(\d\d):(\d\d):(\d\d(?:\.\d+)?)Z/
     let times = (max(1, height)...max(1, height, last)).compactMap { height -> Double? in
       Self.seconds(get("/v1/blocks/\(height)").json["timestamp"].text, clock)
