@@ -50,6 +50,14 @@ extension NetworkTests {
       let atKill = load.count
       #expect(Moment.wait(30) { load.count >= atKill + 30 && Moment.now > killed + 3 }, devnet.logs())
       #expect(devnet.api(0).longestGap(from: before) <= 2, "the others go on within 2 s")
+      // CONS-16: the dead leader's views end in nullifications, which are the certificates that always travel.
+      let page: Exposition = try Exposition(devnet.api(0).get("/metrics").body)
+      for direction in ["sent", "received"] {
+        let count = page.sum("novation_peer_messages_total") {
+          $0["kind"] == "certificate" && $0["direction"] == direction
+        }
+        #expect(count > 0, "certificates \(direction)")
+      }
 
       let back = devnet.restart(3)
       #expect(back.code == 0, back.summary)

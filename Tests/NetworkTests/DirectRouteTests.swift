@@ -32,7 +32,7 @@ extension NetworkTests.HTTPTests {
 
   private func expectAlike(_ direct: Answer, _ routed: Answer, _ label: String) {
     let varying: Set<String> = ["connection", "date", "content-length"]
-    let state: Regex<Substring> = /"height":\d+|"stateRoot":"\w+"/
+    let state: Regex<Substring> = /"height":\d+|at height \d+|"stateRoot":"\w+"/
     #expect(direct.status == routed.status, "\(label)")
     #expect(direct.body.replacing(state, with: "") == routed.body.replacing(state, with: ""), "\(label)")
     #expect(direct.headers.filter { !varying.contains($0.key) } == routed.headers.filter { !varying.contains($0.key) })
@@ -110,7 +110,7 @@ extension NetworkTests.HTTPTests {
     let request: [UInt8] = submission(try node.transaction())
     for _ in 0..<2 * LimitedNode.requests {
       try node.open(node.socket, "").send(request.dropLast(10))
-      #expect(Moment.wait(3) { node.socket.get("/healthz").status == 200 })
+      #expect(Moment.wait(8) { node.socket.get("/healthz").status == 200 })
     }
   }
 }

@@ -87,6 +87,7 @@ extension NetworkTests {
         default: break
         }
       }
+      #expect(Moment.wait(60) { api("node0").status["groupKey"].text.count == 64 }, logs())
       let status = api("node0").status
       #expect(status["height"].integer > former.status["height"].integer, logs())
       #expect(status["chainId"].text != former.status["chainId"].text)

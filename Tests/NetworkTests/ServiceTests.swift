@@ -45,12 +45,17 @@ extension NetworkTests {
       }
       #expect(grew("novation_trades_total") == 1)
       #expect(grew("novation_finality_seconds_count") >= 3)
+      // An order goes unmeasured if another batch is sealed just before it in the same turn, which is rare.
+      let measured: Double = grew("novation_order_stage_seconds_count", ["stage": "checked"])
+      #expect(measured >= 2)
       var staged: Double = 0
       for stage in ["checked", "sealed", "sent", "proposed", "notarized", "executed", "final", "answered"] {
-        #expect(grew("novation_order_stage_seconds_count", ["stage": stage]) >= 3, "\(stage)")
+        #expect(grew("novation_order_stage_seconds_count", ["stage": stage]) == measured, "\(stage)")
         staged += grew("novation_order_stage_seconds_sum", ["stage": stage])
       }
-      #expect(staged >= grew("novation_finality_seconds_sum"), "the stages cover the whole way")
+      if measured == grew("novation_finality_seconds_count") {
+        #expect(staged >= grew("novation_finality_seconds_sum"), "the stages cover the whole way")
+      }
       #expect(grew("novation_rejections_total", ["reason": "notReducing"]) == 1)
       #expect(
         grew("novation_requests_total", ["route": "NotFound", "status": "404"]) == 1, "no path that a client made up")
