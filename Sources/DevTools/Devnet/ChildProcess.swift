@@ -50,8 +50,13 @@ enum ChildProcess {
 
   /// Whether a process that runs was started with this argument: a process id alone may have passed to another program.
   static func isRunning(_ pid: pid_t, argument: String) -> Bool {
-    guard isRunning(pid), let bytes = try? FileAccess.read("/proc/\(pid)/cmdline", limit: 1 << 20) else { return false }
-    return bytes.split(separator: 0).contains { $0.elementsEqual(argument.utf8) }
+    // The command line is empty during an exec, which can still be under way when `posix_spawn` returns.
+    for _ in 0..<400 {
+      guard isRunning(pid), let bytes = try? FileAccess.read("/proc/\(pid)/cmdline", limit: 1 << 20) else { break }
+      if !bytes.isEmpty { return bytes.split(separator: 0).contains { $0.elementsEqual(argument.utf8) } }
+      usleep(5_000)
+    }
+    return false
   }
 
   private static func isZombie(_ pid: pid_t) -> Bool {
