@@ -84,6 +84,8 @@ extension NetworkTests {
       let future = try devnet.future()
       let order = devnet.place("buy", future.name, "0.01", at: future.low, node: 4)
       #expect(order.code == 0 && order.json["status"].text == "final", order.summary)
+      // OVERLAY-9: while the overlay forms, an observer may wait for blocks longer than a read does.
+      #expect(Moment.wait(30) { devnet.api(5).height >= order.json["height"].integer })
       for node in [4, 5, 0] {
         let read = devnet.api(node).get("/v1/accounts/\(devnet.account("alice"))")
         #expect(read.status == 200 && read.json["orders"].list.count == 1, read.summary)

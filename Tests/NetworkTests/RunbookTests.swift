@@ -55,7 +55,10 @@ extension NetworkTests {
       let mended = try book.run(1)
       #expect(mended.output.contains(/ledger +bad/) && mended.output.contains("quarantine"), mended.summary)
       _ = try book.run(2)
-      #expect(book.api("node3").warnings.isEmpty, book.logs())
+      // It counts as in sync until its peers have told it their heights.
+      let height = book.api("node0").height
+      #expect(
+        Moment.wait(30) { book.api("node3").height >= height && book.api("node3").warnings.isEmpty }, book.logs())
 
       let late = try book.shell(#"novation devnet restart --dir "$D" --node 3 --clock-ahead=-5"#)
       #expect(late.code == 0, late.summary)
@@ -67,6 +70,7 @@ extension NetworkTests {
       #expect(try book.run(3).output.contains(/clock is [45]\.\d+ s behind the network's/))
 
       try startCopy(of: "node3", in: book)
+      #expect(Moment.wait(30) { !TemporaryFolder.contents(of: book.directory + "/copy/log").isEmpty }, "it starts")
       #expect(Moment.wait(30) { book.processes("copy").isEmpty }, "the second one stops")
       let moved = try book.run(4)
       #expect(moved.output.contains("another process with this validator's identity key"), moved.summary)
