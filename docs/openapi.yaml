@@ -1402,7 +1402,7 @@ components:
           description: "The highest block whose state a quorum has signed."
         storedHeight:
           type: integer
-          description: "The height up to which the ledger on disk is complete. It trails `height` by up to about 200 ms; later blocks are in the journal."
+          description: "The height up to which the ledger on disk is complete. It trails `height` by about 200 ms on a validator, whose journal has the later blocks, and by up to a second on an observer."
         totals:
           $ref: "#/components/schemas/Totals"
         marketTime:
