@@ -88,6 +88,7 @@ let cores: [Target] = [
       "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Sodium", "StateSync",
       "Threshold", "Wire",
     ]),
+  module("Reliability", ["Primitives", "Sodium", "Wire"]),
   module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
     "Simulator",
@@ -123,6 +124,7 @@ let tested: [Target] = [
   tests(of: "Threshold", ["Curve", "Sodium", "Wire", "Primitives"]),
   tests(of: "Channel", ["Sodium", "Primitives"]),
   tests(of: "Ledger", ["Sodium", "Wire", "Primitives"]),
+  tests(of: "Reliability", ["Primitives"]),
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),
   .target(name: "AllocationCounter", path: "Tests/AllocationCounter"),
   tests(
@@ -190,7 +192,7 @@ let shell: [Target] = [
     "Node",
     [
       "APIModel", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform", "Primitives",
-      "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
+      "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
     ],
     [
       .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),
@@ -201,7 +203,7 @@ let shell: [Target] = [
     "Server",
     [
       "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Node", "Platform",
-      "Primitives", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
+      "Primitives", "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
@@ -255,8 +257,8 @@ let shell: [Target] = [
     of: "Node",
     [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip", "Governance",
-      "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Replica", "Server", "Simulator", "Sodium",
-      "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Wire",
+      "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Reliability", "Replica", "Server", "Simulator",
+      "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
       .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),

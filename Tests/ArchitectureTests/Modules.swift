@@ -40,6 +40,7 @@ struct Module {
     Module("Execution", layer: 4, machines),
     Module("StateSync", layer: 4, machines.union(["Execution"])),
     Module("Replica", layer: 4, machines.union(["Execution", "StateSync"])),
+    Module("Reliability", layer: 5, ["Sodium", "Wire"]),
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
     Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
     Module("Platform", layer: 5, system.union(networking).union(["Sodium", "SystemPackage"])),
@@ -80,7 +81,7 @@ struct Module {
     "CLinux", "Glibc", "Dispatch", "Foundation", "FoundationEssentials", "Synchronization",
   ]
 
-  private static let shell: Set = system.union(cores).union(["Platform"])
+  private static let shell: Set = system.union(cores).union(["Platform", "Reliability"])
 
   private static let networking: Set = ["Logging", "NIOConcurrencyHelpers", "NIOCore", "NIOHTTP1", "NIOPosix"]
 

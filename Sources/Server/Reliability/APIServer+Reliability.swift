@@ -8,6 +8,7 @@ import NIOCore
 import Node
 import Platform
 import Primitives
+import Reliability
 import Replica
 
 extension APIServer {

@@ -2,6 +2,7 @@
 
 import Node
 import Primitives
+import Reliability
 import Server
 import Testing
 
