@@ -34,6 +34,8 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case attestBeforeSync, certificateNotRelayed, unfinalBlockAwaitsHeartbeat
   // Bounds and answers to clients.
   case blockSizeUnchecked, resealedTransactionRefused
+  // Probes.
+  case probeReachesEngine
   // State sync.
   case renumberedCommitteeUnknown, stalledChainNotCut
   // Share repair.

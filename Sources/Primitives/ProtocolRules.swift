@@ -49,6 +49,9 @@ public let newestProtocolVersion: ProtocolVersion = 2
   /// PACE-1: price observations wait briefly for the rest of their round. A version 1 voter would not wait for such a leader.
   @inlinable public var gathersObservations: Bool { includes(2) }
 
+  /// DSR-1: the engine skips probes. Under version 1 the same bytes are a malformed transaction, which gets a receipt.
+  @inlinable public var skipsProbes: Bool { includes(2) }
+
   // MARK: Ledger
 
   /// STORE-1, STORE-2: blocks are stored in forms that the version 1 program cannot read.
