@@ -173,6 +173,23 @@ import Wire
     #expect(released)
   }
 
+  @Test func n8_aSourceThatLackedTheBlockIsExcusedOnce() {
+    var node = Peer()
+    node.add(1)
+    node.add(2)
+    node.step(.held(10))
+    node.step(.holds(1, 11))
+    for (height, isExcused) in [(Height(11), true), (12, false)] {
+      #expect(node.overlay.isSource(1))
+      node.step(.held(height))
+      node.step(.holds(nil, height + 1))
+      node.step(.tick, after: 1_500 * Duration64.millisecond)
+      #expect(!node.overlay.isSource(1))
+      node.step(.holds(1, height + 1))
+      #expect(node.overlay.isSource(1) == isExcused)
+    }
+  }
+
   @Test func n9_aValidatorIsAskedWhereNoNeighbourIsAhead() {
     func asksValidator(_ effects: [Overlay.Effect]) -> Bool {
       effects.contains { if case .ask(.none, from: 11) = $0 { true } else { false } }

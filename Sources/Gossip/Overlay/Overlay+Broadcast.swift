@@ -88,7 +88,7 @@ extension Overlay {
       // certificate comes before it.
       guard provenHeight > tree.held else { return tree.movedAt = now }
       guard now - tree.movedAt >= Tree.patience else { return }
-      failSource(at: now, into: &effects)
+      if excuseSource(at: now) { leaveSource(into: &effects) } else { failSource(at: now, into: &effects) }
     }
     guard let next = nextSource(at: now) else { return }
     tree.source = next
@@ -118,6 +118,16 @@ extension Overlay {
   private mutating func waitForOthers() -> Instant {
     guard knowsOthers else { return 0 }
     return book.hasNamed ? Tree.waitForNamed : Int64(random.below(UInt64(Tree.longestWait)))
+  }
+
+  /// OVERLAY-8: a source that lacks the block itself broke no promise. It is excused once, so that staying silent is no way to
+  /// remain the source.
+  private mutating func excuseSource(at now: Instant) -> Bool {
+    guard case .neighbour(let link) = tree.source, let place = place(link), neighbours[place].held <= tree.held,
+      neighbours[place].excusedAt.map({ now - $0 >= Tree.memory }) ?? true
+    else { return false }
+    neighbours[place].excusedAt = now
+    return true
   }
 
   private mutating func failSource(at now: Instant, into effects: inout [Effect]) {

@@ -104,6 +104,8 @@ public struct Overlay: Sendable {
     var held: Height = 0
     /// When its blocks last stayed away.
     var failedAt: Instant?
+    /// When it last failed to send a block that it had not claimed to have.
+    var excusedAt: Instant?
     /// Certificates that it brought before everybody else, halved at each replacement.
     var firsts = 0
     var announcements: Allowance
