@@ -26,6 +26,9 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount
   case bandNarrowerThanTick, auctionOrdersUncounted, auctionPricedOnceMore, firmQuoteReserveUnchecked
   case decrementIgnoresShare
+  // Outage add-on.
+  case addOnInMaintenance, addOnUnpaced, addOnRisesUnderStress, addOnBlocksHedges, addOnWithdrawable
+  case backdatedRoundSplitsGap
   // Protocol versions.
   case prematureActionAccepted, headerVersionUnchecked
   // Liveness and block time.

@@ -77,4 +77,6 @@ public let newestProtocolVersion: ProtocolVersion = 2
   @inlinable public var coolsDownAfterAuctions: Bool { includes(2) }
   /// OUTFLOW-1: splitting a withdrawal across accounts does not avoid its delay.
   @inlinable public var delaysWithdrawalsAcrossAccounts: Bool { includes(2) }
+  /// DSR-5 to DSR-8: gaps between index rounds are recorded, and recurring outages add to the margin for new risk.
+  @inlinable public var chargesForOutages: Bool { includes(2) }
 }

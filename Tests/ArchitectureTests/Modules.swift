@@ -33,7 +33,8 @@ struct Module {
     // The in-memory twin of the disk is a store like the other, shared between threads, and needs a lock.
     Module("Ledger", layer: 2, ["CBlake2", "Wire", "Sodium", "Synchronization"]),
     Module("Governance", layer: 3, ["Wire", "Ledger"]),
-    Module("Clearing", layer: 3, ["Governance", "Pricing", "Wire", "Ledger"]),
+    Module("Outage", layer: 3, ["Pricing", "Wire", "Ledger"]),
+    Module("Clearing", layer: 3, ["Governance", "Outage", "Pricing", "Wire", "Ledger"]),
     Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Wire"]),
     Module("Consensus", layer: 3, ["Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
@@ -72,7 +73,7 @@ struct Module {
   /// Layers 1 to 3.
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
-    "Gossip",
+    "Gossip", "Outage",
   ]
 
   private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])
