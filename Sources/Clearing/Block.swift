@@ -38,11 +38,14 @@ public struct BlockInput: Sendable {
   public var membership: [MembershipStep]
   /// What the block shows of the validators that ordered it (H1); nil where nobody measures.
   public var conduct: BlockConduct?
+  /// DSR-5: the validator that proposed the block. A block without one is no witness of a long gap.
+  public var leader: PublicKey?
 
   public init(
     height: Height, timestamp: Timestamp, transactions: [TransactionInput],
-    membership: [MembershipStep] = [], conduct: BlockConduct? = nil
+    membership: [MembershipStep] = [], conduct: BlockConduct? = nil, leader: PublicKey? = nil
   ) {
+    self.leader = leader
     self.conduct = conduct
     self.membership = membership
     self.height = height

@@ -237,6 +237,9 @@ extension EventKind: WireCodable {
       writer.write(change)
       writer.write(amount)
     case .offence(let offence): writer.write(offence)
+    case .outageAddOn(let underlying, let rate, let next, let time):
+      writer.write(underlying)
+      for value in [rate, next, time] { writer.write(value) }
     }
   }
 
@@ -318,6 +321,10 @@ extension EventKind: WireCodable {
         try CancelReason(from: &reader))
     case .bond: self = .bond(account: try reader.readBytes32(), change: try reader.read(), amount: try reader.read())
     case .offence: self = .offence(try OffenceEvent(from: &reader))
+    case .outageAddOn:
+      self = .outageAddOn(
+        underlying: try reader.read(), addOnPpm: try reader.read(), nextAddOnPpm: try reader.read(),
+        nextAt: try reader.read())
     case .subAccountOpened:
       self = .subAccountOpened(
         owner: try reader.readBytes32(), number: try reader.read(), account: try reader.readBytes32())

@@ -44,6 +44,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case gainPaid = 39
   case bond = 44
   case offence = 45
+  case outageAddOn = 46
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -54,6 +55,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
       .auctionCalled, .auctionEnded, .comboCreated, .comboRetired, .comboTrade, .negotiatedTrade, .triggerFired,
       .triggerRejected, .triggerCancelled, .subAccountOpened, .positionsTransferred, .gainPaid, .bond, .offence:
       1
+    case .outageAddOn: 2
     }
   }
 }
@@ -98,6 +100,7 @@ extension EventKind {
     case .gainPaid: .gainPaid
     case .bond: .bond
     case .offence: .offence
+    case .outageAddOn: .outageAddOn
     }
   }
 }

@@ -212,4 +212,6 @@ public enum EventKind: Hashable, Sendable {
   case offence(OffenceEvent)
   case subAccountOpened(owner: AccountID, number: SubAccountNumber, account: AccountID)
   case positionsTransferred(PositionTransferEvent)
+  /// DSR-8: the rate of the outage add-on in force, or the one announced for `nextAt`, has changed.
+  case outageAddOn(underlying: UnderlyingID, addOnPpm: Int64, nextAddOnPpm: Int64, nextAt: Timestamp)
 }

@@ -187,7 +187,7 @@ extension ClearingHouse {
       let before = live.cushions[number]
       let cell = cell(before.account, Int(before.underlying))
       let margin = charge(cell, nil)
-      if before.left > margin.value - margin.initial {
+      if before.left > margin.value - margin.initial - margin.outageAddOn {
         found.append(Violation(invariant: 12, detail: "account \(before.account) has less left than its cushion"))
       }
       if before.cell < 0 { leaveCell(number) }

@@ -43,7 +43,7 @@ public struct BlockExecutor {
       terms: KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing))
     let input: BlockInput = BlockInput(
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
-      conduct: conduct(of: block, in: committee))
+      conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.leader(of: block.header.view))])
     var result: BlockResult = BlockResult()
     clearing.apply(input, into: &result)
     let receipts: [[UInt8]] = result.outcomes.map { $0.wireBytes }

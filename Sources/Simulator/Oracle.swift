@@ -18,19 +18,27 @@ struct Oracle {
   private let scheme: SignatureScheme
   private var height: Height = 0
   /// What the engine made of final blocks that nobody has stored yet.
-  private var results: [Height: (result: BlockResult, rules: ProtocolRules)] = [:]
+  private var results: [Height: (result: BlockResult, rules: ProtocolRules, leader: PublicKey)] = [:]
+  /// The committee of the newest block. The model knows no changes of validators, so only an upgrade replaces it.
+  private var committee: Committee
   private(set) var transactions: UInt64 = 0
 
   init(_ genesis: Genesis, scheme: SignatureScheme) {
     model = Model(
       genesis: genesis.market, chain: genesis.chain, version: genesis.version, parameters: genesis.parameters)
     chain = genesis.chain
+    committee = Committee(
+      chain: chain, epoch: 0, keys: genesis.market.validators, protocolRules: ProtocolRules(version: genesis.version))
     self.scheme = scheme
   }
 
   /// The first honest node to have this block, and the rules of the committee that ordered it.
   mutating func sees(_ block: FinalizedBlock, under rules: ProtocolRules) {
-    results[block.header.height] = (block.executed.result, rules)
+    if block.header.epoch != committee.epoch {
+      committee = Committee(chain: chain, epoch: block.header.epoch, keys: committee.keys, protocolRules: rules)
+    }
+    let leader: PublicKey = committee.keys[Int(committee.leader(of: block.header.view))]
+    results[block.header.height] = (block.executed.result, rules, leader)
   }
 
   /// What an honest node is about to store. The first disagreement.
@@ -43,7 +51,9 @@ struct Oracle {
   }
 
   private mutating func judge(_ block: StoredBlock) -> String? {
-    guard let (result, rules) = results.removeValue(forKey: block.height) else { return "stored before it was final" }
+    guard let (result, rules, leader) = results.removeValue(forKey: block.height) else {
+      return "stored before it was final"
+    }
     var inputs: [TransactionInput] = []
     for bytes in block.batches {
       guard let batch = try? WireReader.decode(LaneBatch.self, from: bytes) else { return "a batch does not decode" }
@@ -52,7 +62,7 @@ struct Oracle {
       }
     }
     transactions += UInt64(inputs.count)
-    let input = BlockInput(height: block.height, timestamp: block.timestamp, transactions: inputs)
+    let input = BlockInput(height: block.height, timestamp: block.timestamp, transactions: inputs, leader: leader)
     let outcomes = model.apply(input)
     return model.difference(outcomes, from: result)
   }

@@ -13,6 +13,8 @@ extension ClearingHouse {
     guard receiver != account else { throw Rejection(.sameAccount) }
     guard mayTakeBack(account) else { throw Rejection(.limitReached) }
     for party in [account, receiver] { try checkHealth(party) }
+    var margins: [MarginBefore] = []
+    for party in [account, receiver] { noteMargin(of: party, in: &margins) }
     let point = savepoint()
     do throws(Rejection) {
       let isOwn = isSameOwner(account, receiver)
@@ -34,6 +36,7 @@ extension ClearingHouse {
         guard isCovered(party) else { throw Rejection(.insufficientMargin) }
         guard hasReserve(requirement(party), party) else { throw Rejection(.degradedSurface) }
       }
+      try requireOutageAddOn(of: margins, payer: transfer.cash == 0 ? nil : transfer.cash > 0 ? account : receiver)
       emit(
         .positionsTransferred(
           PositionTransferEvent(

@@ -4,6 +4,8 @@
 // cell when its arrays were last built, and the needs of all orders by themselves, are together never less than the initial
 // margin (INV-12). That is one number for each cell, and an order or a fill changes it by one product. While it is enough the
 // arrays are left; where it is not they are built again, at most once between two prices, and kept up from then on.
+//
+// Cushions and needs include the outage add-on (DSR-7), so an account that is clearly covered covers that as well.
 
 import Ledger
 import Primitives
@@ -64,7 +66,7 @@ extension ClearingHouse {
     let number = ensureCushion(account, underlying)
     guard live.cushions[number].epoch != live.epoch else { return }
     live.cushions[number].epoch = live.epoch
-    live.cushions[number].left = margin.value - margin.initial - live.cells[cell].orderNeeds
+    live.cushions[number].left = margin.value - margin.initial - margin.outageAddOn - live.cells[cell].orderNeeds
   }
 
   /// The number of the cushion. Every holding has one.
@@ -113,7 +115,7 @@ extension ClearingHouse {
     }
     // The delta charge grows by its share, and at most a fifth of a dollar for each dollar more.
     let dollars = Self.share(Int128(live.instruments[instrument].delta.magnitude), index)
-    let delta = Self.share(dollars, genesis.risk.delta) + dollars / 5 + 2
+    let delta = Self.share(dollars, genesis.risk.delta) + dollars / 5 + 2 + outageAddOn(on: dollars, of: underlying)
     let fee = Int128(live.instruments[instrument].weight) * Int128(live.takerFee[underlying])
     let both = delta + fee + Self.share(term.vega, genesis.risk.vega)
     func options(_ charge: OptionCharge) -> Int128 {

@@ -21,7 +21,11 @@ struct Requirement {
   var maintenance: Amount
   /// Part of `initial`: what long options do not count for as collateral (Z3).
   var haircut: Amount = 0
+  /// DSR-7: not part of `initial`.
+  var outageAddOn: Amount = 0
   var excess: Amount { Int64(clamping: Int128(equity) - Int128(initial)) }
+  /// DSR-7: what is left for new risk and for withdrawals.
+  var free: Amount { Int64(clamping: Int128(equity) - Int128(initial) - Int128(outageAddOn)) }
   /// As if long options were collateral in full: what a sale of them changes is not better cover.
   var excessAtMarks: Int128 { Int128(equity) - Int128(initial) + Int128(haircut) }
 }
@@ -33,6 +37,7 @@ extension ClearingHouse {
     var initial: Int128 = 0
     var maintenance: Int128 = 0
     var haircut: Int128 = 0
+    var outageAddOn: Int128 = 0
     let underlyings = genesis.underlyings.count
     for underlying in 0..<underlyings {
       let mine = hypothesis.map { live.instruments[$0.instrument].underlying == underlying } ?? false
@@ -44,10 +49,12 @@ extension ClearingHouse {
       initial += part.initial
       maintenance += part.maintenance
       haircut += part.haircut
+      outageAddOn += part.outageAddOn
     }
+    if Mutant.has(.addOnInMaintenance) { maintenance += outageAddOn }
     let result = Requirement(
       equity: Int64(clamping: equity), initial: Int64(clamping: initial), maintenance: Int64(clamping: maintenance),
-      haircut: Int64(clamping: haircut))
+      haircut: Int64(clamping: haircut), outageAddOn: Int64(clamping: outageAddOn))
     return isCollateralised(account) ? collateralised(result, account, hypothesis) : result
   }
 
@@ -68,6 +75,7 @@ extension ClearingHouse {
     var initial: Int128
     var maintenance: Int128
     var haircut: Int128
+    var outageAddOn: Int128
   }
 
   /// Rules 22 and 23: what a cell is worth and needs. `Cushion` relies on this: an order never adds more than `makeNeeds`
@@ -104,7 +112,9 @@ extension ClearingHouse {
     let risk = genesis.risk
     let index = live.index[cell.underlying] / 1_000
     let shortCharge = Self.share(Int128(max(0, options.short)) * Int128(index), risk.shortOption)
-    let deltaCharge = self.deltaCharge(delta, up, down, index)
+    // Rule 22: the value of the largest net delta that the open orders can bring about.
+    let exposure: Int128 = Self.share(Int128(max((delta &+ up).magnitude, (delta &+ down).magnitude)), index)
+    let deltaCharge = self.deltaCharge(exposure)
     let vegaCharge = Self.share(Int128(term.offsetVega), risk.vega)
     let maintenance =
       Self.share(worst.positions, risk.maintenance) + Self.share(shortCharge, risk.maintenanceShortOption)
@@ -112,18 +122,23 @@ extension ClearingHouse {
     let initial =
       worst.withOrders + shortCharge + deltaCharge + vegaCharge + Int128(options.haircut) + Int128(orderLots) * fee
     return Charge(
-      value: value - feeDue, initial: initial, maintenance: maintenance, haircut: Int128(options.haircut))
+      value: value - feeDue, initial: initial, maintenance: maintenance, haircut: Int128(options.haircut),
+      outageAddOn: outageAddOn(on: exposure, of: cell.underlying))
   }
 
   /// One per cent of the largest net delta that the open orders can bring about, and up to ten per cent more for its
   /// size: 10 % at 20 million USD. Monotone, so that a fill never raises it.
-  private func deltaCharge(_ delta: Int64, _ up: Int64, _ down: Int64, _ index: Int64) -> Int128 {
-    let worst = max((delta &+ up).magnitude, (delta &+ down).magnitude)
-    let dollars = Self.share(Int128(worst), index)
+  private func deltaCharge(_ dollars: Int128) -> Int128 {
     let base = Self.share(dollars, genesis.risk.delta)
     let limit: Int128 = 20_000_000_000_000
     let slope = dollars >= limit ? dollars / 10 : (dollars * dollars + limit * 10 - 1) / (limit * 10)
     return base + slope
+  }
+
+  /// DSR-7: the charge on a net delta of this value.
+  @inline(__always)
+  func outageAddOn(on dollars: Int128, of underlying: Int) -> Int128 {
+    live.hasOutageAddOn ? Self.share(dollars, live.outageRates[underlying]) : 0
   }
 
   /// So many millionths of a value that is not negative, rounded up. Nearly always 64 bits are enough, and divided ten times as

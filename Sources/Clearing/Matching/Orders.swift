@@ -161,6 +161,9 @@ extension ClearingHouse {
     let requirement = requirement(account, with: hypothesis)
     if requirement.excess >= 0 {
       guard reducing || hasReserve(requirement, Int(number), account) else { throw Rejection(.degradedSurface) }
+      if requirement.free < 0, !reducing, !transaction.repricesRestingOrders, increasesRisk(hypothesis, of: account) {
+        throw Rejection(.insufficientMargin)
+      }
       return noteCovered(account)
     }
     if Mutant.has(.marginUnchecked) { return }

@@ -142,6 +142,7 @@ extension ClearingHouse {
   mutating func followVolatilities() {
     guard tables.volatilities.count > 0 else { return }
     openTransaction()
+    transaction.repricesRestingOrders = true
     let owners = tables.volatilities.sortedKeys().compactMap { accountNumber($0.id) }
     var open: [(owner: Int32, entry: VolatilityRecord.Entry)] = []
     for owner in owners { open += openEntries(owner).map { (owner, $0) } }

@@ -24,9 +24,12 @@ extension ClearingHouse {
     var parties = [account]
     do throws(Rejection) {
       var parts: [NegotiatedPart] = []
+      var margins: [MarginBefore] = []
+      noteMargin(of: account, in: &margins)
       for use in uses {
         let maker = try admit(use, package, taker: account)
         parties.append(maker)
+        noteMargin(of: maker, in: &margins)
         parts.append(try trade(use, package, taker: account, maker: maker))
       }
       for party in parties { try checkItems(party) }
@@ -34,6 +37,7 @@ extension ClearingHouse {
       for party in parties { live.accounts[Int(party)].coveredEpoch = 0 }
       for party in parties where !isCovered(party) { throw Rejection(.insufficientMargin) }
       for party in parties where !hasReserve(party, package) { throw Rejection(.degradedSurface) }
+      try requireOutageAddOn(of: margins)
       let event = NegotiatedTradeEvent(
         taker: live.accounts[Int(account)].id, takerSide: first.side.opposite, legs: first.legs, parts: parts)
       emit(.negotiatedTrade(event))

@@ -87,12 +87,13 @@ extension ClearingHouse {
     record.confidence = Confidence.of(observations, seats: validators.count, record)
     if feed.expiry == 0, record.confidence >= Confidence.least { followRange(middle, at: record.marketTime, of: feed) }
     judgeObservations(of: feed, round: round, median: record.price)
-    let last = tables.feeds[feed]?.time
+    let last: FeedRecord? = tables.feeds[feed]
     tables.feeds.put(record, for: feed)
     fitSurface(feed, record)
     totals.rounds &+= 1
-    if let last { callAfterOutage(of: feed, since: last, until: record.time) }
+    if let last { callAfterOutage(of: feed, since: last.time, until: record.time) }
     emit(.price(underlying: feed.underlying, expiry: feed.expiry, round: round, price: record.price))
+    if feed.expiry == 0 { countRound(round, of: feed.underlying, after: last?.round) }
   }
 
   /// LIQ-2, TRIG-4: after an outage of the index traders get time before liquidation goes on, and triggers.

@@ -327,6 +327,9 @@ struct LiveState: Sendable {
   /// Index, and taker fee per lot, by underlying; 0 before the first round.
   var index: [Price]
   var takerFee: [Amount]
+  /// DSR-7: the rate of the outage add-on in force, in ppm, by underlying; and whether any is above zero.
+  var outageRates: [Int64]
+  var hasOutageAddOn: Bool = false
 
   /// Rounds of each index that are kept for settlement, ascending.
   var history: [[Round]]
@@ -358,6 +361,7 @@ struct LiveState: Sendable {
   init(underlyings: Int) {
     index = Array(repeating: 0, count: underlyings)
     takerFee = Array(repeating: 0, count: underlyings)
+    outageRates = Array(repeating: 0, count: underlyings)
     history = Array(repeating: [], count: underlyings)
   }
 

@@ -17,6 +17,7 @@ extension ClearingHouse {
     live.reserve(instruments: tables.instruments.count, holdings: tables.positions.count)
     totals = tables.totals[SingletonKey()] ?? TotalsRecord()
     tables.governance.rebuild()
+    refreshOutageRates()
     rebuildAccounts()
     indexOwners()
     rebuildInstruments(trades)

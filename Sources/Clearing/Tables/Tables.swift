@@ -2,6 +2,7 @@
 
 public import Governance
 public import Ledger
+public import Outage
 
 /// The tables. The engine reads and writes state nowhere else. A new table does not compile until it is in `list`, from which
 /// sealing, rollback, release, savepoints and visiting derive.
@@ -45,6 +46,8 @@ public struct ClearingTables: StateTables {
   public var ranges = Table<FeedKey, RangeRecord>(id: TableID(54))
   public var cooldowns = Table<InstrumentID, CooldownRecord>(id: TableID(57), since: 2)
   public var instantOutflow = Table<SingletonKey, InstantOutflowRecord>(id: TableID(58), limit: 1, since: 2)
+  /// Tables 59 to 61.
+  public var outages: OutageMonitor = OutageMonitor()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
@@ -57,7 +60,7 @@ public struct ClearingTables: StateTables {
       visitor.list(&icebergs), visitor.list(&subAccounts), visitor.list(&acceptances), visitor.list(&turnovers),
       visitor.list(&solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
-      visitor.list(&cooldowns), visitor.list(&instantOutflow)
+      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }

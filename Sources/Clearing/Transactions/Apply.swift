@@ -17,6 +17,7 @@ extension ClearingHouse {
     totals.height = input.height
     totals.timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
     beginGovernance(input)
+    beginOutages(ledBy: input.leader)
     forgetCommands()
     authoriseWithdrawals()
     endTimedOrders()

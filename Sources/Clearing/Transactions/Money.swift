@@ -47,6 +47,8 @@ extension ClearingHouse {
     guard after.excess >= amount else { throw Rejection(.insufficientMargin) }
     after.equity -= amount
     guard hasReserve(after, account) else { throw Rejection(.degradedSurface) }
+    // DSR-7
+    guard after.free >= 0 || Mutant.has(.addOnWithdrawable) else { throw Rejection(.insufficientMargin) }
   }
 
   /// INV-17, P3: whether all that an account holds or orders has prices of at most 3 s. An account can have thousands of

@@ -12,6 +12,8 @@ struct TransactionContext: Sendable {
   var outcome: TransactionOutcome = TransactionOutcome(hash: .zero, input: 0)
   /// What the host found when it verified the transaction's report of misbehaviour.
   var verdict: EvidenceVerdict?
+  /// DSR-7: the engine is moving orders that it has already admitted, so the outage add-on does not apply.
+  var repricesRestingOrders: Bool = false
 
   // Budgets. A savepoint does not restore them, because the work was done.
   private var quotesLeft: Int = 0
@@ -24,6 +26,7 @@ struct TransactionContext: Sendable {
     isOpen = true
     outcome = TransactionOutcome(hash: hash, input: input)
     verdict = nil
+    repricesRestingOrders = false
     quotesLeft = Limits.maxQuotes
     firmQuotesLeft = Limits.maxFirmQuotes
     looksLeft = Limits.maxLooks

@@ -63,7 +63,7 @@ extension ClearingHouse {
       triggers: triggers(of: id),
       margin: MarginView(
         mode: MarginMode(record), equity: requirement.equity, initial: requirement.initial,
-        maintenance: requirement.maintenance, excess: requirement.excess),
+        maintenance: requirement.maintenance, excess: requirement.excess, outageAddOn: requirement.outageAddOn),
       fees: feeView(number),
       delegations: delegations(of: id).filter { $0.until > totals.height }, owner: own?.owner,
       subAccount: own?.number, subAccounts: subAccounts(of: id),

@@ -65,6 +65,8 @@ public struct MarginView: Hashable, Sendable {
   public var maintenance: Amount
   /// Equity minus initial margin.
   public var excess: Amount
+  /// DSR-7: the part of `excess` that new risk and withdrawals must leave. It is not included in `initial`.
+  public var outageAddOn: Amount
 }
 
 /// Q2: what an account's quotes in one underlying may trade, and what they have traded.

@@ -3,6 +3,7 @@
 
 import Governance
 import Ledger
+import Outage
 public import Primitives
 
 /// Trades that happen now, orders that come to rest now, then a move of prices.
@@ -180,6 +181,11 @@ extension ClearingHouse {
     if let record = other.feeds[key] { tables.feeds.load(record, for: key) }
     if let record = other.surfaces[key], !tables.surfaces.contains(key) { tables.surfaces.load(record, for: key) }
     if let record = other.ranges[key], !tables.ranges.contains(key) { tables.ranges.load(record, for: key) }
+    if key.expiry == 0, tables.outages.addOn(of: key.underlying) == nil,
+      let record = other.outages.addOn(of: key.underlying)
+    {
+      tables.outages.load(record, of: key.underlying)
+    }
   }
 
   /// The house itself sells or buys, so that premium, entry value and fees come about as in any trade. Returns the fee.

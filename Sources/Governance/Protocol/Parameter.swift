@@ -12,6 +12,7 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
   case rekeySeconds = 2
   case auctionCooldownFactor = 10
   case instantOutflowPercent = 11
+  case outageMostPpm = 12
 
   /// What a parameter means and which values it takes.
   public struct Terms: Sendable {
@@ -39,6 +40,10 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
       Terms(
         summary: "Network-wide amount that can be withdrawn without delay, in percent of custody.largeFrom.",
         range: 0...1_000_000, initial: 100, since: 2)
+    case .outageMostPpm:
+      Terms(
+        summary: "Maximum outage add-on to the margin for new risk, in ppm of the net delta's value.",
+        range: 0...100_000, initial: 20_000, since: 2)
     }
   }
 

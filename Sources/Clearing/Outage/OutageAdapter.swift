@@ -1,0 +1,63 @@
+// Connects the engine to `OutageMonitor`: supplies its inputs, and announces and caches the rates that it returns.
+
+import Governance
+import Ledger
+public import Outage
+import Primitives
+
+extension ClearingHouse {
+  /// DSR-5 to DSR-8 as of the last block. Nil under version 1, and before the underlying's first index.
+  public func outageReport(of underlying: UnderlyingID) -> OutageReport? {
+    guard let index = tables.feeds[FeedKey(underlying)] else { return nil }
+    return tables.outages.report(of: underlying, lastRound: index.round, now: round(at: totals.timestamp))
+  }
+
+  /// After governance, so that the rules, the validators and the maximum are those of this block.
+  mutating func beginOutages(ledBy leader: PublicKey?) {
+    guard rules.chargesForOutages else { return }
+    let (context, members): (OutageContext, Members) = (outageContext, committee)
+    for place in genesis.underlyings.indices {
+      let underlying: UnderlyingID = UnderlyingID(truncatingIfNeeded: place)
+      guard let lastRound = tables.feeds[FeedKey(underlying)]?.round else { continue }
+      let changed: AddOnSchedule? = tables.outages.beginBlock(
+        of: underlying, lastRound: lastRound, leader: leader, in: context,
+        isValidator: { members.place(of: $0) != nil })
+      if let changed { announce(changed, of: underlying) }
+    }
+  }
+
+  /// An index round is complete. `lastRound` is the one before it.
+  mutating func countRound(_ round: Round, of underlying: UnderlyingID, after lastRound: Round?) {
+    guard rules.chargesForOutages else { return }
+    let (context, range): (OutageContext, Int64) = (outageContext, priceRange(underlying))
+    let changed: AddOnSchedule? = tables.outages.complete(
+      round, of: underlying, after: lastRound, rangePpm: range, in: context)
+    if let changed { announce(changed, of: underlying) }
+  }
+
+  /// Derives the rates in force from the tables.
+  mutating func refreshOutageRates() {
+    for place in live.outageRates.indices {
+      let rate: Int64 = tables.outages.addOn(of: UnderlyingID(truncatingIfNeeded: place))?.schedule.addOnPpm ?? 0
+      guard rate != live.outageRates[place] else { continue }
+      live.outageRates[place] = rate
+      // Cushions and the needs of a lot include the add-on.
+      live.epoch += 1
+    }
+    live.hasOutageAddOn = live.outageRates.contains { $0 > 0 }
+  }
+
+  private mutating func announce(_ schedule: AddOnSchedule, of underlying: UnderlyingID) {
+    refreshOutageRates()
+    emit(
+      .outageAddOn(
+        underlying: underlying, addOnPpm: schedule.addOnPpm, nextAddOnPpm: schedule.nextAddOnPpm,
+        nextAt: schedule.nextAt))
+  }
+
+  private var outageContext: OutageContext {
+    OutageContext(
+      time: totals.timestamp, now: round(at: totals.timestamp), faults: max(0, validators.count - 1) / 3,
+      mostPpm: parameter(.outageMostPpm))
+  }
+}
