@@ -67,6 +67,7 @@ let cores: [Target] = [
   module("Wire", ["Primitives"]),
   module("Sodium", ["CBlake2", "CEdwards", "CSodium", "Primitives"]),
   module("Pricing", ["Primitives"]),
+  module("Tuning", ["Pricing", "Primitives"]),
   module("Curve", ["CEdwards", "Sodium", "Primitives"]),
   module("Threshold", ["Curve", "Wire", "Sodium", "Primitives"]),
   module("Channel", ["Wire", "Sodium", "Primitives"]),
@@ -87,7 +88,7 @@ let cores: [Target] = [
     "Replica",
     [
       "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Sodium", "StateSync",
-      "Threshold", "Wire",
+      "Threshold", "Tuning", "Wire",
     ]),
   module("Reliability", ["Primitives", "Sodium", "Wire"]),
   module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
@@ -95,7 +96,7 @@ let cores: [Target] = [
     "Simulator",
     [
       "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Reference",
-      "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Wire",
+      "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
 ]
 
@@ -113,7 +114,7 @@ let tested: [Target] = [
     name: "FuzzTargets",
     dependencies: [
       "Channel", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Replica", "Sodium",
-      "StateSync", "Storage", "Threshold", "Wire",
+      "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
@@ -122,6 +123,7 @@ let tested: [Target] = [
   tests(of: "Wire", ["Primitives"]),
   tests(of: "Sodium", ["Primitives"]),
   tests(of: "Pricing", ["Primitives"]),
+  tests(of: "Tuning", ["Primitives"]),
   tests(of: "Threshold", ["Curve", "Sodium", "Wire", "Primitives"]),
   tests(of: "Channel", ["Sodium", "Primitives"]),
   tests(of: "Ledger", ["Sodium", "Wire", "Primitives"]),
@@ -138,15 +140,15 @@ let tested: [Target] = [
     of: "Replica",
     [
       "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Sodium", "StateSync", "Storage",
-      "TestSupport", "Threshold", "Wire", "Primitives",
+      "TestSupport", "Threshold", "Tuning", "Wire", "Primitives",
     ]),
   tests(
     of: "Simulator",
-    ["Clearing", "Consensus", "Gossip", "Ledger", "Sodium", "Storage", "TestSupport", "Wire", "Primitives"]),
+    ["Clearing", "Consensus", "Gossip", "Ledger", "Sodium", "Storage", "TestSupport", "Tuning", "Wire", "Primitives"]),
 ]
 
 let mutants: Target = .testTarget(
-  name: "MutantTests", dependencies: ["Clearing", "Ledger", "Primitives", "Reference", "Simulator", "Wire"],
+  name: "MutantTests", dependencies: ["Clearing", "Ledger", "Primitives", "Reference", "Simulator", "Tuning", "Wire"],
   swiftSettings: strict)
 
 let fuzzer: Target = .executableTarget(
@@ -166,7 +168,7 @@ let shell: [Target] = [
     "APIModel",
     [
       "Clearing", "Consensus", "Execution", "Governance", "Ledger", "Platform", "Pricing", "Primitives", "Replica",
-      "Threshold", "Wire",
+      "Threshold", "Tuning", "Wire",
     ]),
   module(
     "Verifier",
@@ -193,7 +195,7 @@ let shell: [Target] = [
     "Node",
     [
       "APIModel", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform", "Primitives",
-      "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
+      "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),
@@ -204,7 +206,8 @@ let shell: [Target] = [
     "Server",
     [
       "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Node", "Platform",
-      "Primitives", "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Wire",
+      "Primitives", "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Tuning",
+      "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
@@ -217,14 +220,14 @@ let shell: [Target] = [
     "Maintenance",
     [
       "APIModel", "Clearing", "Client", "Consensus", "Execution", "Ledger", "Node", "Platform", "Primitives", "Replica",
-      "Sodium", "Storage", "Threshold", "Wire",
+      "Sodium", "Storage", "Threshold", "Tuning", "Wire",
     ]),
   module(
     "DevTools",
     [
       "APIModel", "CLinux", "CPoll", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance",
       "Ledger", "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync", "Storage",
-      "Transport", "Wire",
+      "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
@@ -235,7 +238,7 @@ let shell: [Target] = [
     name: "novation",
     dependencies: [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Governance", "Maintenance", "Node",
-      "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Verifier", "Wire",
+      "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Verifier", "Tuning", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,
@@ -259,7 +262,7 @@ let shell: [Target] = [
     [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip", "Governance",
       "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Reliability", "Replica", "Server", "Simulator",
-      "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Wire",
+      "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Tuning", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
       .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),

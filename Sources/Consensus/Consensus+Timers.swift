@@ -24,8 +24,12 @@ extension Consensus {
   /// leader will not propose.
   var proposalDeadline: Instant {
     if leaderIsHopeless { return enteredAt }
-    let start = min(workSince ?? .max, enteredAt + settings.heartbeat)
-    return max(start, enteredAt) + 2 * currentDelay
+    // TUNE-3: no profile moves the deadline of an idle view, on which TIME-1 relies.
+    let untuned: Instant = currentDelay
+    let idle: Instant = enteredAt + settings.heartbeat + 2 * untuned
+    guard let workSince else { return idle }
+    if case .measured = proposalTimeout { return min(max(workSince, enteredAt) + 2 * untuned, idle) }
+    return min(max(workSince, enteredAt) + 2 * proposalDelay, idle)
   }
 
   /// CONS-1: the leader sent nullify itself, or was silent for `skip` views while Q others were active.

@@ -94,6 +94,8 @@ public struct Consensus: Sendable {
   var started = false
 
   var delay: DelayEstimate
+  /// TUNE-3: the host may change it between steps.
+  public var proposalTimeout: ProposalTimeout = .measured
   var peers: [PeerState]
   var fetches: [Fetch] = []
   var certificateGap: CertificateGap?

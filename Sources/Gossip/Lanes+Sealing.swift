@@ -97,7 +97,7 @@ extension Lanes {
     guard let index, !own.open.isEmpty, ownLaneIsWhole(index),
       lanes[Int(index)].hasRoom(within: settings.batchesAhead)
     else { return nil }
-    if isOpenBatchFull || !isInFlight { return now }
+    if isOpenBatchFull || !(isInFlight || sealing.holds) { return now }
     // BOUND-1: proofs advance a lane by a limited number of batches, so a lane that needs them fills the later ones.
     let isBeyondProofs: Bool = lanes[Int(index)].chain.tip.sequence >= lanes[Int(index)].provableEnd
     return view < own.eagerUntil && isBeyondProofs ? nil : own.openSince.saturatingAdding(sealDelay)
@@ -105,10 +105,11 @@ extension Lanes {
 
   /// D2: the time that ordering takes at present, which is longer than a view. So this timer fires only where views are slow or
   /// have stopped; otherwise `Input.seal` comes first.
-  private var sealDelay: Int64 { min(max(settings.sealDelay, own.pace), settings.sealDelayMax) }
+  private var sealDelay: Int64 { tunedDelay(for: min(max(settings.sealDelay, own.pace), settings.sealDelayMax)) }
 
   var isOpenBatchFull: Bool {
     own.openBytes >= LaneLimits.sealBytes || own.open.count >= LaneLimits.batchTransactions
+      || (own.openBytes >= sealing.bytes && hasBatchesToSpare)
   }
 
   /// Only while `sealDue` gives a time.

@@ -88,6 +88,8 @@ public struct Lanes: Sendable {
   let settings: LaneSettings
   let rules: ProtocolRules
 
+  /// TUNE-3: the host may change it between steps.
+  public var sealing: SealingPolicy = .standard
   var lanes: [Lane]
   var own = OwnLane()
   var wants: [Want] = []

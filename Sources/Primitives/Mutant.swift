@@ -41,6 +41,9 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case probeReachesEngine
   // State sync.
   case renumberedCommitteeUnknown, stalledChainNotCut
+  // Tuning.
+  case profileSwitchedAtOnce, nullifiedViewsKeepProfile, tunedBatchesFillWindow
+  case calmMarketSkipsGathering, voterSkipsGathering
   // Share repair.
   case repairedShareUnchecked
   // Epochs and key succession.

@@ -27,6 +27,7 @@ struct Module {
     // The pool of protected memory is shared between threads, and needs a lock.
     Module("Sodium", layer: 1, ["CBlake2", "CEdwards", "CSodium", "Synchronization"]),
     Module("Pricing", layer: 1, []),
+    Module("Tuning", layer: 2, ["Pricing"]),
     Module("Curve", layer: 2, ["CEdwards", "Sodium"]),
     Module("Threshold", layer: 2, ["Curve", "Wire", "Sodium"]),
     Module("Channel", layer: 2, ["Wire", "Sodium"]),
@@ -73,7 +74,7 @@ struct Module {
   /// Layers 1 to 3.
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
-    "Gossip", "Outage",
+    "Gossip", "Outage", "Tuning",
   ]
 
   private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])

@@ -28,8 +28,11 @@ public struct RangeRecord: TableRecord, Hashable {
     variance = Self.variance(for: range)
   }
 
+  /// The standard deviation of a day's move that a price range is meant for, in 1e-6.
+  public static func dailyMove(for range: Int64) -> Int64 { (max(0, range - base) * 1_000_000 + factor - 1) / factor }
+
   private static func variance(for range: Int64) -> Int64 {
-    let deviation = (max(0, range - base) * 1_000_000 + factor - 1) / factor
+    let deviation: Int64 = dailyMove(for: range)
     return deviation * deviation
   }
 

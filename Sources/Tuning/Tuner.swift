@@ -1,0 +1,79 @@
+// Chooses a validator's profile from what it measures: rules TUNE-1 to TUNE-3 and TUNE-5 of docs/spec/tuning.md.
+//
+// The module is pure and uses only integers, so a node and the simulator make the same choices from the same measurements. It
+// knows nothing of consensus: the replica reports events to it, and applies `profile`.
+
+public import Primitives
+
+public struct Tuner: Sendable {
+  /// The time between two measurements.
+  public static let interval: Instant = Duration64.second
+  /// v, in percent, from which a leader may stop gathering observations. That costs blocks, and so disk space.
+  public static let volatileFrom: Int64 = 150
+  /// Measurements that the moving averages need before the tree sees them.
+  private static let warmUp: Int = 2
+
+  public var meter: FeatureMeter = FeatureMeter()
+  /// The latest measurement; nil during the first second.
+  public private(set) var features: Features?
+  /// Nil without a model. Features are measured all the same.
+  public private(set) var selector: ProfileSelector?
+  /// The profile in force.
+  public private(set) var profile: Profile = .heuristic
+  private var measuredAt: Instant?
+  private var measurements: Int = 0
+  /// Until when a leader does not pause, because a round of observations is arriving.
+  private var roundEnd: Instant = .min
+
+  public init(model: TuningModel?) {
+    selector = model.map(ProfileSelector.init)
+    adoptSelection()
+  }
+
+  public var profileNumber: Int { selector?.current ?? 0 }
+  public var guardState: GuardState? { selector?.guardState }
+  public var switches: UInt64 { selector?.switches ?? 0 }
+
+  /// Measures and chooses if a second has passed, and returns whether the profile changed.
+  public mutating func tick(at now: Instant, conditions: () -> Conditions) -> Bool {
+    let began: Instant = measuredAt ?? now
+    measuredAt = began
+    guard let elapsed = now.subtracting(began), elapsed >= Self.interval else { return false }
+    let present: Conditions = conditions()
+    let measured: Features = meter.measure(present, after: elapsed)
+    (features, measuredAt, measurements) = (measured, now, min(measurements + 1, Self.warmUp))
+    if measurements == Self.warmUp, present.roundTrip != nil { selector?.choose(by: measured, at: now) }
+    return adoptSelection()
+  }
+
+  /// The validator entered a view after `nullifiedInARow` nullified ones. Returns whether the profile changed.
+  public mutating func enterView(nullifiedInARow: Int, f: Int, at now: Instant) -> Bool {
+    meter.noteView(wasNullified: nullifiedInARow > 0)
+    guard nullifiedInARow > 0 else { return false }
+    selector?.noteNullified(inARow: nullifiedInARow, f: f, at: now)
+    return adoptSelection()
+  }
+
+  @discardableResult private mutating func adoptSelection() -> Bool {
+    guard let selected = selector.map({ $0.model.profiles[$0.current] }), selected != profile else { return false }
+    profile = selected
+    return true
+  }
+
+  // MARK: Price observations
+
+  /// Whether an observation seals its batch. A held batch would miss its round's block, and cost a second one.
+  public var sealsObservations: Bool { profile.expeditesPrices || profile.holdsBatches }
+
+  /// Whether a leader proposes observations without waiting for the rest of their round (PACE-1).
+  public var skipsGathering: Bool {
+    profile.expeditesPrices
+      && ((features?[.volatility] ?? 0) >= Self.volatileFrom || Mutant.has(.calmMarketSkipsGathering))
+  }
+
+  /// This validator published an observation, and the others' are expected until `end`.
+  public mutating func noteObservation(roundEnds end: Instant) { roundEnd = end }
+
+  /// How long after entering its view a leader waits before it proposes transactions.
+  public func pause(at now: Instant) -> Instant { profile.expeditesPrices && now < roundEnd ? 0 : profile.pause }
+}
