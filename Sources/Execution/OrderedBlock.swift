@@ -12,7 +12,7 @@ public struct OrderedBlock {
   let parentView: View
   let parentCut: LaneCut
   private(set) var batches: [HeldBatch] = []
-  private(set) var transactions: [TransactionInput] = []
+  public private(set) var transactions: [TransactionInput] = []
   private(set) var keyMessages: [LaneKeyMessage] = []
 
   public init(header: Header, cut: LaneCut, parentView: View, parentCut: LaneCut) {

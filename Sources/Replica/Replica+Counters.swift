@@ -1,7 +1,24 @@
 // What a replica counts for status and metrics.
 
+import Clearing
+import Execution
+
 extension Replica {
   public struct Counters: Sendable {
+    /// Work of the executor, including blocks that were rolled back.
+    public struct Executed: Sendable {
+      public var blocks: UInt64 = 0
+      public var transactions: UInt64 = 0
+      public var actions: UInt64 = 0
+
+      mutating func add(_ block: OrderedBlock) {
+        blocks &+= 1
+        transactions &+= UInt64(block.transactions.count)
+        for input in block.transactions { actions &+= UInt64(input.transaction?.actions.count ?? 0) }
+      }
+    }
+
+    public var executed: Executed = Executed()
     public var transactions: UInt64 = 0
     public var actions: UInt64 = 0
     public var rollbacks: UInt64 = 0

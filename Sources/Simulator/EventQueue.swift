@@ -21,6 +21,8 @@ struct QueuedEvent {
     case committed
     /// `happening`
     case world
+    /// The thread `number` has finished a stretch of work.
+    case worked
   }
 
   var kind: Kind
@@ -30,7 +32,7 @@ struct QueuedEvent {
   var from: UInt16 = 0
   /// Life of the host for which this is: what is meant for an earlier one is lost.
   var life: UInt32 = 0
-  /// Which wake-up or which sync; of an input, the numbering that it is by.
+  /// Which wake-up or which sync; of an input, the numbering that it is by; of a message, its signatures.
   var number: UInt64 = 0
   var bytes: [UInt8] = []
   var box: Box?

@@ -119,6 +119,15 @@ extension Simulation {
 
   /// `message` is what `bytes` encode, for scripts.
   private func carry(_ bytes: [UInt8], _ message: PeerMessage, from: Int, to: Int, after delay: Instant = 0) {
+    guard let processors else { return launch(bytes, message, from: from, to: to, after: delay) }
+    guard links[link(from, to)].isConnected else { return }
+    processors.hold(Packet(bytes: bytes, message: message, to: to, delay: delay), from: hosts[from])
+  }
+
+  /// Puts a message on its link. The messages of one write share their `jitter`; without it each draws its own.
+  func launch(
+    _ bytes: [UInt8], _ message: PeerMessage, from: Int, to: Int, after delay: Instant, jitter: Instant? = nil
+  ) {
     let place = link(from, to)
     guard links[place].isConnected, links[place].cuts == 0 else { return }
     // VER-9
@@ -130,14 +139,16 @@ extension Simulation {
       if options.network.duplication > 0, networkRandom.chance(perMille: options.network.duplication) { copies = 2 }
     }
     for _ in 0..<copies {
-      let latency = links[place].latencyMin + links[place].lag + networkRandom.exponential(links[place].latencyMean)
+      let variation: Instant = jitter ?? networkRandom.exponential(links[place].latencyMean)
+      let latency = links[place].latencyMin + links[place].lag + variation
       var at = max(now + delay + latency, links[place].cloggedUntil)
       if options.network.isOrdered {
         at = max(at, links[place].lastArrival)
         links[place].lastArrival = at
       }
       let event = QueuedEvent(
-        kind: .deliver, host: UInt16(to), from: hosts[from].identity, life: hosts[to].life, bytes: bytes)
+        kind: .deliver, host: UInt16(to), from: hosts[from].identity, life: hosts[to].life,
+        number: processors == nil ? 0 : UInt64(message.signatureCount), bytes: bytes)
       queue.push(event, at: at)
     }
   }

@@ -29,8 +29,12 @@ extension Simulation {
     if host.isUp { write(host) }
   }
 
-  /// One write of the journal at a time, while inputs go on.
   func write(_ host: SimulatedHost) {
+    if let processors { processors.requestWrite(by: host) } else { beginWrite(host) }
+  }
+
+  /// One write of the journal at a time, while inputs go on.
+  func beginWrite(_ host: SimulatedHost) {
     host.gate.hurry(through: host.process?.replica.journalWanted)
     guard host.journal.isIdle, let write = host.gate.beginWrite() else { return waitForCompany(host) }
     host.journal.begin(write)
@@ -41,6 +45,7 @@ extension Simulation {
       note(.journalRewritten)
       latency *= 4
     }
+    if let processors { return processors.writeJournal(of: host, latency: latency) }
     schedule(.synced, for: host, number: host.syncNumber, after: latency)
   }
 
@@ -113,7 +118,8 @@ extension Simulation {
   }
 
   /// Lets an effect out.
-  private func release(_ effect: Effect, _ host: SimulatedHost) {
+  func release(_ effect: Effect, _ host: SimulatedHost) {
+    if processors?.holds(effect, of: host) == true { return }
     switch effect {
     case .persist, .rewriteJournal, .finalized: break
     case .publish(let observers, let bytes):
@@ -134,7 +140,11 @@ extension Simulation {
       if host.isHonest { checker.requireFetchable(commit, of: host, self) }
       if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
       let latency = options.disk.commitMin + diskRandom.exponential(options.disk.commitMean)
-      schedule(.committed, for: host, after: latency)
+      if let processors {
+        processors.commit(commit, of: host, latency: latency)
+      } else {
+        schedule(.committed, for: host, after: latency)
+      }
       rollout?.interrupt(commit, at: host, self)
     case .loadBlocks(let peer, let height):
       let blocks = host.failsReads ? [] : FinalBlock.answer(from: height, store: host.store)
@@ -209,6 +219,9 @@ extension Simulation {
       inputs = transactions.map { TransactionCheck.run($0, chain: chain, scheme: options.signatures, rules: rules) }
       if verified.count >= 4096 { verified.removeAll(keepingCapacity: true) }
       verified[batch] = inputs
+    }
+    if let processors {
+      return processors.check(batch, inputs, bytes: transactions.reduce(0) { $0 + $1.count }, at: host)
     }
     let delay = options.checkTime * Instant(transactions.count + 1)
     schedule(.verified(batch: batch, inputs), for: host, after: delay)

@@ -73,6 +73,7 @@ extension Simulation {
   func step(_ host: SimulatedHost, _ input: Input) {
     guard host.isUp else { return }
     if !host.journal.isIdle { note(.stepDuringSync) }
+    if let processors { return processors.feed(input, to: host) }
     var produced: [Effect] = []
     swap(&produced, &effects)
     host.process?.replica.noteJournal(

@@ -44,6 +44,8 @@ public final class Simulation {
   let stateSync: StateSyncHosting?
   let keyLoss: KeyLoss?
   let keyScheduleChecker: KeyScheduleChecker = KeyScheduleChecker()
+  /// Nil unless `options.costs` is set.
+  private(set) var processors: Processors?
   var oracle: Oracle?
   var load: Workload
   var clients: Clients
@@ -120,6 +122,7 @@ public final class Simulation {
     }
     links = Link.all(between: hosts.map { Int($0.identity) }, options, random: random)
     visitors = Self.visitors(options, identities, hosts: hosts.count)
+    processors = options.costs.map { Processors($0, for: self) }
   }
 
   private func addHost(of validator: Int, isTwin: Bool, _ clocks: inout SeededRandom) {
@@ -178,6 +181,7 @@ public final class Simulation {
     judgeHistory()
     report.traceHash = trace.value
     report.elapsed = now
+    report.usage = processors?.usage ?? []
     report.height = checker.height
     report.certified = thresholdChecker.certified.count
     report.shares = thresholdChecker.sharesSeen
@@ -201,6 +205,7 @@ public final class Simulation {
 
   private func handle(_ event: QueuedEvent) {
     guard event.kind != .world else { return happen(event.box?.happening) }
+    if event.kind == .worked, let processors { return processors.resume(event) }
     let host = hosts[Int(event.host)]
     guard event.life == host.life else { return }
     if now < host.stalledUntil { return queue.push(event, at: host.stalledUntil) }
@@ -209,6 +214,7 @@ public final class Simulation {
     case .deliver:
       trace.mix(event.bytes)
       report.messages &+= 1
+      processors?.noteDelivery(event, at: host)
       if let adversary = host.adversary { tell(adversary, of: host, event) }
       step(host, .message(from: number(of: event.from, at: host), event.bytes))
     case .wake:
@@ -220,7 +226,7 @@ public final class Simulation {
     case .synced: if event.number == host.syncNumber { synced(host) }
     case .unhurried: hurry(host)
     case .committed: committed(host)
-    case .world: break
+    case .world, .worked: break
     }
   }
 

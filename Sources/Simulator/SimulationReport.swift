@@ -93,6 +93,8 @@ public struct SimulationReport: Sendable {
   public var firstKeyHeight: Height = 0
   /// The most blocks that a running validator executed one after the other without a share that signs.
   public var longestLockout: Height = 0
+  /// By host; empty unless `options.costs` is set.
+  public var usage: [HostUsage] = []
   public var largestQueue = 0
   public var largestJournal = 0
 
