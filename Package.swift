@@ -90,7 +90,7 @@ let cores: [Target] = [
       "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Sodium", "StateSync",
       "Threshold", "Tuning", "Wire",
     ]),
-  module("Reliability", ["Primitives", "Sodium", "Wire"]),
+  module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
   module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
     "Simulator",
@@ -127,7 +127,7 @@ let tested: [Target] = [
   tests(of: "Threshold", ["Curve", "Sodium", "Wire", "Primitives"]),
   tests(of: "Channel", ["Sodium", "Primitives"]),
   tests(of: "Ledger", ["Sodium", "Wire", "Primitives"]),
-  tests(of: "Reliability", ["Primitives"]),
+  tests(of: "Reliability", ["Governance", "Primitives"]),
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),
   .target(name: "AllocationCounter", path: "Tests/AllocationCounter"),
   tests(
@@ -144,7 +144,10 @@ let tested: [Target] = [
     ]),
   tests(
     of: "Simulator",
-    ["Clearing", "Consensus", "Gossip", "Ledger", "Sodium", "Storage", "TestSupport", "Tuning", "Wire", "Primitives"]),
+    [
+      "Clearing", "Consensus", "Gossip", "Ledger", "Reliability", "Sodium", "Storage", "TestSupport", "Tuning", "Wire",
+      "Primitives",
+    ]),
 ]
 
 let mutants: Target = .testTarget(

@@ -44,6 +44,8 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   // Tuning.
   case profileSwitchedAtOnce, nullifiedViewsKeepProfile, tunedBatchesFillWindow
   case calmMarketSkipsGathering, voterSkipsGathering
+  // Link reports.
+  case fasterLinkReportBelieved
   // Share repair.
   case repairedShareUnchecked
   // Epochs and key succession.

@@ -42,7 +42,7 @@ struct Module {
     Module("Execution", layer: 4, machines),
     Module("StateSync", layer: 4, machines.union(["Execution"])),
     Module("Replica", layer: 4, machines.union(["Execution", "StateSync"])),
-    Module("Reliability", layer: 5, ["Sodium", "Wire"]),
+    Module("Reliability", layer: 5, ["Consensus", "Governance", "Sodium", "Wire"]),
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
     Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
     Module("Platform", layer: 5, system.union(networking).union(["Sodium", "SystemPackage"])),
