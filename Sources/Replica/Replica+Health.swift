@@ -17,8 +17,22 @@ extension Replica {
 
   /// H4: every node of a committee that can change asks every other one, once a second.
   mutating func askRoundTrips(at now: Instant, into effects: inout [Effect]) {
-    guard system.keys.settings.isOn, settings.reportsLate, let echo = peers.nextEcho(at: now) else { return }
+    let isNeeded: Bool = settings.measuresLinks || (system.keys.settings.isOn && settings.reportsLate)
+    guard isNeeded, let echo = peers.nextEcho(at: now) else { return }
     effects.append(.broadcast(bound(.echo(echo))))
+    guard settings.measuresLinks, let report = peers.links.report(at: now).map(PeerMessage.links) else { return }
+    if report.minimumVersion <= settings.newestVersion { effects.append(.broadcast(bound(report))) }
+  }
+
+  /// LINK-3: the round trip between any two validators in each of the last sixteen seconds, oldest first. `Instant.max` is an
+  /// unanswered echo, and nil a link of which neither endpoint has reported. Empty on an observer.
+  public func linkSeconds(at now: Instant) -> [[[Instant?]]] {
+    index.map { peers.links.seconds(own: Int($0), at: now, least: roundTrips(of:)) } ?? []
+  }
+
+  /// The Q-th fastest round trip from this validator over the last sixteen seconds: its median and its interquartile range.
+  public func quorumRoundTrip(at now: Instant) -> (median: Instant, spread: Instant)? {
+    index.flatMap { peers.links.quorumRoundTrip(committee.quorum, own: Int($0), at: now) }
   }
 
   /// Least round trips from a member of the committee to each one, in its order, as that member measured them; nil for itself

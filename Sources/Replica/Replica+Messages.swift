@@ -36,6 +36,7 @@ extension Replica {
       takeAnswer(nonce, from: peer, view: view, entry: entry, at: now, into: &effects)
     case .echo(let echo): answer(echo, from: peer, at: now.monotonic, into: &effects)
     case .echoed(let sent): peers.noteEchoed(sent, by: peer, at: now.monotonic)
+    case .links(let report): peers.take(report, from: peer, at: now.monotonic)
     case .tip(let height): catchUp.note(tip: height, of: Int(peer))
     case .getBlocks(let height):
       commits.noteCatchUp(at: now.monotonic)

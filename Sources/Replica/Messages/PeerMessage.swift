@@ -48,6 +48,8 @@ public enum PeerMessage: Sendable {
   /// H4: asks for the same number back, and gives it back when everything that the sender promised before is durable.
   indirect case echo(Echo)
   case echoed(Instant)
+  /// LINK-2: follows each echo, for peers that run version 2.
+  case links(LinkReport)
   /// REKEY-3: the latest replacements of the group key, oldest first, sent before a checkpoint.
   case successions([KeySuccession])
   /// Which shares of the group key the sender holds, and the repair of a lost one.
@@ -112,7 +114,7 @@ extension PeerMessage {
     case .lane(.getBatches), .lane(.getTip), .lane(.tip), .readProbe, .tip, .getBlocks,
       .share, .transaction, .overlay, .echo, .getState, .state:
       .none
-    case .repair: .none
+    case .repair, .links: .none
     case .ancestorBlocks: .votes
     case .splitCheckpoint: .none
     case .echoed: .unhurried
@@ -132,7 +134,7 @@ extension PeerMessage {
       .transaction, .overlay, .getState, .state, .echo, .echoed:
       1
     case .repair: RepairMessage.minimumVersion
-    case .successions: 2
+    case .successions, .links: 2
     case .ancestorBlocks, .splitCheckpoint: 2
     case .bound(_, let message): message.minimumVersion
     }
@@ -211,6 +213,9 @@ extension PeerMessage: WireCodable {
     case .echoed(let sent):
       writer.write(UInt8(17))
       writer.write(sent)
+    case .links(let report):
+      writer.write(UInt8(28))
+      writer.write(report)
     case .repair(let message):
       writer.write(UInt8(20))
       writer.write(message)
@@ -238,7 +243,7 @@ extension PeerMessage: WireCodable {
   /// Whether it means something only to the committee that it was said in: it counts members by their places.
   var isOfCommittee: Bool {
     switch self {
-    case .consensus, .lane, .nonces, .share, .repair, .echo: true
+    case .consensus, .lane, .nonces, .share, .repair, .echo, .links: true
     case .successions: false
     case .ancestorBlocks, .splitCheckpoint: false
     case .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .certificate, .transaction, .overlay, .bound, .echoed,
@@ -301,6 +306,9 @@ extension PeerMessage: WireCodable {
     case 20:
       try reader.require(version: RepairMessage.minimumVersion)
       return .repair(try RepairMessage(from: &reader))
+    case 28:
+      try reader.require(version: 2)
+      return .links(try LinkReport(from: &reader))
     default: return nil
     }
   }

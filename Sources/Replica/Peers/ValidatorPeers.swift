@@ -22,6 +22,7 @@ struct ValidatorPeers {
   private(set) var members: [Validator]
   private(set) var connected: [Bool]
   private(set) var roundTrips: RoundTrips
+  private(set) var links: LinkLog
   private let epoch: Epoch
   private let answerBytesPerSecond: Int64
   /// RECONF-3: the committee in which each validator was last heard; nil before it has spoken to this one.
@@ -40,6 +41,7 @@ struct ValidatorPeers {
     self.answerBytesPerSecond = answerBytesPerSecond
     connected = Array(repeating: false, count: members.count)
     roundTrips = RoundTrips(validators: members.count)
+    links = LinkLog(validators: members.count)
     heardIn = Array(repeating: epoch == 0 ? 0 : nil, count: members.count)
     credit = Credit(validators: members.count)
     relayCredit = credit
@@ -53,6 +55,8 @@ struct ValidatorPeers {
       members: members, epoch: epoch, answerBytesPerSecond: answerBytesPerSecond)
     next.roundTrips = roundTrips
     next.roundTrips.succeed(formerKeys, by: members.map(\.key))
+    next.links = links
+    next.links.succeed(formerKeys, by: members.map(\.key))
     next.lastTipSent = lastTipSent
     self = next
   }
@@ -121,7 +125,11 @@ struct ValidatorPeers {
   // MARK: Round trips (H4)
 
   /// The echo to broadcast, if one is due.
-  mutating func nextEcho(at now: Instant) -> Echo? { roundTrips.ask(at: now) }
+  mutating func nextEcho(at now: Instant) -> Echo? {
+    guard let echo = roundTrips.ask(at: now) else { return nil }
+    links.asked(at: now, connected: connected)
+    return echo
+  }
 
   /// Whether the peer's echo may be answered.
   mutating func hear(_ echo: Echo, from peer: ValidatorIndex, at now: Instant) -> Bool {
@@ -130,6 +138,11 @@ struct ValidatorPeers {
 
   mutating func noteEchoed(_ sent: Instant, by peer: ValidatorIndex, at now: Instant) {
     roundTrips.take(sent, from: peer, at: now)
+    links.answered(sent, by: peer, at: now)
+  }
+
+  mutating func take(_ report: LinkReport, from peer: ValidatorIndex, at now: Instant) {
+    links.take(report, from: peer, at: now)
   }
 
   // MARK: Requests (OBS-10)

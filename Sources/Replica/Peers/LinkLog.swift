@@ -1,0 +1,131 @@
+// The round trips of every link in the committee, second by second (LINK-1 to LINK-3 of docs/spec/prediction.md). It follows the
+// same echoes as `RoundTrips`, but nothing here affects a validator's health.
+
+import Primitives
+
+struct LinkLog: Sendable {
+  private struct Sample: Sendable {
+    /// On this node's monotonic clock.
+    let sent: Instant
+    /// As in `LinkReport.Sample`.
+    var roundTrips: [UInt32]
+  }
+
+  /// An echo counts once it has had this long to be answered. A later answer still replaces "unanswered".
+  private static let patience: Instant = Duration64.second
+  /// LINK-3: a peer's echo stands for one of this node's if they left at most this far apart.
+  private static let alignment: Instant = 2_500 * Duration64.millisecond
+  /// What an unanswered echo counts as in `quorumRoundTrip`.
+  private static let longestRoundTrip: Instant = 8 * Duration64.second
+
+  /// Oldest first, with the echo that is still waiting.
+  private var own: [Sample] = []
+  /// Each validator's latest report.
+  private var reported: [[Sample]]
+  /// Whether each validator has had a session with this node. Before that, its silence says nothing about the link.
+  private var hasConnected: [Bool]
+
+  init(validators: Int) {
+    reported = Array(repeating: [], count: validators)
+    hasConnected = Array(repeating: false, count: validators)
+  }
+
+  /// Keeps this node's measurements of the validators that stay. Reports are in the former order, and are dropped.
+  mutating func succeed(_ former: [PublicKey], by keys: [PublicKey]) {
+    let origins: [Int?] = keys.map { former.firstIndex(of: $0) }
+    own = own.map { (sample: Sample) in
+      Sample(sent: sample.sent, roundTrips: origins.map { $0.map { sample.roundTrips[$0] } ?? LinkReport.unknown })
+    }
+    hasConnected = origins.map { $0.map { hasConnected[$0] } ?? false }
+    reported = Array(repeating: [], count: keys.count)
+  }
+
+  // MARK: Measuring
+
+  /// LINK-1: an echo leaves. `connected` has one entry for each validator.
+  mutating func asked(at now: Instant, connected: [Bool]) {
+    hasConnected = zip(hasConnected, connected).map { $0 || $1 }
+    own.append(Sample(sent: now, roundTrips: hasConnected.map { $0 ? LinkReport.unanswered : LinkReport.unknown }))
+    if own.count > LinkReport.samplesMax + 1 { own.removeFirst() }
+  }
+
+  /// Only the first answer to an echo that was really sent counts.
+  mutating func answered(_ sent: Instant, by peer: ValidatorIndex, at now: Instant) {
+    guard reported.indices.contains(Int(peer)), let index = own.lastIndex(where: { $0.sent == sent }),
+      own[index].roundTrips[Int(peer)] == LinkReport.unanswered
+    else { return }
+    let microseconds: UInt32 = UInt32(clamping: (now - sent) / Duration64.microsecond)
+    own[index].roundTrips[Int(peer)] = min(max(microseconds, 1), LinkReport.unanswered - 1)
+  }
+
+  private func judged(at now: Instant) -> ArraySlice<Sample> {
+    own.prefix { now - $0.sent >= Self.patience }.suffix(LinkReport.samplesMax)
+  }
+
+  // MARK: Reports
+
+  /// LINK-2. Nil if there is nothing to report, or the committee is too large.
+  func report(at now: Instant) -> LinkReport? {
+    let samples: [LinkReport.Sample] = judged(at: now).map {
+      LinkReport.Sample(age: UInt32(clamping: (now - $0.sent) / Duration64.millisecond), roundTrips: $0.roundTrips)
+    }
+    return samples.isEmpty || reported.count > LinkReport.validatorsMax ? nil : LinkReport(samples: samples)
+  }
+
+  /// Replaces the peer's previous report. Samples that do not fit the committee are ignored.
+  mutating func take(_ report: LinkReport, from peer: ValidatorIndex, at now: Instant) {
+    guard reported.indices.contains(Int(peer)) else { return }
+    let validators: Int = reported.count
+    reported[Int(peer)] = report.samples.filter { $0.roundTrips.count == validators }.map {
+      Sample(sent: now - Instant($0.age) * Duration64.millisecond, roundTrips: $0.roundTrips)
+    }
+  }
+
+  // MARK: Reading
+
+  /// LINK-3: one symmetric matrix of round trips for each of this node's echoes, oldest first. Each entry comes from its two
+  /// endpoints alone. `least` gives a validator's row of least round trips, which stands in where it has reported nothing.
+  func seconds(own index: Int, at now: Instant, least: (Int) -> [Instant?]) -> [[[Instant?]]] {
+    guard reported.count <= LinkReport.validatorsMax else { return [] }
+    let validators: Range<Int> = reported.indices
+    let floors: [[Instant?]] = validators.map(least)
+    return judged(at: now).map { (sample: Sample) in
+      let rows: [[Instant?]] = validators.map { (from: Int) in
+        let row: Sample? = from == index ? sample : nearest(of: from, to: sample.sent)
+        return validators.map { (to: Int) in row.flatMap { Self.time($0.roundTrips[to]) } ?? floors[from][to] }
+      }
+      return validators.map { (from: Int) in
+        validators.map { (to: Int) in from == to ? 0 : Self.slower(rows[from][to], rows[to][from]) }
+      }
+    }
+  }
+
+  /// The median and the interquartile range, over the latest echoes, of the time until `quorum` validators had answered. This
+  /// node counts as answering at once.
+  func quorumRoundTrip(_ quorum: Int, own index: Int, at now: Instant) -> (median: Instant, spread: Instant)? {
+    let times: [Instant] = judged(at: now).compactMap { (sample: Sample) in
+      let known: [Instant] = sample.roundTrips.indices.compactMap { $0 == index ? 0 : Self.time(sample.roundTrips[$0]) }
+      return known.count >= quorum ? min(known.sorted()[quorum - 1], Self.longestRoundTrip) : nil
+    }.sorted()
+    guard !times.isEmpty else { return nil }
+    return (times[times.count / 2], times[times.count * 3 / 4] - times[times.count / 4])
+  }
+
+  private func nearest(of peer: Int, to sent: Instant) -> Sample? {
+    let nearest: Sample? = reported[peer].min { abs($0.sent - sent) < abs($1.sent - sent) }
+    return nearest.flatMap { abs($0.sent - sent) <= Self.alignment ? $0 : nil }
+  }
+
+  private static func time(_ microseconds: UInt32) -> Instant? {
+    switch microseconds {
+    case LinkReport.unknown: nil
+    case LinkReport.unanswered: Instant.max
+    default: Instant(microseconds) * Duration64.microsecond
+    }
+  }
+
+  private static func slower(_ one: Instant?, _ other: Instant?) -> Instant? {
+    guard let one, let other else { return one ?? other }
+    return Mutant.has(.fasterLinkReportBelieved) ? min(one, other) : max(one, other)
+  }
+}
