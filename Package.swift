@@ -75,7 +75,7 @@ let cores: [Target] = [
   module("Governance", ["Wire", "Ledger", "Primitives"]),
   module("Outage", ["Pricing", "Wire", "Ledger", "Primitives"]),
   module("Clearing", ["Governance", "Outage", "Pricing", "Wire", "Ledger", "Primitives"]),
-  module("Reference", ["Clearing", "Governance", "Ledger", "Primitives", "Wire"]),
+  module("Reference", ["Clearing", "Governance", "Ledger", "Outage", "Primitives", "Wire"]),
   module("Consensus", ["Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
   module(
@@ -170,13 +170,15 @@ let shell: [Target] = [
   module(
     "APIModel",
     [
-      "Clearing", "Consensus", "Execution", "Governance", "Ledger", "Platform", "Pricing", "Primitives", "Replica",
+      "Clearing", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Pricing", "Primitives",
+      "Replica",
       "Threshold", "Tuning", "Wire",
     ]),
   module(
     "Verifier",
     [
-      "APIModel", "Clearing", "Consensus", "Execution", "Ledger", "Platform", "Primitives", "Replica", "Sodium",
+      "APIModel", "Clearing", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Primitives",
+      "Replica", "Sodium",
       "Threshold", "Wire",
     ]),
   module(
@@ -208,7 +210,8 @@ let shell: [Target] = [
   module(
     "Server",
     [
-      "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Node", "Platform",
+      "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Node", "Outage",
+      "Platform",
       "Primitives", "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Tuning",
       "Wire",
     ],
@@ -256,8 +259,10 @@ let shell: [Target] = [
   .target(
     name: "TextFuzzTargets",
     dependencies: [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Ledger", "Maintenance",
-      "Node", "Platform", "Primitives", "Replica", "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Governance", "Ledger",
+      "Maintenance",
+      "Node", "Outage", "Platform", "Primitives", "Replica", "Server", "Simulator", "Sodium", "Threshold", "Verifier",
+      "Wire",
     ],
     path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
   tests(

@@ -36,7 +36,7 @@ struct Module {
     Module("Governance", layer: 3, ["Wire", "Ledger"]),
     Module("Outage", layer: 3, ["Pricing", "Wire", "Ledger"]),
     Module("Clearing", layer: 3, ["Governance", "Outage", "Pricing", "Wire", "Ledger"]),
-    Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Wire"]),
+    Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Outage", "Wire"]),
     Module("Consensus", layer: 3, ["Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
     Module("Execution", layer: 4, machines),
