@@ -52,8 +52,7 @@ extension Simulation {
       }
       return
     }
-    checker.sees(message, from: host, self)
-    thresholdChecker.sees(message, from: host, self)
+    check(message, from: host)
     let bytes = message.wireBytes
     for peer in hosts where peer.identity != host.identity && isMember(peer, of: host) {
       carry(bytes, message, from: host.number, to: peer.number)
@@ -64,9 +63,14 @@ extension Simulation {
     // Strangers do not listen.
     guard visitors.isEmpty || !machines(numbered: peer, at: host).isEmpty else { return }
     if let adversary = host.adversary { return betray(message, from: host, adversary, to: peer) }
+    check(message, from: host)
+    deliver(message, from: host, to: peer)
+  }
+
+  private func check(_ message: PeerMessage, from host: SimulatedHost) {
+    guard !isTrial else { return }
     checker.sees(message, from: host, self)
     thresholdChecker.sees(message, from: host, self)
-    deliver(message, from: host, to: peer)
   }
 
   private func deliver(_ message: PeerMessage, from host: SimulatedHost, to peer: Int) {

@@ -9,7 +9,7 @@ import Threshold
 
 extension Simulation {
   func finalized(_ block: FinalizedBlock, _ host: SimulatedHost) {
-    guard host.isHonest else { return }
+    guard host.isHonest, !isTrial else { return }
     trace.mix(block.hash.words.0 ^ block.executed.stateRoot.words.0)
     let isNew = block.header.height > checker.height
     checker.sees(block, from: host, self)
@@ -66,6 +66,7 @@ extension Simulation {
   }
 
   func acknowledged(_ ticket: UInt64, _ receipt: Receipt, isFast: Bool, _ host: SimulatedHost) {
+    orderLog?.acknowledge(ticket, at: now)
     guard let submission = host.submissions.removeValue(forKey: ticket), host.isHonest else { return }
     report.receipts += 1
     note(isFast ? .receiptFast : .receiptSlow)

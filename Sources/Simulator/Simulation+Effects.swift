@@ -67,9 +67,9 @@ extension Simulation {
       return fail(host)
     }
     host.journal.complete()
-    host.noteWritten(host.writing)
+    if !isTrial { host.noteWritten(host.writing) }
     // CONS-16: most certificates are never sent.
-    for case .consensus(.certificate(let certificate)) in host.writing where host.adversary == nil {
+    for case .consensus(.certificate(let certificate)) in host.writing where host.adversary == nil && !isTrial {
       checker.sees(certificate, from: host, self)
     }
     report.largestJournal = max(report.largestJournal, host.journal.size)
@@ -137,7 +137,7 @@ extension Simulation {
     case .verify(let batch, let transactions, let rules): verify(batch, transactions, rules, host)
     case .commit(let commit):
       host.commit = commit
-      if host.isHonest { checker.requireFetchable(commit, of: host, self) }
+      if host.isHonest, !isTrial { checker.requireFetchable(commit, of: host, self) }
       if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
       let latency = options.disk.commitMin + diskRandom.exponential(options.disk.commitMean)
       if let processors {
@@ -158,13 +158,14 @@ extension Simulation {
     case .receipt(let ticket, let receipt, let isFast): acknowledged(ticket, receipt, isFast: isFast, host)
     case .refused(let ticket, _):
       note(.submissionRefused)
+      orderLog?.refuse(ticket)
       if let refused = host.submissions.removeValue(forKey: ticket) {
         checker.sees(refused: refused.hash, by: host, self)
       }
       host.reads[ticket] = nil
     case .undecided(let ticket): host.submissions[ticket] = nil
     case .readReady(let ticket): readReady(ticket, host)
-    case .proven(let height, let certificate): if host.isHonest { checkProof(height, certificate, host) }
+    case .proven(let height, let certificate): if host.isHonest, !isTrial { checkProof(height, certificate, host) }
     case .certified(let certificate): if host.isHonest { checkCertificate(certificate, host) }
     case .keepSecrets(let secrets): host.secrets = secrets
     case .committee: succeed(host)

@@ -18,7 +18,8 @@ import Replica
 import Sodium
 
 public final class Simulation {
-  public let options: SimulationOptions
+  /// Only a `Trial` changes them during a run.
+  public internal(set) var options: SimulationOptions
   let genesis: Genesis
   let chain: Digest
   let committee: Committee
@@ -49,6 +50,9 @@ public final class Simulation {
   var oracle: Oracle?
   var load: Workload
   var clients: Clients
+  /// Set by a `Trial`, which brings its own orders and prices and runs without the checkers.
+  var orderLog: OrderLog?
+  var isTrial: Bool { orderLog != nil }
   var visitors: [Visitor] = []
   /// The latest committee that anybody has come to, with names.
   var turnover: (epoch: Epoch, members: [Validator]) = (0, [])
