@@ -7,6 +7,7 @@ import Gossip
 import Ledger
 public import Primitives
 import Threshold
+import Tuning
 import Wire
 
 extension Replica {
@@ -31,8 +32,10 @@ extension Replica {
         if isRepeated { ordering.allowRepetition(of: input.hash) }
         mempool.wait(for: input.hash, ticket: ticket)
         mempool.keepCheck(input)
-        return ordering.stepLanes(.submit(transaction: bytes, hash: input.hash, isMoreComing: isMoreComing), at: now)
+        ordering.stepLanes(.submit(transaction: bytes, hash: input.hash, isMoreComing: isMoreComing), at: now)
+        return expediteIfObservation(bytes, at: now)
       } else {
+        tuner.meter.noteRefusal(bytes: bytes.count)
         effects.append(decline(input.hash, ticket: ticket, .backPressure))
       }
     }

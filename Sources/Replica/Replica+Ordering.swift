@@ -4,6 +4,7 @@ import Consensus
 import Execution
 import Gossip
 import Primitives
+import Tuning
 
 extension Replica {
   /// Performs or passes on the effects of the cores, in order.
@@ -32,7 +33,7 @@ extension Replica {
     case .send(let peer, let message): effects.append(.send(to: peer, bound(.consensus(message))))
     case .broadcast(let message):
       // D2: the open batch shares the vote's sync, and reaches the next leader just before the vote that lets it propose.
-      if case .vote(let vote) = message, vote.kind == .first, lanes.hasOpenBatch {
+      if case .vote(let vote) = message, vote.kind == .first, lanes.sealsWithVote {
         ordering.stepLanes(.seal, at: now)
         drainLanes(at: now, into: &effects)
       }
@@ -51,6 +52,9 @@ extension Replica {
       effects.append(.proven(height, certificate))
     case .enteredView(let view, let certificate):
       ordering.enter(view, with: certificate, leader: committee.leader(of: view), at: now)
+      if tuner.enterView(nullifiedInARow: ordering.nullifiedInARow, f: committee.f, at: now.monotonic) {
+        ordering.apply(tuner.profile)
+      }
     case .stateVote(let vote, let isCounted): take(stateVote: vote, isCounted: isCounted, into: &effects)
     case .needProposal: break
     case .timer(let at): ordering.wakeConsensus(at: at)
@@ -76,6 +80,7 @@ extension Replica {
     case .broadcast(let message): effects.append(.broadcast(bound(.lane(message))))
     case .timer(let at): ordering.wakeLanes(at: at)
     case .held(let batch, let hash):
+      tuner.meter.noteBatch(batch.transactions, isOwn: batch.lane == index)
       verify(batch, hash: hash, into: &effects)
       retryVerdicts(at: now)
     case .refused(let transaction, _): refuse(transaction, into: &effects)

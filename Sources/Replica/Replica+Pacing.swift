@@ -9,6 +9,7 @@ import Governance
 import Primitives
 import StateSync
 import Threshold
+import Tuning
 
 extension Replica {
   mutating func tellWork(at now: Moment) {
@@ -28,7 +29,12 @@ extension Replica {
     if let wanted = reads.viewWanted, wanted > reached { return .urgent }
     let cut: LaneCut? = blocks.cut(of: parent)
     if let cut, lanes.hasWork(beyond: cut) {
-      guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else { return .urgent }
+      guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else {
+        let pause: Instant = tuner.pause(at: now)
+        return pause > 0 && consensus.leader == index ? .paused(dueAt: consensus.viewEntryTime + pause) : .urgent
+      }
+      // TUNE-3: only a leader stops gathering. A voter's timer must allow for a leader with another profile.
+      if tuner.skipsGathering, consensus.leader == index || Mutant.has(.voterSkipsGathering) { return .urgent }
       return .prices(isComplete: count == committee.n && consensus.leader == index)
     }
     if let cut, parent != consensus.lastFinalHash, !lanes.isOrdered(cut) {

@@ -20,6 +20,7 @@ public import Primitives
 public import Sodium
 import StateSync
 import Threshold
+public import Tuning
 
 /// Routes inputs and effects between parts that each own their state. The extensions hold the rules that span several parts.
 public struct Replica {
@@ -51,6 +52,8 @@ public struct Replica {
   var certifier: Certifier
   var repair: ShareRepair
   var docket: Docket = Docket()
+  /// Chooses the timer and batch settings. It outlasts committees.
+  public internal(set) var tuner: Tuner
 
   /// Blocks and messages met so far, for status and metrics.
   public internal(set) var counters: Counters = Counters()
@@ -102,6 +105,7 @@ public struct Replica {
     repair = ShareRepair(
       chain: chain, index: index, validators: committee.n, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat
     )
+    tuner = Tuner(model: settings.tuning)
     if let (checkpoint, archive) = recovery.fetched { resumeFetch(of: checkpoint, in: archive) }
   }
 
@@ -223,6 +227,7 @@ public struct Replica {
 
   mutating func start(at now: Moment) {
     repair.begin(index: index, validators: committee.n)
+    ordering.apply(tuner.profile)
     ordering.start(after: finalView > 0 ? blocks[blocks.finalTip.hash]?.cut : nil, at: now)
   }
 
@@ -235,6 +240,7 @@ public struct Replica {
       attendToNeighbours(at: now.monotonic, into: &effects)
       return sendOut(at: now.monotonic, into: &effects)
     }
+    tune(at: now.monotonic)
     if peers.beginTipRound(at: now.monotonic) {
       effects.append(.broadcast(.tip(committed)))
       tellCertificate(into: &effects)

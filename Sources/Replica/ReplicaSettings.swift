@@ -5,10 +5,13 @@ public import Gossip
 import Ledger
 public import Primitives
 public import StateSync
+public import Tuning
 
 public struct ReplicaSettings: Sendable {
   public var consensus = ConsensusSettings()
   public var lanes = LaneSettings()
+  /// TUNE-1: the model that chooses timer and batch settings; nil for the heuristic. It needs `measuresLinks`.
+  public var tuning: TuningModel?
   /// Journal bytes after which it is rewritten.
   public var journalBytesMax = 8 << 20
   /// STORE-3: under load, blocks are committed together this often, or as soon as their batches have `commitBytes`.

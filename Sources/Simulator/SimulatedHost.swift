@@ -107,6 +107,7 @@ final class SimulatedHost {
   var gate = DurabilityGate()
   var isHurryScheduled = false
   var syncNumber: UInt64 = 0
+  var syncBegan: Instant = 0
   var failsNextSync = false
   var failsNextCommit = false
   /// Blocks cannot be read from the ledger.

@@ -40,6 +40,7 @@ extension Simulation {
     host.journal.begin(write)
     host.writing = write.replacement.map { [.consensus(.amnesiac(false))] + $0 + write.records } ?? write.records
     host.syncNumber += 1
+    host.syncBegan = now
     var latency = options.disk.syncMin + diskRandom.exponential(options.disk.syncMean)
     if write.replacement != nil {
       note(.journalRewritten)
@@ -67,6 +68,7 @@ extension Simulation {
       return fail(host)
     }
     host.journal.complete()
+    host.process?.replica.noteSync(took: now - host.syncBegan)
     if !isTrial { host.noteWritten(host.writing) }
     // CONS-16: most certificates are never sent.
     for case .consensus(.certificate(let certificate)) in host.writing where host.adversary == nil && !isTrial {
@@ -225,6 +227,7 @@ extension Simulation {
       return processors.check(batch, inputs, bytes: transactions.reduce(0) { $0 + $1.count }, at: host)
     }
     let delay = options.checkTime * Instant(transactions.count + 1)
+    host.process?.replica.noteVerification(of: transactions.count, took: delay)
     schedule(.verified(batch: batch, inputs), for: host, after: delay)
   }
 }

@@ -33,6 +33,7 @@ extension Simulation {
     let kept = keptSecrets(of: host, activeKeys: state.system.finalKeys.active)
     var (settings, recovery) = (settings, state.recovery(journal: journal, amnesiac: amnesiac))
     settings.newestVersion = host.newestVersion
+    if let model = options.tuning?.model(of: host.number) { (settings.tuning, settings.measuresLinks) = (model, true) }
     stateSync?.prepare(host, &settings, &recovery)
     let replica = Replica(
       chain: chain, signer: host.signer, scheme: options.signatures, settings: settings, clearing: state.clearing,

@@ -35,6 +35,8 @@ public struct SimulationOptions: Sendable {
   public var checkTime: Instant = 20 * Duration64.microsecond
   /// Processor time and bandwidth. Without them work takes no time, except for `checkTime`.
   public var costs: CostOptions?
+  /// Nil: every node uses the heuristic.
+  public var tuning: TuningOptions?
   /// Kinds of faults in use, and the mean pause between two of them.
   public var faults: [FaultKind] = []
   public var faultEvery: Instant = 5 * Duration64.second
@@ -187,7 +189,7 @@ extension SimulationOptions: CustomStringConvertible {
     ]
     let versions: [String?] = [
       "protocol version \(version)", upgrade?.description, stateSync?.description, keyLoss?.description,
-      costs?.description,
+      costs?.description, tuning?.description,
     ]
     return (lines + versions.compactMap { $0 }).joined(separator: "\n")
   }

@@ -56,11 +56,14 @@ public struct FeatureMeter: Sendable {
 
   public init() {}
 
-  /// A transaction was offered to this validator.
-  public mutating func noteOffer(bytes: Int) { local.add(Int64(bytes), count: 1) }
+  /// This validator sealed a batch, or received another's.
+  public mutating func noteBatch(_ transactions: [[UInt8]], isOwn: Bool) {
+    let bytes: Int64 = Int64(transactions.reduce(0) { $0 &+ $1.count })
+    if isOwn { local.add(bytes, count: transactions.count) } else { remote.add(bytes, count: transactions.count) }
+  }
 
-  /// A batch of another validator arrived.
-  public mutating func noteBatch(transactions: Int, bytes: Int) { remote.add(Int64(bytes), count: transactions) }
+  /// This validator had no room for a transaction.
+  public mutating func noteRefusal(bytes: Int) { local.add(Int64(bytes), count: 1) }
 
   /// The host finished a write of the journal.
   public mutating func noteSync(took time: Instant) { syncs.add(time, count: 1) }

@@ -34,15 +34,16 @@ public struct Tuner: Sendable {
   public var guardState: GuardState? { selector?.guardState }
   public var switches: UInt64 { selector?.switches ?? 0 }
 
-  /// Measures and chooses if a second has passed, and returns whether the profile changed.
-  public mutating func tick(at now: Instant, conditions: () -> Conditions) -> Bool {
-    let began: Instant = measuredAt ?? now
-    measuredAt = began
-    guard let elapsed = now.subtracting(began), elapsed >= Self.interval else { return false }
-    let present: Conditions = conditions()
-    let measured: Features = meter.measure(present, after: elapsed)
-    (features, measuredAt, measurements) = (measured, now, min(measurements + 1, Self.warmUp))
-    if measurements == Self.warmUp, present.roundTrip != nil { selector?.choose(by: measured, at: now) }
+  /// Whether it is time for `measure`.
+  public func isDue(at now: Instant) -> Bool { measuredAt.map { now >= $0.saturatingAdding(Self.interval) } ?? true }
+
+  /// Ends a second, lets the model choose, and returns whether the profile changed. The first call only starts the clock.
+  public mutating func measure(_ conditions: Conditions, at now: Instant) -> Bool {
+    defer { measuredAt = now }
+    guard let elapsed = measuredAt.flatMap(now.subtracting) else { return false }
+    let measured: Features = meter.measure(conditions, after: elapsed)
+    (features, measurements) = (measured, min(measurements + 1, Self.warmUp))
+    if measurements == Self.warmUp, conditions.roundTrip != nil { selector?.choose(by: measured, at: now) }
     return adoptSelection()
   }
 

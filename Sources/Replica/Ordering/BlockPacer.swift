@@ -14,6 +14,8 @@ struct BlockPacer: Sendable {
     case unfinalParent(dueAt: Instant)
     /// Nothing, but this node leads and a procedure that counts blocks is under way (PACE-3).
     case progress
+    /// Transactions, but this node leads and its profile has a pause that lasts until `dueAt` (TUNE-3).
+    case paused(dueAt: Instant)
     /// A transaction of a client, a key generation message, a read or a hand-over.
     case urgent
   }
@@ -48,6 +50,7 @@ struct BlockPacer: Sendable {
       dueAt = end
       isDue = now >= end && !Mutant.has(.unfinalBlockAwaitsHeartbeat)
     }
+    if case .paused(let end) = work { (dueAt, isDue) = (end, now >= end) }
     return isDue
   }
 

@@ -4,6 +4,7 @@ public import Consensus
 import Execution
 public import Gossip
 import Primitives
+import Tuning
 
 /// Steps consensus and lanes, keeps them consistent with each other, and queues their effects for the replica.
 @usableFromInline struct Ordering {
@@ -17,7 +18,7 @@ import Primitives
   private var consensusWake: Instant?
   private var lanesWake: Instant?
   /// Views before the present one that ended without a block (D7).
-  private var nullifiedInARow: Int = 0
+  private(set) var nullifiedInARow: Int = 0
   /// From the ledger, for agreement when it starts.
   private var recentRoots: [(height: Height, root: Digest)]
 
@@ -67,6 +68,17 @@ import Primitives
     nullifiedInARow = certificate?.kind == .nullification ? nullifiedInARow + 1 : 0
     stepLanes(
       .enteredView(view, leader: leader, nullifiedInARow: nullifiedInARow, delay: consensus.currentDelay), at: now)
+  }
+
+  /// TUNE-3: timers that are already set follow from the next step on.
+  mutating func apply(_ profile: Profile) {
+    consensus.proposalTimeout =
+      switch profile.timeout {
+      case .scaled(percent: 100): .measured
+      case .scaled(let percent): .scaled(percent: percent)
+      case .fixed(let time): .fixed(time)
+      }
+    lanes.sealing = SealingPolicy(delay: profile.batchDelay, bytes: profile.batchBytes, holds: profile.holdsBatches)
   }
 
   // MARK: Effects and timers

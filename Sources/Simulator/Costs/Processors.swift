@@ -95,6 +95,7 @@ final class Processors {
       return requestWrite(by: host)
     }
     let time: Instant = machine.spend(.check, 1, options) + machine.spend(.transactionChecked, inputs.count, options)
+    host.process?.replica.noteVerification(of: inputs.count, took: time)
     var done: QueuedEvent = QueuedEvent(kind: .input, host: UInt16(host.number), life: host.life)
     done.box = QueuedEvent.Box(.verified(batch: batch, inputs))
     add(Job(remaining: time, completion: done, wait: 0), to: .worker, of: machine)

@@ -127,8 +127,10 @@ struct Turn {
 
   private func acceptChecks() {
     let checks: [(batch: Digest, inputs: [TransactionInput])] = machine.memory.checks
+    let before: Instant = machine.debt
     charge(.check)
     charge(.transactionChecked, machine.memory.checkCount)
+    host.process?.replica.noteVerification(of: machine.memory.checkCount, took: machine.debt - before)
     machine.memory.checks = []
     (machine.memory.checkCount, machine.memory.checkBytes) = (0, 0)
     step { replica, effects in
