@@ -95,7 +95,8 @@ let cores: [Target] = [
   module(
     "Simulator",
     [
-      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Reference",
+      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Outage", "Primitives",
+      "Reference",
       "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
 ]
@@ -131,8 +132,9 @@ let tested: [Target] = [
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),
   .target(name: "AllocationCounter", path: "Tests/AllocationCounter"),
   tests(
-    of: "Clearing", ["AllocationCounter", "Governance", "Ledger", "Pricing", "Sodium", "Wire", "Primitives"],
+    of: "Clearing", ["AllocationCounter", "Governance", "Ledger", "Outage", "Pricing", "Sodium", "Wire", "Primitives"],
     settings: unoptimised),
+  tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives"]),
   tests(of: "Consensus", ["Sodium", "Wire", "Primitives"]),
   tests(of: "Gossip", ["Sodium", "Wire", "Primitives"]),
@@ -151,7 +153,10 @@ let tested: [Target] = [
 ]
 
 let mutants: Target = .testTarget(
-  name: "MutantTests", dependencies: ["Clearing", "Ledger", "Primitives", "Reference", "Simulator", "Tuning", "Wire"],
+  name: "MutantTests",
+  dependencies: [
+    "Clearing", "Governance", "Ledger", "Outage", "Primitives", "Reference", "Simulator", "Tuning", "Wire",
+  ],
   swiftSettings: strict)
 
 let fuzzer: Target = .executableTarget(
