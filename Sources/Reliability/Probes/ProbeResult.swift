@@ -1,6 +1,6 @@
 // What became of one second's probe (DSR-1 of docs/spec/reliability.md).
 
-public import Primitives
+import Primitives
 
 /// Seconds since 1970, which number the probes.
 public typealias UnixSecond = Int64

@@ -1,0 +1,98 @@
+// When the transactions of one lane are sealed and reach other validators (PREDICT-3 of docs/spec/prediction.md).
+
+import Primitives
+
+/// Follows only the oldest order and the oldest observation that no block holds yet, so its cost does not grow with the load.
+struct LaneModel {
+  struct Waiting {
+    let arrived: Instant
+    /// From sealing until the batch leaves.
+    let sending: Instant
+    /// D2: when the timer or the owner's next vote seals it, if the lane has a batch in flight.
+    var sealedBy: Instant
+
+    static let none: Waiting = Waiting(arrived: never, sending: 0, sealedBy: never)
+  }
+
+  private let owner: Int
+  private(set) var order: Waiting = .none
+  private(set) var observation: Waiting = .none
+  /// The order whose latency is drawn.
+  private(set) var probe: Waiting = .none
+  /// When the owner learns that its last proposed batch is final.
+  private var orderedAt: Instant = 0
+
+  init(owner: Int, firstRound: Instant, _ conditions: Conditions, _ random: inout SeededRandom) {
+    self.owner = owner
+    order = Self.waiting(from: conditions.orderPause(in: owner, &random), conditions, &random)
+    if conditions.traffic[owner].carriesPrices { observation = Self.waiting(from: firstRound, conditions, &random) }
+  }
+
+  /// In a busy lane the probe usually joins a batch whose timer is running already.
+  mutating func offerProbe(at time: Instant, _ conditions: Conditions, _ random: inout SeededRandom) {
+    probe = Self.waiting(from: time, conditions, &random)
+    let ordersPerTimer: Double =
+      conditions.traffic[owner].ordersPerSecond * Double(conditions.sealDelay) / Double(Duration64.second)
+    if Double(random.next()) / Double(UInt64.max) > 1 / (1 + ordersPerTimer) {
+      probe.sealedBy = time + Instant(random.below(UInt64(conditions.sealDelay)))
+    }
+  }
+
+  /// When `receiver` holds the transaction. The owner needs no batch.
+  func arrival(of waiting: Waiting, at receiver: Int, _ conditions: Conditions) -> Instant {
+    guard receiver != owner, waiting.arrived < never else { return waiting.arrived }
+    return min(sealed(waiting, conditions) + waiting.sending + conditions.links[owner, receiver], never)
+  }
+
+  /// When `receiver` holds something that makes a block due at once.
+  func urgentArrival(at receiver: Int, _ conditions: Conditions) -> Instant {
+    min(arrival(of: order, at: receiver, conditions), arrival(of: probe, at: receiver, conditions))
+  }
+
+  /// When `voter` has what `leader` holds of this lane at `time`, without asking for it. Zero if that is nothing.
+  func arrivalOfCut(by leader: Int, at time: Instant, atVoter voter: Int, _ conditions: Conditions) -> Instant {
+    guard leader != owner else { return 0 }
+    func needed(_ waiting: Waiting) -> Instant {
+      arrival(of: waiting, at: leader, conditions) <= time ? arrival(of: waiting, at: voter, conditions) : 0
+    }
+    return max(needed(order), needed(observation), needed(probe))
+  }
+
+  /// D2: a first vote or a proposal seals the open batch.
+  mutating func ownerVoted(at time: Instant) {
+    if order.arrived <= time { order.sealedBy = min(order.sealedBy, time) }
+    if observation.arrived <= time { observation.sealedBy = min(observation.sealedBy, time) }
+    if probe.arrived <= time { probe.sealedBy = min(probe.sealedBy, time) }
+  }
+
+  /// Removes what `leader` held when it proposed at `time`, and returns whether there was anything.
+  mutating func cut(
+    by leader: Int, at time: Instant, orderedAt: Instant, _ conditions: Conditions, _ random: inout SeededRandom
+  ) -> Bool {
+    let hasOrder: Bool = arrival(of: order, at: leader, conditions) <= time
+    let hasObservation: Bool = arrival(of: observation, at: leader, conditions) <= time
+    let hasProbe: Bool = arrival(of: probe, at: leader, conditions) <= time
+    guard hasOrder || hasObservation || hasProbe else { return false }
+    if hasOrder {
+      // Later orders are in the cut too, if their timer fired early enough.
+      let transit: Instant = conditions.sealDelay + order.sending + conditions.links[owner, leader]
+      let covered: Instant = leader == owner ? time : max(sealed(order, conditions), time - transit)
+      order = Self.waiting(from: covered + conditions.orderPause(in: owner, &random), conditions, &random)
+    }
+    if hasObservation { observation = Self.waiting(from: observation.arrived + Duration64.second, conditions, &random) }
+    if hasProbe { probe = .none }
+    self.orderedAt = orderedAt
+    return true
+  }
+
+  private func sealed(_ waiting: Waiting, _ conditions: Conditions) -> Instant {
+    let followsAnother: Bool = min(order.arrived, observation.arrived, probe.arrived) < waiting.arrived
+    return followsAnother || conditions.pacing.holdsBatches
+      ? waiting.sealedBy : max(waiting.arrived, min(waiting.sealedBy, orderedAt))
+  }
+
+  private static func waiting(from time: Instant, _ conditions: Conditions, _ random: inout SeededRandom) -> Waiting {
+    guard time < never else { return .none }
+    return Waiting(arrived: time, sending: conditions.batchTime(&random), sealedBy: time + conditions.sealDelay)
+  }
+}
