@@ -107,6 +107,7 @@ public final class Simulation {
     // The judge of what the network clears does not know the word of validators on each other.
     settings.reportsLate = options.joiners > 0
     settings.reportsEvidence = false
+    settings.measuresLinks = options.measuresLinks
     self.settings = settings
     if options.joiners > 0 { turnover.members = genesis.members }
     report = SimulationReport(options: options)

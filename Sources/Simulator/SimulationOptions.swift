@@ -47,6 +47,8 @@ public struct SimulationOptions: Sendable {
   /// Clients whose history is judged, and strangers at the validators' doors.
   public var clients = ClientOptions()
   public var strangers: [StrangerKind] = []
+  /// Validators exchange echoes and link reports, as real nodes do.
+  public var measuresLinks: Bool = false
   /// Validators that never start.
   public var absent: Set<Int> = []
   /// A leader with nothing to order waits this long (CONS-13), and D before votes were measured (CONS-1).
