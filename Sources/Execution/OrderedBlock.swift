@@ -25,12 +25,18 @@ public struct OrderedBlock {
   /// Adds the next batch in execution order. `checked` has the result of `TransactionCheck` for each of its entries.
   public mutating func append(_ held: HeldBatch, checked: [TransactionInput], validators: Int) {
     batches.append(held)
-    guard held.batch.transactions.contains(where: KeyMessageEnvelope.isOne) else {
-      return transactions.append(contentsOf: checked)
-    }
+    // VER-2: every entry was checked under the rules of the committee that ordered it.
+    guard let rules: ProtocolRules = checked.first?.rules,
+      held.batch.transactions.contains(where: { Self.isSkipped($0, under: rules) })
+    else { return transactions.append(contentsOf: checked) }
     keyMessages += KeyMessageEnvelope.messages(in: held.batch, validators: validators)
-    for (bytes, input) in zip(held.batch.transactions, checked) where !KeyMessageEnvelope.isOne(bytes) {
+    for (bytes, input) in zip(held.batch.transactions, checked) where !Self.isSkipped(bytes, under: rules) {
       transactions.append(input)
     }
+  }
+
+  /// Key generation messages and probes (DSR-1) never reach the engine.
+  private static func isSkipped(_ bytes: [UInt8], under rules: ProtocolRules) -> Bool {
+    KeyMessageEnvelope.isOne(bytes) || (ProbeMarker.isOne(bytes, under: rules) && !Mutant.has(.probeReachesEngine))
   }
 }

@@ -165,17 +165,15 @@ extension Replica {
       ordering.stepConsensus(.finalRoot(height: block.header.height, stateRoot: executed.stateRoot), at: now)
       tellIfLast(block, isFinal: true, at: now)
       ordering.stepLanes(.ordered(block.cut), at: now)
-      var bytes = 0
-      for held in block.batches ?? [] {
-        mempool.forgetBatch(held.hash)
-        for transaction in held.batch.transactions { bytes += transaction.count }
-      }
+      for held in block.batches ?? [] { mempool.forgetBatch(held.hash) }
+      let traffic: BlockTraffic = BlockTraffic(
+        of: block, own: role.index, under: committee.protocolRules, mempool: &mempool)
       deliver(
         executed, height: block.header.height, isFast: certificate.kind == .fastFinal, into: &effects)
       effects.append(
         .finalized(
           FinalizedBlock(
-            hash: hash, header: block.header, executed: executed, certificate: certificate, transactionBytes: bytes)))
+            hash: hash, header: block.header, executed: executed, certificate: certificate, traffic: traffic)))
     }
   }
 

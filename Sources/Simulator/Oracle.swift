@@ -58,6 +58,7 @@ struct Oracle {
     for bytes in block.batches {
       guard let batch = try? WireReader.decode(LaneBatch.self, from: bytes) else { return "a batch does not decode" }
       for transaction in batch.transactions where !KeyMessageEnvelope.isOne(transaction) {
+        if ProbeMarker.isOne(transaction, under: rules) { continue }
         inputs.append(TransactionCheck.run(transaction, chain: chain, scheme: scheme, rules: rules))
       }
     }

@@ -128,6 +128,7 @@ extension Mutant {
     case .successionWithoutQuorum, .epochIgnoresTime: .rekey
     case .prematureActionAccepted: .upgrade(.none)
     case .blockSizeUnchecked: .network(.adversary(.blockStuffer))
+    case .probeReachesEngine: .network(.adversary(.probeFlooder))
     case .resealedTransactionRefused: .upgrade(.none)
     case .headerVersionUnchecked: .upgrade(.adversary(.versionForger))
     case .voidBlockNotFinalized: .liveness(.deadEnd)

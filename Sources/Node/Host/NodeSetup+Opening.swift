@@ -11,6 +11,7 @@ import NIOCore
 public import NIOPosix
 import Platform
 public import Primitives
+import Reliability
 public import Replica
 public import Sodium
 import StateSync
@@ -45,8 +46,9 @@ extension NodeSetup {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let workers = NIOThreadPool(numberOfThreads: 2)
     let writer = NIOThreadPool(numberOfThreads: 1)
+    let probeWriter: NIOThreadPool = NIOThreadPool(numberOfThreads: 1)
     let journal = JournalWriter(opened.journal)
-    for pool in [workers, writer] { pool.start() }
+    for pool in [workers, writer, probeWriter] { pool.start() }
     let states = StateKeeper(
       ledger: ledger, store: opened.store, mapSizeMax: Int(configuration.ledger.mapSize), loop: group.next(), log: log)
     let head = opened.recovery.head?.proposal.header.height
@@ -58,10 +60,20 @@ extension NodeSetup {
       journal: journal, loop: group.next(), workers: workers, writer: writer, secrets: secrets, states: states,
       metrics: metrics,
       retention: RetentionPolicy(configuration.ledger),
+      probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
       mayVote: configuration.node.role == .validator, log: log)
     return Works(
-      host: host, states: states, journal: journal, group: group, pools: [workers, writer],
+      host: host, states: states, journal: journal, group: group, pools: [workers, writer, probeWriter],
       known: KnownValidators(opened.state, genesis), height: head ?? 0)
+  }
+
+  private func makeProbes(of key: PublicKey, thread: NIOThreadPool, loop: any EventLoop, _ log: Logger) -> ProbeDriver {
+    let file: ProbeFile = ProbeFile(
+      home: configuration.node.home, format: ProbeFileFormat(chain: genesis.chain, validator: key), thread: thread,
+      loop: loop, log: log)
+    return ProbeDriver(
+      saved: configuration.node.role == .validator ? file.load() : ProbeLog(), file: file,
+      heartbeat: configuration.consensus.heartbeat, loop: loop)
   }
 
   private func makeReplica(

@@ -76,6 +76,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let parked: ParkedReads
   let certificates: RecentCertificates
   let hub: StreamHub = StreamHub()
+  public let probes: ProbeDriver
   public var finality: LatencyWindow { submissions.finality }
   public var reliability: ReliabilityWindow { submissions.reliability }
   public private(set) var recent = RecentEvents()
@@ -105,8 +106,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsFile, states: StateKeeper, metrics: NodeMetrics, retention: RetentionPolicy,
-    mayVote: Bool, log: Logger
+    probes: ProbeDriver, mayVote: Bool, log: Logger
   ) {
+    self.probes = probes
     self.replica = replica
     self.mayVote = mayVote
     numbering = replica.committee.epoch
@@ -144,6 +146,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// the address cannot be bound.
   public func start(network: PeerNetwork) -> EventLoopFuture<Void> {
     self.network = network
+    probes.start(on: self)
     return network.start(reportingTo: self)
   }
 
@@ -267,6 +270,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if isSettleDue || checker.hasQueued { scheduleTurn() }
     transmit()
     hub.follow(&replica)
+    probes.note(view: replica.consensus.view)
     metrics.turn.recordNanoseconds(Clock.monotonic - began)
   }
 
@@ -313,6 +317,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     let now: Instant = Clock.monotonic
     for case .persist(.lane(.batch(let batch))) in effects where batch.lane == replica.index {
       submissions.sealed(batch.sequence, lastTicket: takenTicket, at: now)
+      probes.sealed(batch.sequence)
     }
     if submissions.isTracking, let progress = replica.ownLaneProgress() { submissions.advance(to: progress, at: now) }
     journal.take(effects, into: &ready)
@@ -367,6 +372,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     case .refused(let ticket, let refusal):
       reads.remove(ticket)?(.overloaded)
       submissions.refuse(ticket, refusal)
+      probes.refused(ticket)
     case .undecided(let ticket): submissions.giveUp(ticket)
     case .readReady(let ticket): if let read = reads.remove(ticket) { whenFinal { read(nil) } }
     case .finalized(let block): finalized(block)
@@ -405,6 +411,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       // What came while this turn's effects were performed is of the former numbers as well.
       inbox.removeAll(where: \.namesPeer)
       recent.succeed()
+      probes.changedCommittee()
     }
     network?.reconfigure(members, index: index.map(Int.init), isNewCommittee: isNewCommittee)
   }
@@ -425,6 +432,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     submissions.giveUpAll()
     reads.expireAll()
     committer.stop()
+    probes.stop()
     discardSpeculation()
   }
 
@@ -488,6 +496,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     clockLead = Clock.wall.subtracting(block.header.timestamp)
     metrics.finalized(block, at: Clock.wall)
     recent.add(block)
+    probes.finalized(block.traffic)
     tellUpgrade()
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
   }
@@ -558,6 +567,13 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     nextTicket += 1
     submissions.addOwn(nextTicket)
     feed(.submit(bytes: bytes, input, ticket: nextTicket, isMoreComing: true))
+  }
+
+  /// DSR-1: queues a probe behind the clients' transactions, and returns its ticket; on the loop.
+  func submitProbe(_ bytes: [UInt8], _ input: TransactionInput) -> UInt64 {
+    nextTicket += 1
+    feed(.submit(bytes: bytes, input, ticket: nextTicket, isMoreComing: true))
+    return nextTicket
   }
 
   /// Lends the replica without copying it. Its state may be speculative unless `isStateFinal`. `body` must not submit or wait.

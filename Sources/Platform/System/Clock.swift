@@ -7,6 +7,8 @@ import Synchronization
 public enum Clock {
   /// Monotonic nanoseconds; does not run backwards and is not set.
   public static var monotonic: Instant { read(CLOCK_MONOTONIC) }
+  /// As `monotonic`, but it also runs while the machine is suspended.
+  public static var sinceBoot: Instant { read(CLOCK_BOOTTIME) }
   /// Nanoseconds since 1970 by the system clock.
   public static var wall: Timestamp { read(CLOCK_REALTIME) &+ error.load(ordering: .relaxed) }
   private static let error = Atomic<Int64>(0)

@@ -61,6 +61,17 @@ public struct ProbeLog: Equatable, Sendable {
     first = min(max(first.saturatingAdding(seconds), 0), Self.lastSecond - Int64(results.count))
   }
 
+  /// Nanoseconds for which no probe has succeeded, from the first failed one's instant. Nil if the newest probe that is a second
+  /// old succeeded, or a later one did.
+  public var failingFor: Int64? {
+    var age: Int64 = 0
+    for second in seconds.reversed() {
+      guard let result: ProbeResult = self[second], result.latency == nil else { break }
+      age = now - (second * Duration64.second + result.offset)
+    }
+    return age >= Duration64.second ? age : nil
+  }
+
   /// The probes of the last `seconds` seconds, such as 3,600 or 86,400.
   public func window(last seconds: Int) -> ProbeWindow {
     let end: UnixSecond = (now + Duration64.second - 1) / Duration64.second

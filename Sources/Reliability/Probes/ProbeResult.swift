@@ -9,15 +9,15 @@ public typealias UnixSecond = Int64
 public enum ProbeOutcome: UInt8, CaseIterable, Sendable {
   /// Sent, final and executed.
   case measured = 1
-  /// Not sent, because the network was idle and showed no stall: the latest measured latency stands.
+  /// Not sent. The latest measured latency stands if nothing was stalled, and otherwise the time until the stall ended.
   case carried = 2
-  /// Sent, and not final yet.
+  /// Not final yet.
   case pending = 3
   /// The lane would not take it.
   case refused = 4
   /// The process did not run at the scheduled instant, or for a second after it.
   case missed = 5
-  /// Sent, and not final when the node stopped waiting for it.
+  /// Not final when the node stopped waiting for it.
   case unfinished = 6
   /// The node was not running.
   case down = 7

@@ -86,6 +86,8 @@ public struct FinalizedBlock: Sendable {
   public var header: Header
   public var executed: ExecutedBlock
   public var certificate: Certificate
-  /// Bytes of its transactions in the order of the cut.
-  public var transactionBytes: Int
+  public var traffic: BlockTraffic
+
+  /// Bytes of its transactions.
+  public var transactionBytes: Int { traffic.transactionBytes }
 }

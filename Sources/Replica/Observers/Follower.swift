@@ -1,6 +1,7 @@
 // What a node does as an observer: it takes final blocks from one validator at a time (OBS-4) and forwards transactions
 // (OBS-5).
 
+import Execution
 import Primitives
 import Wire
 
@@ -72,9 +73,10 @@ struct Follower {
 
   var hasQueuedTransactions: Bool { !outbox.entries.isEmpty }
 
-  /// Queues a client's transaction until it is final or given up; false if the queue is full.
+  /// Queues a client's transaction until it is final or given up; false if the queue is full. A probe that is left over from
+  /// this node's time as a validator is refused too, since a validator would take it for a forgery (DSR-1).
   mutating func enqueue(_ hash: Digest, _ transaction: [UInt8], at now: Instant) -> Bool {
-    outbox.add(hash, transaction, at: now)
+    !ProbeMarker.isOne(transaction, under: .newest) && outbox.add(hash, transaction, at: now)
   }
 
   /// The queued transactions that are due to be sent, and those that are given up. See `Outbox.due`.

@@ -21,6 +21,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case badRepairHelper
   case lateVoter, backdatingLeader
   case voteWithholder
+  case probeFlooder
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -58,6 +59,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .blockStuffer: BlockStuffer(tools)
     case .versionForger: VersionForger(tools)
     case .stateLiar: StateLiar(tools)
+    case .probeFlooder: ProbeFlooder(tools)
     case .lateVoter: LateVoter()
     case .voteWithholder: VoteWithholder()
     case .backdatingLeader: BackdatingLeader(tools)

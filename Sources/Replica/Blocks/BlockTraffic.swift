@@ -1,0 +1,38 @@
+// What a final block tells a validator's probe schedule (DSR-1 of docs/spec/reliability.md).
+
+import Clearing
+import Execution
+import Gossip
+import Primitives
+
+/// One pass over the entries of a final block.
+public struct BlockTraffic: Sendable {
+  /// The newest batch of this node's lane that is final with this block; 0 for an observer.
+  public private(set) var ownSequence: UInt64 = 0
+  /// The tickets of this node's probes in the block.
+  public private(set) var probeTickets: [UInt64] = []
+  /// Whether it holds anything but probes, price observations and key generation messages.
+  public private(set) var hasClientTransactions: Bool = false
+  /// The size of all entries except probes.
+  private(set) var transactionBytes: Int = 0
+
+  /// Takes the probes' tickets out of `mempool`. A copy of a probe in another validator's lane does not count.
+  init(of block: Block, own: ValidatorIndex?, under rules: ProtocolRules, mempool: inout Mempool) {
+    if let own { ownSequence = block.cut.sequence(of: own) }
+    for held in block.batches ?? [] {
+      for bytes in held.batch.transactions {
+        if !ProbeMarker.isOne(bytes, under: rules) {
+          add(bytes)
+        } else if held.batch.lane == own {
+          probeTickets += mempool.drop(TransactionCheck.hash(of: bytes))
+        }
+      }
+    }
+  }
+
+  private mutating func add(_ bytes: [UInt8]) {
+    transactionBytes += bytes.count
+    guard !hasClientTransactions else { return }
+    hasClientTransactions = !KeyMessageEnvelope.isOne(bytes) && Transaction.soleActionTag(of: bytes) != .observe
+  }
+}
