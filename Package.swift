@@ -99,6 +99,7 @@ let cores: [Target] = [
       "Reference",
       "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
+  module("Training", ["Primitives", "Simulator", "Sodium", "Tuning"]),
 ]
 
 let tested: [Target] = [
@@ -144,6 +145,7 @@ let tested: [Target] = [
       "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Sodium", "StateSync", "Storage",
       "TestSupport", "Threshold", "Tuning", "Wire", "Primitives",
     ]),
+  tests(of: "Training", ["Primitives", "Simulator", "Tuning"], settings: unoptimised),
   tests(
     of: "Simulator",
     [
@@ -249,7 +251,7 @@ let shell: [Target] = [
     name: "novation",
     dependencies: [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Governance", "Maintenance", "Node",
-      "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Verifier", "Tuning", "Wire",
+      "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Verifier", "Training", "Tuning", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,
@@ -275,7 +277,8 @@ let shell: [Target] = [
     [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip", "Governance",
       "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Reliability", "Replica", "Server", "Simulator",
-      "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Tuning", "Wire",
+      "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Training", "Tuning",
+      "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
       .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),

@@ -46,6 +46,7 @@ struct Module {
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
     Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
     Module("Platform", layer: 5, system.union(networking).union(["Sodium", "SystemPackage"])),
+    Module("Training", layer: 6, system.union(["Simulator", "Sodium", "Tuning"])),
     Module("APIModel", layer: 6, shell),
     Module("Transport", layer: 6, shell.union(networking)),
     Module("Verifier", layer: 7, shell.union(["APIModel"])),
@@ -56,7 +57,9 @@ struct Module {
     Module("DevTools", layer: 8, host.union(["Client", "CPoll", "CZlib", "Node", "Simulator", "UnixSignals"])),
     Module(
       "novation", layer: 9,
-      host.union(["ArgumentParser", "Client", "DevTools", "Maintenance", "Node", "Server", "Simulator", "Verifier"])),
+      host.union([
+        "ArgumentParser", "Client", "DevTools", "Maintenance", "Node", "Server", "Simulator", "Training", "Verifier",
+      ])),
   ]
 
   /// Everything that the table lets a module import, directly or through others.
