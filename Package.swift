@@ -91,6 +91,7 @@ let cores: [Target] = [
       "Threshold", "Tuning", "Wire",
     ]),
   module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
+  module("Survival", ["Clearing", "Primitives"]),
   module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
     "Simulator",
@@ -130,6 +131,7 @@ let tested: [Target] = [
   tests(of: "Channel", ["Sodium", "Primitives"]),
   tests(of: "Ledger", ["Sodium", "Wire", "Primitives"]),
   tests(of: "Reliability", ["Governance", "Primitives"]),
+  tests(of: "Survival", ["Clearing", "Ledger", "Primitives"]),
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),
   .target(name: "AllocationCounter", path: "Tests/AllocationCounter"),
   tests(
@@ -218,9 +220,8 @@ let shell: [Target] = [
     "Server",
     [
       "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Node", "Outage",
-      "Platform",
-      "Primitives", "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Tuning",
-      "Wire",
+      "Platform", "Primitives", "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Survival", "Threshold",
+      "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
@@ -251,7 +252,8 @@ let shell: [Target] = [
     name: "novation",
     dependencies: [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Governance", "Maintenance", "Node",
-      "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Verifier", "Training", "Tuning", "Wire",
+      "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival", "Verifier", "Training",
+      "Tuning", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,

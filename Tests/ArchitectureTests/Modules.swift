@@ -43,6 +43,8 @@ struct Module {
     Module("StateSync", layer: 4, machines.union(["Execution"])),
     Module("Replica", layer: 4, machines.union(["Execution", "StateSync"])),
     Module("Reliability", layer: 5, ["Consensus", "Governance", "Sodium", "Wire"]),
+    // It takes only mathematical functions from the C library.
+    Module("Survival", layer: 5, ["Clearing", "Glibc"]),
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
     Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
     Module("Platform", layer: 5, system.union(networking).union(["Sodium", "SystemPackage"])),
@@ -86,7 +88,7 @@ struct Module {
     "CLinux", "Glibc", "Dispatch", "Foundation", "FoundationEssentials", "Synchronization",
   ]
 
-  private static let shell: Set = system.union(cores).union(["Platform", "Reliability"])
+  private static let shell: Set = system.union(cores).union(["Platform", "Reliability", "Survival"])
 
   private static let networking: Set = ["Logging", "NIOConcurrencyHelpers", "NIOCore", "NIOHTTP1", "NIOPosix"]
 

@@ -109,7 +109,7 @@ extension ClearingHouse {
   }
 
   /// The house's accounts and this one, what it holds, and the instruments and prices in question.
-  private func part(of number: Int32, for question: WhatIf) -> ClearingHouse {
+  func part(of number: Int32, for question: WhatIf) -> ClearingHouse {
     var scratch = ClearingHouse(checked: genesis, chain: chain)
     let id = live.accounts[Int(number)].id
     var totals = totals
@@ -252,9 +252,7 @@ extension ClearingHouse {
     for key in tables.feeds.sortedKeys() where key.underlying == move.underlying {
       guard var record = tables.feeds[key] else { continue }
       if key.expiry == 0 { record.round = supposeRounds(repeating: record, of: key.underlying, for: move.time) }
-      let price = Int128(record.price) * Int128(1_000_000 + move.spot) / 1_000_000
-      record.price = min(Limits.maxPrice, max(Limits.pricePerLot, Int64(clamping: price)))
-      if key.expiry == 0 { record.price = record.price / Limits.pricePerLot * Limits.pricePerLot }
+      record.movePrice(by: move.spot, isIndex: key.expiry == 0)
       record.volatilities = record.volatilities.map { min(20_000_000, max(10_000, $0 + move.volatility)) }
       record.marketTime = record.marketTime.saturatingAdding(move.time)
       tables.feeds.put(record, for: key)
@@ -264,5 +262,14 @@ extension ClearingHouse {
         fitSurface(key, record)
       }
     }
+  }
+}
+
+extension FeedRecord {
+  /// By a share in 1e-6 that is within `WhatIf.spotRange`.
+  mutating func movePrice(by spot: Int64, isIndex: Bool) {
+    let moved: Int128 = Int128(price) * Int128(1_000_000 + spot) / 1_000_000
+    price = min(Limits.maxPrice, max(Limits.pricePerLot, Int64(clamping: moved)))
+    if isIndex { price = price / Limits.pricePerLot * Limits.pricePerLot }
   }
 }
