@@ -602,6 +602,24 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/tuning:
+    get:
+      operationId: getTuning
+      tags: [operation]
+      summary: "This node's timer and batch settings, and the measurements behind them"
+      responses:
+        "200":
+          description: "The state of this node alone; validators choose independently."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Tuning"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/blocks/{height}:
     get:
       operationId: getBlock
@@ -2054,6 +2072,125 @@ components:
           $ref: "#/components/schemas/Hash"
         consistency:
           type: string
+    Tuning:
+      type: object
+      required: [mode, warning, model, profile, features, guard, switches, guardTrips, validator]
+      properties:
+        mode:
+          type: string
+          enum: [heuristic, learned]
+          description: "What is in force. A node whose model cannot be used reports heuristic."
+        warning:
+          type: [string, "null"]
+          description: "Why the configured model is not in use."
+        model:
+          type: [object, "null"]
+          description: "Null in heuristic mode."
+          required: [name, source, digest, profiles, depth, fixed]
+          properties:
+            name:
+              type: string
+            source:
+              type: string
+              enum: [shipped, file]
+            digest:
+              type: string
+              description: "BLAKE2b-256 of the model's canonical text."
+            profiles:
+              type: integer
+            depth:
+              type: integer
+            fixed:
+              type: boolean
+              description: "One profile, without guards."
+        profile:
+          type: object
+          required: [number, timeoutPercent, timeoutMicroseconds, batchDelayMicroseconds, holdsBatches, batchBytes, pauseMicroseconds, expeditesPrices]
+          properties:
+            number:
+              type: integer
+              description: "0 is the heuristic."
+            timeoutPercent:
+              type: [integer, "null"]
+              description: "Of the measured delay; null if the timeout is constant."
+            timeoutMicroseconds:
+              type: [integer, "null"]
+              description: "The constant that replaces the measured delay; otherwise null."
+            batchDelayMicroseconds:
+              type: [integer, "null"]
+              description: "Null if it follows the lane's ordering latency."
+            holdsBatches:
+              type: boolean
+              description: "Whether a batch always waits out its delay."
+            batchBytes:
+              type: integer
+            pauseMicroseconds:
+              type: integer
+              description: "The least time from a leader's entry into its view to its proposal."
+            expeditesPrices:
+              type: boolean
+        features:
+          type: [object, "null"]
+          description: "Measured in both modes. Null on an observer, and during a validator's first second."
+          required: [transactions, bytes, localTransactions, roundTrip, roundTripSpread, journalSync, verification, reached, validators, volatility, delay, nullified]
+          properties:
+            transactions:
+              type: integer
+              description: "A second, on the whole network."
+            bytes:
+              type: integer
+              description: "Of those transactions, a second."
+            localTransactions:
+              type: integer
+              description: "A second, offered to this validator."
+            roundTrip:
+              type: integer
+              description: "Microseconds until a quorum has answered."
+            roundTripSpread:
+              type: integer
+              description: "Its interquartile range, in microseconds."
+            journalSync:
+              type: integer
+              description: "Microseconds."
+            verification:
+              type: integer
+              description: "Nanoseconds a transaction."
+            reached:
+              type: integer
+              description: "Percent of the validators."
+            validators:
+              type: integer
+            volatility:
+              type: integer
+              description: "Percent of the volatility that margins assume, from 100 to 400."
+            delay:
+              type: integer
+              description: "The measured delay, in microseconds."
+            nullified:
+              type: integer
+              description: "Views in a thousand."
+        guard:
+          type: [object, "null"]
+          description: "Null unless a guard keeps profile 0 in force."
+          required: [reason, feature, remainingSeconds]
+          properties:
+            reason:
+              type: string
+              enum: [warmingUp, outOfRange, nullifiedViews]
+            feature:
+              type: [string, "null"]
+              description: "The feature that left its training range."
+            remainingSeconds:
+              type: [integer, "null"]
+        switches:
+          type: integer
+          description: "Changes of the profile since the node started."
+        guardTrips:
+          type: integer
+          description: "Times that a guard overruled the model since then."
+        validator:
+          type: boolean
+          description: "False on an observer, which tunes nothing."
     NetworkParameter:
       type: object
       required: [name, value, minimum, maximum, since, summary]

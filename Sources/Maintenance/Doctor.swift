@@ -12,6 +12,7 @@ import Replica
 import Sodium
 import Storage
 import Threshold
+import Tuning
 
 /// One thing that was looked at.
 public struct Finding: Sendable, Encodable {
@@ -77,6 +78,7 @@ public struct Doctor {
     doctor.fine("genesis", "chain \(doctor.node.genesis.chain.hex)")
     doctor.examineIdentity()
     doctor.examinePaths()
+    doctor.examineTuning()
     doctor.examineDisk()
     let head = doctor.examineLedger(progress)
     doctor.examineVersion()
@@ -124,6 +126,12 @@ public struct Doctor {
     if let problem = node.homeProblem { add("home", .bad, problem.cause, problem.remedy) }
     // A warning, because a service manager may yet create the socket's directory.
     if let problem = node.socketProblem { add("socket", .warning, problem.cause, problem.remedy) }
+  }
+
+  /// Says nothing where the heuristic is configured.
+  private mutating func examineTuning() {
+    if let model = node.tuning.model { fine("tuning", "model \(model.name)") }
+    if let warning = node.tuning.warning { add("tuning", .warning, warning, TuningSetup.advice) }
   }
 
   private static let withheld = "Only root can read the key: run this with sudo."

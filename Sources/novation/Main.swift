@@ -51,7 +51,7 @@ struct Novation: AsyncParsableCommand {
         name: "Operate",
         subcommands: [
           InitCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self, AttestCommand.self,
-          OracleCommand.self,
+          OracleCommand.self, TuneCommand.self,
         ]),
       CommandGroup(
         name: "Maintenance",

@@ -11,6 +11,7 @@ public import Platform
 public import Primitives
 import Sodium
 import Storage
+public import Tuning
 
 public struct DevnetError: Error, CustomStringConvertible {
   public var description: String
@@ -29,6 +30,9 @@ public struct DevnetOptions: Sendable {
   public var epochBlocks: UInt64?
   /// `consensus.heartbeat` of every node.
   public var heartbeat: Int64 = Duration64.second
+  /// Whether every node has `consensus.tuning = "learned"`, and the model to use in place of the shipped one.
+  public var isTuned: Bool = NodeConfiguration().consensus.tuning == .learned
+  public var tuningModel: TuningModel?
   public var protocolVersion: ProtocolVersion = newestProtocolVersion
   /// List options and futures of the synthetic market at genesis.
   public var listInstruments = true
@@ -89,6 +93,9 @@ public struct Devnet: Sendable {
       )
     }
     try FileAccess.makeDirectory(layout.directory, mode: 0o700)
+    if let model = options.tuningModel {
+      try FileAccess.write(Array(model.text.utf8), to: layout.tuningModel, mode: 0o600)
+    }
     var names = DevnetLayout.traders
     names += [DevnetLayout.custodian, DevnetLayout.authority]
     var keys: [String: PublicKey] = [:]
@@ -210,6 +217,8 @@ public struct Devnet: Sendable {
     // The default would cap the reads that `novation bench` measures.
     configuration.limits.requestsPerSecond = 1_000_000
     configuration.consensus.heartbeat = options.heartbeat
+    configuration.consensus.tuning = options.isTuned ? .learned : .heuristic
+    if options.tuningModel != nil { configuration.consensus.tuningModel = layout.tuningModel }
     configuration.log.level = options.logLevel
     let text = configuration.documentedText()
     try FileAccess.write(Array(text.utf8), to: layout.configuration(node), mode: 0o600)

@@ -103,6 +103,10 @@ private struct ConfigurationReader {
       guard let text = value.string, (1...4095).contains(text.utf8.count) else { return false }
       configuration[keyPath: place] = text
       return true
+    case .optionalPath(let place):
+      guard let text = value.string, text.utf8.count <= 4095, !text.utf8.contains(0) else { return false }
+      configuration[keyPath: place] = text
+      return true
     case .secret(let place, let optional):
       guard let text = value.string, optional && text.isEmpty || SecretSource(text) != nil else { return false }
       configuration[keyPath: place] = text
@@ -152,6 +156,9 @@ private struct ConfigurationReader {
         let judged: String = place == \.api.socket && !text.contains("\0") ? FilePaths.directory(of: text) : text
         if let reason = paths.refusal(of: judged, isSecret: false) { refuse([setting.section, setting.name], reason) }
         configuration[keyPath: place] = paths.absolute(text)
+      case .optionalPath(let place):
+        let text: String = configuration[keyPath: place]
+        if !text.isEmpty { configuration[keyPath: place] = paths.absolute(text) }
       case .secret(let place, _):
         let text = configuration[keyPath: place]
         if !text.isEmpty, !text.hasPrefix(SecretSource.credentialPrefix) {

@@ -18,7 +18,7 @@ extension NodeConfiguration {
       for setting in Setting.all where setting.section == section.name {
         text += "\n"
         for line in setting.documentation { text += "# \(line)\n" }
-        let mark: String = isUnset(setting.kind) ? "# " : ""
+        let mark: String = isUnset(setting) ? "# " : ""
         text += "# Accepted: \(setting.kind.accepted).\n\(mark)\(setting.name) = \(literal(setting.kind))\n"
       }
     }
@@ -31,17 +31,18 @@ extension NodeConfiguration {
   }
 
   /// Such a key is written as a comment, so that a release that does not know it still reads the file.
-  private func isUnset(_ kind: Setting.Kind) -> Bool {
-    switch kind {
+  private func isUnset(_ setting: Setting) -> Bool {
+    switch setting.kind {
     case .optionalSize(let place, _), .optionalDuration(let place, _): self[keyPath: place] == nil
-    default: false
+    default: setting.isCommentedByDefault && literal(setting.kind) == NodeConfiguration().literal(setting.kind)
     }
   }
 
   /// The value as TOML.
   private func literal(_ kind: Setting.Kind) -> String {
     switch kind {
-    case .text(let place, _, _), .path(let place), .secret(let place, _): quoted(self[keyPath: place])
+    case .text(let place, _, _), .path(let place), .optionalPath(let place), .secret(let place, _):
+      quoted(self[keyPath: place])
     case .choice(_, let get, _): quoted(get(self))
     case .integer(let place, _): String(self[keyPath: place])
     case .size(let place, _): quoted(ByteSize.format(self[keyPath: place]))

@@ -12,6 +12,8 @@ public struct NodeConfiguration: Sendable, Equatable {
   public enum OnDamage: String, Sendable, CaseIterable { case resync, stop }
   /// Who says that a validator that was put on standby is ready again: the node, or its operator.
   public enum Rejoin: String, Sendable, CaseIterable { case automatic, manual }
+  /// What chooses timeouts, batching and pacing (docs/spec/tuning.md).
+  public enum TuningMode: String, Sendable, CaseIterable { case heuristic, learned }
 
   public struct Node: Sendable, Equatable {
     public var home = "/var/lib/novation"
@@ -49,6 +51,9 @@ public struct NodeConfiguration: Sendable, Equatable {
     public var heartbeat: Int64 = Duration64.second
     public var minimumDelay: Int64 = 10 * Duration64.millisecond
     public var maximumDelay: Int64 = Duration64.second
+    public var tuning: TuningMode = .heuristic
+    /// A path; empty for the shipped model.
+    public var tuningModel: String = ""
   }
 
   public struct Ledger: Sendable, Equatable {

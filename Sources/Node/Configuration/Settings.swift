@@ -10,6 +10,8 @@ struct Setting {
   let name: String
   let documentation: [String]
   let kind: Kind
+  /// The file has it as a comment while it has its default value, so that a release that does not know it reads the file.
+  var isCommentedByDefault: Bool = false
   var path: String { "\(section).\(name)" }
 
   typealias Place<Value> = WritableKeyPath<NodeConfiguration, Value>
@@ -19,6 +21,8 @@ struct Setting {
     case text(Place<String>, accepted: String, isAccepted: (String) -> Bool)
     /// Relative paths start at the directory of the file.
     case path(Place<String>)
+    /// The same, or "". A file that is missing is left to its reader.
+    case optionalPath(Place<String>)
     /// A path or `credential:NAME`; may be empty where `optional`.
     case secret(Place<String>, optional: Bool)
     case choice(choices: [String], get: (NodeConfiguration) -> String, set: (inout NodeConfiguration, String) -> Void)
@@ -51,6 +55,7 @@ extension Setting.Kind {
     switch self {
     case .text(_, let accepted, _): accepted
     case .path: "a path of 1 to 4095 bytes"
+    case .optionalPath: "a path of at most 4095 bytes, or \"\" for none"
     case .secret(_, let optional): "a path or \"credential:NAME\"" + (optional ? ", or \"\"" : "")
     case .choice(let choices, _, _): choices.map { "\"\($0)\"" }.joined(separator: " or ")
     case .integer(_, let range): "an integer from \(range.lowerBound) to \(range.upperBound)"
@@ -70,6 +75,12 @@ extension Setting.Kind {
 extension Setting {
   private static func setting(_ section: String, _ name: String, _ kind: Kind, _ documentation: String...) -> Self {
     Setting(section: section, name: name, documentation: documentation, kind: kind)
+  }
+
+  private var commentedByDefault: Setting {
+    var setting: Setting = self
+    setting.isCommentedByDefault = true
+    return setting
   }
 
   /// What each section is for, in the order of the file.
@@ -150,6 +161,15 @@ extension Setting {
       setting(
         "consensus", "maximum_delay", .duration(\.consensus.maximumDelay, 10_000_000...60 * second),
         "Upper bound on the estimated network delay."),
+      setting(
+        "consensus", "tuning", .choice(\.consensus.tuning),
+        "\"learned\" lets a model choose timeouts, batching and pacing from the measured load, network and volatility.",
+        "Validators need not agree on this. `novation tune status` shows the settings in force."
+      ).commentedByDefault,
+      setting(
+        "consensus", "tuning_model", .optionalPath(\.consensus.tuningModel),
+        "Model file for \"learned\"; \"\" for the shipped model. If it cannot be used, the node warns and uses the heuristic."
+      ).commentedByDefault,
       setting(
         "ledger", "map_size", .size(\.ledger.mapSize, 16 << 20...NodeConfiguration.Ledger.mapSizeMax),
         "The node stops when the ledger's file reaches this size or the disk is nearly full. Not reserved on disk."),

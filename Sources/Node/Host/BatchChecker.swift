@@ -34,6 +34,8 @@ final class BatchChecker: @unchecked Sendable {
   private var inlineFrom: Instant = .min
   /// Called with the `.verified` input of a batch that a worker checked.
   var onVerified: (Input) -> Void = { _ in }
+  /// Called with the number of transactions in each check, and its duration.
+  var onTimed: (Int, Instant) -> Void = { _, _ in }
 
   init(chain: Digest, workers: NIOThreadPool, loop: any EventLoop) {
     self.chain = chain
@@ -51,9 +53,15 @@ final class BatchChecker: @unchecked Sendable {
       jobs.first.map({ $0.rules.version == rules.version }) ?? true, Clock.monotonic >= inlineFrom
     else {
       let chain: Digest = chain
-      return workers.runIfActive(eventLoop: loop) {
-        TransactionCheck.run(all: transactions, chain: chain, scheme: .ed25519, rules: rules)
-      }.whenSuccess { [self] inputs in onVerified(.verified(batch: batch, inputs)) }
+      return workers.runIfActive(eventLoop: loop) { () -> ([TransactionInput], Instant) in
+        let began: Instant = Clock.monotonic
+        let inputs: [TransactionInput] = TransactionCheck.run(
+          all: transactions, chain: chain, scheme: .ed25519, rules: rules)
+        return (inputs, Clock.monotonic - began)
+      }.whenSuccess { [self] inputs, took in
+        onTimed(inputs.count, took)
+        onVerified(.verified(batch: batch, inputs))
+      }
     }
     jobs.append(Job(batch: batch, transactions: transactions, rules: rules))
     transactionCount += transactions.count
@@ -67,6 +75,7 @@ final class BatchChecker: @unchecked Sendable {
     defer {
       let took: Instant = Clock.monotonic - began
       if took > Self.slowTime, byteCount >= Self.slowBytesMin { inlineFrom = began + 5 * took }
+      onTimed(transactionCount, took)
       jobs.removeAll(keepingCapacity: true)
       (transactionCount, byteCount) = (0, 0)
     }

@@ -28,6 +28,8 @@ final class JournalDriver: @unchecked Sendable {
   private(set) var writeBegan: Instant?
   /// Called after each write with the effects that waited for it.
   var onDurable: ([Effect]) -> Void = { _ in }
+  /// Called with the duration of each write.
+  var onTimed: (Instant) -> Void = { _ in }
   var onFailure: (any Error) -> Void = { _ in }
 
   init(_ writer: JournalWriter, loop: any EventLoop, duration: CoreMetrics.Timer) {
@@ -59,7 +61,9 @@ final class JournalDriver: @unchecked Sendable {
     (writeBegan, patientSince, certificateSince) = (began, nil, nil)
     writer.perform(write, on: loop).whenComplete { [self] result in
       writeBegan = nil
-      duration.recordNanoseconds(Clock.monotonic - began)
+      let took: Instant = Clock.monotonic - began
+      duration.recordNanoseconds(took)
+      onTimed(took)
       switch result {
       case .success(let size): written(size)
       case .failure(let error): onFailure(error)

@@ -85,6 +85,8 @@ extension NodeSetup {
     settings.consensus.heartbeat = configuration.consensus.heartbeat
     settings.consensus.delayMin = configuration.consensus.minimumDelay
     settings.consensus.delayMax = configuration.consensus.maximumDelay
+    settings.tuning = tuning.model
+    settings.measuresLinks = true
     settings.observersMax = observerPlaces
     settings.overlay.acceptedMax = Int(configuration.network.maxPeers)
     settings.overlay.port = SocketAddressText(configuration.network.listen)?.port ?? 0

@@ -8,8 +8,10 @@ import Primitives
 import Storage
 
 extension NodeSetup {
-  /// About files that work, and should be put right all the same.
-  public var pathWarnings: [String] { isCheckedForService ? [] : NodePaths(configuration).warnings() }
+  /// About files that do not keep the node from running, and should be put right all the same.
+  public var pathWarnings: [String] {
+    (isCheckedForService ? [] : NodePaths(configuration).warnings()) + [tuning.warning].compactMap(\.self)
+  }
 
   /// Throws if the node could not use its home or its socket.
   public func checkPaths() throws(ConfigurationError) {

@@ -26,7 +26,7 @@ public enum NodeWarnings {
         ? "this node does not know the current validators or group key: set ledger.group_key to the network's group key"
         : nil,
       replica.isBehind ? nil : clock(lead: host.clockLead),
-      disk(free: DiskSpace.left(home: home)),
+      disk(free: DiskSpace.left(home: home)), info.tuning.warning,
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in
         unready(

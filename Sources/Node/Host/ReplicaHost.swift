@@ -139,6 +139,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer.onCommitted = { [weak self] in self?.feed(.committed($0)) }
     committer.onFailure = { [weak self] in self?.halt("\($0)") }
     checker.onVerified = { [weak self] in self?.feed($0) }
+    journal.onTimed = { [weak self] in self?.replica.noteSync(took: $0) }
+    checker.onTimed = { [weak self] in self?.replica.noteVerification(of: $0, took: $1) }
     parked.onOverdue = { [weak self] in self?.discardSpeculation() }
   }
 

@@ -157,6 +157,7 @@ struct APIServer: Sendable {
     router.get("/v1/validators/refusal") { request, _ in try await refusal(request) }
     router.get("/v1/keys") { request, _ in try await keys(request) }
     router.get("/v1/reliability") { request, _ in try await reliability(request) }
+    router.get("/v1/tuning") { _, _ in try await tuning() }
     router.get("/v1/blocks/{height}") { request, context in try await block(request, context) }
     router.get("/v1/transactions/{hash}") { request, context in try await transaction(request, context) }
     router.get("/v1/certificates/{height}") { request, context in try await certificate(request, context) }

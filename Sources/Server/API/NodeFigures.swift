@@ -41,6 +41,7 @@ struct NodeFigures: Sendable {
   private let streams: Int
   private let journalBytes: Int
   private let shares: ShareReport
+  private let tuning: TuningFigures
   private let now = Clock.wall
 
   /// On the host's loop.
@@ -73,11 +74,13 @@ struct NodeFigures: Sendable {
     streams = host.streams
     journalBytes = host.journalBytes
     shares = ShareReport(replica, host)
+    tuning = TuningFigures(replica)
   }
 
   func render(into text: inout PrometheusText) {
     renderConsensus(&text)
     shares.render(into: &text)
+    tuning.render(into: &text)
     renderNetwork(&text)
     renderLanes(&text)
     renderEngine(&text)

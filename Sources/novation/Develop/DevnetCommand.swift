@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import DevTools
+import Node
 import Platform
 import Primitives
 
@@ -22,6 +23,8 @@ struct DevnetCommand: AsyncParsableCommand {
   }
 
   struct Up: AsyncParsableCommand {
+    enum TuningMode: String, ExpressibleByArgument, CaseIterable { case heuristic, learned }
+
     static let configuration = CommandConfiguration(
       abstract: "Create and start a network, or start a stopped one.",
       discussion: """
@@ -46,6 +49,12 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(
       help: "Longest time between blocks of a new network, 100ms to 60s; less shortens idle epochs. (default: 1s)")
     var heartbeat: String?
+    @Option(help: "What chooses timeouts, batching and pacing on a new network. (default: as for any node)")
+    var tuning: TuningMode?
+    @Option(
+      help: ArgumentHelp("Tuning model of a new network; implies --tuning learned.", valueName: "file"),
+      completion: .file())
+    var tuningModel: String?
     @Option(help: "Protocol version of a new network; an older one lets you rehearse an upgrade. (default: the newest)")
     var protocolVersion: UInt32?
     @Option(help: "Seed of the synthetic market. (default: 1)") var seed: UInt64?
@@ -69,6 +78,9 @@ struct DevnetCommand: AsyncParsableCommand {
       }
       if let heartbeat, !(100_000_000...60 * Duration64.second).contains(TimeSpan.parse(heartbeat) ?? 0) {
         throw ValidationError("--heartbeat is \(heartbeat), but must be a duration from 100ms to 60s.")
+      }
+      if tuning == .heuristic, tuningModel != nil {
+        throw ValidationError("--tuning-model has no effect with --tuning heuristic.")
       }
       if let epochBlocks, !(64...10_000_000).contains(epochBlocks) {
         throw ValidationError("--epoch-blocks is \(epochBlocks), but must be from 64 to 10000000.")
@@ -109,7 +121,7 @@ struct DevnetCommand: AsyncParsableCommand {
         validators.map { $0 != devnet.validatorCount } ?? false
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
-        || protocolVersion != nil || heartbeat != nil
+        || protocolVersion != nil || heartbeat != nil || tuning != nil || tuningModel != nil
         || protected
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
@@ -135,6 +147,8 @@ struct DevnetCommand: AsyncParsableCommand {
       options.clockRate = clockRate ?? options.clockRate
       options.epochBlocks = epochBlocks
       options.heartbeat = heartbeat.flatMap(TimeSpan.parse) ?? options.heartbeat
+      options.tuningModel = try tuningModel.map(TuningSetup.read)
+      options.isTuned = tuningModel != nil || (tuning.map { $0 == .learned } ?? options.isTuned)
       options.protocolVersion = protocolVersion ?? newestProtocolVersion
       options.accounts = accounts ?? options.accounts
       options.listInstruments = !noInstruments

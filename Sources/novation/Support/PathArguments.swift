@@ -6,7 +6,7 @@ enum PathArguments {
   private static let options: Set<String> = [
     "--campaign", "--config", "--custodian", "--dir", "--former", "--from", "--from-password-file", "--genesis",
     "--home", "--html", "--into", "--key", "--keystore", "--out", "--password-file", "--socket", "--sockets", "--state",
-    "--successions", "--to", "--topology", "--trust", "--what-if",
+    "--successions", "--to", "--topology", "--trust", "--tuning-model", "--what-if",
   ]
 
   static func expanded(_ arguments: [String]) -> [String] {

@@ -1,0 +1,107 @@
+// `GET /v1/tuning`: the timer and batch settings in force on this node, and the measurements behind them.
+
+import APIModel
+import Hummingbird
+import Node
+import Platform
+import Primitives
+import Replica
+import Tuning
+
+struct TuningDocument: Encodable, Sendable {
+  struct Model: Codable, Sendable {
+    let name: String
+    /// shipped | file
+    let source: String
+    let digest: String
+    let profiles: Int
+    let depth: Int
+    let fixed: Bool
+  }
+
+  struct Settings: Encodable, Sendable {
+    let number: Int
+    /// Exactly one of these two is null.
+    @Nullable var timeoutPercent: Int64?
+    @Nullable var timeoutMicroseconds: Int64?
+    /// Null where it follows the lane's ordering latency.
+    @Nullable var batchDelayMicroseconds: Int64?
+    let holdsBatches: Bool
+    let batchBytes: Int
+    let pauseMicroseconds: Int64
+    let expeditesPrices: Bool
+
+    init(_ profile: Profile, number: Int) {
+      self.number = number
+      (holdsBatches, batchBytes, expeditesPrices) = (profile.holdsBatches, profile.batchBytes, profile.expeditesPrices)
+      pauseMicroseconds = profile.pause / Duration64.microsecond
+      switch profile.timeout {
+      case .scaled(let percent): timeoutPercent = percent
+      case .fixed(let time): timeoutMicroseconds = time / Duration64.microsecond
+      }
+      batchDelayMicroseconds = profile.batchDelay.map { $0 / Duration64.microsecond }
+    }
+  }
+
+  struct Guard: Codable, Sendable {
+    let reason: String
+    @Nullable var feature: String?
+    @Nullable var remainingSeconds: Int64?
+
+    init(_ state: GuardState, at now: Instant) {
+      reason = state.reason
+      if case .outOfRange(let culprit, _) = state { feature = culprit.rawValue }
+      remainingSeconds = state.until.map { (max($0 - now, 0) + Duration64.second - 1) / Duration64.second }
+    }
+  }
+
+  /// What is in force: heuristic | learned.
+  let mode: String
+  @Nullable var warning: String?
+  @Nullable var model: Model?
+  let profile: Settings
+  /// Null on an observer, and during a validator's first second.
+  @Nullable var features: [String: Int64]?
+  @Nullable var `guard`: Guard?
+  let switches: UInt64
+  let guardTrips: UInt64
+  let validator: Bool
+
+  init(_ tuner: Tuner, isValidator: Bool, info: NodeInfo, at now: Instant) {
+    let setup: TuningSetup = info.tuning
+    mode = (setup.model == nil ? NodeConfiguration.TuningMode.heuristic : .learned).rawValue
+    profile = Settings(tuner.profile, number: tuner.profileNumber)
+    (switches, guardTrips, validator) = (tuner.switches, tuner.selector?.guardTrips ?? 0, isValidator)
+    warning = setup.warning
+    model = setup.model.map {
+      Model(
+        name: $0.name, source: info.configuration.consensus.tuningModel.isEmpty ? "shipped" : "file",
+        digest: setup.digest ?? "", profiles: $0.profiles.count, depth: $0.tree.depth, fixed: !$0.isGuarded)
+    }
+    guard isValidator else { return }
+    features = tuner.features.map { measured in
+      Dictionary(uniqueKeysWithValues: Feature.allCases.map { ($0.rawValue, measured[$0]) })
+    }
+    self.guard = tuner.guardState.map { Guard($0, at: now) }
+  }
+}
+
+extension GuardState {
+  static let reasons: [String] = ["warmingUp", "outOfRange", "nullifiedViews"]
+
+  /// Its name in documents and metrics.
+  var reason: String {
+    switch self {
+    case .warmingUp: "warmingUp"
+    case .outOfRange: "outOfRange"
+    case .nullifiedViews: "nullifiedViews"
+    }
+  }
+}
+
+extension APIServer {
+  func tuning() async throws -> Response {
+    let (tuner, isValidator): (Tuner, Bool) = try await host.readSpeculative { ($0.tuner, $0.index != nil) }
+    return APIResponse.json(TuningDocument(tuner, isValidator: isValidator, info: info, at: Clock.monotonic))
+  }
+}

@@ -1,0 +1,30 @@
+// `novation tune`: the learned timer and batch settings.
+
+import ArgumentParser
+import Client
+import Platform
+
+struct TuneCommand: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "tune", abstract: "Inspect, train and evaluate learned consensus settings.",
+    discussion: """
+      With consensus.tuning = "learned", a validator chooses its timeout, batching and pacing each second from the \
+      load, network and market volatility that it measures. The choice affects speed, never safety.
+      """,
+    subcommands: [Status.self])
+
+  struct Status: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Show a node's settings in force, and the measurements behind them.")
+
+    @OptionGroup var socket: SocketOption
+    @OptionGroup var timeout: TimeoutOption
+    @OptionGroup var json: JSONFlag
+
+    func run() async throws {
+      let report: JSONValue = try await socket.api.read(RequestPath("tuning"), timeout: timeout.timeout.duration)
+      Terminal.output.write(
+        json.json ? JSONText.render(report) + "\n" : TuningView(report: report).render(Terminal.output.style))
+    }
+  }
+}
