@@ -116,8 +116,8 @@ let tested: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Channel", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Replica", "Sodium",
-      "StateSync", "Storage", "Threshold", "Tuning", "Wire",
+      "Channel", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Reliability", "Replica",
+      "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),

@@ -73,6 +73,8 @@ public struct ProbeRecorder: Sendable {
   /// The latency of the newest success in the last hour of the log.
   var lastLatency: Int64? { log.seconds.suffix(3_600).reversed().lazy.compactMap { log[$0]?.latency }.first }
 
+  func result(at steadySecond: Int64) -> ProbeResult? { log[steadySecond + skew] }
+
   /// Enters a result that may still be replaced.
   mutating func note(_ result: ProbeResult?, at steadySecond: Int64) {
     let second: UnixSecond = steadySecond + skew

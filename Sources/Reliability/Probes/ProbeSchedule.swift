@@ -67,7 +67,11 @@ public struct ProbeSchedule: Sendable {
     self.recorder = recorder
     instants = ProbeInstants(seed: seed)
     detector = StallDetector(heartbeat: heartbeat, at: now)
-    next = instants.slot(of: now / Duration64.second + 1, isIdle: true)
+    next = instants.slot(of: now / Duration64.second, isIdle: false)
+    // The second of a restart is downtime only if its instant has passed.
+    if next.instant < now || recorder.result(at: next.second)?.outcome != .down {
+      next = instants.slot(of: next.second + 1, isIdle: false)
+    }
     isCounting = recorder.isCounting
     standing = recorder.lastLatency
   }
