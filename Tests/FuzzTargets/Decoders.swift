@@ -28,6 +28,7 @@ extension FuzzTarget {
     decoder("peer-message", { Traffic.recorded.messages.map(\.message) + rareMessages }) { message in
       _ = message.promise
     },
+    decoder("link-report", { [linkReport] }),
     decoder("consensus-message", { Traffic.recorded.consensusMessages }),
     decoder("lane-message", { Traffic.recorded.laneMessages }),
     decoder("journal-record", { Traffic.recorded.journal }) { record in _ = record.isBallot },

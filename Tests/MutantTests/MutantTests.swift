@@ -58,6 +58,8 @@ enum Arena: Sendable {
   /// A validator that loses its shares, and a helper that lies.
   case lostShares
   case liveness(LivenessScenario)
+  /// Validators that lie about round trips.
+  case linkLiars
   case market
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
@@ -67,7 +69,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .liveness: self
+    case .liveness, .linkLiars: self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .scripted: self
     }
@@ -92,6 +94,7 @@ enum Arena: Sendable {
     case .rekey: return violation(.rekey(seed: seed, duration: Duration64.minute), .none)
     case .lostShares: return violation(.lostShares(seed: seed), .none)
     case .liveness(let scenario): return scenario.run(seed: seed).violations.first?.description
+    case .linkLiars: return LinkAttack.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
     case .market:
       var run = Differential(seed: seed)
@@ -122,6 +125,7 @@ extension Mutant {
     case .readViewUnproven: .strained(.adversary(.readLiar))
     case .blocksUnproven: .strained(.adversary(.chainForger))
     case .seedNotRenewed: .resharing
+    case .fasterLinkReportBelieved: .linkLiars
     case .repairedShareUnchecked: .lostShares
     case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)
     case .stalledChainNotCut: .stateSync(.prunedWithoutKey)

@@ -62,6 +62,12 @@ struct Conditions {
     return 2 * min((0..<min(viewsWithoutFinality, 6)).reduce(base) { (delay: Instant, _) in delay * 3 / 2 }, 8 * base)
   }
 
+  /// Roughly the mean time from one view to the next. An idle network has one a second.
+  var viewInterval: Instant {
+    let rate: Double = traffic.reduce(1) { $0 + ($1.ordersPerSecond > 0 ? $1.ordersPerSecond : 0) }
+    return max(viewTime, min(Instant(Double(Duration64.second) / rate), pacing.heartbeat))
+  }
+
   func batchTime(_ random: inout SeededRandom) -> Instant {
     Self.draw(local.batch.isEmpty ? local.vote : local.batch, &random)
   }

@@ -34,8 +34,9 @@ struct LatencyDraws {
   /// The finite ones of `count` latencies. Together, the parts cover every phase of the price round equally.
   private mutating func latencies(_ count: Int, part: Int, of parts: Int) -> [Instant] {
     guard count > 0, conditions.links.reach(of: conditions.own) > 1 || conditions.links.count == 1 else { return [] }
+    // About one probe a view, so that the probes meet every leader.
     let slice: Instant = Duration64.second / Instant(parts)
-    let spacing: Instant = (Instant(count) * conditions.viewTime / slice + 1) * slice / Instant(count)
+    let spacing: Instant = (Instant(count) * conditions.viewInterval / slice + 1) * slice / Instant(count)
     let start: Instant = Self.warmUpViews * conditions.viewTime
     var model: ViewModel = ViewModel(
       firstRound: (start + Instant(part) * slice) % Duration64.second, conditions, seed: random.next())

@@ -22,6 +22,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case lateVoter, backdatingLeader
   case voteWithholder
   case probeFlooder
+  case linkLiar
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -59,6 +60,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .blockStuffer: BlockStuffer(tools)
     case .versionForger: VersionForger(tools)
     case .stateLiar: StateLiar(tools)
+    case .linkLiar: LinkLiar(tools)
     case .probeFlooder: ProbeFlooder(tools)
     case .lateVoter: LateVoter()
     case .voteWithholder: VoteWithholder()
