@@ -288,7 +288,9 @@ let shell: [Target] = [
   // Drives the real executable as a black box. The modules sign what no executable of ours would.
   .testTarget(
     name: "NetworkTests",
-    dependencies: ["Clearing", "Consensus", "Governance", "Primitives", "Simulator", "Sodium", "TestSupport", "Wire"],
+    dependencies: [
+      "Clearing", "Consensus", "Governance", "Primitives", "Reliability", "Simulator", "Sodium", "TestSupport", "Wire",
+    ],
     swiftSettings: unoptimised),
 ]
 
