@@ -141,6 +141,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     checker.onVerified = { [weak self] in self?.feed($0) }
     journal.onTimed = { [weak self] in self?.replica.noteSync(took: $0) }
     checker.onTimed = { [weak self] in self?.replica.noteVerification(of: $0, took: $1) }
+    probes.onResult = metrics.probed
     parked.onOverdue = { [weak self] in self?.discardSpeculation() }
   }
 

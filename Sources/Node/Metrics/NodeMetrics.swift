@@ -6,6 +6,7 @@ import CoreMetrics
 import Execution
 import NIOConcurrencyHelpers
 import Primitives
+import Reliability
 import Replica
 
 public struct NodeMetrics: Sendable {
@@ -28,6 +29,8 @@ public struct NodeMetrics: Sendable {
   private let rejections: [Counter]
   /// By verdict.
   private let lines: [ObservationVerdict: Counter]
+  private let probes: [ProbeOutcome: Counter]
+  private let probeLatency: CoreMetrics.Timer
   /// By route and status, each made when it comes first: a request costs one look.
   private let answers = NIOLockedValueBox<[Answer: (requests: Counter, seconds: CoreMetrics.Timer)]>([:])
 
@@ -60,6 +63,8 @@ public struct NodeMetrics: Sendable {
     .counter("novation_executed_bytes_total", "Bytes of the transactions in final blocks since start."),
     .counter("novation_rejections_total", "Rejections in final blocks since start, by reason."),
     .counter("novation_oracle_lines_total", "Lines from this validator's price feeder since start, by verdict."),
+    .counter("novation_probes_total", "Reliability probes since start, by outcome."),
+    .histogram("novation_probe_seconds", latencies, "Latency of the probes that became final."),
     .counter("novation_requests_total", "Requests to the API since start, by route and status."),
     .histogram("novation_request_seconds", works, "Time from request headers to response headers, by route."),
   ]
@@ -84,6 +89,11 @@ public struct NodeMetrics: Sendable {
     rejections = RejectionCode.allCases.map {
       Counter(label: "novation_rejections_total", dimensions: [("reason", $0.name)], factory: registry)
     }
+    probeLatency = timer("novation_probe_seconds")
+    probes = Dictionary(
+      uniqueKeysWithValues: [ProbeOutcome.measured, .carried, .refused, .missed, .unfinished].map {
+        ($0, Counter(label: "novation_probes_total", dimensions: [("outcome", "\($0)")], factory: registry))
+      })
     lines = Dictionary(
       uniqueKeysWithValues: ObservationVerdict.allCases.map {
         let labels = [("verdict", $0.rawValue)]
@@ -102,6 +112,11 @@ public struct NodeMetrics: Sendable {
       if let code = outcome.rejection, outcome.errors.isEmpty { count(code) }
       for error in outcome.errors { count(error.code) }
     }
+  }
+
+  func probed(_ result: ProbeResult) {
+    probes[result.outcome]?.increment()
+    if let latency: Int64 = result.latency { probeLatency.recordNanoseconds(latency) }
   }
 
   func judged(_ verdict: ObservationVerdict) { lines[verdict]?.increment() }
