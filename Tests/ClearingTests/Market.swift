@@ -32,6 +32,8 @@ final class Market {
   var genesisChanges: [RecordChange] = []
   /// Whether every block ends with the check of all invariants.
   var checks = true
+  /// They lead the blocks in turn. Without any, blocks have no leader.
+  var leaders: [PublicKey] = []
 
   static func option(
     _ strike: Int64, _ kind: InstrumentKind = .call, underlying: UnderlyingID = 0, expiry: Timestamp = friday
@@ -99,7 +101,8 @@ final class Market {
   func block(_ inputs: [TransactionInput], release: Bool = true) {
     height += 1
     var reducing = checks ? reduceOnly() : []
-    house.apply(BlockInput(height: height, timestamp: time, transactions: inputs), into: &result)
+    let leader = leaders.isEmpty ? nil : leaders[Int(height) % leaders.count]
+    house.apply(BlockInput(height: height, timestamp: time, transactions: inputs, leader: leader), into: &result)
     if checks {
       reducing.formUnion(reduceOnly())
       let violations = house.checkInvariants() + house.checkEvents(result.events, reducing: reducing)

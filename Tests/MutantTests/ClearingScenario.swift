@@ -13,6 +13,7 @@ private let tick: Price = ScriptedMarket.tick
 
 enum ClearingScenario: CaseIterable, Sendable {
   case narrowBand, largeAuction, repricedAuction, firmQuoteOnDegradedSurface, proRataSelfTrade
+  case addOnAdmission, addOnPace
 
   /// The first expectation that does not hold.
   func violation() -> String? {
@@ -23,6 +24,8 @@ enum ClearingScenario: CaseIterable, Sendable {
       case .repricedAuction: try auctionIsPricedAtMostEightTimes()
       case .firmQuoteOnDegradedSurface: try firmQuotesNeedExtraEquityOnADegradedSurface()
       case .proRataSelfTrade: try decrementTakesOnlyTheProRataShare()
+      case .addOnAdmission: try addOnAppliesOnlyToNewRisk()
+      case .addOnPace: try addOnKeepsItsPace()
       }
       return nil
     } catch {

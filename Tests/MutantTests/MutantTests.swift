@@ -58,8 +58,12 @@ enum Arena: Sendable {
   /// A validator that loses its shares, and a helper that lies.
   case lostShares
   case liveness(LivenessScenario)
+<<<<<<< Updated upstream
   /// Validators that lie about round trips.
   case linkLiars
+=======
+  case outage(OutageScenario)
+>>>>>>> Stashed changes
   case market
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
@@ -69,7 +73,11 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
+<<<<<<< Updated upstream
     case .liveness, .linkLiars: self
+=======
+    case .liveness, .outage: self
+>>>>>>> Stashed changes
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .scripted: self
     }
@@ -94,7 +102,11 @@ enum Arena: Sendable {
     case .rekey: return violation(.rekey(seed: seed, duration: Duration64.minute), .none)
     case .lostShares: return violation(.lostShares(seed: seed), .none)
     case .liveness(let scenario): return scenario.run(seed: seed).violations.first?.description
+<<<<<<< Updated upstream
     case .linkLiars: return LinkAttack.run(seed: seed).violations.first?.description
+=======
+    case .outage(let scenario): return scenario.run(seed: seed).report.violations.first?.description
+>>>>>>> Stashed changes
     case .scripted(let scenario): return scenario.violation()
     case .market:
       var run = Differential(seed: seed)
@@ -115,6 +127,9 @@ extension Mutant {
     case .auctionPricedOnceMore: .scripted(.repricedAuction)
     case .firmQuoteReserveUnchecked: .scripted(.firmQuoteOnDegradedSurface)
     case .decrementIgnoresShare: .scripted(.proRataSelfTrade)
+    case .addOnInMaintenance, .addOnBlocksHedges, .addOnWithdrawable: .scripted(.addOnAdmission)
+    case .addOnUnpaced, .addOnRisesUnderStress: .scripted(.addOnPace)
+    case .backdatedRoundSplitsGap: .outage(.splitOutage(validators: 4))
     case .voteUnverified, .certificateUnverified, .headerUnverified, .executedRootUnchecked, .timestampUnchecked:
       .network(.adversary(.fieldMutator))
     case .viewsBetweenUnchecked: .network(.adversary(.rewindingLeader))

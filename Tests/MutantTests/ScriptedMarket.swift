@@ -1,6 +1,7 @@
 // A small market for scripted scenarios: one underlying, two calls, three traders and one block per step.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 
@@ -59,15 +60,31 @@ final class ScriptedMarket {
   }
 
   /// Completes a price round one second later. `volatility` is at the money, in parts per million.
-  func publishPrices(volatility: Int64) {
+  func publishPrices(volatility: Int64, index: Int64 = 100_000) {
     time += Duration64.second
     let smile: [Int64] = [300_000, 180_000, 90_000, 30_000, 0, 20_000, 60_000, 120_000, 200_000]
     let surface: SurfaceQuote = SurfaceQuote(
-      underlying: 0, expiry: Self.expiry, forward: usd(100_000), volatilities: smile.map { volatility + $0 })
+      underlying: 0, expiry: Self.expiry, forward: usd(index), volatilities: smile.map { volatility + $0 })
     let observation: Observation = Observation(
-      round: house.round(at: time), prices: [IndexQuote(underlying: 0, price: usd(100_000))], surfaces: [surface])
+      round: house.round(at: time), prices: [IndexQuote(underlying: 0, price: usd(index))], surfaces: [surface])
     applyBlock(Self.validators.map { input($0, [.observe(observation)]) })
   }
+
+  /// No block for this long, then two, of which the second has prices.
+  func halt(for span: Timestamp, index: Int64 = 100_000) {
+    time += span
+    applyBlock()
+    publishPrices(volatility: 600_000, index: index)
+  }
+
+  /// A quorum sets `outageMostPpm` to zero.
+  func turnAddOnOff() {
+    submit(Self.validators[0], [.proposeChange(.parameter(ParameterValue(.outageMostPpm, 0)))])
+    for validator in Self.validators[1...2] { submit(validator, [.approveChange(1)]) }
+    applyBlock()
+  }
+
+  func margin(of trader: PublicKey) -> MarginView? { house.account(AccountID(trader))?.margin }
 
   /// Applies a block that holds one transaction.
   @discardableResult func submit(_ signer: PublicKey, _ actions: [Action]) -> TransactionOutcome {
@@ -95,7 +112,8 @@ final class ScriptedMarket {
 
   func applyBlock(_ transactions: [TransactionInput] = []) {
     height += 1
-    house.apply(BlockInput(height: height, timestamp: time, transactions: transactions), into: &result)
+    let leader: PublicKey = Self.validators[Int(height) % Self.validators.count]
+    house.apply(BlockInput(height: height, timestamp: time, transactions: transactions, leader: leader), into: &result)
     house.releaseBlock()
   }
 

@@ -21,8 +21,12 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case badRepairHelper
   case lateVoter, backdatingLeader
   case voteWithholder
+<<<<<<< Updated upstream
   case probeFlooder
   case linkLiar
+=======
+  case gapStretcher
+>>>>>>> Stashed changes
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -65,6 +69,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .lateVoter: LateVoter()
     case .voteWithholder: VoteWithholder()
     case .backdatingLeader: BackdatingLeader(tools)
+    case .gapStretcher: GapStretcher(tools)
     }
   }
 }
