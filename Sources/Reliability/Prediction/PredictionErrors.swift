@@ -99,3 +99,13 @@ public struct PredictionErrors: Sendable, Equatable {
       medianErrorPpm: meanError(\.median), p90ErrorPpm: meanError(\.p90))
   }
 }
+
+extension ProbeLog {
+  /// The latencies of these seconds, with failures as infinite. Carried results are left out: each repeats an earlier probe,
+  /// which may be from before the prediction.
+  public func sentLatencies(in seconds: Range<UnixSecond>) -> LatencyDistribution {
+    let results: [ProbeResult] = seconds.compactMap { self[$0] }.filter { $0.outcome != .carried }
+    let finite: [Instant] = results.compactMap(\.latency)
+    return LatencyDistribution(finite: finite, infinite: results.count - finite.count)
+  }
+}
