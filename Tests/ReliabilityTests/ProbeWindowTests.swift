@@ -1,3 +1,4 @@
+import Glibc
 import Primitives
 import Reliability
 import Testing
@@ -8,11 +9,79 @@ import Testing
   static let quick = ProbeResult(.measured, latency: 5 * ms)
 
   @Test(arguments: [(3_600, 939_000), (86_400, 997_000)] as [(Int, Int64)])
-  func aFlawlessWindowCountsAMinuteAsOneSample(seconds: Int, low: Int64) throws {
+  func dsr2_aFlawlessWindowCountsAMinuteAsOneSample(seconds: Int, low: Int64) throws {
     let log = ProbeLog(first: Self.start, results: Array(repeating: Self.quick, count: 90_000))
     let share = try #require(log.window(last: seconds).share(within: 50 * Self.ms))
     #expect(share.effectiveSamples == Double(seconds / 60))
     #expect(share.interval.share == 1_000_000)
     #expect((low..<low + 1_000).contains(share.interval.low))
+  }
+
+  @Test func dsr2_aLongRunOfFailuresLeavesFewerSamples() throws {
+    let results = (0..<3_600).map { (1_000..<1_100).contains($0) || $0 == 7 ? ProbeResult(.down) : Self.quick }
+    let window = ProbeLog(first: Self.start, results: results).window(last: 3_600)
+    let share = try #require(window.share(within: Duration64.second))
+    #expect(share.within == 3_499 && share.longestFailure == 100 && share.effectiveSamples == 18)
+    // Wilson's formula for p = 3,499 / 3,600 and n = 18.
+    #expect(abs(share.interval.low - 780_838) <= 2 && abs(share.interval.high - 997_040) <= 2)
+  }
+
+  /// Outages of exponential length, 30 s on average, that take the given share of the time in the long run.
+  @Test(arguments: [0.01, 0.05]) func dsr2_dailyIntervalsCoverClusteredOutages(unavailability: Double) throws {
+    var random = SeededRandom(seed: 30)
+    func exponential(mean: Double) -> Double { -mean * Glibc.log(Double(random.below(1 << 52) + 1) / Double(1 << 52)) }
+    let truth = Int64((1 - unavailability) * 1e6)
+    let days = 40
+    var (covered, coveredIfIndependent) = (0, 0)
+    for _ in 0..<days {
+      var results: [ProbeResult?] = []
+      var time = 0.0
+      while results.count < 86_400 {
+        for (result, mean) in [(Self.quick, 30 * (1 - unavailability) / unavailability), (ProbeResult(.down), 30)] {
+          time += exponential(mean: mean)
+          results += repeatElement(Optional(result), count: min(Int(time), 86_400) - results.count)
+        }
+      }
+      let share = try #require(
+        ProbeLog(first: Self.start, results: results).window(last: 86_400).share(within: Self.ms * 10))
+      let independent = try #require(BinomialInterval(share.within, of: share.judged))
+      if (share.interval.low...share.interval.high).contains(truth) { covered += 1 }
+      if (independent.low...independent.high).contains(truth) { coveredIfIndependent += 1 }
+    }
+    #expect(covered * 100 >= days * 95)
+    #expect(coveredIfIndependent * 100 <= days * 40)
+  }
+
+  @Test func dsr1_aProbeIsJudgedOnlyOnceItsDeadlineHasPassed() throws {
+    let log = ProbeLog(
+      first: Self.start, results: [Self.quick, ProbeResult(.pending), Self.quick, ProbeResult(.pending)])
+    let counts = [1, 2, 3, 4].map { seconds in
+      log.window(last: 3_600).share(within: seconds * Duration64.second).map { [$0.within, $0.judged] }
+    }
+    #expect(counts == [[2, 4], [2, 3], [1, 2], [1, 1]])
+    #expect(log.window(last: 3_600).share(within: 5 * Duration64.second) == nil)
+  }
+
+  @Test func dsr1_failuresAreInfiniteInQuantiles() {
+    let failures = [ProbeOutcome.refused, .missed, .unfinished, .down, .pending].map { ProbeResult($0) }
+    let successes = (1...95).map { ProbeResult(.measured, latency: $0 * Self.ms) }
+    let latencies = ProbeLog(first: Self.start, results: failures + successes).window(last: 3_600).latencies
+    #expect([0, 0.07, 0.5, 0.95].map(latencies.quantile) == [1, 7, 50, 95].map { $0 * Self.ms })
+    #expect([0.96, 1, 2, .nan].allSatisfy { latencies.quantile($0) == nil } && latencies.count == 100)
+  }
+
+  @Test func aFailedProbeLastsUntilALaterOneIsFinal() {
+    let (down, late) = (ProbeResult(.down), ProbeResult(.measured, offset: 500 * Self.ms, latency: 5 * Self.ms))
+    let log = ProbeLog(first: Self.start, results: [Self.quick, down, down, late, down, down])
+    #expect(log.window(last: 60).waits == [5, 2_505, 1_505, 5, 2_000, 1_000].map { $0 * Self.ms })
+    #expect(log.failingFor == 2 * Duration64.second)
+  }
+
+  @Test func theTimelineHasNoDataBeforeTheFirstProbe() {
+    let results = (0..<2_000).map { $0 < 90 ? ProbeResult(.down) : Self.quick }
+    let timeline = ProbeLog(first: Self.start, results: results).timeline(bucketSeconds: 900)
+    #expect(timeline.count == 96 && timeline.dropLast(3).allSatisfy { $0.share(within: Duration64.second) == nil })
+    #expect(timeline.suffix(3).map(\.count) == [900, 900, 200] && timeline[93].span.lowerBound == Self.start)
+    #expect(timeline[93].share(within: Duration64.second)?.interval.share == 900_000)
   }
 }
