@@ -52,11 +52,7 @@ extension APIServer {
   }
 
   func accountGreeks(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let text = context.text("id")
-    guard let id = AccountID(hex: text) else {
-      throw APIError.malformed(
-        "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
-    }
+    let id: AccountID = try context.accountID()
     let terms = info.genesis.market.underlyings
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in

@@ -58,11 +58,7 @@ extension APIServer {
   }
 
   func account(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let text = context.text("id")
-    guard let id = AccountID(hex: text) else {
-      throw APIError.malformed(
-        "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
-    }
+    let id: AccountID = try context.accountID()
     let terms = info.genesis.market.underlyings
     let only = try request.uri.queryParameters["instrument"].map { try instrumentID(String($0)) }
     let find: @Sendable (inout Replica) throws -> AccountView = { replica in

@@ -99,7 +99,7 @@ struct APIServer: Sendable {
   /// What the socket serves.
   private func router(_ gate: RequestGate) -> Router<BasicRequestContext> {
     let router = gatedRouter(gate)
-    addReads(to: router, streams: Int(limits.streams))
+    addReads(to: router, streams: Int(limits.streams), survival: SurvivalRoute(self, restFactor: 0))
     router.post("/v1/transactions") { request, _ in try await submit(request) }
     router.post("/v1/margin/what-if") { request, _ in try await whatIf(request) }
     router.post("/v1/oracle/lines") { request, _ in try await feed(request) }
@@ -114,7 +114,7 @@ struct APIServer: Sendable {
   /// those at the socket.
   func listenerRouter() -> Router<BasicRequestContext> {
     let router = gatedRouter(gate(share: 4))
-    addReads(to: router, streams: Int(limits.streams) / 2)
+    addReads(to: router, streams: Int(limits.streams) / 2, survival: SurvivalRoute(self, restFactor: 3))
     let cache = DashboardCache()
     router.get("/") { _, _ in try await dashboard(cache) }
     refuseOtherMethods(on: router)
@@ -132,13 +132,14 @@ struct APIServer: Sendable {
     return router
   }
 
-  private func addReads(to router: Router<BasicRequestContext>, streams: Int) {
+  private func addReads(to router: Router<BasicRequestContext>, streams: Int, survival: SurvivalRoute) {
     router.get("/healthz") { _, _ in APIResponse.text("{\"healthy\":true}\n") }
     router.get("/readyz") { _, _ in try await ready() }
     router.get("/metrics") { _, _ in try await metrics() }
     router.get("/v1/status") { _, _ in APIResponse.json(try await status()) }
     router.get("/v1/accounts/{id}") { request, context in try await account(request, context) }
     router.get("/v1/accounts/{id}/greeks") { request, context in try await accountGreeks(request, context) }
+    router.get("/v1/accounts/{id}/survival") { request, context in try await survival.answer(request, context) }
     router.get("/v1/instruments") { request, _ in try await instruments(request) }
     router.get("/v1/instruments/{name}") { request, context in try await instrument(request, context) }
     router.get("/v1/instruments/{name}/greeks") { request, context in try await instrumentGreeks(request, context) }
@@ -272,6 +273,15 @@ extension FlatDictionary<Substring, Substring> {
 }
 
 extension BasicRequestContext {
+  /// The path's `id` parameter.
+  func accountID() throws(APIError) -> AccountID {
+    let text: String = text("id")
+    guard let id = AccountID(hex: text) else {
+      throw .malformed("account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
+    }
+    return id
+  }
+
   /// A parameter of the path, percent-decoded (RFC 3986, section 2.1); what does not decode stays as it is.
   func text(_ name: String) -> String {
     let text = parameters.get(name) ?? ""

@@ -1,0 +1,70 @@
+// `GET /v1/accounts/{id}/survival`. The replica's loop only copies the account; the estimate is made on another thread.
+
+import APIModel
+import Clearing
+import Hummingbird
+import NIOCore
+import Node
+import Platform
+import Primitives
+import Reliability
+import Replica
+import Survival
+
+/// Makes one estimate at a time. Each listener has its own, so strangers on TCP cannot hold up the socket's clients.
+actor SurvivalRoute {
+  private static let defaultReaction: Int64 = Duration64.second
+  private static let pendingMax: Int = 16
+
+  private let api: APIServer
+  /// After an estimate, the next one waits this many times as long as it took.
+  private let restFactor: Int64
+  private var pending: Int = 0
+  private var restsUntil: Instant = 0
+
+  init(_ api: APIServer, restFactor: Int64) {
+    self.api = api
+    self.restFactor = restFactor
+  }
+
+  nonisolated func answer(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let id: AccountID = try context.accountID()
+    let options: ReadOptions = try ReadOptions(request)
+    let reaction: Int64 = try Self.reaction(request.uri.queryParameters["reaction"])
+    return APIResponse.json(try await offLoop { try await document(of: id, reaction: reaction, options) })
+  }
+
+  private static func reaction(_ text: Substring?) throws(APIError) -> Int64 {
+    guard let text else { return defaultReaction }
+    let most: Int64 = SurvivalEstimate.reactionMax / Duration64.millisecond
+    guard let milliseconds = Int64(text), (0...most).contains(milliseconds) else {
+      throw .malformed(
+        "reaction \"\(text.prefix(40))\" is not a whole number from 0 to \(most)",
+        hint: "Give the milliseconds from seeing a price to sending a hedge.")
+    }
+    return milliseconds * Duration64.millisecond
+  }
+
+  private func document(of id: AccountID, reaction: Int64, _ options: ReadOptions) async throws -> SurvivalDocument {
+    guard pending < Self.pendingMax else { throw APIError.busy }
+    pending += 1
+    defer { pending -= 1 }
+    let host: ReplicaHost = api.host
+    let (portfolio, point, readAt): (Portfolio, ReadPoint, Timestamp) = try await api.read(options) { replica, point in
+      guard let portfolio = replica.clearing.portfolio(of: id) else { throw APIError.noAccount(id.hex) }
+      return (portfolio, point, Clock.wall)
+    }
+    let (probes, orders): (ProbeLog, ReliabilityWindow) = try await host.loop.submit {
+      (host.probes.log, host.reliability)
+    }.get()
+    while Clock.monotonic < restsUntil { try await Task.sleep(for: .nanoseconds(restsUntil - Clock.monotonic)) }
+    let began: Instant = Clock.monotonic
+    defer { restsUntil = Clock.monotonic + (Clock.monotonic - began) * restFactor }
+    let latency: SurvivalLatency = SurvivalLatency(probes: probes, orders: orders, now: began)
+    let result: Result<SurvivalEstimate, StalePrices> = Result { () throws(StalePrices) in
+      try SurvivalEstimate(portfolio, waits: latency.waits, reaction: reaction, now: readAt)
+    }
+    return SurvivalDocument(
+      result, account: id, reaction: reaction, latency: latency, at: point, underlyings: portfolio.genesis.underlyings)
+  }
+}
