@@ -39,6 +39,7 @@ extension SimulationFamily {
     case .calm: [.fastFinal, .receiptFast, .readServed]
     case .crisis: [.liquidated, .lossShared]
     case .resharing: ofKeys
+    case .tuned: [.fastFinal, .committeeTookOver]
     case .rekey: [.groupKeyReplaced]
     case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
     case .upgrade:

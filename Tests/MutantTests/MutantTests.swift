@@ -58,12 +58,10 @@ enum Arena: Sendable {
   /// A validator that loses its shares, and a helper that lies.
   case lostShares
   case liveness(LivenessScenario)
-<<<<<<< Updated upstream
+  case tuning(TuningScenario)
   /// Validators that lie about round trips.
   case linkLiars
-=======
   case outage(OutageScenario)
->>>>>>> Stashed changes
   case market
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
@@ -73,11 +71,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-<<<<<<< Updated upstream
-    case .liveness, .linkLiars: self
-=======
-    case .liveness, .outage: self
->>>>>>> Stashed changes
+    case .liveness, .linkLiars, .outage, .tuning: self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .scripted: self
     }
@@ -102,11 +96,9 @@ enum Arena: Sendable {
     case .rekey: return violation(.rekey(seed: seed, duration: Duration64.minute), .none)
     case .lostShares: return violation(.lostShares(seed: seed), .none)
     case .liveness(let scenario): return scenario.run(seed: seed).violations.first?.description
-<<<<<<< Updated upstream
     case .linkLiars: return LinkAttack.run(seed: seed).violations.first?.description
-=======
     case .outage(let scenario): return scenario.run(seed: seed).report.violations.first?.description
->>>>>>> Stashed changes
+    case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
     case .market:
       var run = Differential(seed: seed)
@@ -156,6 +148,11 @@ extension Mutant {
     case .pricesAwaitEveryValidator: .liveness(.withheldPrices)
     case .certificateNotRelayed: .liveness(.withheldVotes)
     case .unfinalBlockAwaitsHeartbeat: .liveness(.missedFinality)
+    case .voterSkipsGathering: .tuning(.mixedProfiles)
+    case .calmMarketSkipsGathering: .tuning(.calmMarket)
+    case .tunedBatchesFillWindow: .tuning(.smallBatches)
+    case .profileSwitchedAtOnce: .tuning(.forgedFeatures)
+    case .nullifiedViewsKeepProfile: .tuning(.badModel)
     default: .network(.none)
     }
   }

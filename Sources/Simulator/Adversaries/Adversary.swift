@@ -21,12 +21,10 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case badRepairHelper
   case lateVoter, backdatingLeader
   case voteWithholder
-<<<<<<< Updated upstream
   case probeFlooder
   case linkLiar
-=======
   case gapStretcher
->>>>>>> Stashed changes
+  case featureForger
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -66,6 +64,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .stateLiar: StateLiar(tools)
     case .linkLiar: LinkLiar(tools)
     case .probeFlooder: ProbeFlooder(tools)
+    case .featureForger: FeatureForger()
     case .lateVoter: LateVoter()
     case .voteWithholder: VoteWithholder()
     case .backdatingLeader: BackdatingLeader(tools)

@@ -21,7 +21,7 @@ struct SimulateCommand: AsyncParsableCommand {
   @Option(
     help:
       """
-      Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, upgrade 60; \
+      Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, tuned, upgrade 60; \
       state-sync, crisis, resharing, rekey, succession 120)
       """
   )
@@ -114,6 +114,7 @@ struct SimulateCommand: AsyncParsableCommand {
     case .resharing: .resharing(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .succession: .succession(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .rekey: .rekey(seed: seed, validators: validators, duration: duration ?? 2 * minute)
+    case .tuned: .tuned(seed: seed, validators: validators, duration: duration ?? minute)
     case .upgrade: .upgrade(seed: seed, validators: validators, duration: duration ?? minute)
     case .stateSync: .stateSync(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     }
@@ -131,6 +132,7 @@ extension SimulationFamily: EnumerableFlag {
     case .resharing: "Continuous resharing of the group key, with dishonest signers and dealers."
     case .succession: "Reconfiguration: validators join, leave and rotate keys under faults."
     case .rekey: "Too many validators lose their shares at once, so the group key has to be replaced."
+    case .tuned: "Like --storm or --succession, with mixed and worst-case tuning profiles."
     case .upgrade: "A network of protocol version 1 is upgraded node by node, with faults around the activation."
     case .stateSync:
       "State sync: ledgers are pruned, so nodes that were offline or lost their disks must fetch a checkpoint."
