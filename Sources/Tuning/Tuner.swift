@@ -40,7 +40,11 @@ public struct Tuner: Sendable {
   /// Ends a second, lets the model choose, and returns whether the profile changed. The first call only starts the clock.
   public mutating func measure(_ conditions: Conditions, at now: Instant) -> Bool {
     defer { measuredAt = now }
-    guard let elapsed = measuredAt.flatMap(now.subtracting) else { return false }
+    guard let elapsed = measuredAt.flatMap(now.subtracting) else {
+      // The batches that a start replays from the journal are not load.
+      meter = FeatureMeter()
+      return false
+    }
     let measured: Features = meter.measure(conditions, after: elapsed)
     (features, measurements) = (measured, min(measurements + 1, Self.warmUp))
     if measurements == Self.warmUp, conditions.roundTrip != nil { selector?.choose(by: measured, at: now) }

@@ -65,6 +65,13 @@ import Tuning
     #expect(changes == [false, false, true, false] && tuner.profile == model.profiles[1])
   }
 
+  @Test func whatArrivesBeforeTheClockStartsIsNotLoad() {
+    var tuner = Tuner(model: model)
+    tuner.meter.noteBatch(Array(repeating: [0], count: 4_000), isOwn: true)
+    for step in 0..<5 as Range<Int64> { _ = tuner.measure(conditions(), at: step * second) }
+    #expect(tuner.features?[.transactions] == 0 && tuner.profileNumber == 1)
+  }
+
   @Test func withoutAModelFeaturesAreMeasuredAndNothingChanges() {
     var tuner = Tuner(model: nil)
     let changes = (0..<10 as Range<Int64>).map { tuner.measure(conditions(), at: $0 * second) }
