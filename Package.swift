@@ -170,6 +170,7 @@ let fuzzer: Target = .executableTarget(
   linkerSettings: [.unsafeFlags(["-sanitize=fuzzer,address", "-use-ld=lld"])])
 
 let shell: [Target] = [
+  module("LinkProxy", ["CPoll", "Primitives"]),
   module(
     "Platform", ["CLinux", "Primitives", "Sodium"],
     [
@@ -240,8 +241,9 @@ let shell: [Target] = [
     "DevTools",
     [
       "APIModel", "CLinux", "CPoll", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance",
-      "Ledger", "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync", "Storage",
-      "Transport", "Tuning", "Wire",
+      "Ledger", "LinkProxy", "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync",
+      "Storage",
+      "Training", "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
@@ -289,7 +291,8 @@ let shell: [Target] = [
   .testTarget(
     name: "NetworkTests",
     dependencies: [
-      "Clearing", "Consensus", "Governance", "Primitives", "Reliability", "Simulator", "Sodium", "TestSupport", "Wire",
+      "Clearing", "Consensus", "Governance", "LinkProxy", "Primitives", "Reliability", "Simulator", "Sodium",
+      "TestSupport", "Wire",
     ],
     swiftSettings: unoptimised),
 ]

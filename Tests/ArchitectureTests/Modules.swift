@@ -48,6 +48,7 @@ struct Module {
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
     Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
     Module("Platform", layer: 5, system.union(networking).union(["Sodium", "SystemPackage"])),
+    Module("LinkProxy", layer: 5, system.union(["CPoll"])),
     Module("Training", layer: 6, system.union(["Simulator", "Sodium", "Tuning"])),
     Module("APIModel", layer: 6, shell),
     Module("Transport", layer: 6, shell.union(networking)),
@@ -56,7 +57,9 @@ struct Module {
     Module("Node", layer: 7, host),
     Module("Server", layer: 8, host.union(server).union(["Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
-    Module("DevTools", layer: 8, host.union(["Client", "CPoll", "CZlib", "Node", "Simulator", "UnixSignals"])),
+    Module(
+      "DevTools", layer: 8,
+      host.union(["Client", "CPoll", "CZlib", "LinkProxy", "Node", "Simulator", "Training", "UnixSignals"])),
     Module(
       "novation", layer: 9,
       host.union([

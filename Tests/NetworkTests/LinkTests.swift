@@ -2,31 +2,17 @@
 
 import Foundation
 import Glibc
+import LinkProxy
+import Primitives
 import Simulator
 import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct LinkTests {
     private let devnet: Devnet
-    private let links: Links
+    private let links: LinkProxy
 
-    /// A network like any other, started again with the links between its nodes.
-    init() throws {
-      let devnet = try Devnet()
-      do {
-        let addresses = devnet.api(0).get("/v1/validators").json["validators"].list.map { $0["address"].text }
-        let ports = addresses.compactMap { $0.split(separator: ":").last.flatMap { UInt16($0) } }
-        let links = try #require(ports.count == 4 ? Links(ports: ports) : nil, "\(addresses)")
-        #expect(devnet.signal(SIGTERM, 0, 1, 2, 3))
-        for node in 0..<4 { try devnet.configure(node, "\npeers = []", "\npeers = \(links.peers(of: node))") }
-        let up = devnet.run(["devnet", "up", "--dir", devnet.directory, "--detach", "--json"])
-        try #require(up.code == 0, up.summary)
-        (self.devnet, self.links) = (devnet, links)
-      } catch {
-        devnet.tearDown()
-        throw error
-      }
-    }
+    init() throws { (devnet, links) = try Devnet.behindProxy() }
 
     @Test func historiesBehindBadLinksAreLinearizable() throws {
       defer {
@@ -37,7 +23,9 @@ extension NetworkTests {
       for round in 0..<8 {
         // From nothing to 35 ms one way, in a different order each time.
         for one in 0..<4 {
-          for other in 0..<one { links.delay(one, other, by: Double((one * 3 + other + round) % 8) / 200) }
+          for other in 0..<one {
+            links.delay(one, other, by: Int64((one * 3 + other + round) % 8) * 5 * Duration64.millisecond)
+          }
         }
         let node = round % 4
         switch round {

@@ -77,6 +77,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   let certificates: RecentCertificates
   let hub: StreamHub = StreamHub()
   public let probes: ProbeDriver
+  public let forecaster: Forecaster
   public var finality: LatencyWindow { submissions.finality }
   public var reliability: ReliabilityWindow { submissions.reliability }
   public private(set) var recent = RecentEvents()
@@ -109,6 +110,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     probes: ProbeDriver, mayVote: Bool, log: Logger
   ) {
     self.probes = probes
+    forecaster = Forecaster(validators: replica.committee.n, loop: loop)
     self.replica = replica
     self.mayVote = mayVote
     numbering = replica.committee.epoch
@@ -150,6 +152,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public func start(network: PeerNetwork) -> EventLoopFuture<Void> {
     self.network = network
     probes.start(on: self)
+    forecaster.start(on: self)
     return network.start(reportingTo: self)
   }
 
@@ -244,6 +247,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// Takes all waiting inputs, settles once, and writes once to each peer and the journal: twice if it executes a block.
   private func turn() {
     let began: Instant = Clock.monotonic
+    forecaster.meter.turnBegan = began
     while !turnOpeners.isEmpty {
       let openers: [() -> Void] = turnOpeners
       turnOpeners = []
@@ -266,7 +270,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }
     guard !isHalted else { return transmit() }
     noteHostState()
-    replica.settle(at: Clock.now, into: &effects)
+    let (settling, executed): (Moment, Height) = (Clock.now, replica.executedTip.height)
+    replica.settle(at: settling, into: &effects)
+    if replica.executedTip.height > executed {
+      forecaster.meter.executed(from: settling.monotonic, to: Clock.monotonic)
+    }
     performEffects()
     // Execution may have paused for the readers' sake.
     if serveParked() { isSettleDue = true }
@@ -323,6 +331,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       probes.sealed(batch.sequence)
     }
     if submissions.isTracking, let progress = replica.ownLaneProgress() { submissions.advance(to: progress, at: now) }
+    forecaster.meter.produced(effects)
     journal.take(effects, into: &ready)
     effects.removeAll(keepingCapacity: true)
     for effect in ready where !isHalted { perform(effect, at: now) }
@@ -348,8 +357,10 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     switch effect {
     case .persist, .rewriteJournal: break
     case .send(let peer, let message):
+      forecaster.meter.sent(message, at: now)
       network?.send(message.wireBytes, to: Int(peer), minimumVersion: message.minimumVersion)
     case .broadcast(let message):
+      forecaster.meter.sent(message, at: now)
       if let sequence = message.batchSequence { submissions.sent(sequence, at: now) }
       network?.broadcast(message.wireBytes, minimumVersion: message.minimumVersion)
     case .publish(let observers, let message): for peer in observers { network?.send(message, to: Int(peer)) }
@@ -415,6 +426,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       inbox.removeAll(where: \.namesPeer)
       recent.succeed()
       probes.changedCommittee()
+      forecaster.changedCommittee(validators: replica.committee.n)
     }
     network?.reconfigure(members, index: index.map(Int.init), isNewCommittee: isNewCommittee)
   }
@@ -436,6 +448,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     reads.expireAll()
     committer.stop()
     probes.stop()
+    forecaster.stop()
     discardSpeculation()
   }
 

@@ -1,0 +1,77 @@
+// The prediction of docs/spec/prediction.md against the latencies of real replicas in the simulator.
+
+import Primitives
+import Reliability
+import Simulator
+import Testing
+
+@Suite struct PredictionTests {
+  private static let ms = Duration64.millisecond
+
+  struct Network: Sendable, CustomTestStringConvertible {
+    var testDescription: String
+    var validators = 4
+    /// One way, in milliseconds.
+    var delay: @Sendable (Int, Int) -> Int64
+    var jitter: Int64 = 0
+    var ordersPerSecond: UInt64 = 0
+    var down: Set<Int> = []
+    var own = 0
+  }
+
+  private static let regions: @Sendable (Int, Int) -> Int64 = {
+    [[1, 35, 70], [35, 1, 100], [70, 100, 1]][$0 % 3][$1 % 3]
+  }
+  private static let oneFar: @Sendable (Int, Int) -> Int64 = { $0 == 3 || $1 == 3 ? 60 : 2 }
+
+  static let networks: [Network] = [
+    Network(testDescription: "10 ms, idle", delay: { _, _ in 10 }),
+    Network(testDescription: "50 ms, idle", delay: { _, _ in 50 }),
+    Network(testDescription: "50 ms, 4 orders a second", delay: { _, _ in 50 }, ordersPerSecond: 4),
+    Network(testDescription: "50 ms, views back to back", delay: { _, _ in 50 }, ordersPerSecond: 40),
+    Network(testDescription: "10 ms, 40 orders a second", delay: { _, _ in 10 }, ordersPerSecond: 40),
+    Network(testDescription: "20 ms with jitter", delay: { _, _ in 20 }, jitter: 5, ordersPerSecond: 4),
+    Network(testDescription: "one down, idle", delay: { _, _ in 25 }, down: [2]),
+    Network(testDescription: "one down, loaded", delay: { _, _ in 25 }, ordersPerSecond: 40, down: [2]),
+    Network(testDescription: "one far, seen from near", delay: oneFar, ordersPerSecond: 4),
+    Network(testDescription: "one far, seen from far", delay: oneFar, ordersPerSecond: 4, own: 3),
+    Network(testDescription: "seven in three regions", validators: 7, delay: regions, ordersPerSecond: 10),
+    Network(testDescription: "seven on the slow path", validators: 7, delay: { _, _ in 20 }, down: [2, 5]),
+  ]
+
+  @Test(arguments: networks) func `DSR-3: the median and p90 are within 20 percent`(network: Network) throws {
+    let validators = 0..<network.validators
+    var options = SimulationOptions.calm(seed: 7, validators: network.validators)
+    options.network.latencies = validators.map { from in validators.map { network.delay(from, $0) * Self.ms } }
+    options.network.latencyMean = network.jitter * Self.ms
+    options.clock.skew = Self.ms
+    (options.disk.syncMin, options.disk.syncMean) = (Self.ms / 2, 0)
+    (options.load.rate, options.load.reads) = (network.ordersPerSecond * 1_000, 0)
+    options.absent = network.down
+    let isIdle = network.ordersPerSecond < 10
+    let run = ProbedRun(options, validator: network.own, probes: 120, pause: (isIdle ? 700 : 150) * Self.ms)
+    #expect(run.violations.isEmpty, "\(run.violations)")
+
+    var input = ForecastInput(
+      names: validators.map(String.init), own: network.own, leaders: run.leaders, seconds: run.linkSeconds)
+    input.down = network.down
+    input.local.vote = [options.disk.syncMin]
+    let rate = Double(network.ordersPerSecond) / Double(network.validators - network.down.count)
+    input.traffic = validators.map { _ in .init(ordersPerSecond: rate, carriesPrices: true) }
+    let predicted = try #require(FinalityForecast(input, kinds: [.now])?.now?.latency)
+    let finite = run.latencies.compactMap(\.self)
+    let observed = LatencyDistribution(finite: finite, infinite: run.latencies.count - finite.count)
+    for perMille in [500, 900] {
+      let expected = Double(try #require(observed.quantile(Double(perMille) / 1_000)))
+      let error = Double(try #require(predicted.quantile(perMille: perMille))) / expected - 1
+      print("FIG \(network.testDescription) \(perMille) observed \(Int(expected / 1e5)) error \(Int(error * 100))")
+      #expect(abs(error) <= 0.2, "quantile \(perMille): observed \(expected / 1e6) ms, error \(error)")
+    }
+  }
+
+  @Test(arguments: [0, 3] as [UInt64]) func `LINK-3: liars distort only their own links`(seed: UInt64) {
+    let report = LinkAttack.run(seed: seed)
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.height > 20)
+  }
+}
