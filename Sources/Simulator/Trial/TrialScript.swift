@@ -1,10 +1,10 @@
 // Everything that a trial does to its network, drawn before it starts. Nothing here depends on how the network responds, so all
 // policies meet the same orders, prices and faults for one seed (common random numbers).
 
-import Primitives
+public import Primitives
 
-struct TrialScript {
-  enum Step {
+public struct TrialScript: Sendable {
+  public enum Step: Sendable {
     case enter(Environment)
     case order(host: Int, actions: Int)
     /// The index moves by so many parts per million.
@@ -23,17 +23,17 @@ struct TrialScript {
   private static let retransmissionTimeout: Instant = 200 * Duration64.millisecond
 
   /// Ascending by time.
-  private(set) var steps: [(at: Instant, step: Step)] = []
+  public private(set) var steps: [(at: Instant, step: Step)] = []
   /// The end of the last stage.
-  private(set) var end: Instant = 0
+  public private(set) var end: Instant = 0
   /// Orders go to the validators below this number.
-  let hostsWithClients: Int
+  public let hostsWithClients: Int
   private var orderRandom: SeededRandom
   private var faultRandom: SeededRandom
   private var priceRandom: SeededRandom
 
   /// The first stage is extended by `warmUp`.
-  init(stages: [Stage], warmUp: Instant, seed: UInt64) {
+  public init(stages: [Stage], warmUp: Instant, seed: UInt64) {
     let random: SeededRandom = SeededRandom(seed: seed).stream(Purpose.trial.rawValue)
     (orderRandom, faultRandom, priceRandom) = (random.stream(1), random.stream(2), random.stream(3))
     let isLastAvoided: Bool = stages.contains { $0.environment.disturbance != nil }
