@@ -15,7 +15,8 @@ public struct FuzzTarget: Sendable {
     self.run = run
   }
 
-  public static let all: [FuzzTarget] = decoders + parts + signing + successions + repair + texts + files + machines
+  public static let all: [FuzzTarget] =
+    decoders + parts + signing + successions + repair + texts + files + probes + machines
 
   public static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }
 }
