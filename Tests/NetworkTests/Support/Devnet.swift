@@ -9,7 +9,7 @@ final class Devnet: Sendable {
   /// The network of the running suite; see `Trait.devnet`.
   @TaskLocal static var shared: Devnet?
 
-  /// Options for a test that waits for many blocks: an idle network otherwise makes one a second.
+  /// Options for a test that waits for many blocks: an idle network otherwise makes three in two seconds.
   static let brisk = ["--heartbeat", "125ms"]
   /// Options for a test that often waits for a few blocks, at half the processor time of `brisk`.
   static let lively: [String] = ["--heartbeat", "250ms"]
