@@ -81,6 +81,13 @@ public final class LinkProxy: Sendable {
 
   public func isolate(_ node: Int) { change(ports.indices.map { link(node, $0) }) { $0.isSilent = true } }
 
+  /// Ends a node's connections, and isolates it so that it cannot make new ones.
+  public func disconnect(_ node: Int) {
+    change(ports.indices.map { link(node, $0) }) { ($0.isSilent, $0.generation) = (true, $0.generation + 1) }
+  }
+
+  public func restore(_ one: Int, _ other: Int) { change([link(one, other)]) { $0.isSilent = false } }
+
   /// No link is silent any more.
   public func heal() { change(allLinks) { $0.isSilent = false } }
 

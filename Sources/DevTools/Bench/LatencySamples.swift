@@ -1,7 +1,7 @@
 // Latencies of one measurement, in nanoseconds.
 
 struct LatencySamples: Sendable {
-  private var values: [Int64] = []
+  private(set) var values: [Int64] = []
   private var isSorted = true
 
   var count: Int { values.count }

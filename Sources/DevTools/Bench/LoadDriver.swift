@@ -52,7 +52,7 @@ struct LoadDriver: ~Copyable {
   deinit { buffer.deallocate() }
 
   mutating func run(progress: (Int) -> Void) -> LoadOutcome {
-    if case .open = pacing {} else { paused = connections.map { (started, $0) } }
+    if pacing.due(0) == nil { paused = connections.map { (started, $0) } }
     drive(until: window.lowerBound, progress)
     let meter: ProcessorMeter = ProcessorMeter(processes)
     drive(until: window.upperBound, progress)
@@ -91,12 +91,12 @@ struct LoadDriver: ~Copyable {
 
   /// Sends what is due. Returns when to look again, or nil if only a reply can lead to another request.
   private mutating func sendDue(at now: Instant) -> Instant? {
-    guard case .open(let rate) = pacing else {
+    guard pacing.due(0) != nil else {
       while let first = paused.first, first.until <= now { sendNext(on: paused.removeFirst().connection) }
       return paused.first?.until
     }
     while true {
-      let due: Instant = started + Int64(Double(issued) / rate * Double(Duration64.second))
+      let due: Instant = started.saturatingAdding(pacing.due(issued) ?? .max)
       guard due < window.upperBound else { return now < window.upperBound ? window.upperBound : nil }
       guard due <= now else { return due }
       guard now < window.upperBound + Self.grace, let connection: LoadConnection = nextFree() else { return nil }
@@ -136,7 +136,7 @@ struct LoadDriver: ~Copyable {
     record(result, of: flight, node: connection.node, at: now)
     guard now < window.upperBound else { return }
     switch (pacing, result) {
-    case (.open, _): break
+    case (.open, _), (.scheduled, _): break
     case (.single(let pause), _): paused.append((now + pause, connection))
     case (.closed, .busy): paused.append((now + Self.pauseWhenBusy, connection))
     case (.closed, _): sendNext(on: connection)
@@ -166,7 +166,8 @@ struct LoadDriver: ~Copyable {
   /// Throughput counts the replies within the window. Latency also counts later ones, which would be the slowest in a stall.
   private mutating func count(_ flight: LoadConnection.Flight, at now: Instant) {
     outcome.allActions += flight.request.actions
-    if now >= window.lowerBound { outcome.latencies.add(now - flight.since) }
+    let counted: Instant = if case .scheduled = pacing { flight.since } else { now }
+    if counted >= window.lowerBound { outcome.latencies.add(now - flight.since) }
     guard window.contains(now) else { return }
     outcome.finals += 1
     outcome.actions += flight.request.actions

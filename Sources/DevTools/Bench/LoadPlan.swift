@@ -10,8 +10,19 @@ enum Pacing: Sendable {
   /// Open loop: requests fall due at a fixed rate, whatever the answers. Latency counts from the time that a request was due,
   /// so a stalled server cannot hide its delay by holding the generator back.
   case open(perSecond: Double)
+  /// Open loop: requests fall due at these ascending times after the start. Those of the warm-up are not measured.
+  case scheduled([Instant])
   /// Closed loop with `pause` nanoseconds after each answer.
   case single(pause: Int64)
+
+  /// When the request of this number falls due, after the start; `Instant.max` if there is none. Nil in a closed loop.
+  func due(_ number: Int) -> Instant? {
+    switch self {
+    case .open(let rate): Int64(Double(number) / rate * Double(Duration64.second))
+    case .scheduled(let times): number < times.count ? times[number] : .max
+    case .closed, .single: nil
+    }
+  }
 }
 
 struct LoadPlan: Sendable {

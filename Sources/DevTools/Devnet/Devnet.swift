@@ -43,6 +43,9 @@ public struct DevnetOptions: Sendable {
   /// Each node serves its reads and the dashboard on a free port of the loopback interface.
   public var hasDashboard = false
   public var logLevel = LogLevel.info
+  /// Ports that the caller has reserved, and the entries of `network.peers`, for the first nodes.
+  var ports: [UInt16] = []
+  var peers: [[String]] = []
 
   public init() {}
 }
@@ -113,7 +116,7 @@ public struct Devnet: Sendable {
       try FileAccess.makeDirectory(layout.home(node), mode: 0o700)
       let file = KeyFile.clear(key, name: layout.name(node))
       try FileAccess.write(Array(file.text().utf8), to: layout.identity(node), mode: 0o600, isNew: true)
-      let port: UInt16 = try reservePort()
+      let port: UInt16 = try options.ports.dropFirst(node).first ?? reservePort()
       ports.append(port)
       guard node < options.validators else { continue }
       validators.append(.init(name: "node\(node)", key: key.publicKey.hex, address: "127.0.0.1:\(port)"))
@@ -192,7 +195,7 @@ public struct Devnet: Sendable {
   /// A validator serves this many observers by default.
   private static let observersMax = 64
 
-  private static func reservePort() throws(DevnetError) -> UInt16 {
+  static func reservePort() throws(DevnetError) -> UInt16 {
     guard let port = ChildProcess.reservePort() else {
       throw DevnetError("no TCP port is free on 127.0.0.1; stop other networks, or raise `ulimit -n`")
     }
@@ -209,6 +212,7 @@ public struct Devnet: Sendable {
     configuration.identity.key = layout.identity(node)
     configuration.network.listen = "127.0.0.1:\(port)"
     if node >= options.validators { configuration.node.role = .observer }
+    configuration.network.peers = (options.peers.dropFirst(node).first ?? []).compactMap { Peer($0) }
     if let followed { configuration.network.peers = [followed] }
     configuration.api.socket = layout.socket(node)
     configuration.api.listen = listener ?? ""
@@ -234,6 +238,9 @@ public struct Devnet: Sendable {
   }
 
   public func isRunning(_ node: Int) -> Bool { runningPid(of: node) != nil }
+
+  /// Does nothing if the node is not running.
+  func signal(_ signal: Int32, _ node: Int) { if let pid = runningPid(of: node) { kill(pid, signal) } }
 
   /// Nil also where the process id has passed to another program since.
   private func runningPid(of node: Int) -> Int32? {

@@ -13,10 +13,7 @@ public enum StopSignals {
 
   /// Runs `body` again and again, `interval` apart, until SIGINT, SIGTERM, or the end of the terminal.
   public static func untilStopped(every interval: Duration, _ body: @escaping @Sendable () async -> Void) async {
-    let signals =
-      ignoresHangup
-      ? await UnixSignalsSequence(trapping: .sigint, .sigterm)
-      : await UnixSignalsSequence(trapping: .sigint, .sigterm, .sighup)
+    let signals: UnixSignalsSequence = await trap()
     let work = Task {
       while !Task.isCancelled {
         await body()
@@ -26,5 +23,25 @@ public enum StopSignals {
     for await _ in signals { break }
     work.cancel()
     await work.value
+  }
+
+  /// Runs `body`, and cancels it on the same signals, so that it can clean up. Nil if it was stopped.
+  public static func unlessStopped<Value: Sendable>(
+    _ body: @escaping @Sendable () async throws -> Value
+  ) async throws -> Value? {
+    let signals: UnixSignalsSequence = await trap()
+    return try await withThrowingTaskGroup(of: Value?.self) { (group: inout ThrowingTaskGroup<Value?, any Error>) in
+      group.addTask { try await body() }
+      group.addTask {
+        for await _ in signals { break }
+        return nil
+      }
+      defer { group.cancelAll() }
+      return try await group.next() ?? nil
+    }
+  }
+
+  private static func trap() async -> UnixSignalsSequence {
+    await UnixSignalsSequence(trapping: ignoresHangup ? [.sigint, .sigterm] : [.sigint, .sigterm, .sighup])
   }
 }

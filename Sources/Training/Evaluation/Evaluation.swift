@@ -1,8 +1,7 @@
 // TUNE-6: the figures of an evaluation, and its verdict. The property names are the keys of `novation tune evaluate --json`.
 
 import Primitives
-import Simulator
-import Tuning
+public import Tuning
 
 public struct Evaluation: Sendable, Encodable {
   /// The model's figures over a rival's: below 1 the model is better.
@@ -34,9 +33,9 @@ public struct Evaluation: Sendable, Encodable {
   public let verdict: Verdict
 
   /// The results are by regime and run.
-  init(
-    model: String, regimes names: [String], bestFixed: Profile, seed: UInt64, learned: [[TrialResult]],
-    heuristic: [[TrialResult]], fixed: [[TrialResult]], withoutVolatility: [[TrialResult]]?
+  public init(
+    model: String, regimes names: [String], bestFixed: Profile, seed: UInt64, learned: [[MeasuredRun]],
+    heuristic: [[MeasuredRun]], fixed: [[MeasuredRun]], withoutVolatility: [[MeasuredRun]]?
   ) {
     let sets: [RunSet] = learned.map(RunSet.init(results:))
     let bootstrap: Bootstrap = Bootstrap(regimes: names.count, runs: sets[0].runs, seed: seed)
@@ -70,9 +69,8 @@ public struct Evaluation: Sendable, Encodable {
     return zip(p99.regimes + [p99.overall], time.regimes + [time.overall]).map(Comparison.init)
   }
 
-  private static func guardedShare(of results: [TrialResult]) -> Double {
-    let samples: [TrialResult.Sample] = results.flatMap(\.samples)
-    return Double(samples.count(where: \.isGuarded)) / Double(max(1, samples.count))
+  private static func guardedShare(of results: [MeasuredRun]) -> Double {
+    Double(results.reduce(0) { $0 + $1.guardedSeconds }) / Double(max(1, results.reduce(0) { $0 + $1.seconds }))
   }
 }
 

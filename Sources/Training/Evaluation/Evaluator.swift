@@ -35,8 +35,8 @@ public struct Evaluator: Sendable {
 
   public func evaluate(on workers: Workers) -> Evaluation {
     let best: Profile = search.best { setting, runs in measure(.fixed(setting), runs: runs, on: workers) }
-    let learned: [[TrialResult]] = measure(model, runs: 0..<runs, on: workers)
-    let withoutVolatility: [[TrialResult]]? =
+    let learned: [[MeasuredRun]] = measure(model, runs: 0..<runs, on: workers)
+    let withoutVolatility: [[MeasuredRun]]? =
       rival.map { measure($0, runs: 0..<runs, on: workers) } ?? model.treeWithoutVolatility.map { _ in learned }
     return Evaluation(
       model: model.name, regimes: regimes.map(\.name), bestFixed: best, seed: seed, learned: learned,
@@ -44,16 +44,15 @@ public struct Evaluator: Sendable {
       fixed: measure(.fixed(best), runs: 0..<runs, on: workers), withoutVolatility: withoutVolatility)
   }
 
-  /// By regime and run. A run's seed depends on the regime's name, so a regime has the same runs in any selection.
-  private func measure(_ model: TuningModel, runs: Range<Int>, on workers: Workers) -> [[TrialResult]] {
+  /// By regime and run.
+  private func measure(_ model: TuningModel, runs: Range<Int>, on workers: Workers) -> [[MeasuredRun]] {
     workers.table(rows: regimes, columns: Array(runs)) { regime, run in
-      var random: SeededRandom = regime.name.utf8.reduce(SeededRandom(seed: seed)) { $0.stream(UInt64($1)) }
-        .stream(UInt64(run))
-      return Trial(stages: regime.stages, warmUp: Self.warmUp, model: model, seed: random.next()).run()
+      let seed: UInt64 = regime.seed(ofRun: run, from: seed)
+      return MeasuredRun(Trial(stages: regime.stages, warmUp: Self.warmUp, model: model, seed: seed).run())
     }
   }
 }
 
 extension RunSet {
-  init(results: [TrialResult]) { self.init(results.map { ($0.latencies, $0.processorTime) }) }
+  init(results: [MeasuredRun]) { self.init(results.map { ($0.latencies, $0.processorTime) }) }
 }

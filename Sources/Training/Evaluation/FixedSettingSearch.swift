@@ -2,7 +2,6 @@
 // of p99, which favours it.
 
 import Primitives
-import Simulator
 import Tuning
 
 /// Successive halving: every setting gets one run in each regime, and the better ones get more.
@@ -30,13 +29,13 @@ struct FixedSettingSearch {
   var simulations: Int { rounds.reduce(0) { $0 + $1.settings * $1.runs.count } }
 
   /// `measure` gives results by regime and run.
-  func best(measure: (Profile, _ runs: Range<Int>) -> [[TrialResult]]) -> Profile {
+  func best(measure: (Profile, _ runs: Range<Int>) -> [[MeasuredRun]]) -> Profile {
     var ranking: [Profile] = Self.grid
-    var results: [Profile: [[TrialResult]]] = [:]
+    var results: [Profile: [[MeasuredRun]]] = [:]
     for round in rounds where !round.runs.isEmpty {
       let scored: [(setting: Profile, score: Double)] = ranking.prefix(round.settings).map { setting in
-        let added: [[TrialResult]] = measure(setting, round.runs)
-        let all: [[TrialResult]] = results[setting].map { zip($0, added).map(+) } ?? added
+        let added: [[MeasuredRun]] = measure(setting, round.runs)
+        let all: [[MeasuredRun]] = results[setting].map { zip($0, added).map(+) } ?? added
         results[setting] = all
         return (setting, geometricMean(all.map(RunSet.init(results:)).map { Double($0.p99(weights: $0.evenWeights)) }))
       }

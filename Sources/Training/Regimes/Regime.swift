@@ -17,6 +17,12 @@ public struct Regime: Sendable, Hashable {
   public init(_ name: String, _ environment: Environment, for duration: Instant) {
     self.init(name, stages: [Stage(environment, for: duration)])
   }
+
+  /// A run's seed depends on the regime's name, so a regime has the same runs in any selection.
+  public func seed(ofRun run: Int, from seed: UInt64) -> UInt64 {
+    var random: SeededRandom = name.utf8.reduce(SeededRandom(seed: seed)) { $0.stream(UInt64($1)) }.stream(UInt64(run))
+    return random.next()
+  }
 }
 
 func microseconds(_ count: Int64) -> Instant { count * Duration64.microsecond }

@@ -1,0 +1,107 @@
+// TUNE-6 on real processes: a model, the heuristic and a fixed setting meet the same scripts on devnets of their own.
+
+import Glibc
+import Platform
+import Primitives
+import Simulator
+public import Training
+public import Tuning
+
+public struct RealEvaluator: Sendable {
+  public static let defaultRuns: Int = 4
+  /// Bursts on one site, a distant validator, and one that dies or lags in the middle of a run.
+  public static let defaultRegimes: [String] = ["site-bursts", "one-far-away", "validator-dies", "validator-lags"]
+  /// Devnets that run side by side start this far apart, so that their bursts and faults do not coincide.
+  private static let stagger: Duration = .milliseconds(700)
+
+  private let model: TuningModel
+  private let fixed: Profile
+  private let regimes: [Regime]
+  private let runs: Int
+  private let seed: UInt64
+  private let isParallel: Bool
+
+  /// `regimes` is not empty, and each can be replayed. `isParallel` runs the three devnets of a run at the same time.
+  public init(model: TuningModel, fixed: Profile, regimes: [Regime], runs: Int, seed: UInt64, isParallel: Bool) {
+    self.model = model
+    self.fixed = fixed
+    self.regimes = regimes
+    self.runs = runs
+    self.seed = seed
+    self.isParallel = isParallel
+  }
+
+  /// False if the regime needs a slow disk, a slow processor or a narrow uplink, which one machine cannot imitate.
+  public static func canReplay(_ regime: Regime) -> Bool {
+    regime.stages.map(\.environment).allSatisfy {
+      $0.sync <= Duration64.millisecond && $0.slowdownPercent == 100 && $0.uplinkBytesPerSecond == nil
+    }
+  }
+
+  /// The number of devnets that `evaluate` runs.
+  public var trials: Int { regimes.count * runs * policies.count }
+
+  private var policies: [TuningModel?] { [model, nil, .fixed(fixed)] }
+
+  /// Stops its nodes and removes their files when it ends, fails or is cancelled. `finished` is called after each devnet.
+  public func evaluate(finished: @escaping @Sendable () -> Void) async throws -> Evaluation {
+    let directory: String = try Self.makeDirectory()
+    defer { rmdir(directory) }
+    let validators: Int = regimes.map { $0.stages[0].environment.validators }.max() ?? 0
+    let ports: [[UInt16]] = try policies.map { _ in try (0..<validators).map { _ in try Devnet.reservePort() } }
+    // By policy, regime and run.
+    var results: [[[MeasuredRun]]] = policies.map { _ in regimes.map { _ in [] } }
+    // Runs are the outer loop, so that a machine that slows down affects all regimes alike.
+    for run in 0..<runs {
+      for (index, regime) in regimes.enumerated() {
+        let seed: UInt64 = regime.seed(ofRun: run, from: seed)
+        let script: TrialScript = TrialScript(stages: regime.stages, warmUp: RealTrial.warmUp, seed: seed)
+        let trials: [RealTrial] = policies.indices.map {
+          RealTrial(
+            script: script, model: policies[$0],
+            ports: Array(ports[$0].prefix(regime.stages[0].environment.validators)),
+            directory: "\(directory)/\($0)", seed: seed)
+        }
+        for (policy, result) in try await measure(trials, first: run, finished) {
+          results[policy][index].append(result)
+        }
+      }
+    }
+    return Evaluation(
+      model: model.name, regimes: regimes.map(\.name), bestFixed: fixed, seed: seed, learned: results[0],
+      heuristic: results[1], fixed: results[2], withoutVolatility: nil)
+  }
+
+  /// The policies take turns at starting first.
+  private func measure(_ trials: [RealTrial], first: Int, _ finished: @escaping @Sendable () -> Void) async throws
+    -> [(policy: Int, result: MeasuredRun)]
+  {
+    try await withThrowingTaskGroup(of: (policy: Int, result: MeasuredRun).self) { group in
+      var results: [(policy: Int, result: MeasuredRun)] = []
+      for policy in trials.indices.map({ ($0 + first) % trials.count }) {
+        group.addTask {
+          let result: MeasuredRun = try await trials[policy].run()
+          finished()
+          return (policy, result)
+        }
+        if isParallel {
+          try await Task.sleep(for: Self.stagger)
+        } else if let result = try await group.next() {
+          results.append(result)
+        }
+      }
+      for try await result in group { results.append(result) }
+      return results
+    }
+  }
+
+  private static func makeDirectory() throws -> String {
+    let parent: String = getenv("TMPDIR").map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
+    var template: [CChar] = Array("\(parent)/novation-XXXXXX".utf8CString)
+    guard mkdtemp(&template) != nil else {
+      throw DevnetError(
+        "cannot create a directory in \(printable(parent)): \(String(cString: strerror(errno))); set TMPDIR")
+    }
+    return String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }
+}
