@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo test test-full test-upgrade test-systemd soak campaign bench bench-once package format lint install clean
+.PHONY: help build demo test test-full test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 14
@@ -35,6 +35,9 @@ bench: ## compare speed with the release and etcd; ARGS=--help lists options
 
 bench-once: build ## one run of `novation bench` on four validators, with ARGS
 	@deploy/dev/bench.sh $(ARGS)
+
+model: ## train the tuning model again and embed it; needed when simulated code changes
+	@deploy/dev/model.sh
 
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 	@deploy/package.sh

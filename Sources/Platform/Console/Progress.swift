@@ -40,10 +40,11 @@ public final class Progress: Sendable {
     }
   }
 
-  /// With a share of the whole.
+  /// With a bar for the share of the whole.
   public func update(done: Int, of total: Int, _ unit: String) {
-    let percent = total > 0 ? min(100, done / max(1, total / 100)) : 100
-    update("\(percent) %  \(HumanText.count(Int64(done))) of \(HumanText.count(Int64(total))) \(unit)")
+    let percent = total > 0 ? Int(Int128(min(max(done, 0), total)) * 100 / Int128(total)) : 100
+    let bar: String = String(repeating: "#", count: percent / 5) + String(repeating: "-", count: 20 - percent / 5)
+    update("[\(bar)] \(percent) %  \(HumanText.count(Int64(done))) of \(HumanText.count(Int64(total))) \(unit)")
   }
 
   private func draw(_ state: inout State, elapsed: Int64) {

@@ -6,15 +6,13 @@ import Simulator
 import Sodium
 import Tuning
 
-public struct Fingerprint: Hashable, Sendable, CustomStringConvertible {
+enum Fingerprint {
   static let regimes: Int = 8
 
-  public let description: String
-
   /// Runs each of the first regimes with the heuristic and with one other candidate, and fits a tree to the results.
-  public init(of trainer: Trainer, on workers: Workers) {
-    let results: [[TrialResult]] = trainer.regimes.indices.prefix(Self.regimes).flatMap { place in
-      let other: Profile = Candidates.all[(Candidates.all.count - 1) * (place + 1) / Self.regimes]
+  static func digest(of trainer: Trainer, on workers: Workers) -> String {
+    let results: [[TrialResult]] = trainer.regimes.indices.prefix(regimes).flatMap { place in
+      let other: Profile = Candidates.all[(Candidates.all.count - 1) * (place + 1) / regimes]
       return trainer.run([.heuristic, other], in: [place], on: workers)
     }
     var lines: [String] = trainer.regimes.map(\.name) + Candidates.all.map { TuningModel.fixed($0).text }
@@ -23,6 +21,6 @@ public struct Fingerprint: Hashable, Sendable, CustomStringConvertible {
       lines.append("\(result.latencies) \(result.processorTime) \(features)")
     }
     lines.append("\(Trainer.fit(results, seesVolatility: true).leaves)")
-    description = String(Blake2b.hash(Array(lines.joined(separator: "\n").utf8)).hex.prefix(12))
+    return String(Blake2b.hash(Array(lines.joined(separator: "\n").utf8)).hex.prefix(12))
   }
 }

@@ -47,10 +47,13 @@ public struct Trainer: Sendable {
     let results: [[TrialResult]] =
       tried.map { row in selected.map { row[$0] } } + run(profiles, in: pilot.upperBound..<regimes.count, on: workers)
     return try TuningModel(
-      name: "seed\(seed)-\(Fingerprint(of: self, on: workers))", profiles: profiles,
+      name: modelName(on: workers), profiles: profiles,
       tree: Self.fit(results, seesVolatility: true), treeWithoutVolatility: Self.fit(results, seesVolatility: false),
       ranges: Self.ranges(of: results.flatMap { $0.flatMap(\.samples) }.map(\.features)))
   }
+
+  /// The seed and the fingerprint. It costs only a few short runs.
+  public func modelName(on workers: Workers) -> String { "seed\(seed)-\(Fingerprint.digest(of: self, on: workers))" }
 
   /// By regime and profile. The runs of one regime share their seed.
   func run(_ profiles: [Profile], in places: some Collection<Int>, on workers: Workers) -> [[TrialResult]] {

@@ -11,7 +11,7 @@ struct TuneCommand: AsyncParsableCommand {
       With consensus.tuning = "learned", a validator chooses its timeout, batching and pacing each second from the \
       load, network and market volatility that it measures. The choice affects speed, never safety.
       """,
-    subcommands: [Status.self])
+    subcommands: [Status.self, TuneTrainCommand.self, TuneEvaluateCommand.self])
 
   struct Status: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(

@@ -5,7 +5,8 @@ import Platform
 enum PathArguments {
   private static let options: Set<String> = [
     "--campaign", "--config", "--custodian", "--dir", "--former", "--from", "--from-password-file", "--genesis",
-    "--home", "--html", "--into", "--key", "--keystore", "--out", "--password-file", "--socket", "--sockets", "--state",
+    "--home", "--html", "--into", "--key", "--keystore", "--model", "--out", "--password-file", "--socket", "--sockets",
+    "--state",
     "--successions", "--to", "--topology", "--trust", "--tuning-model", "--what-if",
   ]
 
