@@ -25,14 +25,9 @@ final class Machine {
     case loop, journal, ledger, worker
   }
 
-  /// What the loop does when its current stretch of work ends.
+  /// The parts of a turn. The loop transmits between them.
   enum Stage {
-    case begin
-    /// Sends the output of the turn's first half, and then executes.
-    case transmitAndExecute
-    case transmit
-    /// The system calls of the last transmission are done.
-    case finish
+    case begin, check, execute, finish
   }
 
   /// Everything that a crash loses.
@@ -50,6 +45,9 @@ final class Machine {
     var answers: [Effect] = []
     var leavingPackets: [Packet] = []
     var leavingAnswers: [Effect] = []
+    /// Answers that the loop is writing to clients, one after another.
+    var answering: ArraySlice<Effect> = []
+    var mustTransmit: Bool = false
     var isTurnDue: Bool = false
     var stage: Stage = .begin
     var sleepsUntil: Instant = 0
@@ -64,7 +62,7 @@ final class Machine {
   var isRunnable: [Bool] = Array(repeating: false, count: Thread.allCases.count)
   /// True while the loop's own code runs, which transmits without being asked.
   var isInTurn: Bool = false
-  var isTransmitting: Bool = false
+  var isAnswering: Bool = false
   /// Time charged since the loop last began a stretch of work.
   var debt: Instant = 0
   var uplink: Uplink = Uplink()

@@ -1,26 +1,27 @@
 // The prices of work on the benchmark machine.
 
 extension ProcessorCosts {
-  /// Provisional: estimated from docs/benchmarks.md.
+  /// Printed by `deploy/dev/bench/costs.py`. docs/spec/simulation.md gives the method and the residuals.
   public static let measured: ProcessorCosts = ProcessorCosts([
-    .turn: 12_000,
-    .socketRead: 5_000,
-    .socketWrite: 15_000,
-    .messageReceived: 4_000,
-    .messageSent: 1_000,
-    .byte: 2,
-    .signatureMade: 20_000,
-    .signatureReceived: 15_000,
-    .request: 35_000,
-    .check: 12_000,
-    .transactionChecked: 9_000,
-    .block: 60_000,
+    .check: 31_000,
+    .transactionChecked: 12_000,
+    .action: 6_400,
+    .thresholdSigner: 32_000,
+    .signatureReceived: 11_000,
+    .signatureMade: 38_000,
+    .block: 380_000,
     .transactionExecuted: 14_000,
-    .action: 3_000,
-    .thresholdSigner: 40_000,
-    .journalWrite: 50_000,
-    .commit: 500_000,
-    .blockCommitted: 40_000,
-    .transactionCommitted: 8_000,
+    .commit: 510_000,
+    .blockCommitted: 0,
+    .transactionCommitted: 2_900,
+    .journalWrite: 120_000,
+    .byte: 15,
+    .response: 16_000,
+    .request: 12_000,
+    .socketWrite: 22_000,
+    .socketRead: 14_000,
+    .messageReceived: 7_500,
+    .messageSent: 4_800,
+    .turn: 33_000,
   ])
 }

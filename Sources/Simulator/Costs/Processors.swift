@@ -73,7 +73,7 @@ final class Processors {
     switch effect {
     case .receipt, .refused, .undecided:
       let machine: Machine = machine(of: host)
-      guard !machine.isTransmitting else { return false }
+      guard !machine.isAnswering else { return false }
       machine.memory.answers.append(effect)
       requestWrite(by: host)
       return true

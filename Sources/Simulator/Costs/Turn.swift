@@ -8,6 +8,11 @@ import Replica
 
 /// The replica is stepped at the start of a stretch of work, and what it sends leaves at the end.
 struct Turn {
+  /// As in `ReplicaHost`.
+  private static let longCheckBytes: Int = 8 << 10
+  /// Answers share an event, which keeps large blocks cheap to simulate.
+  private static let answersAtOnce: Int = 8
+
   private let machine: Machine
   private let simulation: Simulation
   private let options: CostOptions
@@ -25,34 +30,36 @@ struct Turn {
   private var isAlive: Bool { host.life == life }
   private var moment: Moment { host.clock.moment(at: simulation.now) }
 
-  /// Runs the next stage. Returns how long the loop is busy before the following one, or nil when the turn is over.
+  /// Does the next stretch of work. Returns how long it takes, or nil when the turn is over.
   func proceed() -> Instant? {
     machine.isInTurn = true
     defer { (machine.isInTurn, machine.debt) = (false, 0) }
-    let next: Machine.Stage
+    if machine.memory.mustTransmit {
+      transmit()
+      if machine.debt > 0, machine.memory.stage == .finish || !machine.memory.answering.isEmpty { return machine.debt }
+    }
+    if !machine.memory.answering.isEmpty {
+      answer()
+      return isAlive ? machine.debt : nil
+    }
+    guard let next = runStage(), isAlive else { return nil }
+    (machine.memory.stage, machine.memory.mustTransmit) = (next, true)
+    swap(&machine.memory.packets, &machine.memory.leavingPackets)
+    swap(&machine.memory.answers, &machine.memory.leavingAnswers)
+    return machine.debt
+  }
+
+  /// Returns the stage that follows.
+  private func runStage() -> Machine.Stage? {
     switch machine.memory.stage {
-    case .begin:
-      guard machine.memory.isTurnDue, !isStalled() else { return nil }
-      next = begin()
-    case .transmitAndExecute:
-      transmit()
-      execute()
-      next = .transmit
-    case .transmit:
-      transmit()
-      next = .finish
+    case .begin: return machine.memory.isTurnDue && !isStalled() ? begin() : nil
+    case .check: return checkAndSettle()
+    case .execute: return execute()
     case .finish:
       machine.memory.stage = .begin
       if !machine.memory.checks.isEmpty { machine.memory.isTurnDue = true }
       return nil
     }
-    guard isAlive else { return nil }
-    machine.memory.stage = next
-    if next != .finish {
-      swap(&machine.memory.packets, &machine.memory.leavingPackets)
-      swap(&machine.memory.answers, &machine.memory.leavingAnswers)
-    }
-    return machine.debt
   }
 
   /// A stalled process takes nothing from its inbox until a timer wakes it.
@@ -68,16 +75,17 @@ struct Turn {
 
   private func begin() -> Machine.Stage {
     machine.memory.isTurnDue = false
+    guard !machine.memory.inbox.isEmpty || !machine.memory.checks.isEmpty else { return .finish }
     charge(.turn)
-    guard !machine.memory.inbox.isEmpty || !machine.memory.checks.isEmpty else { return .transmit }
     acceptInputs()
+    return machine.memory.checkBytes >= Self.longCheckBytes ? .check : checkAndSettle()
+  }
+
+  private func checkAndSettle() -> Machine.Stage {
     if !machine.memory.checks.isEmpty { acceptChecks() }
-    guard host.process?.replica.hasBlockToExecute == true else {
-      execute()
-      return .transmit
-    }
+    guard host.process?.replica.hasBlockToExecute == true else { return execute() }
     step { $0.settleWithoutExecuting(at: moment, into: &$1) }
-    return .transmitAndExecute
+    return .execute
   }
 
   private func acceptInputs() {
@@ -121,6 +129,7 @@ struct Turn {
     charge(.messageReceived, messages)
     charge(.byte, bytes)
     charge(.request, submissions + reads)
+    charge(.response, reads)
     charge(.check, min(1, submissions))
     charge(.transactionChecked, submissions)
   }
@@ -128,7 +137,7 @@ struct Turn {
   private func acceptChecks() {
     let checks: [(batch: Digest, inputs: [TransactionInput])] = machine.memory.checks
     let before: Instant = machine.debt
-    charge(.check)
+    charge(.check, checks.count)
     charge(.transactionChecked, machine.memory.checkCount)
     host.process?.replica.noteVerification(of: machine.memory.checkCount, took: machine.debt - before)
     machine.memory.checks = []
@@ -138,7 +147,10 @@ struct Turn {
     }
   }
 
-  private func execute() { step { $0.settle(at: moment, into: &$1) } }
+  private func execute() -> Machine.Stage {
+    step { $0.settle(at: moment, into: &$1) }
+    return .finish
+  }
 
   /// Runs `body` on the replica, charges what it executed and signed, and performs its effects.
   private func step(_ body: (inout Replica, inout [Effect]) -> Void) {
@@ -160,19 +172,24 @@ struct Turn {
     simulation.perform(effects, host)
   }
 
-  /// Begins the journal's write, writes once to each peer and answers clients.
+  /// Begins the journal's write, and writes once to each peer. The answers to clients follow.
   private func transmit() {
-    machine.isTransmitting = true
-    defer { machine.isTransmitting = false }
     simulation.beginWrite(host)
     let packets: [Packet] = machine.memory.leavingPackets
-    let answers: [Effect] = machine.memory.leavingAnswers
-    (machine.memory.leavingPackets, machine.memory.leavingAnswers) = ([], [])
-    if !packets.isEmpty {
-      // Starting after this host spreads the disadvantage of being written to last.
-      let count: Int = simulation.hosts.count
-      for offset in 1...count { write(packets, to: (host.number + offset) % count) }
-    }
+    machine.memory.answering = machine.memory.leavingAnswers[...]
+    (machine.memory.leavingPackets, machine.memory.leavingAnswers, machine.memory.mustTransmit) = ([], [], false)
+    guard !packets.isEmpty else { return }
+    // Starting after this host spreads the disadvantage of being written to last.
+    let count: Int = simulation.hosts.count
+    for offset in 1...count { write(packets, to: (host.number + offset) % count) }
+  }
+
+  private func answer() {
+    machine.isAnswering = true
+    defer { machine.isAnswering = false }
+    let answers: ArraySlice<Effect> = machine.memory.answering.prefix(Self.answersAtOnce)
+    machine.memory.answering = machine.memory.answering.dropFirst(answers.count)
+    charge(.response, answers.count)
     for answer in answers where isAlive { simulation.release(answer, host) }
   }
 

@@ -4,7 +4,7 @@ public import Primitives
 
 /// A unit of work. The journal, the ledger and large checks have their own threads; the rest runs on the event loop.
 public enum Work: Int, CaseIterable, Sendable {
-  /// One iteration of the event loop, with its wake-up.
+  /// An iteration of the event loop that steps the replica, with its wake-ups.
   case turn
   /// A system call on one peer's socket, with the encryption's fixed part. Messages to one peer share a write.
   case socketRead, socketWrite
@@ -14,9 +14,9 @@ public enum Work: Int, CaseIterable, Sendable {
   case signatureMade
   /// A validator's signature in a received message. The price is an average, since redundant votes are not verified.
   case signatureReceived
-  /// A client's HTTP request and its response.
-  case request
-  /// The fixed part of verifying some transactions together, and each transaction's part.
+  /// Over HTTP, from and to a client.
+  case request, response
+  /// The fixed part of checking a batch, or one turn's submissions, and each transaction's part.
   case check, transactionChecked
   /// Executing a block, a transaction and an action. An execution after a rollback counts again.
   case block, transactionExecuted, action
