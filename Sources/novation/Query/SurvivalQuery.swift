@@ -50,7 +50,8 @@ enum SurvivalScreen {
     let markets: [JSONValue] = document["markets"]?.array ?? []
     var text: String = headline(hedge, hasRisk: !markets.isEmpty) + "\n\n"
     text += table(figures, markets: markets).render(style: style) + "\n"
-    if let reason = document["reason"]?.string { text += "No liquidation figure: \(reason).\n" }
+    if markets.count > 1 { text += "Each move uses up that underlying's share of the buffer.\n\n" }
+    if let reason = document["reason"]?.string { text += "No liquidation figure: \(reason).\n\n" }
     return text + assumptions(document, markets: markets).render(style: style) + "\n"
       + "This is advice from a model, not a guarantee. It assumes that a hedge can be\n"
       + "filled. The stressed figures triple the volatility.\n"
@@ -71,11 +72,12 @@ enum SurvivalScreen {
       (["equity stays above"] + ["maintenance margin", "zero"].prefix(figures.count)).map { TextTable.Cell($0) })
     row("buffer") { dollars($0.text("buffer")) + " USD" }
     for (place, market) in markets.enumerated() {
-      for (direction, verb) in [("Up", "rises"), ("Down", "falls")] {
+      for (direction, verb, range) in [("Up", "rises", 900), ("Down", "falls", 99)] {
         row("gone if \(market.text("underlying")) \(verb)") { figure in
           let moves: [JSONValue] = figure["underlyings"]?.array ?? []
           guard !figure.text("buffer").hasPrefix("-"), place < moves.count else { return "already gone" }
-          return move(moves[place]["move" + direction]?.string, to: moves[place].text("index" + direction))
+          guard let logarithm = Double(moves[place].text("move" + direction)) else { return "not within \(range) %" }
+          return change(logarithm) + " to " + dollars(moves[place].text("index" + direction))
         }
       }
     }
@@ -111,10 +113,9 @@ enum SurvivalScreen {
   }
 
   /// A log move as a change in percent.
-  private static func move(_ logarithm: String?, to index: String) -> String {
-    guard let logarithm = logarithm.flatMap({ Double($0) }) else { return "never" }
+  private static func change(_ logarithm: Double) -> String {
     let change: Int64 = Int64(exactly: (abs(expm1(logarithm)) * 10_000).rounded()) ?? 0
-    return "\(Decimal.format(change, scale: 2)) % to \(dollars(index))"
+    return Decimal.format(change, scale: 2) + " %"
   }
 
   /// Two decimals, cut.
