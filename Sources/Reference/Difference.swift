@@ -10,7 +10,7 @@ extension Model {
   public func difference(from engine: inout ClearingHouse) -> String? {
     totalsDifference(engine) ?? moneyDifference(engine) ?? orderDifference(engine) ?? waitingDifference(engine)
       ?? marketDifference(engine) ?? defaultDifference(engine) ?? ownerDifference(engine) ?? custodyDifference(engine)
-      ?? marginDifference(&engine)
+      ?? outageDifference(engine) ?? marginDifference(&engine)
   }
 
   private func totalsDifference(_ engine: ClearingHouse) -> String? {
@@ -33,7 +33,7 @@ extension Model {
   }
 
   /// Compares a table of the engine with a dictionary of the model.
-  private func compare<Key: Hashable, Value: Equatable>(
+  func compare<Key: Hashable, Value: Equatable>(
     _ name: String, _ theirs: [Key: Value], _ mine: [Key: Value]
   ) -> String? {
     guard theirs != mine else { return nil }
@@ -214,7 +214,9 @@ extension Model {
     let holders = state.positions.filter { !$0.value.isEmpty }.keys
     for id in Set(state.orders.values.map(\.account)).union(holders) {
       let requirement = requirement(portfolio(id))
-      let mine = [requirement.equity, requirement.initial, requirement.maintenance].map { Int64(clamping: $0) }
+      let mine = [requirement.equity, requirement.initial, requirement.maintenance, requirement.outageAddOn].map {
+        Int64(clamping: $0)
+      }
       let view = engine.account(id)
       if !genesis.fees.tiers.isEmpty,
         view?.fees.rates != rates(id) || view.map({ Int128($0.fees.turnover) }) != turnover(id)
@@ -222,7 +224,7 @@ extension Model {
         return "fees of \(id): engine \(view.map { "\($0.fees)" } ?? "none"), model \(rates(id)) by \(turnover(id))"
       }
       let margin = view?.margin
-      let theirs = margin.map { [$0.equity, $0.initial, $0.maintenance] }
+      let theirs = margin.map { [$0.equity, $0.initial, $0.maintenance, $0.outageAddOn] }
       if theirs != mine { return "margin of \(id): engine \(theirs ?? []), model \(mine)" }
     }
     return nil

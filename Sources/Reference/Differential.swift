@@ -48,6 +48,7 @@ public struct Differential {
     public var refusals: [RejectionCode: Int] = [:]
     /// Cancels without being asked by reason.
     public var cancels: [CancelReason: Int] = [:]
+    public var outages: [OutageCase: Int] = [:]
 
     public init() {}
 
@@ -76,12 +77,13 @@ public struct Differential {
       sharedDelays += other.sharedDelays
       refusals.merge(other.refusals) { $0 + $1 }
       cancels.merge(other.cancels) { $0 + $1 }
+      outages.merge(other.outages) { $0 + $1 }
     }
   }
 
-  public init(seed: UInt64) {
-    let (genesis, chain, cast) = Generator.market(seed: seed)
-    generator = Generator(seed: seed, cast: cast)
+  public init(seed: UInt64, regime: Generator.Regime = .ordinary) {
+    let (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
+    generator = Generator(seed: seed, cast: cast, regime: regime)
     detours = SeededRandom(seed: seed).stream(2)
     let version = Generator.Era(seed: seed).firstVersion
     model = Model(genesis: genesis, chain: chain, version: version)
@@ -107,6 +109,7 @@ public struct Differential {
     let version = model.state.version
     let outcomes = model.apply(block)
     count(block, outcomes)
+    report.outages = model.outageCases
     countVersionRules(isActivation: model.state.version != version)
     return model.difference(outcomes, from: result) ?? model.difference(from: &engine)
   }
@@ -194,6 +197,7 @@ public struct Differential {
       switch event.kind {
       case .liquidation(let turn):
         stages[turn.account] = turn.stage
+        if model.requirement(model.portfolio(turn.account)).outageAddOn > 0 { model.reach(.liquidation) }
         report.turns[turn.stage, default: 0] += 1
       case .waterfall(_, let layer, _, _): report.payments[layer, default: 0] += 1
       case .liquidationEnded: report.endedLiquidations += 1

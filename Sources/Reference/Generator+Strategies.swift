@@ -80,7 +80,7 @@ extension Generator {
   // MARK: Quotes on request
 
   /// Answers of one to three others for the same legs, mostly good ones.
-  private mutating func uses(by taker: AccountID, _ model: Model) -> [QuoteUse] {
+  mutating func uses(by taker: AccountID, _ model: Model) -> [QuoteUse] {
     if !quotes.isEmpty, chance(60) { return [QuoteUse(quote: pick(quotes), quantity: 10)] }
     var legs = [ComboLeg(instrument: instrument(model), ratio: 1)]
     if random.below(2) == 0, let combo = anyCombo(model) { legs = model.legs(combo) }
@@ -117,7 +117,7 @@ extension Generator {
   // MARK: Triggers
 
   /// A little beyond the price of now, so that it fires soon.
-  private mutating func trigger(_ account: AccountID, _ model: Model, _ order: PlaceOrder? = nil) -> TriggerOrder {
+  mutating func trigger(_ account: AccountID, _ model: Model, _ order: PlaceOrder? = nil) -> TriggerOrder {
     let order = order ?? closing(account, model) ?? self.order(account, model)
     let source: TriggerSource = pick([.mark, .mark, .index])
     let mark = (model.state.values[order.instrument]?.mark ?? 1) * 1_000

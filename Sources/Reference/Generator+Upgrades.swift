@@ -23,15 +23,15 @@ extension Generator {
     guard era != .released, model.state.motions.isEmpty else { return [] }
     let change: ValidatorChange
     if model.state.version < newestProtocolVersion {
-      guard chance(20) else { return [] }
+      guard chance(regime == .ordinary ? 20 : 200) else { return [] }
       change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
     } else {
-      guard chance(5) else { return [] }
+      guard chance(regime == .halts ? 10 : 5) else { return [] }
       let values: [ParameterValue] = [
         ParameterValue(.auctionCooldownFactor, between(-1, 12)),
         ParameterValue(.instantOutflowPercent, between(-1, 300)),
       ]
-      change = .parameter(pick(values))
+      change = .parameter(regime == .ordinary ? pick(values) : ParameterValue(.outageMostPpm, cap()))
     }
     return cast.validators.enumerated().map { place, validator in
       let action: Action = place == 0 ? .proposeChange(change) : .approveChange(model.state.nextMotion)

@@ -203,7 +203,7 @@ extension Generator {
     return order
   }
 
-  private mutating func amend(_ account: AccountID, _ model: Model) -> Action {
+  mutating func amend(_ account: AccountID, _ model: Model) -> Action {
     let mine = model.state.ordersOf(account)
     guard !mine.isEmpty, !chance(50) else {
       return .amend(AmendOrder(order: reference(account, model), quantity: 10, price: 10_000_000))

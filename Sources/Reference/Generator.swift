@@ -52,16 +52,23 @@ public struct Generator: Sendable {
   /// Whether traders risk all that they have, in a market that moves far.
   let isReckless: Bool
   /// Largest order in lots.
-  let size: Int64
+  var size: Int64
   let era: Era
+  let regime: Regime
+  /// The usual gap between rounds when prices are sparse.
+  let sparseGap: Timestamp
+  var leaders: SeededRandom
 
   /// 2026-01-05 08:00 UTC.
   public static let start: Timestamp = 1_767_600_000 * Model.second
 
-  public init(seed: UInt64, cast: Cast, start: Timestamp = Generator.start) {
+  public init(seed: UInt64, cast: Cast, start: Timestamp = Generator.start, regime: Regime = .ordinary) {
     random = SeededRandom(seed: seed)
     self.cast = cast
     era = Era(seed: seed)
+    self.regime = regime
+    sparseGap = [1_024, 512, 256, 128][Int(seed % 4)] * Model.second
+    leaders = SeededRandom(seed: seed).stream(3)
     time = start
     extremes = [0, 5, 40][Int(random.below(3))]
     wrongs = [0, 10, 60][Int(random.below(3))]
@@ -72,7 +79,9 @@ public struct Generator: Sendable {
   }
 
   /// A cast that nobody has keys of, and a market for it, from a seed.
-  public static func market(seed: UInt64) -> (genesis: MarketGenesis, chain: Digest, cast: Cast) {
+  public static func market(
+    seed: UInt64, regime: Regime = .ordinary
+  ) -> (genesis: MarketGenesis, chain: Digest, cast: Cast) {
     var random = SeededRandom(seed: seed).stream(1)
     func key(_ number: UInt64) -> PublicKey { PublicKey(words: (0xabcd, 0, 1, number)) }
     let validators = (0..<[1, 4, 4, 5, 7][Int(random.below(5))]).map { key(100 + UInt64($0)) }
@@ -119,7 +128,7 @@ public struct Generator: Sendable {
       trading.leastAllocation = Int64(random.below(3)) * 5
     }
     if random.below(3) == 0 { setBands(&trading, &random) }
-    let rate: Int64 = [1, 60, 600, 3_600][Int(random.below(4))]
+    let rate: Int64 = regime == .ordinary ? [1, 60, 600, 3_600][Int(random.below(4))] : 1
     // At the real pace a run lasts minutes: it starts shortly before the first expiry's settlement window, or its end (MARK-1).
     let lead = rate > 1 ? 0 : (seed % 4 < 2 ? 29 : 58) * Duration64.minute
     let genesis = MarketGenesis(
@@ -145,6 +154,16 @@ public struct Generator: Sendable {
   /// The next block on top of the model's state.
   public mutating func block(on model: Model) -> BlockInput {
     time = max(time, model.state.timestamp)
+    var inputs: [TransactionInput] = []
+    for wish in outageWishes(on: model) ?? ordinaryWishes(on: model) { inputs.append(input(wish, model)) }
+    if chance(20), !inputs.isEmpty { inputs.append(inputs[Int(random.below(UInt64(inputs.count)))]) }
+    return BlockInput(
+      height: model.state.height + 1, timestamp: chance(10) ? pick([0, .min, time - Model.second]) : time,
+      transactions: inputs, leader: leader(at: model.state.height + 1))
+  }
+
+  /// Advances `time`, and returns the commands of a block.
+  private mutating func ordinaryWishes(on model: Model) -> [Wish] {
     switch random.below(1_000) {
     case 0..<20: time += Int64(random.below(12_000)) * Duration64.millisecond
     case 20..<24: time += Int64(random.below(80)) * Model.second
@@ -154,16 +173,11 @@ public struct Generator: Sendable {
     var wishes = oracle(model)
     wishes += listings(model)
     for _ in 0..<random.below(isReckless ? 8 : 24) { wishes.append(wish(on: model)) }
-    if isReckless { wishes += gamble(on: model) }
+    if isReckless || regime == .halts { wishes += gamble(on: model) }
     wishes += motions(on: model)
     wishes += crossingBeyondBand(on: model)
     wishes += splitWithdrawal(on: model)
-    var inputs: [TransactionInput] = []
-    for wish in wishes { inputs.append(input(wish, model)) }
-    if chance(20), !inputs.isEmpty { inputs.append(inputs[Int(random.below(UInt64(inputs.count)))]) }
-    return BlockInput(
-      height: model.state.height + 1, timestamp: chance(10) ? pick([0, .min, time - Model.second]) : time,
-      transactions: inputs)
+    return wishes
   }
 
   /// Puts a wish into an envelope, now and then a wrong one.
@@ -217,7 +231,7 @@ public struct Generator: Sendable {
   // MARK: Prices and listings
 
   /// What the validators say.
-  private mutating func oracle(_ model: Model) -> [Wish] {
+  mutating func oracle(_ model: Model) -> [Wish] {
     if isReckless { drift() }
     for place in prices.indices {
       prices[place] += prices[place] / 10_000 * between(-15, 15)
@@ -262,7 +276,7 @@ public struct Generator: Sendable {
     guard open.count < 14 || chance(5) else { return [] }
     let underlying = UInt8(random.below(2))
     let hour = market / Duration64.hour + 1
-    let expiry = (hour + Int64(random.below(chance(300) ? 2_000 : 6))) * Duration64.hour
+    let expiry = (hour + Int64(random.below(chance(regime == .ordinary ? 300 : 900) ? 2_000 : 6))) * Duration64.hour
     let step: Int64 = underlying == 0 ? 1_000_000_000 : 50_000_000
     let around = prices[Int(underlying)] / step
     var list: [Listing] = []

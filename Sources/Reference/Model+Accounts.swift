@@ -41,6 +41,7 @@ extension Model {
       else { throw Rejection(.notAccepted) }
       state.acceptances[receiver]?[giver] = nil
     }
+    let before: [Requirement] = [giver, receiver].map { requirement(portfolio($0)) }
     var (giversFee, receiversFee) = (Amount(0), Amount(0))
     for moved in transfer.positions {
       let fees = try move(moved, from: giver, to: receiver, isOwn: isOwn)
@@ -59,6 +60,12 @@ extension Model {
     try checkItems(receiver)
     for party in [giver, receiver] where requirement(portfolio(party)).excess < 0 {
       throw Rejection(.insufficientMargin)
+    }
+    try requireAddOn(of: giver, ifRiskierThan: before[0], .positionGiver, else: .positionTransfer)
+    try requireAddOn(of: receiver, ifRiskierThan: before[1], .positionReceiver, else: .positionTransfer)
+    let payer: Portfolio = portfolio(transfer.cash > 0 ? giver : receiver)
+    if transfer.cash != 0, requirement(payer).free < before[transfer.cash > 0 ? 0 : 1].free {
+      try requireAddOn(of: payer, .positionCash)
     }
     state.emit(
       .positionsTransferred(

@@ -164,7 +164,7 @@ extension Model {
     guard genesis.liquidation.isOn else { throw Rejection(.fundLocked) }
     let fund = SystemAccount.defaultFund.id
     if amount >= 0 {
-      try requireFree(amount, account)
+      try requireFree(amount, account, .fundContribution)
       guard hasRoom(fund) else { throw Rejection(.badAmount) }
     } else {
       guard let share = state.fundShares[account], -Int128(amount) <= Int128(share.amount), hasRoom(account) else {

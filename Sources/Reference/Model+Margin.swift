@@ -18,7 +18,13 @@ struct Requirement {
   var maintenance: Int128 = 0
   /// Z3, part of `initial`.
   var haircut: Int128 = 0
+  /// Rule 22, part of `initial`.
+  var shortCharge: Int128 = 0
+  /// DSR-7, not part of `initial`.
+  var outageAddOn: Int128 = 0
   var excess: Int128 { equity - initial }
+  /// What the add-on leaves of the excess.
+  var free: Int128 { excess - outageAddOn }
 }
 
 extension Model {
@@ -44,6 +50,8 @@ extension Model {
       sum.initial += part.initial
       sum.maintenance += part.maintenance
       sum.haircut += part.haircut
+      sum.shortCharge += part.shortCharge
+      if !portfolio.isCollateralised { sum.outageAddOn += part.outageAddOn }
     }
     return portfolio.isCollateralised ? collateralised(portfolio, sum) : sum
   }
@@ -148,9 +156,12 @@ extension Model {
     let options = options(portfolio, orders, underlying)
     let index = Int128(index(underlying) / 1_000)
     let shortCharge = up6(options.short * index * Int128(risk.shortOption))
-    let charge = deltaCharge(max(abs(delta + up), abs(delta + down)), index)
+    let netDelta: Int128 = max(abs(delta + up), abs(delta + down))
+    let charge = deltaCharge(netDelta, index)
     let vegaCharge = up6(between.vega * Int128(risk.vega))
     result.haircut = options.haircut
+    result.shortCharge = shortCharge
+    result.outageAddOn = up6(up6(netDelta * index) * Int128(state.outages[underlying]?.rate ?? 0))
     result.initial = worst + shortCharge + charge + vegaCharge + options.haircut + openLots * feePerLot(underlying)
     result.maintenance =
       up6(worstHeld * Int128(risk.maintenance)) + up6(shortCharge * Int128(risk.maintenanceShortOption))

@@ -103,6 +103,7 @@ extension Model {
       remove(maker, .margin)
       return 0
     }
+    if isShortOfAddOn(maker.account) { reach(.exemption(.restingOrder)) }
     return lots
   }
 

@@ -33,7 +33,7 @@ extension Model {
   ) throws(Rejection) {
     guard destination.count <= 128 else { throw Rejection(.malformed) }
     guard source < genesis.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
-    try requireFree(amount, account)
+    try requireFree(amount, account, .withdrawal)
     guard Int128(amount) <= -state.cash(SystemAccount.external.id) - state.cash(SystemAccount.withdrawals.id) else {
       throw Rejection(.notHeld)
     }
@@ -64,7 +64,7 @@ extension Model {
   }
 
   mutating func transfer(_ amount: Amount, _ to: AccountID, _ account: AccountID) throws(Rejection) {
-    try requireFree(amount, account)
+    try requireFree(amount, account, .cashTransfer)
     guard !isReserved(to), state.accounts[to] != nil else { throw Rejection(.unknownAccount) }
     guard to != account else { throw Rejection(.sameAccount) }
     guard hasRoom(to) else { throw Rejection(.badAmount) }
@@ -73,15 +73,17 @@ extension Model {
   }
 
   /// Rule 3.
-  func requireFree(_ amount: Amount, _ account: AccountID) throws(Rejection) {
+  mutating func requireFree(_ amount: Amount, _ account: AccountID, _ path: AdmissionPath) throws(Rejection) {
     guard amount > 0, amount <= 1_000_000_000_000_000_000, amount <= state.cash(account) else {
       throw Rejection(.badAmount)
     }
     // LIQ-9
     if let debt = state.liquidations[account]?.covered, debt > 0 { throw Rejection(.insufficientMargin) }
-    let portfolio = portfolio(account)
+    var portfolio = portfolio(account)
     guard isPricedAfresh(portfolio) else { throw Rejection(.stalePrice) }
     guard requirement(portfolio).excess >= Int128(amount) else { throw Rejection(.insufficientMargin) }
+    portfolio.cash -= Int128(amount)
+    try requireAddOn(of: portfolio, path)
   }
 
   func isPricedAfresh(_ portfolio: Portfolio) -> Bool {

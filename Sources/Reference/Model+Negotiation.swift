@@ -16,14 +16,20 @@ extension Model {
       guard state.values[leg.instrument] != nil, let age = priceAge(leg.instrument) else { throw Rejection(.noMark) }
       guard age <= 3 * Self.second else { throw Rejection(.stalePrice) }
     }
+    let parties: [AccountID] = [taker] + uses.map(\.quote.maker)
+    let before: [Requirement] = parties.map { requirement(portfolio($0)) }
     var parts: [NegotiatedPart] = []
     for use in uses {
       try admit(use, lot, taker)
       parts.append(try trade(use, taker))
     }
-    for party in [taker] + uses.map(\.quote.maker) { try checkItems(party) }
+    for party in parties { try checkItems(party) }
     // RFQ-4.
-    for party in [taker] + uses.map(\.quote.maker) where !isCovered(party) { throw Rejection(.insufficientMargin) }
+    for party in parties where !isCovered(party) { throw Rejection(.insufficientMargin) }
+    for (party, old) in zip(parties, before) {
+      let path: AdmissionPath = party == taker ? .firmQuoteTaker : .firmQuoteMaker
+      try requireAddOn(of: party, ifRiskierThan: old, path, else: .firmQuote)
+    }
     let event = NegotiatedTradeEvent(
       taker: taker, takerSide: first.side == .buy ? .sell : .buy, legs: first.legs, parts: parts)
     state.emit(.negotiatedTrade(event))

@@ -18,11 +18,11 @@ extension Model {
   static let maxQuantity: Quantity = 100_000_000
 
   @discardableResult mutating func place(
-    _ order: PlaceOrder, _ place: UInt16, _ account: AccountID, isQuote: Bool = false
+    _ order: PlaceOrder, _ place: UInt16, _ account: AccountID, isQuote: Bool = false, path: AdmissionPath = .order
   ) throws(Rejection) -> Placed {
     if let client = order.clientID, isTaken(client, account) { throw Rejection(.duplicateClientId) }
     let id = state.nextOrder
-    let placed = try submit(order, id: id, account, placed: state.timestamp, isQuote)
+    let placed = try submit(order, id: id, account, placed: state.timestamp, isQuote, path: path)
     take(order.clientID, by: id, account)
     report(order, placed, place)
     return placed
@@ -42,7 +42,8 @@ extension Model {
 
   /// Lets an order trade, and puts what is left of it into the book if it may stay there.
   mutating func submit(
-    _ order: PlaceOrder, id: OrderID, _ account: AccountID, placed: Timestamp, _ isQuote: Bool = false
+    _ order: PlaceOrder, id: OrderID, _ account: AccountID, placed: Timestamp, _ isQuote: Bool = false,
+    path: AdmissionPath?
   ) throws(Rejection) -> Placed {
     var order = order
     try checkTerms(&order, account)
@@ -55,6 +56,7 @@ extension Model {
       reduceOnly: order.reduceOnly, postOnly: order.postOnly, slides: order.slides, selfTrade: order.selfTrade,
       clientID: order.clientID, label: order.label, isQuote: isQuote)
     try checkRisk(entry)
+    try requireAddOn(for: entry, path)
     state.nextOrder += 1
     state.prevented = []
     var result = Placed(order: entry)
@@ -191,7 +193,9 @@ extension Model {
 
   // MARK: Amend
 
-  mutating func amend(_ amend: AmendOrder, _ place: UInt16, _ account: AccountID) throws(Rejection) {
+  mutating func amend(
+    _ amend: AmendOrder, _ place: UInt16, _ account: AccountID, path: AdmissionPath?
+  ) throws(Rejection) {
     let old = try find(amend.order, account)
     guard let instrument = state.instruments[old.instrument] else { throw Rejection(.unknownInstrument) }
     guard instrument.state.isTrading else { throw Rejection(.instrumentNotOpen) }
@@ -212,7 +216,7 @@ extension Model {
       timeInForce: old.timeInForce, goodTill: old.goodTill ?? .max, postOnly: old.postOnly,
       slides: old.slides, reduceOnly: old.reduceOnly, selfTrade: old.selfTrade, clientID: old.clientID,
       label: old.label, display: min(old.display, amend.quantity))
-    let placed = try submit(order, id: old.id, account, placed: old.placed, old.isQuote)
+    let placed = try submit(order, id: old.id, account, placed: old.placed, old.isQuote, path: path)
     report(order, placed, place)
   }
 

@@ -79,6 +79,7 @@ extension Model {
     state.rounds += 1
     if gap > 60 * Self.second { callAfterOutage(of: series) }
     state.emit(.price(underlying: series.underlying, expiry: series.expiry, round: round, price: feed.price))
+    if series.expiry == 0 { recordRound(round, of: series.underlying) }
   }
 
   /// Z4. The square of each hour's move, for a day, comes in with a weight of 0.001268 an hour.

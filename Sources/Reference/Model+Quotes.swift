@@ -52,7 +52,7 @@ extension Model {
       let protection = state.guards[MakerKey(account: account, underlying: UInt8(id.raw >> 56))]
       guard protection?.frozenUntil ?? 0 <= state.timestamp else { throw Rejection(.protected) }
       let order = PlaceOrder(instrument: id, side: side, quantity: quantity, price: price, postOnly: true)
-      try self.place(order, place, account, isQuote: true)
+      try self.place(order, place, account, isQuote: true, path: .quote)
     } catch {
       state = saved
       state.outcome.orders.append(

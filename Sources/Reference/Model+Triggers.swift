@@ -35,7 +35,7 @@ extension Model {
       if !isGuarded, isReached(trigger.condition, trigger.level, price) { throw Rejection(.wouldTrigger) }
     }
     guard let order = linked.order else { return add(triggers, account, place) }
-    let placed = try self.place(order, place, account)
+    let placed = try self.place(order, place, account, path: .linkedOrder)
     let lots = isGuarded ? placed.filled : placed.order.remaining
     // What is over before it began leaves nothing to cancel, or to guard.
     guard placed.rests || lots > 0 else { return }
@@ -184,7 +184,7 @@ extension Model {
       }
       order.quantity -= order.quantity % (state.instruments[instrument]?.lot ?? 1)
       if order.display >= order.quantity { order.display = 0 }
-      _ = try submit(order, id: id, account, placed: trigger.placed)
+      _ = try submit(order, id: id, account, placed: trigger.placed, path: .firedTrigger)
     } catch {
       state = saved
       state.emit(.triggerRejected(id, account: account, instrument: instrument, error.code))

@@ -14,7 +14,7 @@ extension Model {
     guard own < 128 else { throw Rejection(.limitReached) }
     var order = wanted.order
     order.price = price
-    let placed = try self.place(order, place, account)
+    let placed = try self.place(order, place, account, path: .volatilityOrder)
     guard placed.rests else { return }
     state.followings[placed.order.id] = Following(volatility: wanted.volatility, price: placed.order.price)
   }
@@ -51,7 +51,7 @@ extension Model {
       guard price != order.price, price > 0 else { continue }
       let saved = state
       do throws(Rejection) {
-        try amend(AmendOrder(order: .order(id), quantity: order.remaining, price: price), 0, order.account)
+        try amend(AmendOrder(order: .order(id), quantity: order.remaining, price: price), 0, order.account, path: nil)
         state.followings[id] = Following(volatility: following.volatility, price: price)
       } catch {
         state = saved

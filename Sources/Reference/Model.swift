@@ -14,6 +14,8 @@ public struct Model: Sendable {
   var bids: [AccountID: Int] = [:]
   /// No share leaves the default fund in this block (LIQ-13).
   var isFundHeld = false
+  /// How often each case of DSR-5 to DSR-8 has come up. It is no part of the state, so a refusal does not undo it.
+  var outageCases: [OutageCase: Int] = [:]
 
   static let second: Int64 = 1_000_000_000
   /// What is further away is taken as this.
@@ -58,6 +60,7 @@ public struct Model: Sendable {
     state.timestamp = min(max(state.timestamp, block.timestamp), Self.endOfTime)
     state.delegationsBefore = state.delegations
     let isActivation = enactMotions()
+    watchOutages(leader: block.leader)
     authoriseWithdrawals()
     endTimedOrders()
     endLeases()
@@ -247,7 +250,7 @@ public struct Model: Sendable {
     case .place(let order): try self.place(order, place, account)
     case .cancel(let selector): try cancel(selector, place, account)
     case .amend(let amendment):
-      try amend(amendment, place, account)
+      try amend(amendment, place, account, path: .amend)
       // X3.
       state.followings = state.followings.filter { state.orders[$0.key].map(isFollowing) ?? false }
     case .deposit(let deposit):

@@ -213,6 +213,7 @@ struct State: Sendable {
   var spoken: [Series: [PublicKey: Spoken]] = [:]
   var history: [UnderlyingID: [PastIndex]] = [:]
   var ranges: [UnderlyingID: PriceRange] = [:]
+  var outages: [UnderlyingID: OutageLog] = [:]
   /// Marks and scenario values: a function of `feeds`.
   var values: [InstrumentID: Valuation] = [:]
   /// The prices and ranges that they were made from.

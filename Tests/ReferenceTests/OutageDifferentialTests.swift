@@ -1,0 +1,54 @@
+// The engine against the model while the reliability record and the outage add-on are in play (DSR-5 to DSR-8).
+
+import Clearing
+import Primitives
+import Reference
+import Testing
+
+#if canImport(Glibc)
+  import Glibc
+#endif
+
+@Suite struct OutageDifferentialTests {
+  /// Commands of a campaign, as in `DifferentialTests`.
+  private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString: $0)) }
+  private let firstSeed = getenv("NOVATION_SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
+
+  @Test func `DSR-7: the add-on refuses and exempts the same requests on every path`() throws {
+    var report = Differential.Report()
+    var seed = firstSeed
+    while report.commands < campaign ?? 60_000 {
+      var run = Differential(seed: seed, regime: .halts)
+      let difference = run.run(commands: 3_000)
+      try #require(difference == nil, "seed \(seed)")
+      report.add(run.report)
+      seed += 1
+    }
+    let refusals = AdmissionPath.allCases.map(OutageCase.refusal)
+    let exemptions = AddOnExemption.allCases.map(OutageCase.exemption)
+    expect(refusals + exemptions, in: report)
+    expect([.longGap, .gapAcrossDays, .unwitnessedRound, .staleRound, .rise, .cancelledRise, .cut], in: report)
+    expect([.liquidation], in: report)
+  }
+
+  @Test func `DSR-6, DSR-8: over weeks, the horizon and the rate rise and fall alike`() throws {
+    var report = Differential.Report()
+    // The seed chooses the usual gap: 1,024 s for the long run, and 512, 256 and 128 s for the others.
+    for (seed, days) in [(4, 40), (1, 5), (2, 4), (3, 4)] as [(UInt64, Int64)] {
+      var run = Differential(seed: seed, regime: .sparsePrices)
+      while run.generator.time < Generator.start + days * Duration64.day {
+        let difference = run.step()
+        try #require(difference == nil, "seed \(seed), block \(run.report.blocks)")
+      }
+      report.add(run.report)
+    }
+    expect([256, 512, 1_024, 2_048].map { .review(horizon: $0) }, in: report)
+    expect([.rise, .fall, .gapAcrossDays], in: report)
+  }
+
+  private func expect(_ cases: [OutageCase], in report: Differential.Report) {
+    print(cases.map { "\($0): \(report.outages[$0] ?? 0)" }.joined(separator: ", "))
+    guard campaign == nil else { return }
+    for reached in cases { #expect(report.outages[reached] ?? 0 > 0, "\(reached)") }
+  }
+}
