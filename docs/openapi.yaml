@@ -620,6 +620,42 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/reliability/{underlying}:
+    get:
+      operationId: getChainReliability
+      tags: [reads]
+      summary: "An underlying's on-chain reliability record and outage add-on"
+      description: "Without a record the answer has no deadlines and an add-on of zero, and status says why. A proof is then refused: with 404 before the first index price, and with 409 under protocol version 1."
+      parameters:
+        - name: underlying
+          in: path
+          required: true
+          description: "Its symbol, such as BTC, in any case."
+          schema:
+            type: string
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+        - $ref: "#/components/parameters/Proof"
+      responses:
+        "200":
+          description: "The record of the last 30 days (DSR-5 to DSR-8 in spec/clearing.md)."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ChainReliability"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "409":
+          $ref: "#/components/responses/Conflict"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/blocks/{height}:
     get:
       operationId: getBlock
@@ -772,7 +808,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); trade (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); trade (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -1100,7 +1136,7 @@ components:
       name: types
       in: query
       required: false
-      description: "Comma-separated event types; all if omitted."
+      description: "Comma-separated event types; all but outageAddOn if omitted."
       schema:
         type: string
     Target:
@@ -1880,7 +1916,7 @@ components:
           description: "Empty while there is no mark."
     Margin:
       type: object
-      required: [mode, equity, initial, maintenance, excess]
+      required: [mode, equity, initial, maintenance, excess, outageAddOn]
       properties:
         mode:
           type: string
@@ -1892,6 +1928,9 @@ components:
         maintenance:
           $ref: "#/components/schemas/Decimal"
         excess:
+          $ref: "#/components/schemas/Decimal"
+        outageAddOn:
+          description: "The part of excess that new risk and withdrawals must leave. It is not included in initial."
           $ref: "#/components/schemas/Decimal"
     Order:
       type: object
@@ -3251,7 +3290,7 @@ components:
           $ref: "#/components/schemas/Decimal"
     MarginAnswer:
       type: object
-      required: [account, before, after, covered, balances, positions, fees, height, stateRoot, consistency]
+      required: [account, before, after, covered, coversOutageAddOn, balances, positions, fees, height, stateRoot, consistency]
       properties:
         account:
           $ref: "#/components/schemas/Hash"
@@ -3262,6 +3301,9 @@ components:
         covered:
           type: boolean
           description: "Whether equity covers the initial margin afterwards."
+        coversOutageAddOn:
+          type: boolean
+          description: "Whether it covers the outage add-on as well, which new risk and withdrawals require."
         balances:
           type: object
           additionalProperties:
@@ -3430,7 +3472,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence or positionsTransferred"
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred or outageAddOn"
         account:
           $ref: "#/components/schemas/Hash"
         counterparty:
@@ -3457,6 +3499,9 @@ components:
         detail:
           type: string
           description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees), the waterfall layer, the new default fund contribution, the new bond, or an offence and its penalty."
+        outageAddOn:
+          description: "Only for that type, whose account is the house's external one."
+          $ref: "#/components/schemas/OutageAddOnEvent"
     Reliability:
       type: object
       required: [deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
@@ -3983,6 +4028,7 @@ components:
                   - $ref: "#/components/schemas/PriceEvent"
                   - $ref: "#/components/schemas/SettlementEvent"
                   - $ref: "#/components/schemas/MarginCallEvent"
+                  - $ref: "#/components/schemas/OutageAddOnEvent"
                   - $ref: "#/components/schemas/LiquidationEvent"
                   - $ref: "#/components/schemas/LiquidationEndedEvent"
                   - $ref: "#/components/schemas/PositionMovedEvent"
@@ -4098,6 +4144,78 @@ components:
         paid:
           description: "The total paid to the accounts that gained."
           $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+    ChainReliability:
+      type: object
+      required: [underlying, status, observedSeconds, openGapSeconds, deadlines, horizonSeconds, addOnPpm, nextAddOnPpm, nextAt, targetPpm, height, stateRoot, consistency]
+      properties:
+        underlying:
+          type: string
+        status:
+          type: string
+          description: "recording, noData (no index price yet) or notActive (protocol version 1)"
+        observedSeconds:
+          type: integer
+          description: "The part of the 30-day window that the record covers."
+        openGapSeconds:
+          type: [integer, "null"]
+          description: "Time since the last counted round. The figures treat this gap as if it ended now."
+        deadlines:
+          type: array
+          description: "For 1, 2, 4 and so on to 2,048 seconds."
+          items:
+            $ref: "#/components/schemas/ChainDeadline"
+        horizonSeconds:
+          type: [integer, "null"]
+          description: "The shortest deadline with at most 2,592 late seconds, or else 2,048."
+        addOnPpm:
+          type: integer
+          description: "The rate in force, in ppm of the value of an account's net delta."
+        nextAddOnPpm:
+          type: integer
+          description: "The rate announced for nextAt. A stressed market cancels a rise."
+        nextAt:
+          type: [string, "null"]
+          description: "The earliest time of the next daily review."
+        targetPpm:
+          type: [integer, "null"]
+          description: "The rate that the horizon calls for, limited by the parameter outageMostPpm."
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+        proof:
+          $ref: "#/components/schemas/Proof"
+    ChainDeadline:
+      type: object
+      required: [seconds, lateSeconds, reliabilityPpm]
+      properties:
+        seconds:
+          type: integer
+        lateSeconds:
+          type: integer
+          description: "Seconds from which the next index price was further away than the deadline."
+        reliabilityPpm:
+          type: [integer, "null"]
+          description: "The share of the observed seconds that were not late; null while there are none."
+    OutageAddOnEvent:
+      type: object
+      description: "The rate of the outage add-on in force, or the announced one, has changed."
+      required: [underlying, addOnPpm, nextAddOnPpm, nextAt, height]
+      properties:
+        underlying:
+          type: string
+        addOnPpm:
+          type: integer
+          description: "The rate in force, in ppm of the value of an account's net delta."
+        nextAddOnPpm:
+          type: integer
+          description: "The rate announced for nextAt. A stressed market cancels a rise."
+        nextAt:
+          $ref: "#/components/schemas/Time"
         height:
           type: integer
     MarginCallEvent:

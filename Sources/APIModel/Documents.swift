@@ -279,6 +279,8 @@ public struct MarginDocument: Codable, Sendable {
   public var initial: String
   public var maintenance: String
   public var excess: String
+  /// The part of `excess` that new risk and withdrawals must leave. It is not included in `initial`.
+  public var outageAddOn: String
 }
 
 /// What trades cost the account today, and the turnover that decides it: of its owner, in USD at the index.

@@ -8,7 +8,7 @@ extension MarginDocument {
   init(_ view: MarginView) {
     self.init(
       mode: view.mode.rawValue, equity: money(view.equity), initial: money(view.initial),
-      maintenance: money(view.maintenance), excess: money(view.excess))
+      maintenance: money(view.maintenance), excess: money(view.excess), outageAddOn: money(view.outageAddOn))
   }
 }
 
@@ -17,6 +17,7 @@ extension MarginAnswerDocument {
     self.init(
       account: view.after.account.hex, before: MarginDocument(view.before.margin),
       after: MarginDocument(view.after.margin), covered: view.after.margin.excess >= 0,
+      coversOutageAddOn: view.after.margin.excess >= view.after.margin.outageAddOn,
       balances: ["USD": money(view.after.cash)],
       positions: view.after.positions.map { PositionDocument($0, underlyings: underlyings) }, fees: money(view.fees),
       height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)

@@ -41,6 +41,8 @@ public struct MarginAnswerDocument: Codable, Sendable {
   public var after: MarginDocument
   /// Whether equity covers the initial margin afterwards.
   public var covered: Bool
+  /// Whether it covers the outage add-on as well, which new risk and withdrawals require.
+  public var coversOutageAddOn: Bool
   public var balances: [String: String]
   public var positions: [PositionDocument]
   /// Of the supposed trades.

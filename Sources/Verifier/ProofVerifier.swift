@@ -22,7 +22,7 @@ public struct ProofFault: Error, Equatable, CustomStringConvertible {
 /// What a document was found to prove.
 public struct ProofReport: Codable, Sendable, Equatable {
   public enum Kind: String, Codable, Sendable {
-    case certificate, block, receipt, account, order, instrument, withdrawal
+    case certificate, block, receipt, account, order, instrument, withdrawal, reliability
   }
 
   public struct Unproven: Codable, Sendable, Equatable {
@@ -82,10 +82,12 @@ public struct ProofVerifier: Sendable {
     if members["order"] != nil { return try verifyOrder(document) }
     if members["instrument"]?.object != nil { return try verifyInstrument(document) }
     if members["account"] != nil { return try verifyAccount(document) }
+    if members["underlying"] != nil { return try verifyReliability(document) }
     if members["signature"] != nil { return try verifyCertificate(document) }
     if members["parent"] != nil { return try verifyBlock(document) }
     throw ProofFault(
-      "the document is not a certificate, block, receipt, account, order, instrument or withdrawal")
+      "the document is not a certificate, block, receipt, account, order, instrument or withdrawal, nor a reliability record"
+    )
   }
 
   // MARK: Certificates

@@ -84,6 +84,14 @@ struct ProvenRecords {
     return (try Self.decode(item.key, "the \(noun)'s key"), try Self.decode(item.value, "the \(noun)'s record"))
   }
 
+  /// Nil if the proof has no record with this key.
+  func record<Record: WireDecodable>(in table: TableID, _ key: some TableKey) throws(ProofFault) -> Record? {
+    let bytes: [UInt8] = key.wireBytes
+    guard let item = items.first(where: { $0.table == table && $0.key == bytes }) else { return nil }
+    let record: Record = try Self.decode(item.value, "the record of table \(table.rawValue)")
+    return record
+  }
+
   // MARK: Accounts
 
   /// The fields of an account's document that its records determine. Refuses records of anything else.

@@ -206,6 +206,8 @@ public struct DocumentWriter: ~Copyable {
     json.money(margin.maintenance)
     json.key("mode")
     json.string(margin.mode.rawValue)
+    json.key("outageAddOn")
+    json.money(margin.outageAddOn)
     json.close("}")
   }
 

@@ -18,8 +18,10 @@ extension APIServer {
   static let eventTypes: Set<String> = [
     "deposit", "withdrawal", "withdrawalPaid", "withdrawalRefused", "transfer", "trade", "settlement", "positionMoved",
     "gain",
-    "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred",
+    "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn",
   ]
+  /// A request that names no types gets those that concern an account.
+  private static let defaultEventTypes: Set<String> = eventTypes.subtracting(["outageAddOn"])
 
   func events(_ request: Request) async throws -> Response {
     let query = request.uri.queryParameters
@@ -54,6 +56,7 @@ extension APIServer {
         "unknown type in \"\(types.sorted().joined(separator: ",").prefix(80))\"",
         hint: "Choose from \(Self.eventTypes.sorted().joined(separator: ", ")).")
     }
+    let wanted: Set<String> = types.isEmpty ? Self.defaultEventTypes : types
     var document = EventsDocument(
       events: [], from: from, to: from.subtracting(1) ?? 0, next: nil, first: first, head: head, height: head,
       stateRoot: (newest?.stateRoot ?? .zero).hex, consistency: "local")
@@ -69,7 +72,7 @@ extension APIServer {
       read += happened.events.count
       let found = EventDocuments(happened, height: height, underlyings: info.genesis.market.underlyings).documents
       document.events += found.filter { event in
-        (account == nil || event.account == account?.hex) && (types.isEmpty || types.contains(event.type))
+        (account == nil || event.account == account?.hex) && wanted.contains(event.type)
       }
       document.to = height
       height += 1

@@ -159,6 +159,7 @@ struct APIServer: Sendable {
     router.get("/v1/keys") { request, _ in try await keys(request) }
     router.get("/v1/reliability") { request, _ in try await reliability(request) }
     router.get("/v1/tuning") { _, _ in try await tuning() }
+    router.get("/v1/reliability/{underlying}") { request, context in try await chainReliability(request, context) }
     router.get("/v1/blocks/{height}") { request, context in try await block(request, context) }
     router.get("/v1/transactions/{hash}") { request, context in try await transaction(request, context) }
     router.get("/v1/certificates/{height}") { request, context in try await certificate(request, context) }
@@ -241,7 +242,7 @@ struct ReadOptions {
       throw .malformed(
         "this resource has no proof",
         hint:
-          "Accounts, blocks, transactions, and single orders, instruments and withdrawals have proofs; omit proof here."
+          "Omit proof. It exists for an account, block, transaction, order, instrument, withdrawal or reliability record."
       )
     }
     guard !wantsProof || consistency != .speculative else {

@@ -3,9 +3,11 @@
 import APIModel
 import Clearing
 import Execution
+import Governance
 import HTTPTypes
 import Hummingbird
 import Ledger
+import Outage
 import Platform
 import Primitives
 import Replica
@@ -67,15 +69,36 @@ struct RecordProofs: Sendable {
     return proofs
   }
 
+  /// The records of `ReliabilityRecords`; nil if the underlying has none yet.
+  static func reliability(of underlying: UnderlyingID, in replica: Replica) -> RecordProofs? {
+    let tables: ClearingTables = replica.clearing.tables
+    guard let gaps = tables.outages.gaps(of: underlying), let history = tables.outages.history(of: underlying),
+      let addOn = tables.outages.addOn(of: underlying)
+    else { return nil }
+    var proofs: RecordProofs = RecordProofs(of: replica)
+    let key: UnderlyingKey = UnderlyingKey(underlying)
+    proofs.add(OutageTable.gaps, key, value: gaps.wireBytes, replica)
+    proofs.add(OutageTable.history, key, value: history.wireBytes, replica)
+    proofs.add(OutageTable.addOns, key, value: addOn.wireBytes, replica)
+    proofs.add(tables.feeds, FeedKey(underlying), replica)
+    proofs.add(tables.totals, SingletonKey(), replica)
+    if let maximum = replica.clearing.parameterRecord(.outageMostPpm) {
+      proofs.add(GovernanceTable.parameters, Parameter.outageMostPpm, value: maximum.wireBytes, replica)
+    }
+    proofs.addNames(replica)
+    return proofs
+  }
+
   /// The record that says which underlyings the numbers in the others mean.
   private mutating func addNames(_ replica: Replica) { add(replica.system.tables.blocks, SystemKey(), replica) }
 
   private mutating func add<Key, Record>(_ table: Table<Key, Record>, _ key: Key, _ replica: Replica) {
-    let bytes = key.wireBytes
-    items.append(
-      Item(
-        table: table.id, key: bytes, value: table[key]?.wireBytes,
-        proof: replica.tree.proof(table: table.id, key: bytes)))
+    add(table.id, key, value: table[key]?.wireBytes, replica)
+  }
+
+  private mutating func add(_ table: TableID, _ key: some TableKey, value: [UInt8]?, _ replica: Replica) {
+    let bytes: [UInt8] = key.wireBytes
+    items.append(Item(table: table, key: bytes, value: value, proof: replica.tree.proof(table: table, key: bytes)))
   }
 }
 
@@ -88,6 +111,7 @@ extension AccountDocument: ProvableDocument {}
 extension OrderReadDocument: ProvableDocument {}
 extension InstrumentReadDocument: ProvableDocument {}
 extension WithdrawalDocument: ProvableDocument {}
+extension ChainReliabilityDocument: ProvableDocument {}
 
 extension APIServer {
   /// Answers with a document, and where it is asked for with the proof of its records. Then it reads until the height that

@@ -13,7 +13,7 @@ public struct EventDocument: Codable, Sendable {
   /// Of the event in the chain; a trade has two entries with one sequence, its sides.
   public var sequence: UInt64
   /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
-  /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred
+  /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn
   public var type: String
   public var account: String
   /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
@@ -34,6 +34,8 @@ public struct EventDocument: Codable, Sendable {
   /// The combo whose leg it is, or "negotiated" for a trade on a firm quote; the house's own account that a transfer is with, such
   /// as insurance; or what else tells entries of one type apart.
   public var detail: String?
+  /// Of a change of the outage add-on, whose `account` is the house's external one.
+  public var outageAddOn: OutageAddOnDocument?
 }
 
 public struct EventsDocument: Codable, Sendable {
@@ -160,6 +162,11 @@ struct EventDocuments {
       append(sequence, "offence", AccountID(event.offence.offender), .bonds) {
         $0.detail = "\(event.offence.kind), \(money(event.slashed))"
       }
+    case .outageAddOn(let underlying, let rate, let next, let time):
+      let change: OutageAddOnDocument = OutageAddOnDocument(
+        underlying: Int(underlying) < underlyings.count ? underlyings[Int(underlying)].symbol : "?", addOnPpm: rate,
+        nextAddOnPpm: next, nextAt: ISO8601.format(time), height: height)
+      append(sequence, "outageAddOn", SystemAccount.external.id) { $0.outageAddOn = change }
     default: break
     }
   }

@@ -70,6 +70,15 @@ struct MarginCallEventDocument: Codable, Sendable {
   var height: UInt64
 }
 
+/// DSR-8: the rate in force or the announced one has changed.
+public struct OutageAddOnDocument: Codable, Sendable {
+  public var underlying: String
+  public var addOnPpm: Int64
+  public var nextAddOnPpm: Int64
+  public var nextAt: String
+  public var height: UInt64
+}
+
 struct LiquidationEventDocument: Codable, Sendable {
   struct Price: Codable, Sendable {
     var underlying: String

@@ -204,6 +204,12 @@ struct StreamEvents {
         "marginCall", id,
         MarginCallEventDocument(
           account: account.hex, equity: money(equity), maintenance: money(maintenance), height: height), to: &list)
+    case .outageAddOn(let underlying, let rate, let next, let time) where wanted.has("margin"):
+      add(
+        "outageAddOn", id,
+        OutageAddOnDocument(
+          underlying: name(underlying), addOnPpm: rate, nextAddOnPpm: next, nextAt: ISO8601.format(time),
+          height: height), to: &list)
     default:
       if wanted.has("liquidations") { addLiquidation(event, id, height, to: &list) }
     }

@@ -86,11 +86,15 @@ enum MarginReport {
       for name in ["equity", "initial", "maintenance", "excess"] {
         facts.add(name, HumanText.decimal(answer["before"]?.text(name) ?? ""))
       }
+      OutageAddOnView.add(answer["before"], to: &facts)
       return facts.render(style: style)
     }
     let covered = answer["covered"]?.bool == true
     facts.add(
       "covered", TextTable.Cell(covered ? "yes" : "no: equity is below the initial margin", covered ? .green : .red))
+    if covered, answer["coversOutageAddOn"]?.bool == false {
+      facts.add("new risk", TextTable.Cell("not allowed: the excess is below the outage add-on", .red))
+    }
     facts.add("fees", HumanText.decimal(answer.text("fees")))
     var table = TextTable([.init(""), .init("NOW", .decimal), .init("WHAT-IF", .decimal)])
     for name in ["equity", "initial", "maintenance", "excess"] {
@@ -98,6 +102,11 @@ enum MarginReport {
         TextTable.Cell(name), TextTable.Cell(HumanText.decimal(answer["before"]?.text(name) ?? "")),
         TextTable.Cell(HumanText.decimal(answer["after"]?.text(name) ?? "")),
       ])
+    }
+    let margins: [JSONValue?] = [answer["before"], answer["after"]]
+    if margins.contains(where: OutageAddOnView.isCharged) {
+      table.add((["outage add-on"] + margins.map(OutageAddOnView.addOn)).map { TextTable.Cell($0) })
+      table.add((["available"] + margins.map(OutageAddOnView.available)).map { TextTable.Cell($0) })
     }
     let positions = answer["positions"]?.array ?? []
     return facts.render(style: style) + "\n" + table.render(style: style)

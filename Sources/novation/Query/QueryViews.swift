@@ -39,6 +39,7 @@ enum AccountView {
       for name in ["equity", "initial", "maintenance"] { facts.add(name, money(margin, name)) }
       let excess = HumanText.decimal(margin.text("excess"))
       facts.add("excess", TextTable.Cell(excess, excess.hasPrefix("-") ? .red : nil))
+      OutageAddOnView.add(margin, to: &facts)
     }
     if let fees = account["fees"] {
       facts.add(

@@ -28,7 +28,12 @@ struct RejectionFigures {
     case .insufficientMargin, .marginCall:
       guard let margin = await read("accounts", account.hex)?["margin"] else { return nil }
       let figures: [String] = ["equity", "initial", "excess"].map { HumanText.decimal(margin.text($0)) }
-      return "Without this request, equity is \(figures[0]) USD, initial margin \(figures[1]) and excess \(figures[2])."
+      let sentence: String =
+        "Without this request, equity is \(figures[0]) USD, initial margin \(figures[1]) and excess \(figures[2])."
+      guard name == RejectionCode.insufficientMargin.name, let addOn = await outageAddOn(beside: margin) else {
+        return sentence
+      }
+      return sentence + " " + addOn
     case .badAmount:
       guard let amount, let balance = await read("accounts", account.hex)?["balances"]?["USD"]?.string else {
         return nil
@@ -36,6 +41,39 @@ struct RejectionFigures {
       return "The amount is \(Self.money(amount)) USD, and the balance is \(HumanText.decimal(balance))."
     default: return nil
     }
+  }
+
+  /// DSR-7: what the add-on has to do with a refusal for margin; nil if nothing.
+  private func outageAddOn(beside margin: JSONValue) async -> String? {
+    if let order, let answer = await whatIf(resting: order) {
+      guard answer["covered"]?.bool == true, answer["coversOutageAddOn"]?.bool == false else { return nil }
+      let excess: String = HumanText.decimal(answer["after"]?.text("excess") ?? "")
+      let addOn: String = OutageAddOnView.addOn(answer["after"])
+      return "With it, the excess would be \(excess), below the outage add-on of \(addOn)."
+    }
+    if OutageAddOnView.isCharged(margin) {
+      let (addOn, available): (String, String) = (OutageAddOnView.addOn(margin), OutageAddOnView.available(margin))
+      return "The outage add-on of \(addOn) leaves \(available) for new risk and withdrawals."
+    }
+    guard amount == nil else { return nil }
+    // The account has no add-on yet, but the request may have given it or its counterparty one.
+    for symbol in terms.underlyings.map(\.symbol) {
+      guard let rate = await read("reliability", symbol)?["addOnPpm"]?.integer, rate > 0 else { continue }
+      return "New risk in \(symbol) must also cover an outage add-on of \(OutageAddOnView.percent(rate)) of net delta."
+    }
+    return nil
+  }
+
+  private func whatIf(resting order: PlaceOrder) async -> JSONValue? {
+    let resting: JSONValue = .object([
+      "instrument": .string(InstrumentName.format(order.instrument, underlyings: terms.underlyings)),
+      "side": .string(order.side == .buy ? "buy" : "sell"),
+      "quantity": .string(Decimal.format(order.quantity, scale: Decimal.quantityScale)),
+      "price": .string(Decimal.format(order.price, scale: Decimal.moneyScale)),
+    ])
+    return try? await api.ask(
+      RequestPath("margin", "what-if").with("consistency", "local"),
+      .object(["account": .string(account.hex), "orders": .array([resting])]), timeout: .seconds(2))
   }
 
   private var order: PlaceOrder? {

@@ -84,6 +84,7 @@ struct AccountCommand: AsyncParsableCommand {
           .object([
             "number": entry["number"] ?? .null, "account": .string(entry.text("account")),
             "equity": sub["margin"]?["equity"] ?? .null, "excess": sub["margin"]?["excess"] ?? .null,
+            "outageAddOn": sub["margin"]?["outageAddOn"] ?? .null,
           ]))
       }
       query.print(
