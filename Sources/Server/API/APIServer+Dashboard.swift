@@ -30,7 +30,7 @@ extension APIServer {
       return DashboardPage(
         try await host.readLocal { [host, info] replica in
           DashboardData(host, &replica, info: info, status: status, finality: finality)
-        })
+        }, reliability: try await reliabilityReport(ReliabilityQuery(deadlines: ReliabilityCurve.deadlines)))
     }
     let nonce = Hex.encode(withUnsafeBytes(of: SecureRandom.uint64()) { Array($0) })
     var response = APIResponse.text(page.render(nonce: nonce), type: "text/html; charset=utf-8")

@@ -25,6 +25,7 @@ struct APIServer: Sendable {
   let metrics: NodeMetrics
   let past: PastTrades
   let log: Logger
+  let reporter: ReliabilityReporter = ReliabilityReporter()
 
   /// The `Server` field of responses.
   static let name: String = "novation"

@@ -244,6 +244,7 @@ extension APIServer {
     let figures = try await host.readSpeculative { [host] replica in NodeFigures(host, &replica) }
     var text = PrometheusText()
     figures.render(into: &text)
+    try await reliabilityMetrics().render(into: &text)
     let settings: NodeConfiguration.Ledger = info.configuration.ledger
     let outlook: LedgerOutlook? = try? LedgerOutlook(of: host.store, settings: settings)
     outlook?.render(into: &text)

@@ -24,6 +24,15 @@ enum DashboardAssets {
     font-weight:600}summary .quiet{font-weight:400}svg{width:100%;height:auto;display:block}svg text{fill:var(--soft);
     font-size:11px}.bar{fill:var(--bar)}.axis,.grid{stroke:var(--rule)}.line{fill:none;stroke-width:2}.s0{stroke:var(--s0)}
     .s1{stroke:var(--s1)}.s2{stroke:var(--s2)}.s3{stroke:var(--s3)}.s4{stroke:var(--s4)}.s5{stroke:var(--s5)}
+    .stack{display:grid;gap:12px;min-width:0}section>p{margin:0 0 8px}.lead{font-size:17px;font-weight:600}
+    .plot{padding:10px 14px 26px 38px}.strip{padding-bottom:26px}.plot svg,.strip svg{overflow:visible}.curve{height:270px}
+    .timeline{height:64px}.curve .line{vector-effect:non-scaling-stroke;stroke-linejoin:round}.predicted{stroke-dasharray:6 4}
+    .band{fill:var(--s0);opacity:.22}.met{fill:var(--bar);opacity:.4}.failed{fill:var(--bad)}.empty{fill:var(--soft)}
+    .legend{display:flex;flex-wrap:wrap;gap:2px 16px;margin:0;padding:0;list-style:none;color:var(--soft);font-size:12px}
+    .legend i{display:inline-block;width:16px;margin-right:6px;vertical-align:middle}.key-observed{border-top:2px solid var(--s0)}
+    .key-predicted{border-top:2px dashed var(--s1)}.key-band{height:10px;background:var(--s0);opacity:.22}
+    .key-met{height:10px;background:var(--bar);opacity:.4}.key-failed{height:10px;background:var(--bad)}
+    .key-empty{border-top:3px dotted var(--soft)}
     a{color:var(--s0)}code{font-size:12px;overflow-wrap:anywhere}footer{color:var(--soft);font-size:12px}
     .lost #state{display:none}.lost main{filter:grayscale(1)}.lost #live{color:var(--bad);font-weight:600;
     border:1px solid;border-radius:6px;padding:2px 8px;display:inline-block}

@@ -9,10 +9,15 @@ import Primitives
 
 struct DashboardPage {
   private let data: DashboardData
+  /// Drawn once for all who get this page.
+  private let reliability: String
   /// Rows of instruments that one page shows at most.
   private static let instrumentsMax = 2000
 
-  init(_ data: DashboardData) { self.data = data }
+  init(_ data: DashboardData, reliability: ReliabilityDocument) {
+    self.data = data
+    self.reliability = ReliabilitySections.html(reliability)
+  }
 
   func render(nonce: String) -> String {
     let status = data.status
@@ -22,7 +27,7 @@ struct DashboardPage {
       <noscript><meta http-equiv=refresh content=5></noscript>
       <style nonce=\(nonce)>\(DashboardAssets.style)</style></head><body>
       <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p></header>
-      <main>\(warnings)\(tiles)
+      <main>\(warnings)\(tiles)\(reliability)
       <div class=two>\(HTML.section("finality", "Time to finality of blocks", DashboardCharts.histogram(data.finality)))
       \(HTML.section("validators", "Validators", validators))</div>
       \(underlyings)

@@ -2,7 +2,8 @@
 
 public import APIModel
 
-/// DSR(T): of what this node accepted, the part that was final and executed, and the part that was proven, within T.
+/// DSR(T), the share of orders that are final and executed within T. `probes`, `probeWindow` and `timeline` come from a
+/// validator's probes. `deadlines`, `final`, `proven` and `window` come from the transactions that the node accepted.
 public struct ReliabilityDocument: Codable, Sendable {
   /// Shares from 0 to 1 as decimal strings, with the bounds of the interval; null without a sample.
   public struct Share: Codable, Sendable {
@@ -53,7 +54,7 @@ public struct ReliabilityDocument: Codable, Sendable {
     public var viewsSkipped: UInt64
   }
 
-  /// DSR(T) as it would be with others up: the measured times, moved by what the paths between validators take more or less.
+  /// DSR(T) as predicted from link measurements (DSR-3).
   public struct Prediction: Codable, Sendable {
     /// now | oneDown | faultyDown
     public var scenario: String
@@ -61,6 +62,9 @@ public struct ReliabilityDocument: Codable, Sendable {
     public var down: [String]
     /// Of the time until finality, the part on the paths: the mean over the leaders; null where nothing becomes final.
     @Nullable public var pathsMilliseconds: Double?
+    /// Null if infinite.
+    @Nullable public var p50Milliseconds: Double?
+    @Nullable public var p90Milliseconds: Double?
     public var deadlines: [PredictedShare]
   }
 
@@ -105,8 +109,18 @@ public struct ReliabilityDocument: Codable, Sendable {
     public var networks: [Group]
     public var countries: [Group]
     public var versions: [Group]
+    public var concentration: [GroupCounts]
   }
 
+  /// One sentence for people. Its wording may change.
+  public var summary: String
+  /// Empty on an observer.
+  public var probes: [ProbeDeadline] = []
+  /// Null on an observer, like `timeline`.
+  @Nullable public var probeWindow: ProbeTotals?
+  @Nullable public var timeline: Timeline?
+  /// Null until a prediction has been compared with a minute of probes.
+  @Nullable public var predictionError: PredictionError?
   public var deadlines: [Deadline]
   public var final: Quantiles
   public var proven: Quantiles
@@ -118,4 +132,91 @@ public struct ReliabilityDocument: Codable, Sendable {
   public var height: UInt64
   public var stateRoot: String
   public var consistency: String
+}
+
+extension ReliabilityDocument {
+  /// DSR(T) from probes, with its 95 % interval (DSR-2). Decimal strings from 0 to 1; null before the first probe.
+  public struct ProbeDeadline: Codable, Sendable {
+    public var milliseconds: Int64
+    @Nullable public var share: String?
+    @Nullable public var low: String?
+    @Nullable public var high: String?
+    public var effectiveSamples: Double
+  }
+
+  /// Probes by outcome. The last four are failures.
+  public struct Outcomes: Codable, Sendable {
+    public var measured: Int
+    public var carried: Int
+    public var pending: Int
+    public var refused: Int
+    public var missed: Int
+    public var unfinished: Int
+    public var down: Int
+  }
+
+  /// The probes behind `probes`.
+  public struct ProbeTotals: Codable, Sendable {
+    /// The window that was asked for: 1h | 24h.
+    public var name: String
+    /// How much of it the node has probed.
+    public var seconds: Int64
+    public var samples: Int
+    public var outcomes: Outcomes
+    /// How long probes have now failed without a break.
+    public var failingSeconds: Int64
+    /// A quantile that falls on a failed probe is infinite, and null. The whole object is null before the first probe.
+    @Nullable public var latency: Quantiles?
+  }
+
+  /// The last 24 hours in equal intervals, oldest first.
+  public struct Timeline: Codable, Sendable {
+    public struct Interval: Codable, Sendable {
+      public var from: String
+      /// Zero where the node has no data. Downtime is not missing data: its probes have failed.
+      public var samples: Int
+      public var within: Int
+    }
+
+    /// The deadline that `within` counts.
+    public var milliseconds: Int64
+    public var intervalSeconds: Int
+    public var intervals: [Interval]
+  }
+
+  /// Predictions against the probes of the minute after each (DSR-3). Errors are fractions of the observed latency.
+  public struct PredictionError: Codable, Sendable {
+    /// The values are null where a latency is infinite.
+    public struct Pair: Codable, Sendable {
+      @Nullable public var predictedMilliseconds: Double?
+      @Nullable public var observedMilliseconds: Double?
+      /// Negative if the prediction was too low.
+      @Nullable public var error: String?
+    }
+
+    public struct Minute: Codable, Sendable {
+      public var until: String
+      public var samples: Int
+      public var p50: Pair
+      public var p90: Pair
+    }
+
+    /// Minutes compared, at most 60, and those in which both quantiles were within 20 %.
+    public var minutes: Int
+    public var minutesWithinTolerance: Int
+    /// Mean absolute errors over those minutes.
+    @Nullable public var p50: String?
+    @Nullable public var p90: String?
+    public var latest: Minute
+  }
+
+  /// DSR-4: the fewest groups of validators that can stop the network or break its safety.
+  public struct GroupCounts: Codable, Sendable {
+    /// operator | host | network | country | version
+    public var by: String
+    public var toStop: Int
+    public var toBreak: Int
+    /// One over the sum of the groups' squared shares of seats.
+    public var effectiveGroups: Double
+  }
 }
