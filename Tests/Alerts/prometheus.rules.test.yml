@@ -490,3 +490,37 @@ tests:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
               summary: "A default loss exceeded the account's margin and the insurance fund"
+
+  - name: a validator loses two minutes of an hour
+    interval: 1m
+    input_series:
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="1h",deadline="1"}', values: '1x4 0.966x10' }
+      - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="1h"}', values: '3600x15' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: NovationLowReliability, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: NovationLowReliability
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a, window: 1h, deadline: "1" }
+            exp_annotations:
+              summary: "96.6% of orders at a were final within 1 s in the last hour"
+              description: "`novation reliability` shows whether this node was down or the network stalled."
+
+  - name: a quick restart, distant validators and an outage earlier in the day
+    interval: 1m
+    input_series:
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="1h",deadline="1"}', values: '0.997x10' }
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="1h",deadline="0.05"}', values: '0x10' }
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="24h",deadline="1"}', values: '0.9x10' }
+      - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="1h"}', values: '3600x10' }
+      - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="24h"}', values: '86400x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationLowReliability, exp_alerts: [] }
+
+  - name: a new validator waited for the others to start
+    interval: 1m
+    input_series:
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="1h",deadline="1"}', values: '0.9x10' }
+      - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="1h"}', values: '60+60x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationLowReliability, exp_alerts: [] }

@@ -46,6 +46,16 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "p99 finality latency at {{ $labels.instance }} is {{ $value }} s"
+      - alert: NovationLowReliability
+        # More than 36 s of failures in an hour. A new validator first has to measure for half an hour.
+        expr: |
+          novation_reliability_ratio{window="1h",deadline="1"} < 0.99
+          and ignoring (deadline) novation_reliability_window_seconds >= 1800
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of orders at {{ $labels.instance }} were final within 1 s in the last hour"
+          description: "`novation reliability` shows whether this node was down or the network stalled."
       - alert: NovationViewsSkipped
         expr: rate(novation_views_skipped_total[5m]) / rate(novation_views_entered_total[5m]) > 0.2
         for: 5m
