@@ -4,6 +4,7 @@ import Glibc
 import Platform
 import Primitives
 import Simulator
+import Synchronization
 public import Training
 public import Tuning
 
@@ -43,8 +44,25 @@ public struct RealEvaluator: Sendable {
 
   private var policies: [TuningModel?] { [model, nil, .fixed(fixed)] }
 
-  /// Stops its nodes and removes their files when it ends, fails or is cancelled. `finished` is called after each devnet.
-  public func evaluate(finished: @escaping @Sendable () -> Void) async throws -> Evaluation {
+  /// Stops its nodes and removes their files when it ends, fails or is cancelled. `progress` gets the number of finished
+  /// devnets once a second.
+  public func evaluate(progress: @escaping @Sendable (Int) -> Void) async throws -> Evaluation {
+    let done: Counter = Counter()
+    let ticker: Task<Void, any Error> = Task {
+      while true {
+        progress(done.value.load(ordering: .relaxed))
+        try await Task.sleep(for: .seconds(1))
+      }
+    }
+    defer { ticker.cancel() }
+    return try await runAll(finished: { done.value.add(1, ordering: .relaxed) })
+  }
+
+  private final class Counter: Sendable {
+    let value: Atomic<Int> = Atomic(0)
+  }
+
+  private func runAll(finished: @escaping @Sendable () -> Void) async throws -> Evaluation {
     let directory: String = try Self.makeDirectory()
     defer { rmdir(directory) }
     let validators: Int = regimes.map { $0.stages[0].environment.validators }.max() ?? 0

@@ -33,8 +33,15 @@ public struct Evaluator: Sendable {
     return try? TuningModel(name: model.name, profiles: model.profiles, tree: tree, ranges: model.ranges)
   }
 
+  /// The number of simulations that `bestFixedSetting` runs.
+  public var searchSimulations: Int { regimes.count * search.simulations }
+
+  public func bestFixedSetting(on workers: Workers) -> Profile {
+    search.best { setting, runs in measure(.fixed(setting), runs: runs, on: workers) }
+  }
+
   public func evaluate(on workers: Workers) -> Evaluation {
-    let best: Profile = search.best { setting, runs in measure(.fixed(setting), runs: runs, on: workers) }
+    let best: Profile = bestFixedSetting(on: workers)
     let learned: [[MeasuredRun]] = measure(model, runs: 0..<runs, on: workers)
     let withoutVolatility: [[MeasuredRun]]? =
       rival.map { measure($0, runs: 0..<runs, on: workers) } ?? model.treeWithoutVolatility.map { _ in learned }

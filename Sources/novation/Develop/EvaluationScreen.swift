@@ -5,17 +5,19 @@ import Training
 
 struct EvaluationScreen {
   let evaluation: Evaluation
+  /// Whether it was measured on real processes.
+  let isReal: Bool
 
   func render(style: Style) -> String {
     """
-    Model \(evaluation.model), \(evaluation.runs) paired runs in each regime.
+    Model \(evaluation.model), \(evaluation.runs) paired runs in each regime\(isReal ? ", on real processes" : "").
     Figures are the model's over the rival's, with 95 % intervals: below 1 wins.
 
     p99 latency
     \(table(showsLatency: true).render(style: style))
     Processor time
     \(table(showsLatency: false).render(style: style))
-    Best fixed setting in hindsight:
+    \(isReal ? "Fixed setting" : "Best fixed setting in hindsight"):
       \(evaluation.bestFixedSetting)
     \(guards)
     \(targets.render(style: style))

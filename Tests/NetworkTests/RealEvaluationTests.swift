@@ -1,0 +1,68 @@
+// `novation tune evaluate --real`, at a tiny size. Its figures depend on the machine, so only gross effects are asserted.
+
+import Foundation
+import Glibc
+import TestSupport
+import Testing
+
+extension NetworkTests {
+  @Suite(.serialized) struct RealEvaluationTests {
+    private static let setting = "timeout=1000ms delay=20ms hold=yes size=65536 pause=5ms expedite=no"
+    private let folder: TemporaryFolder
+
+    init() throws {
+      folder = try #require(TemporaryFolder())
+      folder.write("model", "novation-tuning 1\nname mine\nuse 0\nend\n")
+    }
+
+    /// The devnets are made in the test's folder.
+    private func start(_ regime: String) throws -> Process {
+      try Program.process(
+        ["tune", "evaluate", "--real", "--model", folder.path("model"), "--fixed", Self.setting, "--runs", "2"]
+          + ["--regime", regime, "--json"], environment: ["TMPDIR=\(folder.directory)"])
+    }
+
+    private var leftovers: [String] {
+      ((try? FileManager.default.contentsOfDirectory(atPath: folder.directory)) ?? []).filter { $0 != "model" }
+    }
+
+    @Test(.enabled(if: TestVolume.isFull, "takes a minute")) func `TUNE-6: a long timeout loses when a validator dies`()
+      throws
+    {
+      defer { folder.remove() }
+      let process = try start("validator-dies")
+      let output = Pipe()
+      process.standardOutput = output
+      try process.run()
+      let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
+      process.waitUntilExit()
+      let row = try #require(JSON.parse(text), "\(text)")["regimes"][0]
+      #expect(process.terminationStatus == 0 && row["name"].text == "validator-dies")
+      #expect(try #require(Double(row["bestFixed"]["p99"]["value"].rendered)) < 0.8, "\(text)")
+      #expect(leftovers.isEmpty && Nodes.processes(below: folder.directory).isEmpty)
+    }
+
+    @Test func anInterruptLeavesNothingBehind() throws {
+      defer { folder.remove() }
+      let process = try start("europe-idle")
+      try process.run()
+      #expect(Moment.wait(60) { Nodes.processes(below: folder.directory).count >= 8 })
+      process.interrupt()
+      process.waitUntilExit()
+      #expect(process.terminationStatus == 1)
+      #expect(leftovers.isEmpty && Nodes.processes(below: folder.directory).isEmpty)
+    }
+
+    @Test func whatCannotBeReplayedIsRefusedAtOnce() {
+      defer { folder.remove() }
+      let cases = [
+        (["--real", "--regime", "disks-degrade"], "cannot imitate"), (["--fixed", Self.setting], "needs --real"),
+        (["--real", "--fixed", "timeout=never"], "not a setting"),
+      ]
+      for (arguments, message) in cases {
+        let result = Program.run(["tune", "evaluate"] + arguments)
+        #expect(result.code == 2 && result.error.contains(message), result.summary)
+      }
+    }
+  }
+}
