@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Ledger
 import Outage
 public import Primitives
