@@ -136,6 +136,42 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/accounts/{id}/survival:
+    get:
+      operationId: getAccountSurvival
+      tags: [reads]
+      summary: "The chance that an account's buffer lasts until a hedge or a liquidation is final"
+      description: "Advice from this node's own latencies, which changes no margin. See docs/spec/survival.md."
+      parameters:
+        - $ref: "#/components/parameters/AccountId"
+        - name: reaction
+          in: query
+          description: "Milliseconds from seeing a price to sending a hedge."
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 3600000
+            default: 1000
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The estimate. With stale prices both figures are null."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Survival"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/instruments:
     get:
       operationId: listInstruments
@@ -3385,6 +3421,119 @@ components:
         consistency:
           type: string
           description: "linearizable or local"
+    Survival:
+      type: object
+      required: [account, reactionMilliseconds, hedge, liquidation, reason, markets, latency, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        reactionMilliseconds:
+          type: integer
+        hedge:
+          description: "Equity stays at or above the maintenance margin until a hedge is final."
+          oneOf:
+            - $ref: "#/components/schemas/SurvivalFigure"
+            - type: "null"
+        liquidation:
+          description: "Equity stays at or above zero until a liquidation has run all its stages."
+          oneOf:
+            - $ref: "#/components/schemas/SurvivalFigure"
+            - type: "null"
+        reason:
+          type: [string, "null"]
+          description: "Why a figure is null: stale prices, or a network that does not liquidate."
+        markets:
+          type: array
+          description: "Empty if prices are stale or cannot hurt the account."
+          items:
+            $ref: "#/components/schemas/SurvivalMarket"
+        latency:
+          $ref: "#/components/schemas/SurvivalLatency"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    SurvivalFigure:
+      type: object
+      required: [buffer, moveUp, moveDown, probability, stressed, underlyings]
+      properties:
+        buffer:
+          description: "Equity above the level, in USD; negative if it is below already."
+          $ref: "#/components/schemas/Decimal"
+        moveUp:
+          description: "The nearest log move that exhausts the buffer; null if none does up to +900 %."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        moveDown:
+          description: "The same downwards, not positive; null if none does down to -99 %."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        probability:
+          description: "Of survival, rounded down to twelve places."
+          $ref: "#/components/schemas/Decimal"
+        stressed:
+          description: "The same at three times the volatility, after the worse volatility shock."
+          $ref: "#/components/schemas/Decimal"
+        underlyings:
+          type: array
+          description: "The moves that exhaust each underlying's share of the buffer."
+          items:
+            $ref: "#/components/schemas/SurvivalMoves"
+    SurvivalMoves:
+      type: object
+      required: [underlying, moveUp, moveDown, indexUp, indexDown]
+      properties:
+        underlying:
+          type: string
+        moveUp:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        moveDown:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        indexUp:
+          description: "The index after moveUp."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        indexDown:
+          description: "The index after moveDown."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    SurvivalMarket:
+      type: object
+      required: [underlying, index, volatility, priceAgeMilliseconds]
+      properties:
+        underlying:
+          type: string
+        index:
+          $ref: "#/components/schemas/Decimal"
+        volatility:
+          description: "The larger of implied and realised, annualised."
+          $ref: "#/components/schemas/Decimal"
+        priceAgeMilliseconds:
+          type: integer
+    SurvivalLatency:
+      type: object
+      required: [source, samples, p50Milliseconds, maxMilliseconds]
+      properties:
+        source:
+          type: string
+          description: "The last day's probes; else the node's latest orders; else one second."
+          enum: [probes, orders, assumed]
+        samples:
+          type: integer
+        p50Milliseconds:
+          type: number
+        maxMilliseconds:
+          type: number
     GreeksTotal:
       type: object
       required: [underlying, delta, deltaValue, gamma, vegaPerPoint, thetaPerDay]
