@@ -620,12 +620,13 @@ paths:
     get:
       operationId: getReliability
       tags: [operation]
-      summary: "Distributed System Reliability: the share of this node's accepted transactions that were final, and proven, by a deadline"
+      summary: "Distributed System Reliability: the share of orders that are final by a deadline, observed and predicted"
       parameters:
         - $ref: "#/components/parameters/Target"
+        - $ref: "#/components/parameters/Window"
       responses:
         "200":
-          description: "Computed from the last 8192 transactions that this node accepted."
+          description: "`probes`, `probeWindow` and `timeline` come from a validator's probes, and are up to a second old. `deadlines`, `final`, `proven` and `window` come from the last 8192 transactions that this node accepted."
           content:
             application/json:
               schema:
@@ -1175,11 +1176,20 @@ components:
       description: "Comma-separated event types; all but outageAddOn if omitted."
       schema:
         type: string
+    Window:
+      name: window
+      in: query
+      required: false
+      description: "The period of probes to report."
+      schema:
+        type: string
+        enum: ["1h", "24h"]
+        default: "1h"
     Target:
       name: target
       in: query
       required: false
-      description: "An additional deadline, in milliseconds."
+      description: "An additional deadline, in milliseconds. The summary refers to it."
       schema:
         type: integer
         minimum: 1
@@ -3653,8 +3663,31 @@ components:
           $ref: "#/components/schemas/OutageAddOnEvent"
     Reliability:
       type: object
-      required: [deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
+      required: [summary, probes, probeWindow, timeline, predictionError, deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
       properties:
+        summary:
+          type: string
+          description: "One sentence for people; its wording may change."
+        probes:
+          type: array
+          items:
+            $ref: "#/components/schemas/ProbeDeadline"
+          description: "Empty on an observer."
+        probeWindow:
+          oneOf:
+            - $ref: "#/components/schemas/ProbeWindow"
+            - type: "null"
+          description: "Null on an observer."
+        timeline:
+          oneOf:
+            - $ref: "#/components/schemas/ReliabilityTimeline"
+            - type: "null"
+          description: "Null on an observer."
+        predictionError:
+          oneOf:
+            - $ref: "#/components/schemas/PredictionError"
+            - type: "null"
+          description: "Null until a prediction has been compared with a minute of probes."
         deadlines:
           type: array
           items:
@@ -3669,7 +3702,7 @@ components:
           $ref: "#/components/schemas/ReliabilityBlocks"
         predicted:
           type: array
-          description: "Forecasts from the measured latencies, adjusted for the difference in network paths between validators; empty if this node measures none."
+          description: "Predictions from link measurements; empty on an observer, without a quorum, and above 31 validators."
           items:
             $ref: "#/components/schemas/ReliabilityPrediction"
         structure:
@@ -3681,6 +3714,150 @@ components:
         consistency:
           type: string
           description: "Always local, because the samples are this node's own."
+    ProbeDeadline:
+      type: object
+      description: "The share of probes that were final within a deadline, from 0 to 1, with its 95 % interval; null before the first probe."
+      required: [milliseconds, share, low, high, effectiveSamples]
+      properties:
+        milliseconds:
+          type: integer
+        share:
+          type: [string, "null"]
+        low:
+          type: [string, "null"]
+        high:
+          type: [string, "null"]
+        effectiveSamples:
+          type: number
+          description: "The seconds probed, divided by the larger of 60 and twice the longest run of failures."
+    ProbeWindow:
+      type: object
+      required: [name, seconds, samples, outcomes, failingSeconds, latency]
+      properties:
+        name:
+          type: string
+          description: "1h or 24h"
+        seconds:
+          type: integer
+          description: "How much of the window the node has probed."
+        samples:
+          type: integer
+        outcomes:
+          $ref: "#/components/schemas/ProbeOutcomes"
+        failingSeconds:
+          type: integer
+          description: "How long probes have now failed without a break."
+        latency:
+          oneOf:
+            - $ref: "#/components/schemas/LatencyQuantiles"
+            - type: "null"
+          description: "A quantile that falls on a failed probe is infinite, and null. The whole object is null before the first probe."
+    ProbeOutcomes:
+      type: object
+      description: "Probes by outcome. Refused, missed, unfinished and down are failures."
+      required: [measured, carried, pending, refused, missed, unfinished, down]
+      properties:
+        measured:
+          type: integer
+        carried:
+          type: integer
+          description: "Not sent: the latency is inferred from other probes and blocks."
+        pending:
+          type: integer
+        refused:
+          type: integer
+        missed:
+          type: integer
+          description: "The process was paused."
+        unfinished:
+          type: integer
+        down:
+          type: integer
+          description: "The node was not running."
+    ReliabilityTimeline:
+      type: object
+      description: "The last 24 hours, whichever window was asked for."
+      required: [milliseconds, intervalSeconds, intervals]
+      properties:
+        milliseconds:
+          type: integer
+          description: "The deadline that `within` counts."
+        intervalSeconds:
+          type: integer
+        intervals:
+          type: array
+          items:
+            $ref: "#/components/schemas/TimelineInterval"
+          description: "Oldest first; the last one is still open."
+    TimelineInterval:
+      type: object
+      required: [from, samples, within]
+      properties:
+        from:
+          $ref: "#/components/schemas/Time"
+        samples:
+          type: integer
+          description: "Zero if there is no data. Downtime has samples, which failed."
+        within:
+          type: integer
+    PredictionError:
+      type: object
+      description: "Predicted latency against the probes of the following minute, over at most 60 minutes."
+      required: [minutes, minutesWithinTolerance, p50, p90, latest]
+      properties:
+        minutes:
+          type: integer
+        minutesWithinTolerance:
+          type: integer
+          description: "Minutes in which both quantiles were within 20 %."
+        p50:
+          type: [string, "null"]
+          description: "The mean absolute error as a fraction of the observed median; null if no minute had finite values."
+        p90:
+          type: [string, "null"]
+        latest:
+          $ref: "#/components/schemas/PredictionMinute"
+    PredictionMinute:
+      type: object
+      required: [until, samples, p50, p90]
+      properties:
+        until:
+          $ref: "#/components/schemas/Time"
+        samples:
+          type: integer
+        p50:
+          $ref: "#/components/schemas/PredictionPair"
+        p90:
+          $ref: "#/components/schemas/PredictionPair"
+    PredictionPair:
+      type: object
+      description: "Null stands for an infinite latency."
+      required: [predictedMilliseconds, observedMilliseconds, error]
+      properties:
+        predictedMilliseconds:
+          type: [number, "null"]
+        observedMilliseconds:
+          type: [number, "null"]
+        error:
+          type: [string, "null"]
+          description: "(predicted - observed) / observed"
+    Concentration:
+      type: object
+      description: "Validators that declare nothing form one group."
+      required: [by, toStop, toBreak, effectiveGroups]
+      properties:
+        by:
+          type: string
+          description: "operator, host, network, country or version"
+        toStop:
+          type: integer
+          description: "The fewest groups whose failure halts the network."
+        toBreak:
+          type: integer
+          description: "The fewest groups that hold more than f seats."
+        effectiveGroups:
+          type: number
+          description: "One over the sum of the groups' squared shares of seats."
     ReliabilityDeadline:
       type: object
       required: [milliseconds, samples, final, proven]
@@ -3758,7 +3935,7 @@ components:
           type: integer
     ReliabilityPrediction:
       type: object
-      required: [scenario, down, pathsMilliseconds, deadlines]
+      required: [scenario, down, pathsMilliseconds, p50Milliseconds, p90Milliseconds, deadlines]
       properties:
         scenario:
           type: string
@@ -3771,6 +3948,11 @@ components:
         pathsMilliseconds:
           type: [number, "null"]
           description: "The mean part of the finality latency spent on network paths; null if nothing would become final."
+        p50Milliseconds:
+          type: [number, "null"]
+          description: "The predicted median latency; null if it is infinite."
+        p90Milliseconds:
+          type: [number, "null"]
         deadlines:
           type: array
           items:
@@ -3786,8 +3968,12 @@ components:
           description: "From 0 to 1; null without samples."
     ReliabilityStructure:
       type: object
-      required: [validators, hosts, faulty, quorum, fastQuorum, reached, spare, toStop, toBreak, operators, networks, countries, versions]
+      required: [validators, hosts, faulty, quorum, fastQuorum, reached, spare, toStop, toBreak, operators, networks, countries, versions, concentration]
       properties:
+        concentration:
+          type: array
+          items:
+            $ref: "#/components/schemas/Concentration"
         validators:
           type: integer
         hosts:

@@ -34,3 +34,6 @@ say "a session from seed $seed"
 
 say "the network afterwards"
 "$novation" devnet status --dir "$directory"
+
+say "how reliable it was"
+"$novation" reliability --socket "$directory/node0/novation.sock"
