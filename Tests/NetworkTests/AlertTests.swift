@@ -35,6 +35,7 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       try #require(
         Moment.wait(30) { Self.watched.allSatisfy { devnet.api($1).metric("novation_ledger_days_left") != nil } })
+      try #require(Moment.wait(30) { devnet.api(0).get("/v1/reliability").json["probes"][5]["share"] != .null })
       try expectAlerts([], devnet, validatorsUp: 4)
       try expectOnlyRealSeries(in: scrape(devnet, 0))
 

@@ -33,6 +33,14 @@ extension NetworkTests {
       try expect(printed, "Verify proofs", /orders\.0\.price/)
     }
 
+    @Test func theReliabilityPageReportsOnANetworkAndAnAccount() throws {
+      let printed: [String: String] = try follow("docs/reliability.md")
+      try expect(printed, "Read the report", /were final within 200 ms in the last \d/)
+      try expect(printed, "The outage add-on", /add-on +0 %/)
+      try expect(printed, "Will an account survive?", /[Ll]iquidation/)
+      try expect(printed, "Tuning", /mode +\w+/)
+    }
+
     private func expect(_ printed: [String: String], _ heading: String, _ pattern: Regex<Substring>) throws {
       let output: String = try #require(printed[heading], "the page has no section \(heading)")
       #expect(output.contains(pattern), "\(heading):\n\(output)")

@@ -86,7 +86,7 @@ extension NetworkTests {
           "/v1/validators/refusal?action=150100000000000000&signer=\(devnet.account("alice"))"
         ),
         ("/v1/events", "/v1/events"), ("/v1/events", "/v1/events?types=trade&from=1"),
-        ("/v1/reliability", "/v1/reliability"), ("/v1/reliability", "/v1/reliability?target=750"),
+        ("/v1/reliability", "/v1/reliability"), ("/v1/reliability", "/v1/reliability?target=750&window=24h"),
         ("/v1/instruments/{name}", "/v1/instruments/\(future.name)"),
         ("/v1/instruments/{name}", "/v1/instruments/\(future.name)?proof=true"),
         ("/v1/books/{name}", "/v1/books/\(future.name)?depth=5"),

@@ -85,7 +85,7 @@ private struct LoneNode {
       "accounts/\(Sample.account)?instrument=BTC-27MAR26&consistency=causal&atLeast=1&timeout=1&proof=0",
       "books/BTC%2D27MAR26?depth=5", "trades/BTC-27MAR26-100000-C", "orders/1", "withdrawals?from=1", "withdrawals/1",
       "validators/refusal?signer=\(Sample.account)&action=\(Hex.encode(Action.approveChange(.zero).wireBytes))",
-      "reliability?target=100", "blocks/1", "transactions/\(signed.hash.hex)", "certificates/1?votes=true",
+      "reliability?target=100&window=24h", "blocks/1", "transactions/\(signed.hash.hex)", "certificates/1?votes=true",
       "events?from=1&to=2", "stream?topics=blocks,trades&instruments=BTC-27MAR26&from=1", "stream\nLast-Event-ID: 1.0",
     ].map { "GET /v1/" + $0 }
     for seed in writes + reads where status(of: Array(seed.utf8)) == 400 { throw NodeError("malformed: \(seed)") }
