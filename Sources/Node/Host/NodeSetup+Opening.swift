@@ -71,9 +71,8 @@ extension NodeSetup {
     let file: ProbeFile = ProbeFile(
       home: configuration.node.home, format: ProbeFileFormat(chain: genesis.chain, validator: key), thread: thread,
       loop: loop, log: log)
-    return ProbeDriver(
-      saved: configuration.node.role == .validator ? file.load() : ProbeLog(), file: file,
-      heartbeat: configuration.consensus.heartbeat, loop: loop)
+    // A former validator loads its file too, to note there that its time as an observer is not downtime.
+    return ProbeDriver(file: file, heartbeat: configuration.consensus.heartbeat, loop: loop)
   }
 
   private func makeReplica(

@@ -4,7 +4,7 @@ import Clearing
 import Consensus
 import Execution
 import Gossip
-import NIOCore
+public import NIOCore
 import Platform
 import Primitives
 public import Reliability
@@ -21,17 +21,20 @@ public final class ProbeDriver {
   private weak var host: ReplicaHost?
   private var schedule: ProbeSchedule
   private let file: ProbeFile
+  private let loop: any EventLoop
   private let probeTimer: LoopTimer
   private let saveTimer: LoopTimer
   private var view: View = 0
 
-  /// `saved` holds the results of earlier runs.
-  init(saved: ProbeLog, file: ProbeFile, heartbeat: Int64, loop: any EventLoop) {
+  /// Reads the results of earlier runs from `file`.
+  init(file: ProbeFile, heartbeat: Int64, loop: any EventLoop) {
+    let saved: ProbeLog = file.load()
     let now: Instant = Clock.sinceBoot
     schedule = ProbeSchedule(
       recorder: ProbeRecorder(saved: saved, at: now, wall: Clock.wall), heartbeat: heartbeat,
       seed: SecureRandom.uint64(), at: now)
     self.file = file
+    self.loop = loop
     probeTimer = LoopTimer(loop: loop)
     saveTimer = LoopTimer(loop: loop)
     probeTimer.action = { [weak self] in self?.tick() }
@@ -56,7 +59,12 @@ public final class ProbeDriver {
     host = nil
     probeTimer.cancel()
     saveTimer.cancel()
-    if let change: ProbeRecorder.Change = schedule.recorder.takeChange() { file.save(change, of: log) }
+  }
+
+  /// Writes all results at once, including those that earlier writes failed to save. For a node that is stopping.
+  public func saveAll() -> EventLoopFuture<Void> {
+    let results: ProbeLog = log
+    return results.isEmpty ? loop.makeSucceededVoidFuture() : file.save(.everything, of: results)
   }
 
   // MARK: What the host observes

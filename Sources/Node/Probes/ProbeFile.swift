@@ -54,13 +54,11 @@ final class ProbeFile: @unchecked Sendable {
   /// False while a write is under way and shortly after one failed, so that a slow or full disk collects no queue.
   var isReady: Bool { writesUnderWay == 0 && failedAt.map { Clock.monotonic - $0 >= Self.retryAfter } ?? true }
 
-  func save(_ change: ProbeRecorder.Change, of results: ProbeLog) {
+  /// Completes after this write and all earlier ones.
+  @discardableResult func save(_ change: ProbeRecorder.Change, of results: ProbeLog) -> EventLoopFuture<Void> {
     writesUnderWay += 1
-    // A pool that is shutting down still calls this, so the last results are saved.
-    thread.submit { [self] _ in
-      let outcome: Result<Void, any Error> = Result { try write(change, of: results) }
-      loop.execute { [self] in finished(outcome) }
-    }
+    return thread.runIfActive(eventLoop: loop) { [self] in try write(change, of: results) }
+      .always { [self] in finished($0) }
   }
 
   private func write(_ change: ProbeRecorder.Change, of results: ProbeLog) throws {

@@ -70,8 +70,10 @@ public struct ProbeRecorder: Sendable {
   /// Whether the log's last second has a result, so that the node was a validator then.
   var isCounting: Bool { log[log.seconds.upperBound - 1] != nil }
 
-  /// The latency of the newest success in the last hour of the log.
-  var lastLatency: Int64? { log.seconds.suffix(3_600).reversed().lazy.compactMap { log[$0]?.latency }.first }
+  /// The median of the finite latencies in the last hour of the log.
+  var usualLatency: Int64? {
+    LatencyDistribution(finite: log.seconds.suffix(3_600).compactMap { log[$0]?.latency }, infinite: 0).quantile(0.5)
+  }
 
   func result(at steadySecond: Int64) -> ProbeResult? { log[steadySecond + skew] }
 

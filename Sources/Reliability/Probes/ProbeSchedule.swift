@@ -73,7 +73,7 @@ public struct ProbeSchedule: Sendable {
       next = instants.slot(of: next.second + 1, isIdle: false)
     }
     isCounting = recorder.isCounting
-    standing = recorder.lastLatency
+    standing = recorder.usualLatency
   }
 
   public var nextInstant: Instant { next.instant }

@@ -176,6 +176,7 @@ public struct NodeProcess: Sendable {
       network.stop()
       works.host.stop()
     }.get()
+    try? await works.host.loop.flatSubmit { works.host.probes.saveAll() }.get()
     await works.states.stop()
     try? await apiGroup.shutdownGracefully()
     // Each ends after the write that is under way.
