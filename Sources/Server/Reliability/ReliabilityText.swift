@@ -33,7 +33,8 @@ public enum ReliabilityText {
 
   /// The sentence of a validator, from probes that cover the last `seconds`.
   public static func summary(_ point: Point?, probedFor seconds: Int64, failingFor failingSeconds: Int64) -> String {
-    guard let point else { return "There is no result yet: this validator has only just started to measure." }
+    guard seconds > 0 else { return "There is no result yet: probes start when this validator sees a final block." }
+    guard let point else { return "There is no result yet: this validator has probed for only \(duration(seconds))." }
     let result: String = "were final within \(deadline(point.milliseconds)) in the last \(span(seconds))."
     guard failingSeconds >= outageSeconds else { return "\(percent(point.share)) of orders \(result)" }
     return "Orders have been failing for \(duration(failingSeconds)); \(percent(point.share)) \(result)"
