@@ -78,7 +78,9 @@ public struct FeatureMeter: Sendable {
   /// Ends an interval of length `elapsed`, and begins the next.
   public mutating func measure(_ conditions: Conditions, after elapsed: Instant) -> Features {
     func rate(_ count: Int64) -> Int64 {
-      Int64(clamping: Int128(count) * Int128(Duration64.second) / Int128(max(elapsed, 1)))
+      // Rounded to the nearest: an interval is always a little longer than a second.
+      let interval: Int128 = Int128(max(elapsed, 1))
+      return Int64(clamping: (Int128(count) * Int128(Duration64.second) + interval / 2) / interval)
     }
     var features: Features = Features()
     smooth(.transactions, rate(local.count.saturatingAdding(remote.count)), Self.rateInertia, &features)

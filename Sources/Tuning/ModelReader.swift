@@ -20,9 +20,10 @@ private struct ModelReader {
 
   init(_ text: [UInt8]) {
     let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
+    let lineEnd: UInt8 = UInt8(ascii: text.contains(UInt8(ascii: "\n")) ? "\n" : "\r")
     lines =
       text.dropFirst(text.starts(with: byteOrderMark) ? byteOrderMark.count : 0)
-      .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated()
+      .split(separator: lineEnd, omittingEmptySubsequences: false).enumerated()
       .compactMap { ModelLine($0.element, number: $0.offset + 1) }[...]
   }
 

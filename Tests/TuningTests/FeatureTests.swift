@@ -32,6 +32,12 @@ func reading(at step: Int64, move: Int64, every interval: Instant = second) -> I
         ]))
   }
 
+  @Test func tune2_aLateTickDoesNotRoundASmallRateAway() {
+    var meter = FeatureMeter()
+    meter.noteBatch(batch(1), isOwn: true)
+    #expect(meter.measure(conditions(), after: second + 100 * ms)[.localTransactions] == 1)
+  }
+
   @Test func tune2_ratesDecayAndDurationsAreKept() {
     var meter = FeatureMeter()
     meter.noteBatch(batch(800), isOwn: false)

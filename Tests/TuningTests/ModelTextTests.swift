@@ -81,6 +81,7 @@ import Tuning
   @Test func editorsMayChangeTheLayout() throws {
     let edited = "\u{feff}# mine\r\n\r\n" + Self.sample.replacing("\n", with: " # note\r\n").replacing(" ", with: "\t ")
     #expect(try read(edited) == read(Self.sample))
+    #expect(try read(Self.sample.replacing("\n", with: "\r")) == read(Self.sample))
     #expect(try read(Self.sample.replacing("2000us", with: "2ms")) == read(Self.sample))
     #expect(
       try read("novation-tuning 1\nname fixed\nguards off\nprofile 1 pause=2ms\nuse 1\nend")
