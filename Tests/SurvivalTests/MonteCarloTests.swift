@@ -140,7 +140,7 @@ private struct Revaluation {
       switch paths.law {
       case .uncertainVolatility: #expect((test.tightness * formula - noise...formula + noise).contains(simulated))
       // Sums of many steps are nearly normal in the middle, where the normal distribution has more weight than Student's.
-      case .jumps, .brownian: #expect(simulated < (formula < 0.05 ? 1 : 1.7) * formula + noise)
+      case .jumps, .brownian: #expect(simulated < (formula < 0.03 ? 1 : 1.5) * formula + noise)
       }
     }
     if ProcessInfo.processInfo.environment["NOVATION_MEASURE"] != nil { print(line) }

@@ -24,7 +24,7 @@ struct SurvivalMeasurements {
   }
 
   /// A large buffer is the slowest case, because the scans then run to their ends.
-  @Test(arguments: [6, 200], [5_000.0, 1e8]) func estimate(options: Int, buffer: Double) throws {
+  @Test(arguments: [6, 200, 3_000], [5_000.0, 1e8]) func estimate(options: Int, buffer: Double) throws {
     let legs = (0..<options).map { number in
       Leg(
         kind: number % 2 == 0 ? .put : .call, strike: Double(85_000 + 30_000 / options * number),
@@ -34,7 +34,7 @@ struct SurvivalMeasurements {
     try venue.setBuffer(.hedge, to: buffer)
     var random = SeededRandom(seed: 1)
     let waits = (0..<86_400).map { _ in random.between(1, 100) * millisecond << random.below(14) }
-    let rounds = options > 10 ? 5 : 51
+    let rounds = options > 10 ? 1 : 51
     let copy = processorMicroseconds(rounds: rounds) { _ = venue.house.portfolio(of: venue.account) }
     let whole = try processorMicroseconds(rounds: rounds) { _ = try venue.estimate(waits: waits) }
     print("\(options) options, buffer \(buffer), 86,400 waits: \(whole) us, of which \(copy) us on the node's loop")

@@ -68,7 +68,7 @@ import Testing
   @Test(arguments: 0..<24 as Range<UInt64>)
   func `DSR-9 The moves are the nearest that a dense scan by what-if queries finds`(seed: UInt64) throws {
     var random = SeededRandom(seed: seed)
-    let lives = [20 * Duration64.minute, 2 * hour, 48 * hour, 720 * hour]
+    let lives = [hour, 2 * hour, 48 * hour, 720 * hour]
     var legs: [InstrumentID: Leg] = [:]
     for _ in 0..<random.between(2, 6) {
       let leg = Leg(
@@ -89,6 +89,16 @@ import Testing
       let nearer = stride(from: 0.001, to: min(0.4, abs(move ?? 1) * 0.995), by: 0.002)
       #expect(try nearer.first { try venue.buffer(level, after: sign * $0) < -1 } == nil)
     }
+  }
+
+  @Test func `DSR-9 In the settlement window only the open part of the mean moves`() throws {
+    let venue = try Venue([Leg(kind: .future, strike: 0, contracts: 1, life: hour)], clockRate: 60)
+    for _ in 0..<44 { venue.publish() }
+    try venue.setBuffer(.liquidation, to: 5_000)
+    let move = try #require(venue.estimate().liquidation?.moveDown)
+    // Half of the window has passed.
+    #expect(isClose(move, log(0.9), within: 0.01))
+    #expect(abs(try venue.buffer(.liquidation, after: move)) < 1)
   }
 
   @Test func `DSR-9 Underlyings split the buffer in proportion to their margin`() throws {
@@ -185,7 +195,7 @@ import Testing
   func `DSR-9 Stress first applies rule 21's worse shock`(side: (contracts: Double, factor: Double), strike: Double)
     throws
   {
-    let leg = Leg.put(strike, side.contracts, life: 30 * Duration64.day + hour / 2)
+    let leg = Leg.put(strike, side.contracts, life: 30 * Duration64.day + hour)
     let venue = try Venue([leg])
     let greeks = try #require(venue.house.greeks(leg.id))
     func put(_ factor: Double) -> Double {

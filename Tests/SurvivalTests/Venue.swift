@@ -69,6 +69,7 @@ final class Venue {
       listingAuthority: key(2), validators: Self.validators,
       accounts: [Self.trader, Self.maker].map { FundedAccount(account: AccountID($0), amount: usd(1e9)) }, risk: risk,
       liquidation: liquidation)
+    try #require(genesis.fault() == nil)
     house = ClearingHouse(genesis: genesis, chain: Digest(words: (1, 2, 3, 4)))
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)

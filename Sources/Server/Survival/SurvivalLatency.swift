@@ -21,9 +21,9 @@ struct SurvivalLatency: Sendable {
   let source: Source
   let waits: WaitDistribution
 
-  /// `now` is on the monotonic clock, like the orders' times.
-  init(probes: ProbeLog, orders: ReliabilityWindow, now: Instant) {
-    if let waits = WaitDistribution(probes.window(last: Self.day).waits) {
+  /// `probes` is nil on an observer. `now` is on the monotonic clock, like the orders' times.
+  init(probes: ProbeLog?, orders: ReliabilityWindow, now: Instant) {
+    if let waits = WaitDistribution(probes?.window(last: Self.day).waits ?? []) {
       (source, self.waits) = (.probes, waits)
     } else if let waits = WaitDistribution(Self.waits(of: orders, now: now)) {
       (source, self.waits) = (.orders, waits)

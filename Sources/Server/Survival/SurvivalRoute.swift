@@ -2,6 +2,8 @@
 
 import APIModel
 import Clearing
+import Dispatch
+import Glibc
 import Hummingbird
 import NIOCore
 import Node
@@ -10,28 +12,30 @@ import Primitives
 import Reliability
 import Replica
 import Survival
+import Synchronization
 
 /// Makes one estimate at a time. Each listener has its own, so strangers on TCP cannot hold up the socket's clients.
-actor SurvivalRoute {
+final class SurvivalRoute: Sendable {
   private static let defaultReaction: Int64 = Duration64.second
   private static let pendingMax: Int = 16
 
   private let api: APIServer
   /// After an estimate, the next one waits this many times as long as it took.
   private let restFactor: Int64
-  private var pending: Int = 0
-  private var restsUntil: Instant = 0
+  private let pending: Atomic<Int> = Atomic(0)
+  /// The largest accounts take seconds, which must not occupy a thread that other requests share.
+  private let queue: DispatchQueue = DispatchQueue(label: "survival")
 
   init(_ api: APIServer, restFactor: Int64) {
     self.api = api
     self.restFactor = restFactor
   }
 
-  nonisolated func answer(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+  func answer(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id: AccountID = try context.accountID()
     let options: ReadOptions = try ReadOptions(request)
     let reaction: Int64 = try Self.reaction(request.uri.queryParameters["reaction"])
-    return APIResponse.json(try await offLoop { try await document(of: id, reaction: reaction, options) })
+    return APIResponse.json(try await document(of: id, reaction: reaction, options))
   }
 
   private static func reaction(_ text: Substring?) throws(APIError) -> Int64 {
@@ -46,25 +50,35 @@ actor SurvivalRoute {
   }
 
   private func document(of id: AccountID, reaction: Int64, _ options: ReadOptions) async throws -> SurvivalDocument {
-    guard pending < Self.pendingMax else { throw APIError.busy }
-    pending += 1
-    defer { pending -= 1 }
+    defer { pending.subtract(1, ordering: .relaxed) }
+    guard pending.add(1, ordering: .relaxed).newValue <= Self.pendingMax else { throw APIError.busy }
     let host: ReplicaHost = api.host
     let (portfolio, point, readAt): (Portfolio, ReadPoint, Timestamp) = try await api.read(options) { replica, point in
       guard let portfolio = replica.clearing.portfolio(of: id) else { throw APIError.noAccount(id.hex) }
       return (portfolio, point, Clock.wall)
     }
-    let (probes, orders): (ProbeLog, ReliabilityWindow) = try await host.loop.submit {
-      (host.probes.log, host.reliability)
+    // A validator that has left the set still has its old probes.
+    let (probes, orders, now): (ProbeLog?, ReliabilityWindow, Instant) = try await host.loop.submit {
+      (host.withReplica { $0.index != nil } ? host.probes.log : nil, host.reliability, Clock.monotonic)
     }.get()
-    while Clock.monotonic < restsUntil { try await Task.sleep(for: .nanoseconds(restsUntil - Clock.monotonic)) }
-    let began: Instant = Clock.monotonic
-    defer { restsUntil = Clock.monotonic + (Clock.monotonic - began) * restFactor }
-    let latency: SurvivalLatency = SurvivalLatency(probes: probes, orders: orders, now: began)
-    let result: Result<SurvivalEstimate, StalePrices> = Result { () throws(StalePrices) in
-      try SurvivalEstimate(portfolio, waits: latency.waits, reaction: reaction, now: readAt)
+    return await inTurn {
+      let latency: SurvivalLatency = SurvivalLatency(probes: probes, orders: orders, now: now)
+      let result: Result<SurvivalEstimate, StalePrices> = Result { () throws(StalePrices) in
+        try SurvivalEstimate(portfolio, waits: latency.waits, reaction: reaction, now: readAt)
+      }
+      return SurvivalDocument(
+        result, account: id, reaction: reaction, latency: latency, at: point, underlyings: portfolio.genesis.underlyings
+      )
     }
-    return SurvivalDocument(
-      result, account: id, reaction: reaction, latency: latency, at: point, underlyings: portfolio.genesis.underlyings)
+  }
+
+  private func inTurn(_ work: @escaping @Sendable () -> SurvivalDocument) async -> SurvivalDocument {
+    await withCheckedContinuation { caller in
+      queue.async { [restFactor] in
+        let began: Instant = Clock.monotonic
+        caller.resume(returning: work())
+        usleep(UInt32(clamping: (Clock.monotonic - began) * restFactor / Duration64.microsecond))
+      }
+    }
   }
 }

@@ -46,12 +46,12 @@ enum SurvivalScreen {
     let figures: [(name: String, figure: JSONValue)] = ["hedge", "liquidation"].compactMap { name in
       document[name].flatMap { $0.object == nil ? nil : (name, $0) }
     }
-    guard let hedge = figures.first?.figure else { return "No estimate: \(document.text("reason")).\n" }
+    guard let hedge = figures.first?.figure else { return "No estimate: \(printable(document.text("reason"))).\n" }
     let markets: [JSONValue] = document["markets"]?.array ?? []
     var text: String = headline(hedge, hasRisk: !markets.isEmpty) + "\n\n"
     text += table(figures, markets: markets).render(style: style) + "\n"
     if markets.count > 1 { text += "Each move uses up that underlying's share of the buffer.\n\n" }
-    if let reason = document["reason"]?.string { text += "No liquidation figure: \(reason).\n\n" }
+    if let reason = document["reason"]?.string { text += "No liquidation figure: \(printable(reason)).\n\n" }
     return text + assumptions(document, markets: markets).render(style: style) + "\n"
       + "This is advice from a model, not a guarantee. It assumes that a hedge can be\n"
       + "filled. The stressed figures triple the volatility.\n"
