@@ -84,6 +84,17 @@ import Testing
     #expect(abs(try share(model, last: 3_900, within: 10 * Self.ms) - 0.6) < 0.05)
   }
 
+  /// A quarter of each second is slow, at a phase that no observation has.
+  @Test func recurringSlownessThatOnlyProbesMeetKeepsItsWeight() throws {
+    var model = ProbeModel(.prices)
+    model.latency = { time, _ in
+      (300 * Self.ms..<550 * Self.ms).contains(time % Self.second) ? 400 * Self.ms : 4 * Self.ms
+    }
+    try model.run(seconds: 2_000)
+    let share = try share(model, last: 1_900, within: 250 * Self.ms)
+    #expect((0.72...0.78).contains(share))
+  }
+
   @Test func aLongStallLeavesTheLaneToClients() throws {
     var model = ProbeModel(.heartbeats)
     let stall = 100 * Self.second..<700 * Self.second

@@ -57,8 +57,10 @@ public struct ProbeSchedule: Sendable {
   private var inFlight: [(ticket: UInt64, instant: Instant)] = []
   /// The latest measured latency.
   private var standing: Int64?
-  /// Whether the latest probe was quick, and there has been no sign of a stall since.
-  private var isQuick: Bool = false
+  /// Whether that latency may stand for later seconds. Any sign of a stall ends this until the next quick probe.
+  private var mayCarry: Bool = false
+  /// An idle validator's probe that has had the lane to itself so far, and how many batches were sealed since it was sent.
+  private var lone: (ticket: UInt64, batches: Int)?
   /// False until a new validator has seen its first block, since its peers may not have been started yet.
   private var isCounting: Bool
   private var clientBlocks: (earlier: Instant, latest: Instant) = (.min, .min)
@@ -98,7 +100,7 @@ public struct ProbeSchedule: Sendable {
         recorder.settle(ProbeResult(.missed, offset: slot.offset), at: slot.second)
       } else if !conditions.acceptsOrders {
         recorder.settle(ProbeResult(.refused, offset: slot.offset, isBusy: isBusy(at: now)), at: slot.second)
-        isQuick = false
+        mayCarry = false
       } else if let state: OpenSecond.State = begin(slot, at: now, conditions, send: send) {
         open.append(OpenSecond(slot: slot, isBusy: isBusy(at: now), state: state))
         noteOpen(open.count - 1)
@@ -116,15 +118,16 @@ public struct ProbeSchedule: Sendable {
       conditions.isCurrent && detector.stalledSince(at: now) == nil && now - waitingSince <= detector.limit
     guard conditions.sendsProbes else { return isCalm ? standing.map { .carried($0) } : .stalled(since: slot.instant) }
     let isTurn: Bool = instants.takeTurn(slot, leader: conditions.leader, validators: conditions.validators)
-    if isCalm, isQuick, !isTurn, !isBusy(at: now), let standing { return .carried(standing) }
+    if isCalm, mayCarry, !isTurn, !isBusy(at: now), let standing { return .carried(standing) }
     guard inFlight.count < Self.inFlightMax else { return .stalled(since: slot.instant) }
     let ticket: UInt64 = send()
+    lone = isTurn && isCalm && detector.oldestBatch == nil ? (ticket, 0) : nil
     inFlight.append((ticket, slot.instant))
     return .sent(ticket: ticket)
   }
 
   private mutating func plan(_ second: Int64, at now: Instant) {
-    next = instants.slot(of: second, isIdle: isQuick && !isBusy(at: now))
+    next = instants.slot(of: second, isIdle: mayCarry && !isBusy(at: now))
   }
 
   /// The node is not a validator: its seconds have no result from here on.
@@ -132,7 +135,7 @@ public struct ProbeSchedule: Sendable {
     guard isCounting else { return }
     giveUp(before: .max)
     recorder.note(nil, at: next.second)
-    (isCounting, isQuick, inFlight) = (false, false, [])
+    (isCounting, mayCarry, inFlight) = (false, false, [])
   }
 
   // MARK: What the node observes
@@ -141,11 +144,14 @@ public struct ProbeSchedule: Sendable {
   public mutating func refused(_ ticket: UInt64) {
     guard let place: Int = inFlight.firstIndex(where: { $0.ticket == ticket }) else { return }
     inFlight.remove(at: place)
-    isQuick = false
+    mayCarry = false
     close { $0.state == .sent(ticket: ticket) ? $0.result(.refused) : nil }
   }
 
-  public mutating func sealed(_ sequence: UInt64, at now: Instant) { detector.sealed(sequence, at: now) }
+  public mutating func sealed(_ sequence: UInt64, at now: Instant) {
+    detector.sealed(sequence, at: now)
+    lone = lone.flatMap { $0.batches == 0 ? ($0.ticket, 1) : nil }
+  }
 
   public mutating func enteredView(at now: Instant) {
     noticeStall(at: now)
@@ -187,7 +193,8 @@ public struct ProbeSchedule: Sendable {
     guard let place: Int = inFlight.firstIndex(where: { $0.ticket == ticket }) else { return }
     let latency: Int64 = now - inFlight.remove(at: place).instant
     standing = latency
-    isQuick = latency <= detector.limit
+    // Slowness that no other batch met shows only in these probes, so they must stand for as long as quick ones do.
+    mayCarry = latency <= detector.limit || lone?.ticket == ticket
     detector.learn(latency, at: now)
     close { $0.state == .sent(ticket: ticket) ? $0.result(.measured, latency: latency) : nil }
   }
@@ -197,7 +204,7 @@ public struct ProbeSchedule: Sendable {
   /// A stall may have begun at any time since the last block, so the seconds carried since then share its fate.
   private mutating func noticeStall(at now: Instant) {
     guard let since: Instant = detector.stalledSince(at: now) else { return }
-    isQuick = false
+    mayCarry = false
     for place in open.indices {
       guard case .carried = open[place].state else { continue }
       open[place].state = .stalled(since: max(since, open[place].slot.instant))
