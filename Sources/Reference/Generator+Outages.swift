@@ -59,7 +59,7 @@ extension Generator {
     let isEarly: Bool = time - Self.start < 2 * Duration64.day
     let longest: Timestamp = (isEarly ? 2 : 1) * sparseGap
     let isWaiting: Bool = model.state.outages.values.contains { model.currentRound > $0.last + 16 }
-    var step: Timestamp = isWaiting ? Model.second : longest - between(0, 20) * Model.second
+    var step: Timestamp = isWaiting ? Model.second : longest - between(30, 60) * Model.second
     if chance(50) { step = between(0, 18_000) * Duration64.millisecond }
     if step > toMidnight, chance(500) { step = max(0, toMidnight + between(-2, 1) * Model.second) }
     return prices(after: step, on: model)

@@ -25,6 +25,8 @@ struct Requirement {
   var excess: Int128 { equity - initial }
   /// What the add-on leaves of the excess.
   var free: Int128 { excess - outageAddOn }
+  /// Initial margin and add-on together.
+  var total: Int128 { initial + outageAddOn }
 }
 
 extension Model {

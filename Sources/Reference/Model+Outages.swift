@@ -97,7 +97,7 @@ extension Model {
     of party: AccountID, ifRiskierThan before: Requirement, _ path: AdmissionPath, else exemption: AddOnExemption
   ) throws(Rejection) {
     let after: Requirement = requirement(portfolio(party))
-    if after.initial > before.initial { return try requireAddOn(of: portfolio(party), path) }
+    if after.total > before.total { return try requireAddOn(of: portfolio(party), path) }
     if after.free < 0 { reach(.exemption(exemption)) }
   }
 
@@ -105,7 +105,7 @@ extension Model {
   private func exemption(of order: Order, _ before: Portfolio) -> AddOnExemption? {
     if stillClosable(order.side, order.instrument, before) >= order.quantity { return .closingOrder }
     if isCombo(order.instrument), onlyCloses(order, before) { return .closingCombo }
-    return initialMargin(before, filling: order) <= requirement(before).initial ? .hedge : nil
+    return total(before, filling: order) <= requirement(before).total ? .hedge : nil
   }
 
   private func onlyCloses(_ combo: Order, _ before: Portfolio) -> Bool {
@@ -116,17 +116,17 @@ extension Model {
     }
   }
 
-  private func initialMargin(_ before: Portfolio, filling order: Order) -> Int128 {
+  private func total(_ before: Portfolio, filling order: Order) -> Int128 {
     var after: Portfolio = before
     for leg in legs(order.instrument) {
       after.positions[leg.instrument, default: Position()].quantity += order.lots * leg.ratio
     }
     let filled: Requirement = requirement(after)
-    guard isCombo(order.instrument) else { return filled.initial }
+    guard isCombo(order.instrument) else { return filled.total }
     // SPREAD-3: these two charges do not net the legs with what is held, as while the order rests.
     var withOrder: Portfolio = before
     withOrder.orders.append(order)
     let resting: Requirement = requirement(withOrder)
-    return filled.initial - filled.shortCharge - filled.haircut + resting.shortCharge + resting.haircut
+    return filled.total - filled.shortCharge - filled.haircut + resting.shortCharge + resting.haircut
   }
 }

@@ -200,7 +200,8 @@ import Testing
       #expect(fill.before.margin == market.account(alice)?.margin)
       guard margin.excess >= 0 else { continue }
       let reduces = -side.sign * market.position(alice, instrument) >= lots
-      let isExempt = reduces || fill.after.margin.initial <= fill.before.margin.initial
+      let (before, after) = (fill.before.margin, fill.after.margin)
+      let isExempt = reduces || after.initial + after.outageAddOn <= before.initial + before.outageAddOn
       let isCovered = margin.excess >= margin.outageAddOn
       let outcome = market.order(alice, side, instrument, lots, at: dollars)
       #expect(outcome?.error == (isCovered || isExempt ? nil : .insufficientMargin))

@@ -17,18 +17,18 @@ import Testing
   @Test func `DSR-7: the add-on refuses and exempts the same requests on every path`() throws {
     var report = Differential.Report()
     var seed = firstSeed
-    while report.commands < campaign ?? 60_000 {
+    let cases =
+      AdmissionPath.allCases.map(OutageCase.refusal) + AddOnExemption.allCases.map(OutageCase.exemption)
+      + [.longGap, .gapAcrossDays, .unwitnessedRound, .staleRound, .rise, .cancelledRise, .cut, .liquidation]
+    // Some cases are rare, so the run goes on for a while if one is missing.
+    while report.commands < campaign ?? (cases.allSatisfy { report.outages[$0] != nil } ? 45_000 : 300_000) {
       var run = Differential(seed: seed, regime: .halts)
       let difference = run.run(commands: 3_000)
       try #require(difference == nil, "seed \(seed)")
       report.add(run.report)
       seed += 1
     }
-    let refusals = AdmissionPath.allCases.map(OutageCase.refusal)
-    let exemptions = AddOnExemption.allCases.map(OutageCase.exemption)
-    expect(refusals + exemptions, in: report)
-    expect([.longGap, .gapAcrossDays, .unwitnessedRound, .staleRound, .rise, .cancelledRise, .cut], in: report)
-    expect([.liquidation], in: report)
+    expect(cases, in: report)
   }
 
   @Test func `DSR-6, DSR-8: over weeks, the horizon and the rate rise and fall alike`() throws {

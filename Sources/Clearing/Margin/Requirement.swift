@@ -26,6 +26,8 @@ struct Requirement {
   var excess: Amount { Int64(clamping: Int128(equity) - Int128(initial)) }
   /// DSR-7: what is left for new risk and for withdrawals.
   var free: Amount { Int64(clamping: Int128(equity) - Int128(initial) - Int128(outageAddOn)) }
+  /// DSR-7: what new risk must cover. A trade that does not raise it is a hedge.
+  var initialWithAddOn: Int128 { Int128(initial) + Int128(outageAddOn) }
   /// As if long options were collateral in full: what a sale of them changes is not better cover.
   var excessAtMarks: Int128 { Int128(equity) - Int128(initial) + Int128(haircut) }
 }

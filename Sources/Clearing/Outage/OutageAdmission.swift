@@ -15,7 +15,7 @@ extension ClearingHouse {
     if onlyClosesLegs(order, of: account) { return false }
     var fill: Hypothesis = order
     fill.fills = true
-    return requirement(account, with: fill).initial > requirement(account).initial
+    return requirement(account, with: fill).initialWithAddOn > requirement(account).initialWithAddOn
   }
 
   /// A filled combo is charged for its options without netting (SPREAD-3), so closing a spread can look like more risk.
@@ -41,7 +41,7 @@ extension ClearingHouse {
     for party in parties {
       let (before, after): (Requirement, Requirement) = (party.requirement, requirement(party.account))
       guard after.free < 0 else { continue }
-      if after.initial > before.initial || party.account == payer && after.free < before.free {
+      if after.initialWithAddOn > before.initialWithAddOn || party.account == payer && after.free < before.free {
         throw Rejection(.insufficientMargin)
       }
     }
