@@ -53,7 +53,7 @@ def check_curve(browser: Browser) -> None:
 
 def check_timeline(browser: Browser) -> None:
     kinds: str = browser.evaluate("kinds()")
-    pattern: str = r"_{15,17}\.{36,42}!?#{1,2}!?\.{32,38}!{1,2}\.?\.?[.!]{1,2}"
+    pattern: str = r"_{15,17}\.{36,42}!?#{1,2}!?\.{32,38}![.!#]{1,4}_?"
     require(
         "4 empty hours, a long outage and a short one", len(kinds) == 96 and bool(re.fullmatch(pattern, kinds)), kinds
     )

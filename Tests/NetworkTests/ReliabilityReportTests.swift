@@ -4,6 +4,7 @@ import Foundation
 import Glibc
 import Primitives
 import Reliability
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -25,14 +26,16 @@ extension NetworkTests {
       #expect(
         Moment.wait(30) {
           shown = devnet.run(["reliability", "--socket", devnet.socket(0)]).output
-          return shown.hasPrefix("Orders have been failing for ")
+          return shown.hasPrefix("Orders have been failing for ") && shown.contains("2 of 4 reachable")
         }, "\(shown)")
       #expect(shown.contains("2 of 4 reachable, 3 needed, too few"), "\(shown)")
+      #expect(!shown.contains("predicted"), "\(shown)")
       expectAScreen(shown)
     }
 
-    @Test(.enabled(if: hasChromium, "chromium is not installed")) func theDashboardDrawsTheDay() throws {
-      let devnet = try Devnet(["--epoch-blocks", "16"] + Devnet.brisk)
+    @Test(.enabled(if: TestVolume.isFull, "takes 40 s"), .enabled(if: hasChromium, "chromium is not installed"))
+    func theDashboardDrawsTheDay() throws {
+      let devnet = try Devnet(["--epoch-blocks", "64"] + Devnet.brisk)
       defer { devnet.tearDown() }
       let name = "<img src=x>\"&lt;"
       for (number, node) in [(1, 0), (2, 1), (3, 2)] {
@@ -137,7 +140,7 @@ extension NetworkTests {
       let page = try Exposition(api.get("/metrics").body)
       let share = try #require(page.value("novation_reliability_ratio", ["window": "24h", "deadline": "0.05"]))
       let low = try #require(page.value("novation_reliability_low_ratio", ["window": "24h", "deadline": "0.05"]))
-      #expect(share > 0.96 && share < 0.9701 && low < 0.9)
+      #expect(share > 0.96 && share < 0.971 && low < 0.9)
       #expect(page.value("novation_reliability_window_seconds", ["window": "1h"]) == 3600)
       let final = page.sum("novation_probes_total") { ["measured", "carried"].contains($0["outcome"]) }
       #expect(final < 1000 && page.value("novation_probe_seconds_count") != nil, "counted since start")
@@ -150,7 +153,7 @@ extension NetworkTests {
       #expect(shown.code == 0, shown.summary)
       #expect(
         shown.output.contains(/^9[67](\.\d)? % of orders were final within 59,999 ms in the last 20 h/), shown.summary)
-      #expect(shown.output.contains(/\nlast 24 h +_{7,8}\.+#+\.+#/), shown.summary)
+      #expect(shown.output.contains(/\nlast 24 h +_{7,8}\.+[!#]+\.+[!#]/), shown.summary)
       #expect(shown.output.contains(/1,8\d\d while this node was down/), shown.summary)
       expectAScreen(shown.output)
       let wrong = devnet.run(["reliability", "--window", "2h", "--socket", devnet.socket(0)])

@@ -13,7 +13,7 @@ enum DashboardAssets {
     header{display:flex;gap:16px;align-items:baseline;flex-wrap:wrap;margin-bottom:12px}header p{margin:0}
     section,.tiles>div{background:var(--card);border:1px solid var(--rule);border-radius:8px;padding:14px;min-width:0}
     main>section,.two{margin-bottom:12px}.two{display:grid;gap:12px;grid-template-columns:repeat(auto-fit,minmax(min(100%,520px),1fr));
-    align-items:start}.tiles{display:grid;gap:12px;grid-template-columns:repeat(auto-fit,minmax(160px,1fr));margin-bottom:12px}
+    align-items:start}.tiles{display:grid;gap:12px;grid-template-columns:repeat(auto-fit,minmax(150px,1fr));margin-bottom:12px}
     .tiles span,.tiles small,.quiet,caption{color:var(--soft)}.tiles strong{display:block;font-size:24px;font-weight:600;
     font-variant-numeric:tabular-nums}.scroll{overflow-x:auto}table{border-collapse:collapse;width:100%;
     font-variant-numeric:tabular-nums}caption{text-align:left;caption-side:bottom;padding-top:6px;font-size:12px}

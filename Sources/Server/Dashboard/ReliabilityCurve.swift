@@ -52,12 +52,19 @@ struct ReliabilityCurve {
       text += "<text x=\(x)% y=100% dy=17 text-anchor=middle>\(ReliabilityText.deadline(deadline))</text>"
     }
     text += "<svg viewBox=\"0 0 100 100\" preserveAspectRatio=none>"
-    text += "<polygon class=band points=\"\(Self.coordinates(high + low.reversed()))\" />"
+    text += "<polygon class=band points=\"\(Self.coordinates(band))\" />"
     text += "<polyline class=\"line s0 observed\" points=\"\(Self.coordinates(observed))\" />"
     if !predicted.isEmpty {
       text += "<polyline class=\"line s1 predicted\" points=\"\(Self.coordinates(predicted))\" />"
     }
     return text + "</svg></svg></div>"
+  }
+
+  /// It starts at the first deadline that was ever met. Before that the window is one run of failures, for which DSR-2 gives
+  /// an interval that says nothing.
+  private var band: [Point] {
+    let unmet: Int = observed.firstIndex { $0.share > 0 } ?? 0
+    return Array(high.dropFirst(unmet)) + low.dropFirst(unmet).reversed()
   }
 
   private var legend: String {

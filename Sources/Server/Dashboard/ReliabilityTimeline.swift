@@ -53,7 +53,7 @@ struct ReliabilityTimeline {
 
   private var labels: String {
     [
-      (0, "start", "24 h ago"), (25, "middle", "18 h"), (50, "middle", "12 h"), (75, "middle", "6 h"),
+      (0, "start", "-24 h"), (25, "middle", "-18 h"), (50, "middle", "-12 h"), (75, "middle", "-6 h"),
       (100, "end", "now"),
     ]
     .map { "<text x=\($0)% y=100% dy=17 text-anchor=\($1)>\($2)</text>" }.joined()

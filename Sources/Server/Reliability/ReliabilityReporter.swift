@@ -53,7 +53,10 @@ actor ReliabilityReporter {
     document.probes = query.deadlines.map(digest.deadline(milliseconds:))
     document.probeWindow = digest.totals
     document.timeline = timeline(of: log)
-    document.predicted = (forecast?.scenarios ?? []).map { .init($0, deadlines: query.deadlines) }
+    // The forecast may be from just before the quorum was lost.
+    if let forecast, snapshot.structure.reached >= snapshot.structure.quorum {
+      document.predicted = forecast.scenarios.map { .init($0, deadlines: query.deadlines) }
+    }
     document.predictionError = ReliabilityDocument.PredictionError(snapshot.errors)
     return document
   }

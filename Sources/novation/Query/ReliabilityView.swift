@@ -37,7 +37,8 @@ struct ReliabilityView {
     if let window: JSONValue = report["probeWindow"], window.object != nil {
       facts += [
         ("probes", Self.outcomes(window)), ("latency", Self.quantiles(window["latency"])),
-        ("last 24 h", timeline), ("", timeline == nil ? nil : ". on time   ! some late   # over 1 % late   _ no data"),
+        ("last 24 h", timeline),
+        ("", timeline == nil ? nil : ". all within 1 s  ! some missed  # over 1 % missed  _ no data"),
       ]
     } else {
       let reason: String = report["probes"] == nil ? "this node's release sends none" : "only validators send them"
@@ -74,7 +75,7 @@ struct ReliabilityView {
       ("down", "while this node was down"), ("missed", "while it was paused"), ("refused", "refused"),
       ("unfinished", "never final"),
     ])
-    let others: [String] = counts([("carried", "inferred from other traffic"), ("pending", "waiting")])
+    let others: [String] = counts([("carried", "inferred without sending"), ("pending", "waiting")])
     return HumanText.count(window.count("samples")) + (others.isEmpty ? "" : " (\(others.joined(separator: ", ")))")
       + (failures.isEmpty ? "; none failed" : "; failed: " + failures.joined(separator: ", "))
   }
@@ -118,13 +119,12 @@ struct ReliabilityView {
         "\($0.text("name").isEmpty ? "undeclared" : $0.text("name")) (\($0.text("validators")))"
       }
       let effective: Double? = structure.list("concentration").first { $0.text("by") == by }?.number("effectiveGroups")
-      let suffix: String = effective.map { "; in effect " + HumanText.decimal("\(($0 * 10).rounded() / 10)") } ?? ""
+      let suffix: String = effective.map { "; \(($0 * 10).rounded() / 10) effective groups" } ?? ""
       facts.append((key, names.joined(separator: ", ") + suffix))
     }
-    let undeclared: [String] = Self.attributes.filter { structure.list($0.key).contains { $0.text("name").isEmpty } }
-      .map(\.by)
-    if !undeclared.isEmpty, structure["concentration"] != nil {
-      facts.append(("undeclared", undeclared.joined(separator: ", ") + "; the unknown count as one group"))
+    let undeclared: [String] = undeclared(structure)
+    if !undeclared.isEmpty {
+      facts.append(("not declared", undeclared.joined(separator: ", ") + ": may all be the same"))
     }
     return [Self.render(facts, style)]
   }
@@ -134,13 +134,19 @@ struct ReliabilityView {
     ("operator", "operators"), ("network", "networks"), ("country", "countries"), ("version", "versions"),
   ]
 
+  /// The attributes that no validator declares.
+  private func undeclared(_ structure: JSONValue) -> [String] {
+    Self.attributes.filter { structure.list($0.key).map { $0.text("name") } == [""] }.map(\.by)
+  }
+
   /// "2 validators, 1 operator, 2 hosts or 1 country".
   private func fewest(_ key: String, _ structure: JSONValue) -> String {
     var counts: [(String, Int64?)] = [("validator", structure[key]?["validators"]?.integer)]
     counts += structure.list("concentration").map { ($0.text("by"), $0[key]?.integer) }
-    if counts.count == 1 {
+    if structure["concentration"] == nil {
       counts += [("operator", structure[key]?["operators"]?.integer), ("host", structure[key]?["hosts"]?.integer)]
     }
+    counts.removeAll { undeclared(structure).contains($0.0) }
     let parts: [String] = counts.compactMap { (name: String, count: Int64?) -> String? in
       count.map { "\($0) " + ($0 == 1 ? name : Self.attributes.first { $0.by == name }?.key ?? name + "s") }
     }
@@ -179,7 +185,7 @@ struct ReliabilityView {
       return "\(underlying) \(percent("addOnPpm"))" + (changes ? " (next \(percent("nextAddOnPpm")))" : "")
     }
     let blocks: String? = report["blocks"].flatMap { (blocks: JSONValue) -> String? in
-      guard blocks.count("viewsEntered") > 0 else { return nil }
+      guard blocks.count("final") > 0 else { return nil }
       return
         "\(HumanText.count(blocks.count("final"))) since start; \(HumanText.count(blocks.count("viewsSkipped"))) of "
         + "\(HumanText.count(blocks.count("viewsEntered"))) leaders' turns skipped"
