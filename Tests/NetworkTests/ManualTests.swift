@@ -36,8 +36,8 @@ extension NetworkTests {
     @Test func theReliabilityPageReportsOnANetworkAndAnAccount() throws {
       let printed: [String: String] = try follow("docs/reliability.md")
       try expect(printed, "Read the report", /were final within 200 ms in the last \d/)
-      try expect(printed, "The outage add-on", /add-on +0 %/)
-      try expect(printed, "Will an account survive?", /[Ll]iquidation/)
+      try expect(printed, "The outage add-on", /outage add-on +none/)
+      try expect(printed, "Will an account survive?", /survival, stressed +\d/)
       try expect(printed, "Tuning", /mode +\w+/)
     }
 

@@ -164,8 +164,8 @@ struct ReliabilityView {
     let rows: [[String]] = final.prefix(report.list("probes").isEmpty ? 3 : 1) + [proven]
     let seconds: Int64 = Int64(exactly: (window.number("seconds") ?? 0).rounded(.up)) ?? 0
     let counts: String = """
-      \(HumanText.count(window.count("clients"))) from clients and \(HumanText.count(window.count("own"))) price \
-      observations in \(ReliabilityText.duration(seconds)); \(window.text("unfinished")) unfinished, \
+      \(HumanText.count(window.count("clients"))) from clients and \(HumanText.count(window.count("own"))) of its \
+      own in \(ReliabilityText.duration(seconds)); \(window.text("unfinished")) unfinished, \
       \(window.text("refused")) refused
       """
     // These quantiles leave out what is unfinished.
