@@ -14,7 +14,7 @@ import Wire
     cluster.settings.measuresLinks = true
     for node in 0..<4 {
       cluster.crash(node)
-      if node == old { cluster.nodes[node].newestVersion = 1 }
+      cluster.settings.newestVersion = node == old ? 1 : newestProtocolVersion
       cluster.start(node)
     }
     return cluster
