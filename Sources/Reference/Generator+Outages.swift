@@ -30,9 +30,8 @@ extension Generator {
     case .ordinary: return nil
     case .sparsePrices: return sparsePrices(on: model)
     case .halts:
-      let isRecovering: Bool = model.state.outages.values.contains { model.currentRound > $0.last + 16 }
       let rate: Int64 = model.state.outages.values.map(\.rate).max() ?? 0
-      if isRecovering { return prices(after: pick([1, 1, 5]) * Model.second, on: model) }
+      if isInLongGap(model) { return prices(after: pick([1, 1, 5]) * Model.second, on: model) }
       let isLow: Bool = !model.state.outages.isEmpty && rate < min(4_000, model.parameter(.outageMostPpm))
       if chance(isLow ? 500 : 10) { return prices(after: halt(), on: model) }
       return rate > 0 && chance(400) ? squeeze(on: model) : nil
@@ -43,6 +42,11 @@ extension Generator {
   mutating func cap() -> Int64 { regime == .halts ? pick([-1, 0, 1_500, 2_500, 100_000]) : between(16_000, 25_000) }
 
   // MARK: Time
+
+  /// By the generator's clock, which a block with a wrong time leaves ahead of the model's.
+  private func isInLongGap(_ model: Model) -> Bool {
+    model.state.outages.values.contains { time >= model.genesis.time + Int64($0.last + 17) * Model.second }
+  }
 
   private mutating func halt() -> Timestamp {
     let day: Timestamp = Duration64.day
@@ -58,8 +62,7 @@ extension Generator {
     let toMidnight: Timestamp = Duration64.day - (time - Self.start) % Duration64.day
     let isEarly: Bool = time - Self.start < 2 * Duration64.day
     let longest: Timestamp = (isEarly ? 2 : 1) * sparseGap
-    let isWaiting: Bool = model.state.outages.values.contains { model.currentRound > $0.last + 16 }
-    var step: Timestamp = isWaiting ? Model.second : longest - between(30, 60) * Model.second
+    var step: Timestamp = isInLongGap(model) ? Model.second : longest - between(30, 60) * Model.second
     if chance(50) { step = between(0, 18_000) * Duration64.millisecond }
     if step > toMidnight, chance(500) { step = max(0, toMidnight + between(-2, 1) * Model.second) }
     return prices(after: step, on: model)
