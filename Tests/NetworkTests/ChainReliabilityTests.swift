@@ -83,6 +83,11 @@ extension NetworkTests {
       let verified = devnet.verify(after)
       #expect(verified.code == 0 && verified.json["kind"].text == "reliability", verified.summary)
       #expect(verified.json["unproven"].list.map { $0["field"].text } == ["consistency"])
+      if ThresholdTests.hasPyNaCl {
+        let command = ["python3", ThresholdTests.verifier, devnet.chain, devnet.groupKey]
+        let example = Program.runTool(command, input: after.rendered)
+        #expect(example.code == 0 && example.output.contains("of \(observed) seconds late"), example.summary)
+      }
       let changes: [String: JSON] = [
         "deadlines": before["deadlines"], "horizonSeconds": .number(2), "addOnPpm": .number(1_000),
         "underlying": .string("ETH"),

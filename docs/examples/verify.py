@@ -6,6 +6,7 @@
     novation query account NAME --proof --json | verify.py CHAIN GROUP_KEY
     novation query order|instrument|block ... --proof --json | verify.py CHAIN GROUP_KEY
     novation query withdrawal NUMBER --proof --json | verify.py CHAIN GROUP_KEY
+    novation query reliability UNDERLYING --proof --json | verify.py CHAIN GROUP_KEY
 
 Needs Python 3.8 and PyNaCl. Prints what is proven; ends with an error otherwise.
 """
@@ -127,12 +128,50 @@ def withdrawal(document, chain, key):
     return (f"withdrawal {struct.unpack('<Q', number)[0]} at height {height}: source {source} pays "
         f"{amount // 10**6}.{amount % 10**6:06d} USD of {account.hex()} to {destination!r}")
 
+def reliability(document, chain, key):
+    """The late seconds, the horizon and the add-on follow from the records of the underlying."""
+    height, root = certificate(document["proof"]["certificate"], chain, key)
+    values = {}
+    for r in document["proof"]["records"]:
+        name, value, path = (bytes.fromhex(r[part]) for part in ("key", "value", "path"))
+        record(root, r["table"], name, value, path)
+        values[r["table"], name] = value
+    symbols, rest = [], values[64, b"\0"][80:]
+    while rest:
+        end = 4 + struct.unpack_from("<I", rest)[0]
+        symbols, rest = symbols + [rest[4:end].decode()], rest[end:]
+    need(document["underlying"] in symbols, "an unknown underlying")
+    u = bytes([symbols.index(document["underlying"])])
+    keys = [(59, u), (60, u), (61, u), (9, u + bytes(8)), (1, b"\0")]
+    need(all(k in values for k in keys), "the records of another underlying")
+    gaps, history, add_on, index, totals = (values[k] for k in keys)
+    last, priced = struct.unpack_from("<Qq", index)
+    now = last + max(0, struct.unpack_from("<q", totals, 8)[0] - priced) // 10**9
+    counted = struct.unpack_from("<Q", gaps, 65)[0] if gaps[64] else last
+    start = 86400 * max(0, now // 86400 - 29)
+    observed = now - max(start, struct.unpack_from("<Q", gaps)[0])
+    days = [day[1:] for day in struct.iter_unpack("<Q12I", history[4:] + gaps[8:64]) if day[0] * 86400 >= start]
+    late = {2**i: sum(day[i] for day in days) + max(0, now - 2**i - max(counted, start)) for i in range(12)}
+    rate, announced = struct.unpack_from("<qq", add_on)
+    expected = {
+        "observedSeconds": observed, "addOnPpm": rate, "nextAddOnPpm": announced,
+        "horizonSeconds": next((t for t in late if late[t] <= 2592), 2048),
+        "deadlines": [{"seconds": t, "lateSeconds": s,
+            "reliabilityPpm": (observed - s) * 10**6 // observed if observed else None} for t, s in late.items()],
+    }
+    for field, value in expected.items():
+        need(document[field] == value, f"{field} does not follow from the records")
+    return (f"reliability of {document['underlying']} at height {height}: {late[1]} of {observed} seconds late, "
+        f"horizon {expected['horizonSeconds']} s, add-on {rate} ppm, next {announced} ppm")
+
 def main(chain, key):
     chain, key, document = bytes.fromhex(chain), bytes.fromhex(key), json.load(sys.stdin)
     if "transaction" in document:
         return receipt(document, *certificate(document["proof"], chain, key))
     if "withdrawal" in document:
         return withdrawal(document, chain, key)
+    if "underlying" in document:
+        return reliability(document, chain, key)
     if "parent" in document:
         return block(document, chain, key)
     if "order" in document or "instrument" in document:
