@@ -18,7 +18,7 @@ public final class Forecaster: @unchecked Sendable {
   private static let freshness: Instant = 2 * Duration64.second
   private static let restFactor: Int64 = 20
 
-  /// At most a minute old on a validator that has measured its links.
+  /// Renewed every minute on a validator that has measured its links.
   public private(set) var latest: FinalityForecast?
   public private(set) var errors: PredictionErrors = PredictionErrors()
   var meter: WorkMeter

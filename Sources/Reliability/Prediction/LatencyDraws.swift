@@ -10,6 +10,8 @@ struct LatencyDraws {
   /// Bounds on the work: the views that one probe is followed for, and that pass between two probes.
   private static let viewsPerProbe: Int = 256
   private static let viewsBetweenProbes: Int = 64
+  /// Later blocks that are tried for an earlier finality than the one already found.
+  private static let descendants: Int = 3
   /// Views before the first probe, in which the model forgets how it started.
   private static let warmUpViews: Instant = 8
 
@@ -62,17 +64,16 @@ struct LatencyDraws {
     var model: ViewModel = model
     model.offerProbe(at: time, conditions, &random)
     var (executed, final): (Instant, Instant) = (never, never)
-    var isOrdered: Bool = false
+    var blocks: Int = 0
     for _ in 0..<Self.viewsPerProbe {
       guard let view: ViewModel.Outcome = model.advance(conditions), view.closed - time <= Duration64.minute else {
         break
       }
       guard let proposed: Instant = view.proposed, !model.isProbeWaiting(conditions) else { continue }
       if proposed >= max(executed, final) { break }
-      (executed, final) = (min(executed, view.executed), min(final, view.final, isOrdered ? view.parentFinal : never))
-      isOrdered = true
-      // No later block can do better.
-      if final <= executed { break }
+      (executed, final) = (min(executed, view.executed), min(final, view.final, blocks > 0 ? view.parentFinal : never))
+      blocks += 1
+      if final <= executed || (final < never && blocks > Self.descendants) { break }
     }
     return max(executed, final) < never ? max(executed, final) - time : nil
   }
