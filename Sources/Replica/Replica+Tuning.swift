@@ -19,7 +19,8 @@ extension Replica {
   mutating func tune(at now: Instant) {
     guard tuner.isDue(at: now) else { return }
     let indices: [IndexReading] = clearing.oracle().feeds.filter { $0.expiry == 0 }.map {
-      IndexReading(time: $0.time, price: $0.price, dailyMove: RangeRecord.dailyMove(for: $0.priceRange))
+      IndexReading(
+        time: clearing.marketTime(at: $0.time), price: $0.price, dailyMove: RangeRecord.dailyMove(for: $0.priceRange))
     }
     let conditions: Conditions = Conditions(
       roundTrip: quorumRoundTrip(at: now), reached: 1 + peers.connectedValidators.count { $0 != index },

@@ -46,7 +46,8 @@ import Tuning
 
   @Test func `TUNE-3: the timeout decides how long a dead leader costs`() throws {
     let slowest = try [75, 100, 300].map { percent in
-      try #require(run(Profile(timeout: .scaled(percent: percent)), latency: ms, rate: 50, absent: [3]).latencies.last)
+      try #require(
+        run(Profile(timeout: .scaled(percent: percent)), latency: 10 * ms, rate: 50, absent: [3]).latencies.last)
     }
     #expect(slowest[0] < slowest[1] && slowest[1] < slowest[2], "\(slowest)")
   }
