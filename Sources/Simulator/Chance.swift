@@ -20,10 +20,12 @@ extension SeededRandom {
     array.isEmpty ? nil : array[Int(below(UInt64(array.count)))]
   }
 
-  /// Exponential with this mean, at most 7.6 times the mean.
-  mutating func exponential(_ mean: Instant) -> Instant {
+  /// Exponential with this mean, at most 7.6 times the mean. Unless `isExact`, it is rounded down to a multiple of `mean`, which
+  /// lowers its mean by 42 %. Recorded seeds depend on that rounding; runs that measure speed must not use it.
+  mutating func exponential(_ mean: Instant, isExact: Bool = false) -> Instant {
     guard mean > 0 else { return 0 }
-    return mean * Self.logarithms[Int(next() & 1023)] >> 16
+    let factor: Int64 = Self.logarithms[Int(next() & 1023)]
+    return isExact ? Instant(clamping: (Int128(mean) * Int128(factor)) >> 16) : mean * (factor >> 16)
   }
 
   /// -ln((i + 0.5) / 1024) in 1 / 65536. By a series of plain arithmetic, which IEEE 754 makes alike everywhere.

@@ -28,10 +28,10 @@ struct Workload {
   }
 
   /// Time to the next transaction.
-  mutating func pause(at now: Instant) -> Instant? {
+  mutating func pause(at now: Instant, isExact: Bool) -> Instant? {
     guard options.rate > 0 else { return nil }
     let rate = options.rate * (now < burstUntil ? options.burst : 1)
-    return random.exponential(1_000 * Duration64.second / Instant(rate)) + 1
+    return random.exponential(1_000 * Duration64.second / Instant(rate), isExact: isExact) + 1
   }
 
   /// The next prices of the source: a walk of 0.05 % a round.
@@ -53,7 +53,9 @@ struct Workload {
 
 extension Simulation {
   func scheduleLoad() {
-    if let pause = load.pause(at: now) { schedule(.submit, after: Duration64.second + pause) }
+    if let pause = load.pause(at: now, isExact: processors != nil) {
+      schedule(.submit, after: Duration64.second + pause)
+    }
     if options.load.reads > 0 { schedule(.read, after: Duration64.second) }
     guard options.load.oracleEvery > 0 else { return }
     for host in hosts { schedule(.observe(host.number), after: 100 * Duration64.millisecond + Instant(host.number)) }
@@ -72,7 +74,7 @@ extension Simulation {
   // MARK: Clients
 
   func submitNext() {
-    if let pause = load.pause(at: now) { schedule(.submit, after: pause) }
+    if let pause = load.pause(at: now, isExact: processors != nil) { schedule(.submit, after: pause) }
     guard let host = anyHost() else { return }
     // An observer's own host answers what is no transaction, or is on the chain already.
     let isValidator = host.process?.replica.index != nil

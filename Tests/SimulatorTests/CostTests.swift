@@ -11,6 +11,7 @@ extension SimulationOptions {
     var options = SimulationOptions.calm(seed: 1, duration: (1 + seconds) * Duration64.second)
     options.network.latencyMin = 30 * Duration64.microsecond
     options.network.latencyMean = 10 * Duration64.microsecond
+    options.clock.skew = 0
     options.load.rate = rate * 1_000
     options.load.reads = 0
     var costs = CostOptions()
@@ -37,6 +38,10 @@ extension SimulationOptions {
     #expect(run(free).usage.isEmpty)
     let (first, second) = (run(.local(rate: 100)), run(.local(rate: 100)))
     #expect(first.traceHash == second.traceHash && first.usage == second.usage && first.usage.count == 4)
+  }
+
+  @Test func `TUNE-4 Transactions arrive at the stated rate`() {
+    #expect((1_850...2_150).contains(run(.local(rate: 1_000, seconds: 2)).transactions))
   }
 
   @Test func `TUNE-4 Processor time is the sum of each host's work at its prices`() {
@@ -103,7 +108,7 @@ extension SimulationOptions {
 @Suite(
   .serialized, .enabled(if: ProcessInfo.processInfo.environment["NOVATION_MEASURE"] != nil, "set NOVATION_MEASURE"))
 struct CostMeasurements {
-  @Test(arguments: [100, 1_000, 4_000, 6_000, 8_000] as [UInt64]) func devnet(rate: UInt64) {
+  @Test(arguments: [100, 1_000, 4_000, 6_000, 7_000, 8_000, 10_000] as [UInt64]) func devnet(rate: UInt64) {
     let seconds: Int64 = rate > 1_000 ? 1 : 4
     let report = Simulation(.local(rate: rate, seconds: seconds) { $0.sharedCores = 2 }).run()
     let cores = Double(report.usage.reduce(0) { $0 + $1.processorTime }) / Double(seconds * Duration64.second)

@@ -205,7 +205,7 @@ struct Turn {
     let left: Instant = machine.uplink.send(
       wireBytes, at: simulation.now + machine.debt, bytesPerSecond: options.uplinkBytesPerSecond)
     let link: Link = simulation.links[simulation.link(host.number, peer)]
-    let jitter: Instant = simulation.networkRandom.exponential(link.latencyMean)
+    let jitter: Instant = simulation.networkRandom.exponential(link.latencyMean, isExact: true)
     for packet in packets where packet.to == peer {
       simulation.launch(
         packet.bytes, packet.message, from: host.number, to: peer, after: packet.delay + left - simulation.now,

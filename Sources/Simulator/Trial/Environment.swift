@@ -116,10 +116,10 @@ extension SeededRandom {
   /// The events of a Poisson process within `span`, ascending.
   mutating func poisson(every mean: Instant, in span: Range<Instant>) -> [Instant] {
     var instants: [Instant] = []
-    var next: Instant = span.lowerBound + exponential(mean)
+    var next: Instant = span.lowerBound + exponential(mean, isExact: true)
     while next < span.upperBound {
       instants.append(next)
-      next += exponential(mean) + 1
+      next += exponential(mean, isExact: true) + 1
     }
     return instants
   }
