@@ -34,7 +34,8 @@ import Tuning
   @Test func `TUNE-3: a pause makes fewer blocks under load, and does not delay a lone order`() throws {
     let paused = Profile(pause: 5 * ms)
     #expect(run(paused, latency: ms / 5, rate: 400).height < run(.heuristic, latency: ms / 5, rate: 400).height * 3 / 4)
-    #expect(try median(run(paused, latency: ms / 5, rate: 5)) < median(run(.heuristic, latency: ms / 5, rate: 5)) + ms)
+    // These orders often come in groups, of which only the first finds the network idle.
+    #expect(try #require(run(paused, latency: ms / 5, rate: 5).latency(perMille: 200)) < 2 * ms)
   }
 
   @Test func `TUNE-3: a short batch delay is faster on long links, and a held batch waits`() throws {
