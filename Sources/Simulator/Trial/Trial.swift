@@ -10,7 +10,7 @@ public import Tuning
 
 public struct Trial: Sendable {
   public var stages: [Stage]
-  /// The first stage begins this much earlier, unmeasured.
+  /// Orders and faults begin this long before the measurement, after some idle seconds.
   public var warmUp: Instant
   public var model: TuningModel
   public var seed: UInt64
@@ -78,9 +78,9 @@ private final class TrialRun {
   func run() -> TrialResult {
     enter(trial.stages[0].environment)
     simulation.begin()
-    play(script.steps.prefix { $0.at < trial.warmUp }, until: trial.warmUp)
+    play(script.steps.prefix { $0.at < script.start }, until: script.start)
     let before: Instant = processorTime
-    play(script.steps.drop { $0.at < trial.warmUp }, until: script.end)
+    play(script.steps.drop { $0.at < script.start }, until: script.end)
     let used: Instant = processorTime - before
     if !log.isComplete { simulation.advance(until: script.end + OrderLog.failure) { [log] in log.isComplete } }
     return TrialResult(latencies: log.latencies, processorTime: used, samples: samples)
@@ -138,7 +138,7 @@ private final class TrialRun {
     let bytes: [UInt8] = simulation.transaction(by: trader, order.map { Array(repeating: $0, count: actions) } ?? [])
     let input: TransactionInput = TransactionCheck.run(
       bytes, chain: simulation.chain, scheme: simulation.options.signatures, rules: host.rules)
-    if time >= trial.warmUp { log.offer(ticket, due: time) }
+    if time >= script.start { log.offer(ticket, due: time) }
     simulation.schedule(.submit(bytes: bytes, input, ticket: ticket), for: host, after: 0)
   }
 

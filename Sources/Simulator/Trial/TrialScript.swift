@@ -17,14 +17,15 @@ public struct TrialScript: Sendable {
     case sample
   }
 
-  /// Orders begin when the validators have connected and agreed on a price.
-  static let firstOrder: Instant = 500 * Duration64.millisecond
+  /// The network first runs with prices alone, which costs little, until it knows D, its round trips and v.
+  private static let idleTime: Instant = 8 * Duration64.second
   /// Linux waits at least this long, on top of a round trip, before it retransmits.
   private static let retransmissionTimeout: Instant = 200 * Duration64.millisecond
 
   /// Ascending by time.
   public private(set) var steps: [(at: Instant, step: Step)] = []
-  /// The end of the last stage.
+  /// When the measurement begins, and when the last stage ends.
+  let start: Instant
   public private(set) var end: Instant = 0
   /// Orders go to the validators below this number.
   public let hostsWithClients: Int
@@ -38,9 +39,10 @@ public struct TrialScript: Sendable {
     (orderRandom, faultRandom, priceRandom) = (random.stream(1), random.stream(2), random.stream(3))
     let isLastAvoided: Bool = stages.contains { $0.environment.disturbance != nil }
     hostsWithClients = stages[0].environment.validators - (isLastAvoided ? 1 : 0)
+    start = Self.idleTime + warmUp
     for stage in stages {
-      let span: Range<Instant> = end..<max(end, warmUp) + stage.duration
-      let active: Range<Instant> = span.clamped(to: Self.firstOrder..<Instant.max)
+      let span: Range<Instant> = end..<max(end, start) + stage.duration
+      let active: Range<Instant> = span.clamped(to: Self.idleTime..<Instant.max)
       steps.append((span.lowerBound, .enter(stage.environment)))
       addOrders(stage.environment.orders, in: active)
       addPrices(stage.environment, in: span)
@@ -48,7 +50,7 @@ public struct TrialScript: Sendable {
       addDisturbance(stage.environment, in: active)
       end = span.upperBound
     }
-    for time in stride(from: warmUp + Duration64.second, through: end, by: Int(Duration64.second)) {
+    for time in stride(from: start + Duration64.second, through: end, by: Int(Duration64.second)) {
       steps.append((time, .sample))
     }
     steps = steps.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }.map(\.element)

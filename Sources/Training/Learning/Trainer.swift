@@ -10,8 +10,7 @@ public struct Trainer: Sendable {
   public static let defaultRegimes: Int = 200
   /// With profile zero.
   private static let profiles: Int = 8
-  static let warmUp: Instant = seconds(2)
-  static let measuredSeconds: Int64 = 5
+  static let warmUp: Instant = seconds(1)
   /// Each regime gives the same number, so that all weigh the same.
   private static let examplesPerRegime: Int = 8
   /// D and the share of nullified views are left out: they depend on the profile in force, which could make the choice oscillate.
@@ -27,7 +26,7 @@ public struct Trainer: Sendable {
   public init(seed: UInt64 = defaultSeed, regimes: Int = defaultRegimes) {
     var generator: RegimeGenerator = RegimeGenerator(seed: seed)
     self.seed = seed
-    self.regimes = (0..<regimes).map { _ in generator.next(seconds: Self.measuredSeconds) }
+    self.regimes = (0..<regimes).map { _ in generator.next() }
   }
 
   /// The first regimes, in which all candidates run.
@@ -90,8 +89,8 @@ public struct Trainer: Sendable {
     return (0..<count).map { samples[samples.count * ($0 * count + $0) / (count * count)] }
   }
 
-  /// TUNE-5: from half the least value seen to twice the greatest, so that noise at the edge does not trip the guard. No load at
-  /// all is within range, and the size of the committee has no margin.
+  /// TUNE-5: up to twice the greatest value seen, so that noise at the edge does not trip the guard. An idler network or a faster
+  /// machine than any in training is within range.
   private static func ranges(of samples: [Features]) -> [FeatureRange] {
     features.compactMap { feature in
       let values: [Int64] = samples.map { $0[feature] }
@@ -100,8 +99,7 @@ public struct Trainer: Sendable {
       case .volatility: return nil
       case .validators: return FeatureRange(feature, low...high)
       case .reached: return FeatureRange(feature, low...100)
-      case .transactions, .bytes, .roundTripSpread: return FeatureRange(feature, 0...2 * high)
-      default: return FeatureRange(feature, low / 2...2 * high)
+      default: return FeatureRange(feature, 0...2 * high)
       }
     }
   }

@@ -6,8 +6,8 @@ import Simulator
 
 public struct RegimeGenerator {
   /// Time that one more transaction, and one more action, take on a validator's loop: roughly, to aim at saturation.
-  private static let transactionTime: Instant = microseconds(55)
-  private static let actionTime: Instant = microseconds(6)
+  private static let transactionTime: Instant = microseconds(40)
+  private static let actionTime: Instant = microseconds(7)
 
   private var random: SeededRandom
   private var count: Int = 0
@@ -15,22 +15,24 @@ public struct RegimeGenerator {
   public init(seed: UInt64) { random = SeededRandom(seed: seed) }
 
   /// A regime of one stage. Its name lists what was drawn.
-  public mutating func next(seconds duration: Int64) -> Regime {
+  public mutating func next() -> Regime {
     var environment: Environment = Environment(latencies: [], orders: OrderFlow(rate: 0))
     let parts: [String] = [
       drawTopology(&environment), drawMachines(&environment), drawLoad(&environment), drawFault(&environment),
       drawMarket(&environment),
     ]
     count += 1
+    // Where views are short, a second holds many and costs much to simulate.
+    let duration: Int64 = environment.latencies[1][2] < milliseconds(3) ? 2 : 5
     return Regime(
       "\(count) " + parts.filter { !$0.isEmpty }.joined(separator: " "), environment, for: seconds(duration))
   }
 
-  /// Random points in a square whose side takes between 50 µs and 150 ms to cross. In one network of five, one is far outside.
+  /// Random points in a square whose side takes between 100 µs and 160 ms to cross. In one network of five, one is far outside.
   private mutating func drawTopology(_ environment: inout Environment) -> String {
-    let side: Int64 = scale(50, 150_000)
+    let side: Int64 = scale(100, 160_000)
     // Large networks cost much to simulate where their views are short.
-    let validators: Int = pick(side < 5_000 ? [4, 4, 4, 4, 4, 7] : [4, 4, 4, 7, 7, 10])
+    let validators: Int = pick(side < 5_000 ? [4, 4, 4, 4, 4, 4, 4, 7] : [4, 4, 4, 4, 7, 7, 10])
     var points: [(x: Int64, y: Int64)] = (0..<validators).map { _ in (uniform(0, side), uniform(0, side)) }
     let isUneven: Bool = chance(20)
     if isUneven { points[0].x += min(side * scale(3, 30), 120_000) }
@@ -66,7 +68,7 @@ public struct RegimeGenerator {
       return "batched"
     case 4:
       environment.orders =
-        chance(50) ? OrderFlow(rate: scale(300, 1_000)) : OrderFlow(rate: scale(40, 120), actions: 32)
+        chance(50) ? OrderFlow(rate: scale(200, 700)) : OrderFlow(rate: scale(40, 120), actions: 32)
       let each: Instant = Self.transactionTime + Self.actionTime * Int64(environment.orders.actions)
       environment.slowdownPercent = uniform(25, 70) * Duration64.second / (each * environment.orders.rate)
       return "processor-bound"
@@ -76,7 +78,7 @@ public struct RegimeGenerator {
       environment.uplinkBytesPerSecond = bytes * uniform(130, 300) / 100 + 12_000 * Int64(environment.validators)
       return "bandwidth-bound"
     default:
-      environment.orders = OrderFlow(rate: scale(15, 250))
+      environment.orders = OrderFlow(rate: scale(15, 200))
       return "steady"
     }
   }
