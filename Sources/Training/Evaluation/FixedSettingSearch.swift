@@ -2,45 +2,44 @@
 // of p99, which favours it.
 
 import Primitives
+import Simulator
 import Tuning
 
-/// Successive halving: every setting gets one run in each regime, and the better ones get more.
+/// Finds the best timeout first, and then the best way to batch and pace with it.
 struct FixedSettingSearch {
-  /// Every timeout with every way to batch and pace.
-  static let grid: [Profile] = [15, 40, 100, 250].flatMap { (time: Int64) -> [Profile] in
-    let timeout: Profile.Timeout = .fixed(milliseconds(time))
-    return [
-      Profile(timeout: timeout, batchDelay: milliseconds(1), expeditesPrices: true),
+  private static let timeouts: [Profile.Timeout] = [10, 16, 25, 40, 65, 100, 160].map { .fixed(milliseconds($0)) }
+
+  /// The first is the one with which the timeouts are tried.
+  private static func settings(with timeout: Profile.Timeout) -> [Profile] {
+    [
       Profile(timeout: timeout, batchDelay: milliseconds(4), expeditesPrices: true),
+      Profile(timeout: timeout, batchDelay: milliseconds(1), expeditesPrices: true),
+      Profile(timeout: timeout, batchDelay: milliseconds(20), expeditesPrices: true),
       Profile(timeout: timeout, batchDelay: milliseconds(4), pause: milliseconds(1), expeditesPrices: true),
-      Profile(timeout: timeout, batchDelay: milliseconds(20)),
+      Profile(timeout: timeout, batchDelay: milliseconds(4), batchBytes: 8 << 10),
+      Profile(timeout: timeout, batchDelay: milliseconds(2), holdsBatches: true, expeditesPrices: true),
     ]
   }
 
-  /// How many settings take part in each round, and the runs that it adds.
-  private let rounds: [(settings: Int, runs: Range<Int>)]
+  /// The runs that each setting gets in each regime.
+  private let runs: Range<Int>
 
   /// `runs` is what the evaluation has for each regime.
-  init(runs: Int) {
-    rounds = [(Self.grid.count, 0..<1), (5, 1..<3), (2, 3..<8)].map { ($0.0, $0.1.clamped(to: 0..<runs)) }
-  }
+  init(runs: Int) { self.runs = 0..<min(runs, 2) }
 
   /// For each regime.
-  var simulations: Int { rounds.reduce(0) { $0 + $1.settings * $1.runs.count } }
+  var simulations: Int { (Self.timeouts.count + Self.settings(with: Self.timeouts[0]).count - 1) * runs.count }
 
   /// `measure` gives results by regime and run.
-  func best(measure: (Profile, _ runs: Range<Int>) -> [[MeasuredRun]]) -> Profile {
-    var ranking: [Profile] = Self.grid
-    var results: [Profile: [[MeasuredRun]]] = [:]
-    for round in rounds where !round.runs.isEmpty {
-      let scored: [(setting: Profile, score: Double)] = ranking.prefix(round.settings).map { setting in
-        let added: [[MeasuredRun]] = measure(setting, round.runs)
-        let all: [[MeasuredRun]] = results[setting].map { zip($0, added).map(+) } ?? added
-        results[setting] = all
-        return (setting, geometricMean(all.map(RunSet.init(results:)).map { Double($0.p99(weights: $0.evenWeights)) }))
-      }
-      ranking = scored.sorted { $0.score < $1.score }.map(\.setting)
+  func best(measure: (Profile, _ runs: Range<Int>) -> [[TrialResult]]) -> Profile {
+    var best: (setting: Profile, p99: Double) = (.heuristic, .infinity)
+    func consider(_ setting: Profile) {
+      let sets: [RunSet] = measure(setting, runs).map(RunSet.init(results:))
+      let p99: Double = geometricMean(sets.map { Double($0.p99(weights: $0.evenWeights)) })
+      if p99 < best.p99 { best = (setting, p99) }
     }
-    return ranking[0]
+    for timeout in Self.timeouts { consider(Self.settings(with: timeout)[0]) }
+    for setting in Self.settings(with: best.setting.timeout).dropFirst() { consider(setting) }
+    return best.setting
   }
 }
