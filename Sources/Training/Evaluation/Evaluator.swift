@@ -6,8 +6,8 @@ public import Tuning
 
 public struct Evaluator: Sendable {
   public static let defaultRuns: Int = 30
-  /// A guarded model needs two seconds of measurements and three equal choices before it leaves profile zero.
-  private static let warmUp: Instant = milliseconds(4_500)
+  /// A model needs three equal choices, a second apart, to follow the load that begins with the warm-up.
+  private static let warmUp: Instant = milliseconds(3_500)
 
   private let model: TuningModel
   private let regimes: [Regime]

@@ -2,7 +2,6 @@
 // of p99, which favours it.
 
 import Primitives
-import Simulator
 import Tuning
 
 /// Finds the best timeout first, and then the best way to batch and pace with it.
@@ -31,7 +30,7 @@ struct FixedSettingSearch {
   var simulations: Int { (Self.timeouts.count + Self.settings(with: Self.timeouts[0]).count - 1) * runs.count }
 
   /// `measure` gives results by regime and run.
-  func best(measure: (Profile, _ runs: Range<Int>) -> [[TrialResult]]) -> Profile {
+  func best(measure: (Profile, _ runs: Range<Int>) -> [[MeasuredRun]]) -> Profile {
     var best: (setting: Profile, p99: Double) = (.heuristic, .infinity)
     func consider(_ setting: Profile) {
       let sets: [RunSet] = measure(setting, runs).map(RunSet.init(results:))

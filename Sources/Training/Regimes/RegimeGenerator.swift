@@ -22,8 +22,9 @@ public struct RegimeGenerator {
       drawMarket(&environment),
     ]
     count += 1
-    // Where views are short, a second holds many and costs much to simulate.
-    let duration: Int64 = environment.latencies[1][2] < milliseconds(3) ? 2 : 5
+    // Where views are short, a second holds many and costs much to simulate. A p99 needs some hundred orders.
+    let least: Int64 = environment.latencies[1][2] < milliseconds(3) ? 2 : 5
+    let duration: Int64 = max(least, min(200 / environment.orders.rate, 12))
     return Regime(
       "\(count) " + parts.filter { !$0.isEmpty }.joined(separator: " "), environment, for: seconds(duration))
   }
@@ -67,10 +68,11 @@ public struct RegimeGenerator {
       environment.orders = OrderFlow(rate: scale(15, 100), actions: Int(scale(4, 64)))
       return "batched"
     case 4:
-      environment.orders =
-        chance(50) ? OrderFlow(rate: scale(200, 700)) : OrderFlow(rate: scale(40, 120), actions: 32)
-      let each: Instant = Self.transactionTime + Self.actionTime * Int64(environment.orders.actions)
-      environment.slowdownPercent = uniform(25, 70) * Duration64.second / (each * environment.orders.rate)
+      // A slower processor saturates at a rate that is cheap to simulate.
+      environment.slowdownPercent = scale(600, 1_600)
+      let actions: Int = pick([1, 8, 32])
+      let each: Instant = (Self.transactionTime + Self.actionTime * Int64(actions)) * environment.slowdownPercent / 100
+      environment.orders = OrderFlow(rate: uniform(25, 65) * Duration64.second / 100 / each, actions: actions)
       return "processor-bound"
     case 5:
       environment.orders = OrderFlow(rate: scale(30, 120), actions: Int(scale(8, 48)))
