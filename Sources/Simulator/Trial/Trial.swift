@@ -47,6 +47,8 @@ public struct TrialResult: Sendable, Hashable {
 }
 
 private final class TrialRun {
+  /// The network first runs with prices alone, which costs little, until it knows D, its round trips and v.
+  private static let idleTime: Instant = 8 * Duration64.second
   private static let traders: Int = 16
 
   private let trial: Trial
@@ -58,12 +60,14 @@ private final class TrialRun {
 
   init(_ trial: Trial) {
     self.trial = trial
-    script = TrialScript(stages: trial.stages, warmUp: trial.warmUp, seed: trial.seed)
+    script = TrialScript(
+      stages: trial.stages, warmUp: Self.idleTime + trial.warmUp, idle: Self.idleTime, seed: trial.seed)
     var options: SimulationOptions = SimulationOptions(
       seed: trial.seed, validators: trial.stages[0].environment.validators)
     (options.load.rate, options.load.reads, options.load.clockRate) = (0, 0, 1)
     options.load.traders = Self.traders
-    options.clock.skew = 2 * Duration64.millisecond
+    // A voter waits for a proposal's timestamp, so skew is latency. This is what a nearby time server gives.
+    options.clock.skew = 250 * Duration64.microsecond
     options.journalBytesMax = ReplicaSettings().journalBytesMax
     options.costs = CostOptions()
     options.tuning = TuningOptions(models: [trial.model])

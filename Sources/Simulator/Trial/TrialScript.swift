@@ -17,8 +17,6 @@ public struct TrialScript: Sendable {
     case sample
   }
 
-  /// The network first runs with prices alone, which costs little, until it knows D, its round trips and v.
-  private static let idleTime: Instant = 8 * Duration64.second
   /// Linux waits at least this long, on top of a round trip, before it retransmits.
   private static let retransmissionTimeout: Instant = 200 * Duration64.millisecond
 
@@ -33,16 +31,16 @@ public struct TrialScript: Sendable {
   private var faultRandom: SeededRandom
   private var priceRandom: SeededRandom
 
-  /// The first stage is extended by `warmUp`.
-  public init(stages: [Stage], warmUp: Instant, seed: UInt64) {
+  /// The first stage is extended by `warmUp`, which begins with `idle` time without orders or episodes.
+  public init(stages: [Stage], warmUp: Instant, idle: Instant = 500 * Duration64.millisecond, seed: UInt64) {
     let random: SeededRandom = SeededRandom(seed: seed).stream(Purpose.trial.rawValue)
     (orderRandom, faultRandom, priceRandom) = (random.stream(1), random.stream(2), random.stream(3))
     let isLastAvoided: Bool = stages.contains { $0.environment.disturbance != nil }
     hostsWithClients = stages[0].environment.validators - (isLastAvoided ? 1 : 0)
-    start = Self.idleTime + warmUp
+    start = warmUp
     for stage in stages {
       let span: Range<Instant> = end..<max(end, start) + stage.duration
-      let active: Range<Instant> = span.clamped(to: Self.idleTime..<Instant.max)
+      let active: Range<Instant> = span.clamped(to: idle..<Instant.max)
       steps.append((span.lowerBound, .enter(stage.environment)))
       addOrders(stage.environment.orders, in: active)
       addPrices(stage.environment, in: span)
