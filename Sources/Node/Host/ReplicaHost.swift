@@ -270,9 +270,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }
     guard !isHalted else { return transmit() }
     noteHostState()
-    let (settling, executed): (Moment, Height) = (Clock.now, replica.executedTip.height)
+    let (settling, executed): (Moment, UInt64) = (Clock.now, replica.counters.executed.blocks)
     replica.settle(at: settling, into: &effects)
-    if replica.executedTip.height > executed {
+    if replica.counters.executed.blocks != executed {
       forecaster.meter.executed(from: settling.monotonic, to: Clock.monotonic)
     }
     performEffects()
