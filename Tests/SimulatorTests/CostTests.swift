@@ -12,6 +12,8 @@ extension SimulationOptions {
     options.network.latencyMin = 30 * Duration64.microsecond
     options.network.latencyMean = 10 * Duration64.microsecond
     options.clock.skew = 0
+    options.disk.syncMin = 375 * Duration64.microsecond
+    options.disk.syncMean = 125 * Duration64.microsecond
     options.load.rate = rate * 1_000
     options.load.reads = 0
     var costs = CostOptions()
@@ -109,7 +111,7 @@ extension SimulationOptions {
   .serialized, .enabled(if: ProcessInfo.processInfo.environment["NOVATION_MEASURE"] != nil, "set NOVATION_MEASURE"))
 struct CostMeasurements {
   @Test(arguments: [100, 1_000, 4_000, 6_000, 7_000, 8_000, 10_000] as [UInt64]) func devnet(rate: UInt64) {
-    let seconds: Int64 = rate > 1_000 ? 1 : 4
+    let seconds: Int64 = rate > 1_000 ? 1 : 3
     let report = Simulation(.local(rate: rate, seconds: seconds) { $0.sharedCores = 2 }).run()
     let cores = Double(report.usage.reduce(0) { $0 + $1.processorTime }) / Double(seconds * Duration64.second)
     let (p50, p99) = (report.latency(perMille: 500) ?? 0, report.latency(perMille: 990) ?? 0)

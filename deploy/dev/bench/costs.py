@@ -206,8 +206,13 @@ def main() -> None:
     with systems.devnet(options.executable, options.dir, "--validators", str(VALIDATORS)) as directory:
         for name, load in LOADS.items():
             say(f"load {len(profiles) + 1} of {len(LOADS)}: {name}")
-            profiles[name] = profile(options.executable, directory, load)
-    options.profiles.write_text(json.dumps({load: vars(profile) for load, profile in profiles.items()}))
+            try:
+                profiles[name] = profile(options.executable, directory, load)
+            except BenchError as error:
+                # perf gives up if a thread ends while it attaches.
+                say(f"trying again after: {error}")
+                profiles[name] = profile(options.executable, directory, load)
+            options.profiles.write_text(json.dumps({each: vars(found) for each, found in profiles.items()}))
     return show(profiles)
 
 
