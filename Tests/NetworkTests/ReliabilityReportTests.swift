@@ -154,7 +154,7 @@ extension NetworkTests {
       #expect(
         shown.output.contains(/^9[67](\.\d)? % of orders were final within 59,999 ms in the last 20 h/), shown.summary)
       #expect(shown.output.contains(/\nlast 24 h +_{7,8}\.+[!#]+\.+[!#]/), shown.summary)
-      #expect(shown.output.contains(/1,8\d\d while this node was down/), shown.summary)
+      #expect(shown.output.contains(/1,8\d\d\s+while\s+this\s+node\s+was\s+down/), shown.summary)
       expectAScreen(shown.output)
       let wrong = devnet.run(["reliability", "--window", "2h", "--socket", devnet.socket(0)])
       #expect(wrong.code == 2 && wrong.error.contains("24h"), wrong.summary)
