@@ -3,6 +3,7 @@
 import Primitives
 import Reliability
 import Simulator
+import TestSupport
 import Testing
 
 @Suite struct PredictionTests {
@@ -39,7 +40,8 @@ import Testing
     Network(testDescription: "seven on the slow path", validators: 7, delay: { _, _ in 20 }, down: [2, 5]),
   ]
 
-  @Test(arguments: networks) func `DSR-3: the median and p90 are within 20 percent`(network: Network) throws {
+  @Test(arguments: TestVolume.choose(quick: [1, 3, 6, 8].map { networks[$0] }, full: networks))
+  func `DSR-3: the median and p90 are within 20 percent`(network: Network) throws {
     let validators = 0..<network.validators
     var options = SimulationOptions.calm(seed: 7, validators: network.validators)
     options.network.latencies = validators.map { from in validators.map { network.delay(from, $0) * Self.ms } }
@@ -48,14 +50,18 @@ import Testing
     (options.disk.syncMin, options.disk.syncMean) = (Self.ms / 2, 0)
     (options.load.rate, options.load.reads) = (network.ordersPerSecond * 1_000, 0)
     options.absent = network.down
-    let isIdle = network.ordersPerSecond < 10
-    let run = ProbedRun(options, validator: network.own, probes: 120, pause: (isIdle ? 700 : 150) * Self.ms)
+    // A quiet network is cheap to run, and its p90 lies on the edge of the price round.
+    let (probes, pause): (Int, Int64) =
+      network.ordersPerSecond == 0 ? (400, 700) : network.ordersPerSecond < 10 ? (150, 400) : (120, 100)
+    let run = ProbedRun(options, validator: network.own, probes: probes, pause: pause * Self.ms)
     #expect(run.violations.isEmpty, "\(run.violations)")
 
     var input = ForecastInput(
       names: validators.map(String.init), own: network.own, leaders: run.leaders, seconds: run.linkSeconds)
     input.down = network.down
     input.local.vote = [options.disk.syncMin]
+    // An answer waits 2 ms for another record to share its write.
+    input.local.echoWait = [2 * Self.ms + options.disk.syncMin]
     let rate = Double(network.ordersPerSecond) / Double(network.validators - network.down.count)
     input.traffic = validators.map { _ in .init(ordersPerSecond: rate, carriesPrices: true) }
     let predicted = try #require(FinalityForecast(input, kinds: [.now])?.now?.latency)
@@ -64,7 +70,6 @@ import Testing
     for perMille in [500, 900] {
       let expected = Double(try #require(observed.quantile(Double(perMille) / 1_000)))
       let error = Double(try #require(predicted.quantile(perMille: perMille))) / expected - 1
-      print("FIG \(network.testDescription) \(perMille) observed \(Int(expected / 1e5)) error \(Int(error * 100))")
       #expect(abs(error) <= 0.2, "quantile \(perMille): observed \(expected / 1e6) ms, error \(error)")
     }
   }
