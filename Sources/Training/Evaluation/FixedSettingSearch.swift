@@ -11,12 +11,12 @@ struct FixedSettingSearch {
   /// The first is the one with which the timeouts are tried.
   private static func settings(with timeout: Profile.Timeout) -> [Profile] {
     [
-      Profile(timeout: timeout, batchDelay: milliseconds(4), expeditesPrices: true),
-      Profile(timeout: timeout, batchDelay: milliseconds(1), expeditesPrices: true),
-      Profile(timeout: timeout, batchDelay: milliseconds(20), expeditesPrices: true),
-      Profile(timeout: timeout, batchDelay: milliseconds(4), pause: milliseconds(1), expeditesPrices: true),
-      Profile(timeout: timeout, batchDelay: milliseconds(4), batchBytes: 8 << 10),
-      Profile(timeout: timeout, batchDelay: milliseconds(2), holdsBatches: true, expeditesPrices: true),
+      Profile(timeout: timeout, batchDelay: microseconds(2_500)),
+      Profile(timeout: timeout, batchDelay: milliseconds(1)),
+      Profile(timeout: timeout, batchDelay: milliseconds(10)),
+      Profile(timeout: timeout, batchDelay: milliseconds(1), pause: microseconds(500)),
+      Profile(timeout: timeout, batchDelay: milliseconds(1), batchBytes: 8 << 10, expeditesPrices: true),
+      Profile(timeout: timeout, batchDelay: milliseconds(1), holdsBatches: true),
     ]
   }
 

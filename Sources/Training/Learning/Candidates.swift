@@ -4,17 +4,22 @@ import Primitives
 import Tuning
 
 enum Candidates {
-  /// The heuristic comes first.
-  static let all: [Profile] =
-    [.heuristic]
-    + [75, 100, 200].flatMap { (percent: Int64) -> [Profile] in
-      let timeout: Profile.Timeout = .scaled(percent: percent)
-      return [
-        Profile(timeout: timeout, expeditesPrices: true),
-        Profile(timeout: timeout, batchDelay: milliseconds(1), expeditesPrices: true),
-        Profile(timeout: timeout, batchDelay: milliseconds(4), batchBytes: 8 << 10, expeditesPrices: true),
-        Profile(timeout: timeout, batchDelay: milliseconds(4), pause: milliseconds(2), expeditesPrices: true),
-        Profile(timeout: timeout, batchDelay: milliseconds(10), holdsBatches: true, pause: milliseconds(5)),
-      ]
-    }
+  private static let short: Profile.Timeout = .scaled(percent: 75)
+
+  /// The heuristic comes first. Most have a short timeout and delay, because long ones rarely win.
+  static let all: [Profile] = [
+    .heuristic,
+    Profile(timeout: short),
+    Profile(timeout: short, batchDelay: milliseconds(1)),
+    Profile(timeout: short, batchDelay: milliseconds(1), expeditesPrices: true),
+    Profile(timeout: short, batchDelay: milliseconds(1), batchBytes: 8 << 10),
+    Profile(timeout: short, batchDelay: milliseconds(1), holdsBatches: true),
+    Profile(timeout: short, batchDelay: milliseconds(1), pause: microseconds(500)),
+    Profile(timeout: short, batchDelay: microseconds(2_500)),
+    Profile(timeout: short, batchDelay: microseconds(2_500), pause: milliseconds(2)),
+    Profile(timeout: short, batchDelay: milliseconds(6), holdsBatches: true, pause: milliseconds(3)),
+    Profile(batchDelay: milliseconds(1)),
+    Profile(batchDelay: microseconds(2_500), expeditesPrices: true),
+    Profile(timeout: .scaled(percent: 200), batchDelay: microseconds(2_500), pause: milliseconds(1)),
+  ]
 }

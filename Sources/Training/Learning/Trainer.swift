@@ -7,7 +7,7 @@ public import Tuning
 
 public struct Trainer: Sendable {
   public static let defaultSeed: UInt64 = 1
-  public static let defaultRegimes: Int = 200
+  public static let defaultRegimes: Int = 160
   /// With profile zero.
   private static let profiles: Int = 8
   static let warmUp: Instant = seconds(1)
@@ -75,10 +75,11 @@ public struct Trainer: Sendable {
           regime: regime, features: sample.features, losses: losses.map { $0.value(volatility: volatility) })
       }
     }
-    // A leaf needs a twentieth of the regimes, and a split must save 0.3 % on the mean loss.
+    // One regime's loss has a noise of about 10 %. A split must save more than the noise of the sum over all regimes.
+    let noise: Int64 = Int64(Double(results.count).squareRoot()) * Loss.unit / 10
     let fitter: TreeFitter = TreeFitter(
       features: features.filter { seesVolatility || $0 != .volatility }, regimesPerLeaf: max(2, results.count / 20),
-      splitCost: Int64(examples.count) * Loss.unit * 3 / 1_000)
+      splitCost: noise * Int64(examplesPerRegime))
     return fitter.fit(examples)
   }
 
