@@ -64,6 +64,20 @@ import Testing
     #expect(latency.median != nil && latency.p90 == nil)
   }
 
+  @Test func aNodesOwnStartIsNoOutage() throws {
+    var restarted = input { _, _ in 5 }
+    for second in [0, 1, 8] {
+      for other in 1..<4 { (restarted.seconds[second][0][other], restarted.seconds[second][other][0]) = (.max, .max) }
+    }
+    var early = restarted
+    early.seconds.removeLast(14)
+    early.dropSecondsOfStart()
+    #expect(FinalityForecast(early) == nil)
+    restarted.dropSecondsOfStart()
+    #expect(restarted.seconds.count == 14)
+    #expect(try abs(now(restarted).share(within: Duration64.minute) - 928_571) <= 2_000, "a later outage counts")
+  }
+
   @Test func oneBrokenLinkIsNoOutage() throws {
     var broken = input { _, _ in 5 }
     for second in 0..<16 { (broken.seconds[second][0][1], broken.seconds[second][1][0]) = (.max, .max) }

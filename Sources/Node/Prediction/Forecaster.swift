@@ -17,6 +17,8 @@ public final class Forecaster: @unchecked Sendable {
   /// a twentieth of a core busy.
   private static let freshness: Instant = 2 * Duration64.second
   private static let restFactor: Int64 = 20
+  /// For this long, the measured seconds may reach back to the node's start.
+  private static let startSpan: Instant = 30 * Duration64.second
 
   /// Renewed every minute on a validator that has measured its links.
   public private(set) var latest: FinalityForecast?
@@ -26,6 +28,7 @@ public final class Forecaster: @unchecked Sendable {
   private weak var host: ReplicaHost?
   private let loop: any EventLoop
   private let timer: LoopTimer
+  private let started: Instant = Clock.monotonic
   private var freshUntil: Instant = .min
   private var running: EventLoopFuture<FinalityForecast?>?
 
@@ -63,7 +66,6 @@ public final class Forecaster: @unchecked Sendable {
     meter.beginSecond(at: now)
     timer.fire(by: now + Duration64.second)
     errors.judge(at: Self.second) { host.probes.log.sentLatencies(in: $0) }
-    // The first seconds after a start show sessions being opened, not the network.
     guard running == nil, errors.wantsPrediction(at: Self.second),
       host.replica.linkSeconds(at: now).count == LinkReport.samplesMax
     else { return }
@@ -103,6 +105,7 @@ public final class Forecaster: @unchecked Sendable {
     }
     guard var input: ForecastInput = described else { return nil }
     input.down = Set(input.names.indices.filter { !host.isConnected($0) })
+    if now - started < Self.startSpan { input.dropSecondsOfStart() }
     input.local = meter.localTimes
     input.traffic = meter.traffic(at: now)
     return input

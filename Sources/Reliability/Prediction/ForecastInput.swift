@@ -1,5 +1,6 @@
 // Everything that a prediction is made from (PREDICT-1 of docs/spec/prediction.md). None of it is an observed finality.
 
+import Consensus
 public import Primitives
 
 /// One validator's measurements. Validators are in the committee's order, and times are in nanoseconds. Values out of range are
@@ -70,6 +71,17 @@ public struct ForecastInput: Sendable {
     self.own = own
     self.leaders = leaders
     self.seconds = seconds
+  }
+
+  /// Drops the seconds before the first in which this node exchanged echoes with a quorum. For a node that has just started,
+  /// they show its own start and not the network.
+  public mutating func dropSecondsOfStart() {
+    guard names.indices.contains(own) else { return }
+    let (own, quorum): (Int, Int) = (own, VoteRules(n: names.count).quorum)
+    seconds = Array(
+      seconds.drop { (second: [[Instant?]]) in
+        (second.dropFirst(own).first ?? []).count { ($0 ?? .max) < .max } < quorum
+      })
   }
 }
 
