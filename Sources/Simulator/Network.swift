@@ -143,7 +143,8 @@ extension Simulation {
       if options.network.duplication > 0, networkRandom.chance(perMille: options.network.duplication) { copies = 2 }
     }
     for _ in 0..<copies {
-      let variation: Instant = jitter ?? networkRandom.exponential(links[place].latencyMean)
+      let variation: Instant =
+        jitter ?? networkRandom.exponential(links[place].latencyMean, isExact: options.drawsExactTimes)
       let latency = links[place].latencyMin + links[place].lag + variation
       var at = max(now + delay + latency, links[place].cloggedUntil)
       if options.network.isOrdered {

@@ -41,7 +41,7 @@ extension Simulation {
     host.writing = write.replacement.map { [.consensus(.amnesiac(false))] + $0 + write.records } ?? write.records
     host.syncNumber += 1
     host.syncBegan = now
-    var latency = options.disk.syncMin + diskRandom.exponential(options.disk.syncMean, isExact: processors != nil)
+    var latency = options.disk.syncMin + diskRandom.exponential(options.disk.syncMean, isExact: options.drawsExactTimes)
     if write.replacement != nil {
       note(.journalRewritten)
       latency *= 4
@@ -141,7 +141,8 @@ extension Simulation {
       host.commit = commit
       if host.isHonest, !isTrial { checker.requireFetchable(commit, of: host, self) }
       if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
-      let latency = options.disk.commitMin + diskRandom.exponential(options.disk.commitMean, isExact: processors != nil)
+      let latency =
+        options.disk.commitMin + diskRandom.exponential(options.disk.commitMean, isExact: options.drawsExactTimes)
       if let processors {
         processors.commit(commit, of: host, latency: latency)
       } else {

@@ -35,6 +35,10 @@ public struct SimulationOptions: Sendable {
   public var checkTime: Instant = 20 * Duration64.microsecond
   /// Processor time and bandwidth. Without them work takes no time, except for `checkTime`.
   public var costs: CostOptions?
+  /// The run's latencies are its result, as in a forecast.
+  var measuresSpeed: Bool = false
+  /// Whether arrivals, jitter and disk times have their stated means; see `SeededRandom.exponential`.
+  var drawsExactTimes: Bool { measuresSpeed || costs != nil }
   /// Nil: every node uses the heuristic.
   public var tuning: TuningOptions?
   /// Kinds of faults in use, and the mean pause between two of them.

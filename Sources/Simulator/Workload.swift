@@ -53,7 +53,7 @@ struct Workload {
 
 extension Simulation {
   func scheduleLoad() {
-    if let pause = load.pause(at: now, isExact: processors != nil) {
+    if let pause = load.pause(at: now, isExact: options.drawsExactTimes) {
       schedule(.submit, after: Duration64.second + pause)
     }
     if options.load.reads > 0 { schedule(.read, after: Duration64.second) }
@@ -74,7 +74,7 @@ extension Simulation {
   // MARK: Clients
 
   func submitNext() {
-    if let pause = load.pause(at: now, isExact: processors != nil) { schedule(.submit, after: pause) }
+    if let pause = load.pause(at: now, isExact: options.drawsExactTimes) { schedule(.submit, after: pause) }
     guard let host = anyHost() else { return }
     // An observer's own host answers what is no transaction, or is on the chain already.
     let isValidator = host.process?.replica.index != nil

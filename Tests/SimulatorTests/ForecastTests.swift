@@ -75,6 +75,15 @@ import Testing
     #expect((2 * 5 * report.height...3 * 7 * report.views).contains(report.votes))
   }
 
+  @Test func oneSiteIsForecastAtItsRateAndDistance() throws {
+    var topology = Self.topology
+    for place in topology.validators.indices { topology.validators[place].region = "a" }
+    (topology.within, topology.jitter, topology.sync, topology.rate) = (Self.ms / 10, Self.ms / 20, Self.ms / 2, 100)
+    let report = Forecast.Scenario(topology, duration: 11 * Duration64.second).report
+    #expect((850...1_250).contains(report.latencies.count))
+    #expect(try #require(report.latency(perMille: 500)) < 6 * Self.ms)
+  }
+
   @Test func aForecastIsAFunctionOfItsSeed() {
     let one = Forecast(Self.topology, seed: 7, duration: 5 * Duration64.second)
     let two = Forecast(Self.topology, seed: 7, duration: 5 * Duration64.second)

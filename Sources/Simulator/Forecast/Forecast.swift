@@ -26,6 +26,9 @@ public struct Forecast: Sendable {
       _ topology: Topology, seed: UInt64 = 1, duration: Instant, without absent: Set<Int> = [], down: String? = nil
     ) {
       var options = SimulationOptions.calm(seed: seed, validators: topology.validators.count, duration: duration)
+      options.measuresSpeed = true
+      // Voters wait for a leader whose clock is ahead, so the fault campaigns' skew would hide short distances.
+      options.clock.skew = Duration64.millisecond
       options.network.latencies = topology.latencies
       options.network.latencyMean = topology.jitter
       options.disk.syncMin = topology.sync
