@@ -75,7 +75,10 @@ public enum OutageScenario: Sendable {
     var delivered: (view: View, at: Instant) = (0, start)
     simulation.isBlocked = { [unowned simulation] _, _, message in
       guard case .consensus(.proposal(let proposal)) = message else { return false }
-      if faulty.contains(Int(proposal.header.leader)), simulation.now >= delivered.at + 20 * Duration64.second {
+      // Proposals of past views are sent again when somebody asks for their headers.
+      if faulty.contains(Int(proposal.header.leader)), proposal.header.view >= simulation.highestView,
+        simulation.now >= delivered.at + 20 * Duration64.second
+      {
         delivered = (proposal.header.view, simulation.now)
       }
       return proposal.header.view != delivered.view
