@@ -21,11 +21,16 @@ enum Help: Sendable {
   case lostJournals, smallJournals, reads
   /// Honest validators without a group key prune their ledgers.
   case prunedWithoutKey
+  /// A lane full of probes on version 2, with the reference model as judge.
+  case probeFlood
 
   func apply(to options: inout SimulationOptions) {
     switch self {
     case .none: break
     case .adversary(let kind): options.adversaries = [AdversaryAssignment(validator: 1, kind: kind)]
+    case .probeFlood:
+      options.adversaries = [AdversaryAssignment(validator: 1, kind: .probeFlooder)]
+      (options.epochBlocks, options.version, options.hasOracle) = (0, newestProtocolVersion, true)
     case .lostJournals:
       options.adversaries = []
       options.faults = [.lostJournal, .crash, .halves, .clog]
@@ -139,7 +144,7 @@ extension Mutant {
     case .successionWithoutQuorum, .epochIgnoresTime: .rekey
     case .prematureActionAccepted: .upgrade(.none)
     case .blockSizeUnchecked: .network(.adversary(.blockStuffer))
-    case .probeReachesEngine: .network(.adversary(.probeFlooder))
+    case .probeReachesEngine: .network(.probeFlood)
     case .resealedTransactionRefused: .upgrade(.none)
     case .headerVersionUnchecked: .upgrade(.adversary(.versionForger))
     case .voidBlockNotFinalized: .liveness(.deadEnd)
