@@ -176,9 +176,12 @@ extension Simulation {
       prices: index.enumerated().map { IndexQuote(underlying: UInt8($0.offset), price: $0.element) },
       surfaces: Array(surfaces))
     let bytes = transaction(by: host.signer, [.observe(observation)])
-    let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures, rules: host.rules)
-    load.nextTicket += 1
-    step(host, .submit(bytes: bytes, input, ticket: load.nextTicket))
+    for entry in [bytes] + (host.adversary?.extraLaneEntries() ?? []) where host.isUp {
+      let input: TransactionInput = TransactionCheck.run(
+        entry, chain: chain, scheme: options.signatures, rules: host.rules)
+      load.nextTicket += 1
+      step(host, .submit(bytes: entry, input, ticket: load.nextTicket))
+    }
   }
 
   private static let smile: [Int64] = [

@@ -63,7 +63,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .versionForger: VersionForger(tools)
     case .stateLiar: StateLiar(tools)
     case .linkLiar: LinkLiar(tools)
-    case .probeFlooder: ProbeFlooder(tools)
+    case .probeFlooder: ProbeFlooder()
     case .featureForger: FeatureForger()
     case .lateVoter: LateVoter()
     case .voteWithholder: VoteWithholder()
@@ -125,6 +125,8 @@ protocol Adversary: AnyObject {
   var forgetsVotes: Bool { get }
   /// Its prices, in hundredths of the true ones.
   var priceFactor: Int64 { get }
+  /// What it puts into its lane after each observation.
+  func extraLaneEntries() -> [[UInt8]]
 }
 
 extension Adversary {
@@ -135,4 +137,5 @@ extension Adversary {
   var liesAboutSync: Bool { false }
   var forgetsVotes: Bool { false }
   var priceFactor: Int64 { 100 }
+  func extraLaneEntries() -> [[UInt8]] { [] }
 }
