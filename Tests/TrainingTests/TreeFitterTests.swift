@@ -54,7 +54,7 @@ import Tuning
     #expect(fitter.fit(data) == .leaf(0))
     var trusting = fitter
     trusting.regimesPerLeaf = 1
-    #expect(trusting.fit(data).leaves == [0, 1])
+    #expect(trusting.fit(data).choice(for: lucky.features) == 1)
   }
 
   @Test func aFeatureThatIsNotListedIsNotUsed() {
