@@ -87,6 +87,7 @@ extension NetworkTests {
       let copied = try book.shell(
         """
         cp -r "$D/\(home)" "$D/copy"
+        rm -f "$D/copy/log"
         sed -i "s|$D/\(home)|$D/copy|; s|^listen = \\"127.*|listen = \\"127.0.0.1:\(Socket.freePort())\\"|" "$D/copy/novation.toml"
         novation start --config "$D/copy/novation.toml" > "$D/copy/log" 2>&1 &
         """)
