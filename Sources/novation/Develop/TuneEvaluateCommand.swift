@@ -11,8 +11,8 @@ struct TuneEvaluateCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "evaluate", abstract: "Compare a tuning model with the heuristic and the best fixed setting.",
     discussion: """
-      Simulates regimes that training never sees, with the same orders and faults for every policy. It takes a few \
-      minutes. A missed target does not fail the command.
+      Simulates regimes that training never sees, with the same orders and faults for every policy. It takes about \
+      ten minutes on two cores. A missed target does not fail the command.
 
       With --real, it replays regimes on local devnets whose links go through a delaying proxy. The three policies \
       run side by side, or one after the other with --jobs 1. The defaults take about six minutes, and need a quiet \
