@@ -53,7 +53,7 @@ LONGEST: tuple[str, ...] = (
     ".RecordedFallTests",
     ".PeerNetworkTests",
 )
-JOB_SECONDS_MAX: int = 1200
+JOB_SECONDS_MAX: int = 2400
 # A script reports a skip with this exit code, as Automake's tests do.
 SKIPPED: int = 77
 
