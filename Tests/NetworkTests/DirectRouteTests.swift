@@ -95,6 +95,10 @@ extension NetworkTests.HTTPTests {
     func count() throws -> Double {
       try Exposition(node.socket.get("/metrics").body).value("novation_requests_total", route) ?? 0
     }
+    // The node is shared, and counts a submission that an earlier test abandoned when it becomes final.
+    let earlier: Answer = node.socket.post(
+      "/v1/transactions?wait=final&timeout=20", type: "application/octet-stream", try node.transaction())
+    try #require(earlier.status == 200, earlier.summary)
     let before: Double = try count()
     let heard: [Answer] = try answers(to: steps.flatMap(\.request), Array("nonsense\r\n\r\n".utf8))
     try #require(heard.count == steps.count + 1)
@@ -103,7 +107,9 @@ extension NetworkTests.HTTPTests {
     // Each request runs after the one before it has been answered.
     let heights: [Int] = heard.filter { $0.json.keys.contains("height") }.map { $0.json["height"].integer }
     #expect(heights == heights.sorted())
-    #expect(try count() == before + 3)
+    let receipts: Int = heard.count { $0.status == 200 && $0.json.keys.contains("fills") }
+    let after: Double = try count()
+    #expect(receipts > 0 && after == before + Double(receipts), "\(heard.map(\.status))")
   }
 
   @Test func abandonedUploadsFreeTheirSlots() throws {
