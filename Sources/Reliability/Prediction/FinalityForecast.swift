@@ -40,7 +40,7 @@ public struct FinalityForecast: Sendable, Equatable {
 
   public var now: Scenario? { scenarios.first { $0.kind == .now } }
 
-  /// Takes about 20 ms for four validators and a second for 31, so it belongs on a worker thread. Equal inputs and
+  /// Its cost grows quickly with the size of the committee, so it belongs on a worker thread. Equal inputs and
   /// seeds give equal forecasts. Nil if no link is measured yet, or the input describes no committee of at most `validatorsMax`.
   public init?(_ input: ForecastInput, seed: UInt64 = 1, kinds: [Scenario.Kind] = Scenario.Kind.allCases) {
     var input: ForecastInput = input
