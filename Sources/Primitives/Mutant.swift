@@ -50,6 +50,11 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case repairedShareUnchecked
   // Epochs and key succession.
   case successionWithoutQuorum, epochIgnoresTime
+  // Sealed orders.
+  case bundleReleasedOnNotarization, sealLabelUnbound, pricesBeforeBatch, batchAtOpeningTime
+  case bundleUnchecked, abandonedWithoutDenials, sealFeeNotRefunded, queuedCopyAnswered
+  // Committee keys.
+  case committeeKeyOutlivesMembers
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

@@ -68,6 +68,8 @@ public let newestProtocolVersion: ProtocolVersion = 2
   @inlinable public var epochsHaveMinimumLength: Bool { includes(2) }
   /// REKEY-1 to REKEY-3: a group key that is lost is replaced.
   @inlinable public var replacesLostGroupKey: Bool { includes(2) }
+  /// ASYNC-9: a committee can make threshold keys of its own, beside the group key.
+  @inlinable public var makesCommitteeKeys: Bool { includes(2) }
 
   // MARK: Clearing
 
@@ -79,4 +81,6 @@ public let newestProtocolVersion: ProtocolVersion = 2
   @inlinable public var delaysWithdrawalsAcrossAccounts: Bool { includes(2) }
   /// DSR-5 to DSR-8: gaps between index rounds are recorded, and recurring outages add to the margin for new risk.
   @inlinable public var chargesForOutages: Bool { includes(2) }
+  /// SEAL-1 to SEAL-12: orders can be sealed. Under version 1 a share bundle is a malformed transaction, which gets a receipt.
+  @inlinable public var allowsSealedOrders: Bool { includes(2) }
 }

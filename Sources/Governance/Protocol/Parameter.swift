@@ -13,6 +13,9 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
   case auctionCooldownFactor = 10
   case instantOutflowPercent = 11
   case outageMostPpm = 12
+  case sealing = 20
+  case sealingWindowMilliseconds = 21
+  case sealingFeeMicros = 22
 
   /// What a parameter means and which values it takes.
   public struct Terms: Sendable {
@@ -44,6 +47,16 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
       Terms(
         summary: "Maximum outage add-on to the margin for new risk, in ppm of the net delta's value.",
         range: 0...100_000, initial: 20_000, since: 2)
+    case .sealing:
+      Terms(summary: "Whether sealed orders are accepted: 1 for yes, 0 for no.", range: 0...1, initial: 0, since: 2)
+    case .sealingWindowMilliseconds:
+      Terms(
+        summary: "Minimum time between two batches of sealed orders, in milliseconds.", range: 0...2_000, initial: 20,
+        since: 2)
+    case .sealingFeeMicros:
+      Terms(
+        summary: "Fee for each 256 bytes of a sealed order, in millionths of a dollar.", range: 0...100_000_000,
+        initial: 10_000, since: 2)
     }
   }
 
