@@ -192,6 +192,8 @@ public struct StatusDocument: Codable, Sendable {
   public var safeToStop: SafeToStopDocument?
   /// Absent as well if the ledger cannot be read.
   public var ledger: LedgerForecast?
+  /// Absent in the answers of a version 1 release.
+  public var sealing: SealingStatusDocument?
   public var warnings: [String]
   /// Always "local": a node says this of itself.
   public var consistency: String
@@ -203,7 +205,7 @@ public struct StatusDocument: Codable, Sendable {
     finality: Finality, certifiedHeight: UInt64, storedHeight: UInt64, totals: Totals, marketTime: String,
     clockRate: UInt64, uptimeSeconds: Int64, version: String, protocolVersion: UInt32, newestProtocolVersion: UInt32,
     upgrade: Upgrade? = nil, shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
-    ledger: LedgerForecast? = nil, warnings: [String], consistency: String
+    ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, warnings: [String], consistency: String
   ) {
     self.chainId = chainId
     self.name = name
@@ -237,6 +239,7 @@ public struct StatusDocument: Codable, Sendable {
     self.shares = shares
     self.safeToStop = safeToStop
     self.ledger = ledger
+    self.sealing = sealing
     self.warnings = warnings
     self.consistency = consistency
   }
@@ -785,7 +788,7 @@ public struct ReceiptDocument: Codable, Sendable {
   @Nullable public var height: UInt64?
   @Nullable public var index: UInt32?
   @Nullable public var stateRoot: String?
-  /// final | accepted | rejected | unknown
+  /// final | accepted | queued | rejected | unknown
   public var status: String
   public var orders: [ReceiptOrderDocument]
   public var fills: [FillDocument]
@@ -794,6 +797,10 @@ public struct ReceiptDocument: Codable, Sendable {
   public var combos: [String]?
   /// Actions that were not done though others were. Left out if there are none.
   public var refused: [RefusedActionDocument]?
+  /// With `duplicateClientId`: the transaction that has the client id.
+  public var duplicateOf: String?
+  /// Only for an envelope that was admitted to the queue.
+  public var sealed: SealedReceiptDocument?
   @Nullable public var proof: CertificateDocument?
   @Nullable public var error: ErrorDocument.Detail?
   /// Only where it is what was read.

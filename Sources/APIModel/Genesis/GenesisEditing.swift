@@ -69,6 +69,7 @@ extension GenesisFile {
     // It comes with the state.
     file.protocolVersion = nil
     file.parameters = nil
+    file.sealing = nil
     file.resume = Resume(
       chain: point.chain.hex, height: point.height, block: point.block.hex, timestamp: point.timestamp,
       stateRoot: point.stateRoot.hex, groupKey: point.groupKey == .zero ? nil : point.groupKey.hex,
@@ -104,6 +105,7 @@ extension GenesisFile {
     facts.add("listing authority", listingAuthority)
     facts.add("instruments", String(instruments.count))
     if resume == nil { facts.add("protocol version", String(protocolVersion ?? 1)) }
+    if sealing != nil || parameters?["sealing"] == 1 { facts.add("sealed orders", "enabled") }
     facts.add("chain id", chainText)
     if let resume {
       facts.add("resumes from chain", resume.chain)

@@ -251,13 +251,14 @@ public struct GenesisFile: Codable, Sendable {
   public var resume: Resume?
   /// VER-8: by name, those that start at another value than their initial one.
   public var parameters: [String: Int64]?
+  public var sealing: Sealing?
 
   public init(
     name: String, network: String, time: String, clockStart: String? = nil, clockRate: Int64? = nil,
     underlyings: [String], validators: [Validator], custodian: String, listingAuthority: String, accounts: [Funded],
     instruments: [Instrument], risk: Risk? = nil, fees: Fees? = nil, liquidation: Liquidation? = nil, keys: Keys? = nil,
     trading: Trading? = nil, custody: Custody? = nil, protocolVersion: UInt32? = nil, resume: Resume? = nil,
-    parameters: [String: Int64]? = nil
+    parameters: [String: Int64]? = nil, sealing: Sealing? = nil
   ) {
     self.name = name
     self.network = network
@@ -279,6 +280,7 @@ public struct GenesisFile: Codable, Sendable {
     self.protocolVersion = protocolVersion
     self.resume = resume
     self.parameters = parameters
+    self.sealing = sealing
   }
 
   /// The genesis that it describes; throws with a sentence that names the entry at fault.
@@ -349,7 +351,7 @@ public struct GenesisFile: Codable, Sendable {
   }
 
   private func parameterValues() throws(GenesisError) -> [ParameterValue] {
-    let given = parameters ?? [:]
+    let given: [String: Int64] = try parametersWithSealing()
     if let unknown = given.keys.sorted().first(where: { Parameter(name: $0) == nil }) {
       let names = Parameter.allCases.map(\.name).joined(separator: ", ")
       throw fault("parameters", "\"\(unknown)\" is not a parameter; use one of \(names)", at: unknown)

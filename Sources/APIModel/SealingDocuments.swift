@@ -1,0 +1,101 @@
+// The documents of sealed orders: `GET /v1/sealing`, and the `sealed` and `sealing` members of receipts and of the status.
+
+/// The key that orders are sealed to, and the terms and state of sealing.
+public struct SealingDocument: Codable, Sendable {
+  /// Why there is no key.
+  public enum Reason: String, Codable, Sendable {
+    /// The chain runs version 1.
+    case notActive
+    /// The parameter `sealing` is 0.
+    case disabled
+    /// The validators have not finished a key, or are replacing one whose shares were lost.
+    case generating
+
+    /// A sentence for people, without a full stop.
+    public var explanation: String {
+      switch self {
+      case .notActive: "sealed orders need protocol version 2"
+      case .disabled: "this network has not enabled sealed orders"
+      case .generating: "the validators are generating a sealing key"
+      }
+    }
+  }
+
+  /// The parameter `sealing`. Orders can be sealed only while there is a `key` as well.
+  public var enabled: Bool
+  @Nullable public var key: String?
+  /// Null while there is a key.
+  @Nullable public var reason: Reason?
+  /// The key's number, which rises with every renewal.
+  @Nullable public var generation: UInt64?
+  /// The number of the present committee.
+  public var committee: UInt64
+  /// Validators that together can open an envelope.
+  @Nullable public var threshold: Int?
+  /// Validators that proved to hold a share when the key was made, and have not reported its loss.
+  @Nullable public var holders: Int?
+  /// USD for each 256 bytes of an envelope's body.
+  public var fee: String
+  /// Minimum time between two batches.
+  public var windowMilliseconds: Int64
+  /// Envelopes that wait for the next batch.
+  public var queued: Int
+  /// Whether a batch is closed and not opened yet. Nothing else executes meanwhile.
+  public var locked: Bool
+  public var height: UInt64
+  public var stateRoot: String
+  public var consistency: String
+  public var proof: ProofDocument?
+}
+
+/// The `sealed` member of an admitted envelope's receipt.
+public struct SealedReceiptDocument: Codable, Sendable {
+  public enum State: String, Codable, Sendable {
+    /// Unread, in the queue or, with a `closedHeight`, in the locked batch.
+    case queued
+    case opened
+    /// Removed from the queue unread.
+    case dropped
+    /// Its batch could not be opened and is void. Validators may have read it.
+    case abandoned
+  }
+
+  public var state: State
+  public var queuedHeight: UInt64
+  @Nullable public var closedHeight: UInt64?
+  @Nullable public var openedHeight: UInt64?
+  /// USD that is held or was paid; 0 after a refund.
+  public var fee: String
+}
+
+/// The `sealing` member of `/v1/status`.
+public struct SealingStatusDocument: Codable, Sendable {
+  public var enabled: Bool
+  @Nullable public var key: String?
+  /// held | missing; null for a node that needs no share.
+  @Nullable public var ownShare: String?
+  public var queued: Int
+  public var locked: Bool
+  /// Since the locked batch closed.
+  @Nullable public var lockedMilliseconds: Int64?
+  /// Transactions that wait for the locked batch to open.
+  public var held: Int
+  /// Since this node started.
+  public var batchesOpened: UInt64
+  public var batchesAbandoned: UInt64
+
+  public init(
+    enabled: Bool, key: String?, ownShare: String?, queued: Int, locked: Bool, lockedMilliseconds: Int64?, held: Int,
+    batchesOpened: UInt64, batchesAbandoned: UInt64
+  ) {
+    self.enabled = enabled
+    self.key = key
+    self.ownShare = ownShare
+    self.queued = queued
+    self.locked = locked
+    self.lockedMilliseconds = lockedMilliseconds
+    self.held = held
+    self.batchesOpened = batchesOpened
+    self.batchesAbandoned = batchesAbandoned
+  }
+}
