@@ -1,7 +1,7 @@
 // The decisions of the barrier between closing and opening a batch (SEAL-6 to SEAL-10 of docs/spec/sealing.md). It holds
 // no state and checks no proof, so the model check can drive exactly what the block executor and the replica use.
 
-public import Primitives
+import Primitives
 
 public enum BarrierRule {
   /// SEAL-10: the block time after a close before which no batch is abandoned.

@@ -30,6 +30,7 @@ struct Module {
     Module("Tuning", layer: 2, ["Pricing"]),
     Module("Curve", layer: 2, ["CEdwards", "Sodium"]),
     Module("Threshold", layer: 2, ["Curve", "Wire", "Sodium"]),
+    Module("Sealing", layer: 2, ["Curve", "Threshold", "Wire", "Sodium"]),
     Module("Channel", layer: 2, ["Wire", "Sodium"]),
     // The in-memory twin of the disk is a store like the other, shared between threads, and needs a lock.
     Module("Ledger", layer: 2, ["CBlake2", "Wire", "Sodium", "Synchronization"]),
@@ -82,7 +83,7 @@ struct Module {
   /// Layers 1 to 3.
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
-    "Gossip", "Outage", "Tuning",
+    "Gossip", "Outage", "Sealing", "Tuning",
   ]
 
   private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])
