@@ -58,6 +58,12 @@ public struct SealedPayload: Hashable, Sendable {
   /// body. It may serve many envelopes, because r also depends on the key, the label and the body.
   public init(sealing body: [UInt8], label: [UInt8], key: PublicKey, seed: SecretBytes) throws(SealError) {
     guard let padded: [UInt8] = SealPadding.pad(body) else { throw .bodyTooLarge }
+    try self.init(sealingPadded: padded, label: label, key: key, seed: seed)
+  }
+
+  /// The same for a body that the caller has padded to one of `SealPadding.sizes`.
+  public init(sealingPadded padded: [UInt8], label: [UInt8], key: PublicKey, seed: SecretBytes) throws(SealError) {
+    precondition(SealPadding.sizes.contains(padded.count), "a padded body has one of the three sizes")
     let binding: Digest = Self.binding(label: label, key: key)
     let secret: SecretScalar = SecretScalar(
       seed: seed, domain: "novation/seal-secret/v1", context: binding.bytes + padded)
