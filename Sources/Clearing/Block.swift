@@ -3,6 +3,7 @@
 public import Governance
 public import Ledger
 public import Primitives
+public import SealQueue
 public import Wire
 
 /// One transaction as the lanes delivered it.
@@ -15,11 +16,14 @@ public struct TransactionInput: Sendable {
   public var evidence: EvidenceVerdict?
   /// VER-2: the rules under which it was decoded and verified. Under other rules the verdict may differ.
   public var rules: ProtocolRules
+  /// SEAL-5: whether the transaction is an envelope whose payload has a valid size and proof under its label.
+  public var isSealValid: Bool
 
   public init(
     hash: Digest, transaction: Transaction?, signatureValid: Bool, evidence: EvidenceVerdict? = nil,
-    rules: ProtocolRules = .newest
+    rules: ProtocolRules = .newest, isSealValid: Bool = false
   ) {
+    self.isSealValid = isSealValid
     self.rules = rules
     self.evidence = evidence
     self.hash = hash
@@ -40,11 +44,15 @@ public struct BlockInput: Sendable {
   public var conduct: BlockConduct?
   /// DSR-5: the validator that proposed the block. A block without one is no witness of a long gap.
   public var leader: PublicKey?
+  /// SEAL-8: a waiting block may bring only inputs that are malformed or have a bad signature.
+  public var sealing: SealingInput
 
   public init(
     height: Height, timestamp: Timestamp, transactions: [TransactionInput],
-    membership: [MembershipStep] = [], conduct: BlockConduct? = nil, leader: PublicKey? = nil
+    membership: [MembershipStep] = [], conduct: BlockConduct? = nil, leader: PublicKey? = nil,
+    sealing: SealingInput = SealingInput()
   ) {
+    self.sealing = sealing
     self.leader = leader
     self.conduct = conduct
     self.membership = membership
@@ -147,7 +155,7 @@ public struct ActionError: Hashable, Sendable {
 /// The receipt of one transaction, without its place in the chain.
 public struct TransactionOutcome: Hashable, Sendable {
   public var hash: Digest
-  /// Place in the block's input.
+  /// Place in the block's input; for an envelope, in the input of the block that admitted it.
   public var input: UInt32
   public var status: TransactionStatus
   /// Why the transaction as a whole was refused (or, for all-or-nothing, its first refused action).
@@ -160,6 +168,8 @@ public struct TransactionOutcome: Hashable, Sendable {
   public var withdrawals: [UInt64] = []
   public var combos: [InstrumentID] = []
   public var errors: [ActionError] = []
+  /// Set for an envelope that was queued, or refused as `badSeal`.
+  public var sealed: SealOutcome?
 
   public init(hash: Digest, input: UInt32, status: TransactionStatus = .executed, rejection: RejectionCode? = nil) {
     self.hash = hash
@@ -171,7 +181,8 @@ public struct TransactionOutcome: Hashable, Sendable {
 
 /// Everything a block did. Reuse one value: `apply` empties it and keeps its memory.
 public struct BlockResult: Sendable {
-  /// In execution order (D6).
+  /// In execution order: an opened or abandoned batch, the inputs by class (D6), then dropped envelopes. An input that joins the
+  /// queue of envelopes, or is in it already, has no outcome in this block.
   public var outcomes: [TransactionOutcome] = []
   public var events: [Event] = []
   /// For the state tree and the store.
@@ -271,6 +282,8 @@ extension TransactionOutcome: WireCodable {
     for number in withdrawals { writer.write(number) }
     writer.write(combos)
     writer.write(errors)
+    // Without a flag, so that plain receipts keep their bytes. An outcome must therefore be the last value of its message.
+    if let sealed { writer.write(sealed) }
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
@@ -287,5 +300,8 @@ extension TransactionOutcome: WireCodable {
     for _ in 0..<(try reader.read(UInt16.self)) { withdrawals.append(try reader.read()) }
     combos = try reader.readArray(limit: Limits.maxActions)
     errors = try reader.readArray(limit: Limits.maxActions)
+    guard reader.remaining > 0 else { return }
+    try reader.require(version: ActionTag.sealed.since)
+    sealed = try SealOutcome(from: &reader)
   }
 }

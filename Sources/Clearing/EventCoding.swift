@@ -2,6 +2,7 @@
 
 import Governance
 import Primitives
+import SealQueue
 public import Wire
 
 extension Event: WireCodable {
@@ -240,6 +241,22 @@ extension EventKind: WireCodable {
     case .outageAddOn(let underlying, let rate, let next, let time):
       writer.write(underlying)
       for value in [rate, next, time] { writer.write(value) }
+    case .sealQueued(let transaction, let account, let fee):
+      writer.write(transaction)
+      writer.write(account)
+      writer.write(fee)
+    case .sealClosed(let key, let envelopes):
+      writer.write(key)
+      writer.write(envelopes)
+    case .sealOpened(let height, let envelopes), .sealAbandoned(let height, let envelopes):
+      writer.write(height)
+      writer.write(envelopes)
+    case .sealResolved(let transaction, let account, let state, let fee, let refund):
+      writer.write(transaction)
+      writer.write(account)
+      writer.write(state)
+      writer.write(fee)
+      writer.write(refund)
     }
   }
 
@@ -325,6 +342,16 @@ extension EventKind: WireCodable {
       self = .outageAddOn(
         underlying: try reader.read(), addOnPpm: try reader.read(), nextAddOnPpm: try reader.read(),
         nextAt: try reader.read())
+    case .sealQueued:
+      self = .sealQueued(
+        transaction: try reader.readBytes32(), account: try reader.readBytes32(), fee: try reader.read())
+    case .sealClosed: self = .sealClosed(key: try reader.readBytes32(), envelopes: try reader.read())
+    case .sealOpened: self = .sealOpened(closedHeight: try reader.readOrdinal(), envelopes: try reader.read())
+    case .sealAbandoned: self = .sealAbandoned(closedHeight: try reader.readOrdinal(), envelopes: try reader.read())
+    case .sealResolved:
+      self = .sealResolved(
+        transaction: try reader.readBytes32(), account: try reader.readBytes32(), state: try SealState(from: &reader),
+        fee: try reader.read(), refund: try reader.read())
     case .subAccountOpened:
       self = .subAccountOpened(
         owner: try reader.readBytes32(), number: try reader.read(), account: try reader.readBytes32())

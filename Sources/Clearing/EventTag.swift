@@ -45,6 +45,11 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case bond = 44
   case offence = 45
   case outageAddOn = 46
+  case sealQueued = 47
+  case sealClosed = 48
+  case sealOpened = 49
+  case sealAbandoned = 50
+  case sealResolved = 51
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -55,7 +60,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
       .auctionCalled, .auctionEnded, .comboCreated, .comboRetired, .comboTrade, .negotiatedTrade, .triggerFired,
       .triggerRejected, .triggerCancelled, .subAccountOpened, .positionsTransferred, .gainPaid, .bond, .offence:
       1
-    case .outageAddOn: 2
+    case .outageAddOn, .sealQueued, .sealClosed, .sealOpened, .sealAbandoned, .sealResolved: 2
     }
   }
 }
@@ -101,6 +106,11 @@ extension EventKind {
     case .bond: .bond
     case .offence: .offence
     case .outageAddOn: .outageAddOn
+    case .sealQueued: .sealQueued
+    case .sealClosed: .sealClosed
+    case .sealOpened: .sealOpened
+    case .sealAbandoned: .sealAbandoned
+    case .sealResolved: .sealResolved
     }
   }
 }

@@ -2,6 +2,7 @@
 
 public import Governance
 public import Primitives
+public import SealQueue
 public import Wire
 
 /// One event; `sequence` counts from 1 over the life of the chain without gaps.
@@ -214,4 +215,15 @@ public enum EventKind: Hashable, Sendable {
   case positionsTransferred(PositionTransferEvent)
   /// DSR-8: the rate of the outage add-on in force, or the one announced for `nextAt`, has changed.
   case outageAddOn(underlying: UnderlyingID, addOnPpm: Int64, nextAddOnPpm: Int64, nextAt: Timestamp)
+  /// SEAL-5: an envelope joined the queue, and `fee` moved from its account to `AccountID.sealFees`.
+  case sealQueued(transaction: Digest, account: AccountID, fee: Amount)
+  /// SEAL-6: the queue became a batch, and the state is locked.
+  case sealClosed(key: PublicKey, envelopes: UInt32)
+  /// SEAL-9: the events of the batch's envelopes follow.
+  case sealOpened(closedHeight: Height, envelopes: UInt32)
+  /// SEAL-10: the refunds follow.
+  case sealAbandoned(closedHeight: Height, envelopes: UInt32)
+  /// An envelope's `fee` went to the insurance fund, or its `refund` to its account. The money comes from `AccountID.sealFees`,
+  /// or from the account if the envelope was refused. If it was opened, the events of its actions follow.
+  case sealResolved(transaction: Digest, account: AccountID, state: SealState, fee: Amount, refund: Amount)
 }

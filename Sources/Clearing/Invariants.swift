@@ -19,9 +19,11 @@ extension ClearingHouse {
       + checkOwners() + checkSolvency() + checkCustody()
   }
 
-  /// Those of them that are sums over accounts and positions (INV-1 to 3, 5 and 15 to 17): cheap enough for every node to look at
+  /// Those of them that are sums over accounts and positions (INV-1 to 3, 5, 15 to 17 and 26): cheap enough for every node to look at
   /// now and then.
-  public func checkSums() -> [Violation] { checkMoney() + checkPositions() + checkWithdrawals() + checkFunds() }
+  public func checkSums() -> [Violation] {
+    checkMoney() + checkPositions() + checkWithdrawals() + checkFunds() + checkSeals()
+  }
 
   /// INV-1: all cash, the outside included, is zero; what is inside is what came in less what went out.
   private func checkMoney() -> [Violation] {
@@ -82,7 +84,7 @@ extension ClearingHouse {
       if !record.remaining.isMultiple(of: instrument.lot) {
         found.append(Violation(invariant: 7, detail: "order \(key.id) is not in whole lots"))
       }
-      if instrument.state.hasExpired || isOver(record.timeInForce, record.goodTill)
+      if instrument.state.hasExpired || isOver(record.timeInForce, record.goodTill, at: tradingHeight)
         || record.timeInForce == .auctionOnly && !instrument.state.mayCross
       {
         found.append(Violation(invariant: 6, detail: "order \(key.id) outlived its end"))

@@ -75,6 +75,10 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
   case tooSmall = 121
   case sameAccount = 122
   case notHeld = 123
+  case badSeal = 130
+  case sealKeyChanged = 131
+  case sealQueueFull = 132
+  case sealingUnavailable = 133
 
   /// The stable name in receipts and API answers.
   public var name: String { String(describing: self) }
@@ -109,7 +113,7 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .badTerms: "The action's parameters are invalid or out of range."
     case .badRound: "The oracle round is not newer than the last one, or is too far from the current round."
     case .badObservation: "The observation contains an invalid price, volatility or expiry."
-    case .mixedActions: "Oracle observations cannot share a transaction with other actions."
+    case .mixedActions: "Oracle observations and sealed envelopes cannot share a transaction with other actions."
     case .allOrNothing: "This action was rolled back because another action in the transaction was rejected."
     case .marginCall: "The account is in a margin call: only reducing orders are accepted."
     case .selfTrade: "Self-trade prevention: the order would have matched another order of the same account."
@@ -157,6 +161,10 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .sameAccount: "The sender and the recipient are the same account."
     case .notHeld: "The clearing house cannot pay this amount until other accounts' debts are settled."
     case .notDue: "The withdrawal's state does not allow this: it is not yet authorised, or it can still be paid."
+    case .badSeal: "The sealed envelope has an invalid size or proof, or its body is not a list of orders and cancels."
+    case .sealKeyChanged: "The envelope was sealed to a key that is no longer in use; seal it again."
+    case .sealQueueFull: "The queue of sealed orders is full, or the owner already has 16 envelopes in it."
+    case .sealingUnavailable: "Sealed orders are turned off, or the validators have no usable sealing key."
     }
   }
 }

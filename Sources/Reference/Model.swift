@@ -103,7 +103,7 @@ public struct Model: Sendable {
       case .quote: 1
       case .amend, .withdraw, .transfer, .bid, .backstop, .fund, .createCombo, .negotiate, .delegate, .proposeChange,
         .approveChange, .withdrawChange, .standby, .report, .trigger, .linked, .postBond, .releaseBond, .reportEvidence,
-        .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode:
+        .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .sealed:
         2
       case .cancel, .deposit, .closeWithdrawal, .observe, .list, .setState, .protect, .lease, .revoke,
         .cancelWithdrawal, .attest, .setListingRule:
@@ -305,6 +305,7 @@ public struct Model: Sendable {
     case .proposeChange(let change): try propose(change, signer, account)
     case .approveChange(let id): try approve(id, signer, account)
     case .withdrawChange(let id): try withdrawMotion(id, signer, account)
+    case .sealed: throw Rejection(.sealingUnavailable)
     // What validators do to each other is not modelled.
     case .standby, .report, .postBond, .releaseBond, .reportEvidence:
       throw Rejection(.malformed)

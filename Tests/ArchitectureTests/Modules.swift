@@ -36,8 +36,9 @@ struct Module {
     Module("Ledger", layer: 2, ["CBlake2", "Wire", "Sodium", "Synchronization"]),
     Module("Governance", layer: 3, ["Wire", "Ledger"]),
     Module("Outage", layer: 3, ["Pricing", "Wire", "Ledger"]),
-    Module("Clearing", layer: 3, ["Governance", "Outage", "Pricing", "Wire", "Ledger"]),
-    Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Outage", "Wire"]),
+    Module("SealQueue", layer: 3, ["Wire", "Ledger"]),
+    Module("Clearing", layer: 3, ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger"]),
+    Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Outage", "SealQueue", "Wire"]),
     Module("Consensus", layer: 3, ["Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
     Module("Execution", layer: 4, machines),
@@ -83,7 +84,7 @@ struct Module {
   /// Layers 1 to 3.
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
-    "Gossip", "Outage", "Sealing", "Tuning",
+    "Gossip", "Outage", "SealQueue", "Sealing", "Tuning",
   ]
 
   private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])

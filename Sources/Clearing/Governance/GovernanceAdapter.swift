@@ -36,13 +36,14 @@ extension ClearingHouse {
 
   /// V9: after all records of the former chain were loaded and the indices rebuilt: as after its last block, but with these
   /// validators, numbered as the next committee. What the former ones had begun about the committee, whom they let stand by,
-  /// their health, and what they said of prices in the round under way, is void; everything else stays as it is. Appends what
-  /// changed.
+  /// their health, and what they said of prices in the round under way, is void, and sealed envelopes are refunded (SEAL-11).
+  /// Everything else stays as it is. Appends what changed.
   ///
   /// `height`: of the block that stands for the new genesis.
   public mutating func resume(with validators: [Validator], at height: Height, into changes: inout [RecordChange]) {
     let nextEvent: UInt64 = totals.nextEvent
     apply(tables.governance.resume(with: validators, at: height))
+    refundSealQueue()
     block.events.removeAll()
     totals.nextEvent = nextEvent
     totals.height = height

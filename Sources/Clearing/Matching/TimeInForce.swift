@@ -5,10 +5,10 @@ import Primitives
 
 extension ClearingHouse {
   /// Of a time the order has nothing any more, of a height the whole block.
-  func isOver(_ force: TimeInForce, _ goodTill: Int64) -> Bool {
+  func isOver(_ force: TimeInForce, _ goodTill: Int64, at height: Height? = nil) -> Bool {
     switch force {
     case .gtt: goodTill <= totals.timestamp
-    case .gth: goodTill < Int64(clamping: totals.height)
+    case .gth: goodTill < Int64(clamping: height ?? totals.height)
     case .gtc, .ioc, .fok, .auctionOnly: false
     }
   }

@@ -14,8 +14,14 @@ struct BlockCommands: Sendable {
     var nonce: UInt64
     var client: CommandRecord.ClientTransaction?
   }
+  struct Opened: Sendable {
+    var account: Int32
+    var client: CommandRecord.ClientTransaction
+  }
   var used: [Used] = []
   var orders: [Order] = []
+  /// Client ids of opened envelopes, whose nonces were used at admission. No savepoint takes them back.
+  var opened: [Opened] = []
 }
 
 extension ClearingHouse {
@@ -39,6 +45,19 @@ extension ClearingHouse {
     live.nonces.insert(AccountNumberAndClient(account: account, client: transaction.nonce))
     guard let client else { return }
     live.transactions[AccountNumberAndClient(account: account, client: client.clientID)] = hash
+  }
+
+  /// SEAL-5: uses an envelope's nonce, but not its client id.
+  mutating func useNonce(_ nonce: UInt64, account: Int32) {
+    block.commands.used.append(BlockCommands.Used(account: account, nonce: nonce, client: nil))
+    live.nonces.insert(AccountNumberAndClient(account: account, client: nonce))
+  }
+
+  /// Stores the client id of an opened envelope, which has been in `live.transactions` since its admission.
+  mutating func keepClientID(_ key: AccountNumberAndClient, of hash: Digest) {
+    let client: CommandRecord.ClientTransaction = CommandRecord.ClientTransaction(
+      clientID: key.client, transaction: hash)
+    block.commands.opened.append(BlockCommands.Opened(account: key.account, client: client))
   }
 
   /// RFQ-3: numbers of firm quotes count once, beside the nonces and with their window; nonces do not reach the highest
@@ -67,6 +86,10 @@ extension ClearingHouse {
   /// Writes the block's commands, one record for each account.
   mutating func storeCommands() {
     var all: [(account: Int32, used: UsedCommands)] = []
+    for entry in block.commands.opened {
+      let place: Int = commandPlace(of: entry.account, in: &all)
+      all[place].used.transactions.append(entry.client)
+    }
     for entry in block.commands.used {
       let place = commandPlace(of: entry.account, in: &all)
       all[place].used.nonces.append(entry.nonce)
@@ -83,6 +106,7 @@ extension ClearingHouse {
     }
     block.commands.used.removeAll(keepingCapacity: true)
     block.commands.orders.removeAll(keepingCapacity: true)
+    block.commands.opened.removeAll(keepingCapacity: true)
   }
 
   private mutating func commandPlace(

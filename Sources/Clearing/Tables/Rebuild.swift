@@ -24,6 +24,7 @@ extension ClearingHouse {
     rebuildCombos()
     rebuildPositions()
     rebuildCommands()
+    indexQueuedClientIDs()
     rebuildOrders()
     rebuildTriggers()
     tables.volatilities.forEach { key, _, record in

@@ -3,6 +3,7 @@
 public import Governance
 public import Ledger
 public import Outage
+public import SealQueue
 
 /// The tables. The engine reads and writes state nowhere else. A new table does not compile until it is in `list`, from which
 /// sealing, rollback, release, savepoints and visiting derive.
@@ -48,6 +49,8 @@ public struct ClearingTables: StateTables {
   public var instantOutflow = Table<SingletonKey, InstantOutflowRecord>(id: TableID(58), limit: 1, since: 2)
   /// Tables 59 to 61.
   public var outages: OutageMonitor = OutageMonitor()
+  /// Tables 62 and 63.
+  public var seals: EnvelopeQueue = EnvelopeQueue()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
@@ -60,7 +63,7 @@ public struct ClearingTables: StateTables {
       visitor.list(&icebergs), visitor.list(&subAccounts), visitor.list(&acceptances), visitor.list(&turnovers),
       visitor.list(&solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
-      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages)
+      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }

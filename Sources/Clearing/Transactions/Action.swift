@@ -2,6 +2,7 @@
 
 public import Governance
 public import Primitives
+public import SealQueue
 public import Wire
 
 public enum TimeInForce: UInt8, Sendable, WireByte {
@@ -279,6 +280,8 @@ public enum Action: Hashable, Sendable {
   case attest(Attestation)
   /// Listing authority only (LIST-1).
   case setListingRule(ListingRule)
+  /// Encrypted orders and cancels; alone in its transaction (SEAL-3).
+  case sealed(Envelope)
 
   /// D6.
   public var orderClass: OrderClass {
@@ -289,7 +292,7 @@ public enum Action: Hashable, Sendable {
     case .amend, .withdraw, .transfer, .bid, .backstop, .fund, .createCombo, .negotiate, .delegate,
       .proposeChange, .approveChange, .withdrawChange, .standby, .report, .trigger, .linked, .postBond, .releaseBond,
       .reportEvidence, .openSubAccount, .transferPositions, .acceptPositions,
-      .setMarginMode:
+      .setMarginMode, .sealed:
       .rest
     case .cancel, .deposit, .closeWithdrawal, .observe, .list, .setState, .protect, .lease, .revoke, .cancelWithdrawal,
       .attest, .setListingRule:

@@ -2,6 +2,7 @@
 
 import Governance
 import Primitives
+import SealQueue
 public import Wire
 
 extension PlaceOrder: WireCodable {
@@ -263,6 +264,7 @@ extension Action: WireCodable {
     case .cancelWithdrawal(let number): writer.write(number)
     case .attest(let word): writer.write(word)
     case .setListingRule(let rule): writer.write(rule)
+    case .sealed(let envelope): writer.write(envelope)
     }
   }
 
@@ -314,6 +316,7 @@ extension Action: WireCodable {
     case .cancelWithdrawal: self = .cancelWithdrawal(number: try reader.read())
     case .attest: self = .attest(try Attestation(from: &reader))
     case .setListingRule: self = .setListingRule(try ListingRule(from: &reader))
+    case .sealed: self = .sealed(try Envelope(from: &reader))
     }
   }
 }

@@ -46,6 +46,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   case cancelWithdrawal = 211
   case attest = 212
   case setListingRule = 213
+  case sealed = 214
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
   /// in its decoder, with `WireReader.require(version:)`.
@@ -57,6 +58,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
       .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .placeInVolatility, .withdrawFromSource,
       .cancelWithdrawal, .attest, .setListingRule:
       1
+    case .sealed: 2
     }
   }
 }
@@ -102,6 +104,7 @@ extension Action {
     case .cancelWithdrawal: .cancelWithdrawal
     case .attest: .attest
     case .setListingRule: .setListingRule
+    case .sealed: .sealed
     }
   }
 }

@@ -3,19 +3,50 @@
 import Governance
 import Ledger
 import Primitives
+import SealQueue
 
 extension ClearingHouse {
   /// Executes a block. Time never runs backwards here, whatever the block says.
   ///
-  /// Order (rule 8): what time alone brings about (ends of orders, expiries, auctions), and liquidation on the prices of the
-  /// block before; class 0 (prices, money, cancels); completed rounds with their marks, settlements and margin calls;
-  /// class 1 (post-only); triggers; class 2 (the rest).
+  /// Order (rule 8): a locked batch of sealed orders; what time alone brings about (ends of orders, expiries, auctions), and
+  /// liquidation on the prices of the block before; class 0 (prices, money, cancels); completed rounds with their marks,
+  /// settlements and margin calls; class 1 (post-only); triggers; class 2 (the rest); the close of the next batch.
   public mutating func apply(_ input: BlockInput, into result: inout BlockResult) {
     result.removeAll()
-    block.open(parent: totals.height)
+    block.open(height: input.height, parent: totals.height, sealingKey: input.sealing.key)
     result.outcomes.reserveCapacity(input.transactions.count)
     totals.height = input.height
+    let lock: SealLock? = tables.seals.lock
+    if lock != nil, input.sealing.verdict == .waiting {
+      wait(input, into: &result.outcomes)
+    } else {
+      advance(input, ending: lock, into: &result.outcomes)
+    }
+    storeCommands()
+    invariant(!transaction.isOpen && !live.hasSavepoint, "a transaction is still open at the end of the block")
+    seal(into: &result.changes)
+    block.close(copyingEventsTo: &result.events)
+  }
+
+  /// SEAL-8: time stands still, and only governance goes on. It changes nothing that an order or a cancel reads.
+  private mutating func wait(_ input: BlockInput, into outcomes: inout [TransactionOutcome]) {
+    beginGovernance(input)
+    block.firstOfCommands = totals.nextEvent
+    for (place, item) in input.transactions.enumerated() {
+      guard item.transaction == nil || !item.signatureValid else {
+        invariant(false, "a waiting block was given a valid transaction")
+        continue
+      }
+      if execute(item, place: place) { outcomes.append(transaction.outcome) }
+    }
+    endGovernance(input)
+  }
+
+  private mutating func advance(
+    _ input: BlockInput, ending lock: SealLock?, into outcomes: inout [TransactionOutcome]
+  ) {
     totals.timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
+    if let lock, !Mutant.has(.pricesBeforeBatch) { endBatch(lock, input.sealing.verdict, into: &outcomes) }
     beginGovernance(input)
     beginOutages(ledBy: input.leader)
     forgetCommands()
@@ -31,21 +62,18 @@ extension ClearingHouse {
     let classes = input.transactions.map { $0.transaction?.orderClass ?? .cancels }
     for orderClass in OrderClass.allCases {
       for place in classes.indices where classes[place] == orderClass {
-        execute(input.transactions[place], place: place)
-        result.outcomes.append(transaction.outcome)
+        if execute(input.transactions[place], place: place) { outcomes.append(transaction.outcome) }
       }
       if orderClass == .cancels {
         endOfPrices()
         judgeFund(input.transactions)
+        if Mutant.has(.pricesBeforeBatch), let lock { endBatch(lock, input.sealing.verdict, into: &outcomes) }
       }
       if orderClass == .postOnly { fireTriggers() }
     }
     sweepCombos()
     endGovernance(input)
-    storeCommands()
-    invariant(!transaction.isOpen && !live.hasSavepoint, "a transaction is still open at the end of the block")
-    seal(into: &result.changes)
-    block.close(copyingEventsTo: &result.events)
+    if !tables.seals.isEmpty { closeSealQueue(mayClose: input.sealing.mayClose, into: &outcomes) }
   }
 
   /// The defaults open an internal transaction, for work that the engine starts itself.
@@ -75,11 +103,19 @@ extension ClearingHouse {
     if totals.rounds != rounds { followVolatilities() }
   }
 
-  private mutating func execute(_ input: TransactionInput, place: Int) {
+  /// Returns whether the input has an outcome in this block. An envelope that is in the queue afterwards gets its outcome later.
+  private mutating func execute(_ input: TransactionInput, place: Int) -> Bool {
+    // SEAL-5: to refuse a second copy would tell the sender that the first had failed.
+    if !tables.seals.isEmpty, tables.seals[input.hash] != nil, !Mutant.has(.queuedCopyAnswered) { return false }
     openTransaction(hash: input.hash, input: UInt32(truncatingIfNeeded: place))
-    totals.transactions &+= 1
+    defer { closeTransaction() }
     do throws(Rejection) {
       let (transaction, account) = try admit(input)
+      if transaction.actions[0].isSealed, let envelope = transaction.envelope {
+        renewLease(account)
+        try enqueue(envelope, of: transaction, isValid: input.isSealValid, account: account)
+        return false
+      }
       useNonce(transaction, hash: input.hash, account: numbering(transaction, account: account))
       renewLease(account)
       self.transaction.verdict = transaction.actions.count == 1 ? input.evidence : nil
@@ -88,10 +124,12 @@ extension ClearingHouse {
       self.transaction.outcome.status = .rejected
       self.transaction.outcome.rejection = error.code
     }
-    closeTransaction()
+    totals.transactions &+= 1
+    return true
   }
 
-  /// Cheap checks first. Nothing has changed when this throws.
+  /// Cheap checks first. Nothing has changed when this throws, except that an envelope uses a valid nonce (SEAL-5):
+  /// otherwise a refused one could be sent again by anybody, and be opened after all.
   private mutating func admit(
     _ input: TransactionInput
   ) throws(Rejection) -> (transaction: Transaction, account: Int32) {
@@ -108,6 +146,9 @@ extension ClearingHouse {
     guard let account = accountNumber(transaction.account) else { throw Rejection(.unknownAccount) }
     let numbering = numbering(transaction, account: account)
     try checkNonce(transaction, account: numbering)
+    if transaction.actions.count == 1, transaction.actions[0].isSealed {
+      useNonce(transaction.nonce, account: numbering)
+    }
     if let client = transaction.clientID,
       let first = live.transactions[AccountNumberAndClient(account: numbering, client: client)]
     {
@@ -115,13 +156,15 @@ extension ClearingHouse {
       throw Rejection(.duplicateClientId)
     }
     let observes = transaction.actions[0].isObservation
-    for place in transaction.actions.indices where transaction.actions[place].isObservation != observes {
+    let hasSeveral: Bool = transaction.actions.count > 1
+    for place in transaction.actions.indices
+    where transaction.actions[place].isObservation != observes || hasSeveral && transaction.actions[place].isSealed {
       throw Rejection(.mixedActions)
     }
     return (transaction, account)
   }
 
-  private mutating func run(_ transaction: Transaction, account: Int32) {
+  mutating func run(_ transaction: Transaction, account: Int32) {
     guard transaction.mode != .allOrNothing || mayTakeBack(account) else {
       return refuseAll(transaction.actions, because: .limitReached, at: 0, account: account)
     }
@@ -245,6 +288,8 @@ extension ClearingHouse {
     case .setListingRule(let rule):
       guard signer == genesis.listingAuthority else { throw Rejection(.notAuthorized) }
       try setListingRule(rule)
+    // An envelope is queued instead of run, and no body holds one.
+    case .sealed: throw Rejection(.badSeal)
     }
   }
 }

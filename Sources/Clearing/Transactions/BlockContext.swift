@@ -9,6 +9,10 @@ struct BlockContext: Sendable {
   private(set) var isOpen: Bool = false
   /// The height of the previous block. The audits read it after the block has closed.
   var parent: Height = 0
+  /// The block's own height. While a sealed batch executes, the engine's height is that of the closing block.
+  private(set) var height: Height = 0
+  /// SEAL-5: the active sealing key, if any.
+  private(set) var sealingKey: PublicKey?
   /// The sequence number of the first event that follows time-driven work and liquidation. The audits read this too.
   var firstOfCommands: UInt64 = 0
   var events: [Event] = []
@@ -30,10 +34,12 @@ struct BlockContext: Sendable {
   private var movesLeft: Int = 0
 
   /// Resets every field. Buffers keep their capacity.
-  mutating func open(parent: Height) {
+  mutating func open(height: Height, parent: Height, sealingKey: PublicKey?) {
     invariant(!isOpen, "a block is already open")
     isOpen = true
+    self.height = height
     self.parent = parent
+    self.sealingKey = sealingKey
     firstOfCommands = 0
     events.removeAll(keepingCapacity: true)
     // `commands` and `touchedFeeds` were drained by the previous block; `close` checks that.
@@ -50,7 +56,9 @@ struct BlockContext: Sendable {
   /// the next block writes into memory that needs no growing.
   mutating func close(copyingEventsTo buffer: inout [Event]) {
     invariant(isOpen, "no block is open")
-    invariant(commands.used.isEmpty && commands.orders.isEmpty, "used nonces or client ids were not stored")
+    invariant(
+      commands.used.isEmpty && commands.orders.isEmpty && commands.opened.isEmpty,
+      "used nonces or client ids were not stored")
     invariant(touchedFeeds.isEmpty, "observations arrived after the rounds were completed")
     isOpen = false
     guard events.count <= Self.keptEventsMax else { return swap(&events, &buffer) }

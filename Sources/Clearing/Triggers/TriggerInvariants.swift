@@ -38,7 +38,7 @@ extension ClearingHouse {
     guard let instrument = tables.instruments[record.order.instrument], !instrument.state.hasExpired,
       tables.accounts.contains(AccountKey(record.account))
     else { return "is of nobody or nothing" }
-    if isOver(record.order.timeInForce, record.order.goodTill) { return "outlived its end" }
+    if isOver(record.order.timeInForce, record.order.goodTill, at: tradingHeight) { return "outlived its end" }
     if record.partner != 0, tables.triggers[OrderKey(record.partner)]?.partner != id { return "has lost its partner" }
     guard record.parent != 0 else { return record.order.quantity > 0 ? nil : "would place nothing" }
     guard let link = tables.links[OrderKey(record.parent)] else { return "has lost its order" }

@@ -1,0 +1,193 @@
+// Connects the engine to `EnvelopeQueue`: admits envelopes, executes opened batches, and moves the fees (SEAL-5 to SEAL-11).
+
+import Governance
+import Ledger
+import Primitives
+import SealQueue
+
+extension ClearingHouse {
+  // MARK: Admission
+
+  /// SEAL-5, for a transaction that has passed the general checks and used its nonce. It moves money only if it succeeds or
+  /// throws `badSeal`.
+  mutating func enqueue(
+    _ envelope: Envelope, of sent: Transaction, isValid: Bool, account: Int32
+  ) throws(Rejection) {
+    guard isSealingOn else { throw Rejection(.sealingUnavailable) }
+    if ownerID(of: sent.account) != AccountID(sent.signer) {
+      guard delegation(of: sent.account, to: sent.signer)?.scope.contains(.trade) == true else {
+        throw Rejection(.notAuthorized)
+      }
+    }
+    guard let fee = parameter(.sealingFeeMicros).multiplied(by: envelope.feeUnits) else { throw Rejection(.tooLarge) }
+    guard isValid, envelope.isStorable else {
+      chargeBadSeal(fee, account: account)
+      throw Rejection(.badSeal)
+    }
+    guard let key = block.sealingKey else { throw Rejection(.sealingUnavailable) }
+    guard envelope.key == key else { throw Rejection(.sealKeyChanged) }
+    let owner: AccountID = ownerID(of: sent.account)
+    guard tables.seals.hasRoom(for: owner) else { throw Rejection(.sealQueueFull) }
+    try hold(fee, account: account)
+    let queued: QueuedEnvelope = QueuedEnvelope(
+      transaction: transaction.outcome.hash, sequence: totals.nextEvent, queuedHeight: totals.height,
+      input: transaction.outcome.input, owner: owner, fee: fee, label: sent.label(for: key), payload: envelope.payload)
+    tables.seals.admit(queued)
+    if let client = clientKey(of: queued) { live.transactions[client] = queued.transaction }
+    emit(.sealQueued(transaction: queued.transaction, account: sent.account, fee: fee))
+  }
+
+  private mutating func requireFee(_ fee: Amount, account: Int32) throws(Rejection) {
+    guard fee > 0 else { return }
+    guard fee <= cash(account) else { throw Rejection(.insufficientMargin) }
+    guard hasRoom(number(of: .insurance)) else { throw Rejection(.limitReached) }
+    try requireFree(fee, account)
+  }
+
+  private mutating func hold(_ fee: Amount, account: Int32) throws(Rejection) {
+    guard fee > 0 else { return }
+    try requireFee(fee, account: account)
+    guard accountNumber(.sealFees) != nil || Int(totals.nextAccount) < Limits.maxAccounts else {
+      throw Rejection(.limitReached)
+    }
+    let holder: Int32 = accountNumber(.sealFees) ?? openAccount(.sealFees)
+    move(fee, from: account, to: holder)
+  }
+
+  /// An account without free cash pays nothing: its margin belongs to its counterparties.
+  private mutating func chargeBadSeal(_ fee: Amount, account: Int32) {
+    let paid: Amount = (try? requireFee(fee, account: account)) == nil ? 0 : fee
+    move(paid, from: account, to: .insurance)
+    transaction.outcome.sealed = SealOutcome(state: .refused, fee: paid)
+    let (hash, id): (Digest, AccountID) = (transaction.outcome.hash, live.accounts[Int(account)].id)
+    emit(.sealResolved(transaction: hash, account: id, state: .refused, fee: paid, refund: 0))
+  }
+
+  /// Rule 7: no record of commands names the client id of an unopened envelope, so it is free again if the envelope is dropped.
+  mutating func indexQueuedClientIDs() {
+    for envelope in tables.seals.envelopes {
+      if let client = clientKey(of: envelope) { live.transactions[client] = envelope.transaction }
+    }
+  }
+
+  private func clientKey(of envelope: QueuedEnvelope) -> AccountNumberAndClient? {
+    guard let client = envelope.label.clientID, let account = accountNumber(envelope.label.account) else { return nil }
+    return AccountNumberAndClient(
+      account: numbering(Transaction(envelope.label, actions: []), account: account), client: client)
+  }
+
+  // MARK: Close
+
+  /// SEAL-6, after everything else in a block that is not a waiting block.
+  mutating func closeSealQueue(mayClose: Bool, into outcomes: inout [TransactionOutcome]) {
+    let (isOn, window): (Bool, Timestamp) = (isSealingOn, sealingWindow)
+    let close: QueueClose = tables.seals.endBlock(
+      height: totals.height, time: totals.timestamp, key: isOn ? block.sealingKey : nil, window: window,
+      mayClose: mayClose)
+    for envelope in close.stale {
+      outcomes.append(void(envelope, .dropped, because: isOn ? .sealKeyChanged : .sealingUnavailable))
+    }
+    // An expired envelope pays, or its place in the queue would have been free.
+    for envelope in close.expired { outcomes.append(void(envelope, .dropped, because: .expired, refunds: false)) }
+    if let lock = close.lock { emit(.sealClosed(key: lock.key, envelopes: tables.seals.status.envelopes)) }
+  }
+
+  // MARK: Opening
+
+  /// SEAL-9, SEAL-10: executes or abandons the locked batch. The engine's height and time are already those of the open block.
+  mutating func endBatch(_ lock: SealLock, _ verdict: BatchVerdict, into outcomes: inout [TransactionOutcome]) {
+    invariant(verdict != .waiting, "a waiting block ended a batch")
+    let envelopes: [QueuedEnvelope] = tables.seals.removeAll()
+    let count: UInt32 = UInt32(truncatingIfNeeded: envelopes.count)
+    guard case .opened(let bodies) = verdict else {
+      emit(.sealAbandoned(closedHeight: lock.height, envelopes: count))
+      for envelope in envelopes {
+        outcomes.append(void(envelope, .abandoned, because: .sealingUnavailable, closedAt: lock.height))
+      }
+      return
+    }
+    invariant(bodies.count == envelopes.count, "an opening needs one entry for each envelope")
+    emit(.sealOpened(closedHeight: lock.height, envelopes: count))
+    let (height, time): (Height, Timestamp) = (totals.height, totals.timestamp)
+    if !Mutant.has(.batchAtOpeningTime) { (totals.height, totals.timestamp) = (lock.height, lock.time) }
+    let rules: ProtocolRules = rules
+    let opened: [Transaction?] = zip(envelopes, bodies).map { envelope, body in
+      body.flatMap { try? SealedBody.decode($0, rules: rules) }.map { Transaction(envelope.label, actions: $0) }
+    }
+    let classes: [OrderClass] = opened.map { $0?.orderClass ?? .cancels }
+    for orderClass in OrderClass.allCases {
+      for place in classes.indices where classes[place] == orderClass {
+        outcomes.append(execute(envelopes[place], as: opened[place], closedAt: lock.height))
+      }
+    }
+    (totals.height, totals.timestamp) = (height, time)
+    dateClientOrders()
+    block.forgiveRollbacks()
+  }
+
+  /// `plain` is nil if the body does not decrypt or decode.
+  private mutating func execute(
+    _ envelope: QueuedEnvelope, as plain: Transaction?, closedAt closed: Height
+  ) -> TransactionOutcome {
+    openTransaction(hash: envelope.transaction, input: envelope.input)
+    totals.transactions &+= 1
+    let fee: Amount = settleFee(of: envelope, .opened, refunds: false)
+    if let client = clientKey(of: envelope) { keepClientID(client, of: envelope.transaction) }
+    if let plain, let account = accountNumber(plain.account) {
+      run(plain, account: account)
+    } else {
+      (transaction.outcome.status, transaction.outcome.rejection) = (.rejected, .badSeal)
+    }
+    transaction.outcome.sealed = SealOutcome(
+      state: .opened, queuedHeight: envelope.queuedHeight, closedHeight: closed, openedHeight: block.height, fee: fee)
+    closeTransaction()
+    return transaction.outcome
+  }
+
+  /// Rule 7: the batch's client ids are remembered from the opening on, so that a retry during a long lock is still a duplicate.
+  /// An order frees its id by its own time of placing, which must therefore match the block's record of commands.
+  private mutating func dateClientOrders() {
+    let time: Timestamp = totals.timestamp
+    for used in block.commands.orders {
+      tables.orders.update(OrderKey(used.entry.order)) { $0.placed = time }
+      tables.triggers.update(OrderKey(used.entry.order)) { $0.placed = time }
+    }
+  }
+
+  // MARK: Fees
+
+  /// SEAL-11: a resumed chain has none of the old keys.
+  mutating func refundSealQueue() {
+    for envelope in tables.seals.removeAll() { settleFee(of: envelope, .dropped, refunds: true) }
+  }
+
+  /// Ends an envelope that has left the queue without executing, and frees its client id.
+  private mutating func void(
+    _ envelope: QueuedEnvelope, _ state: SealState, because code: RejectionCode, refunds: Bool = true,
+    closedAt closed: Height? = nil
+  ) -> TransactionOutcome {
+    totals.transactions &+= 1
+    if let client = clientKey(of: envelope) { live.transactions[client] = nil }
+    let fee: Amount = settleFee(of: envelope, state, refunds: refunds && !Mutant.has(.sealFeeNotRefunded))
+    var outcome: TransactionOutcome = TransactionOutcome(
+      hash: envelope.transaction, input: envelope.input, status: .rejected, rejection: code)
+    outcome.sealed = SealOutcome(state: state, queuedHeight: envelope.queuedHeight, closedHeight: closed, fee: fee)
+    return outcome
+  }
+
+  /// Moves a held fee to the insurance fund or back to its account, whatever that account's state. Returns what stays paid.
+  @discardableResult private mutating func settleFee(
+    of envelope: QueuedEnvelope, _ state: SealState, refunds: Bool
+  ) -> Amount {
+    let payee: AccountID = refunds ? envelope.label.account : SystemAccount.insurance.id
+    // There is no holder if every fee so far was zero. Accounts are never deleted.
+    if let holder = accountNumber(.sealFees), let receiver = accountNumber(payee) {
+      move(envelope.fee, from: holder, to: receiver)
+    }
+    let (fee, refund): (Amount, Amount) = refunds ? (0, envelope.fee) : (envelope.fee, 0)
+    emit(
+      .sealResolved(
+        transaction: envelope.transaction, account: envelope.label.account, state: state, fee: fee, refund: refund))
+    return fee
+  }
+}
