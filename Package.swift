@@ -82,7 +82,10 @@ let cores: [Target] = [
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
   module(
     "Execution",
-    ["Clearing", "Consensus", "Gossip", "Governance", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+    [
+      "Clearing", "Consensus", "Gossip", "Governance", "Ledger", "Primitives", "SealQueue", "Sealing", "Sodium",
+      "Threshold", "Wire",
+    ]),
   module(
     "StateSync",
     ["Clearing", "Consensus", "Execution", "Governance", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
@@ -196,7 +199,7 @@ let shell: [Target] = [
       "Threshold", "Wire",
     ]),
   module(
-    "Client", ["APIModel", "Clearing", "Platform", "Primitives", "Sodium", "Wire"],
+    "Client", ["APIModel", "Clearing", "Execution", "Platform", "Primitives", "Sodium", "Verifier", "Wire"],
     [
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
       .product(name: "NIOPosix", package: nio),
@@ -295,8 +298,8 @@ let shell: [Target] = [
   .testTarget(
     name: "NetworkTests",
     dependencies: [
-      "Clearing", "Consensus", "Governance", "LinkProxy", "Primitives", "Reliability", "Simulator", "Sodium",
-      "TestSupport", "Wire",
+      "Clearing", "Consensus", "Execution", "Governance", "LinkProxy", "Primitives", "Reliability", "Simulator",
+      "Sodium", "TestSupport", "Wire",
     ],
     swiftSettings: unoptimised),
 ]
