@@ -4,6 +4,7 @@ public import Clearing
 public import Consensus
 public import Gossip
 public import Primitives
+import Threshold
 
 /// A block whose batches are available and whose transactions have been checked.
 public struct OrderedBlock {

@@ -159,6 +159,7 @@ extension Replica {
       executor.release()
       if executed.changesMembers, !executed.endsCommittee { tellMembers(into: &effects) }
       takePart(at: block.header.height, now, into: &effects)
+      holdCommitteeKeys(after: block.header, at: now, into: &effects)
       reportLate(at: block.header.height, now)
       rejoin(at: block.header.height, now, into: &effects)
       prosecute(at: block.header.height, now)

@@ -64,7 +64,7 @@ extension Replica {
   }
 
   /// To two validators, others each time: one may be Byzantine.
-  private mutating func sendThroughValidators(_ bytes: [UInt8], into effects: inout [Effect]) {
+  mutating func sendThroughValidators(_ bytes: [UInt8], into effects: inout [Effect]) {
     let validators: [ValidatorIndex] = peers.connectedValidators
     for _ in 0..<min(2, validators.count) { follower.send(bytes, toOneOf: validators, into: &effects) }
   }

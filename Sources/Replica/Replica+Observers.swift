@@ -156,7 +156,7 @@ extension Replica {
   ) {
     guard role.isValidator, bytes.count <= TransactionCheck.bytesMax,
       observerService.admitKeyMessage(from: observer, at: now.monotonic), lanes.canAccept(bytes: bytes.count),
-      isOfSuccessor(bytes)
+      isOfSuccessor(bytes) || isCommitteeKeyMessageOfSuccessor(bytes)
     else {
       counters.observerTransactionsRefused &+= 1
       return

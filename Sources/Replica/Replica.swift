@@ -12,6 +12,7 @@
 // A run is its list of inputs: the same list gives the same effects.
 
 public import Clearing
+import CommitteeKey
 public import Consensus
 public import Execution
 import Governance
@@ -51,6 +52,7 @@ public struct Replica {
   // A validator's duties besides voting.
   var certifier: Certifier
   var repair: ShareRepair
+  var sealingKeyHolder: CommitteeKeyHolder
   var docket: Docket = Docket()
   /// Chooses the timer and batch settings. It outlasts committees.
   public internal(set) var tuner: Tuner
@@ -105,6 +107,7 @@ public struct Replica {
     repair = ShareRepair(
       chain: chain, index: index, validators: committee.n, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat
     )
+    sealingKeyHolder = CommitteeKeyHolder(purpose: .sealing, signer: signer, keeper: secrets.kept)
     tuner = Tuner(model: settings.tuning)
     if let (checkpoint, archive) = recovery.fetched { resumeFetch(of: checkpoint, in: archive) }
   }

@@ -1,6 +1,7 @@
 // Replicated state beside the clearing house: the group key, key generation, and the receipts' root of the last block.
 
 public import Clearing
+public import CommitteeKey
 import Consensus
 public import Governance
 public import Ledger
@@ -16,11 +17,12 @@ public struct SystemTables: StateTables {
   public var keyMessages = Table<KeyMessageKey, KeyMessageRecord>(id: TableID(66))
   public var keySupplement = Table<SystemKey, KeySchedule.Supplement>(id: TableID(67), limit: 1, since: 2)
   public var successions = Table<GenerationKey, ActivatedSuccession>(id: TableID(68), since: 2)
+  public var committeeKeys: CommitteeKeyTables = CommitteeKeyTables()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(&blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
-      visitor.list(&successions)
+      visitor.list(&successions), visitor.list(&committeeKeys)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -35,8 +37,10 @@ public struct SystemState: Sendable {
   public private(set) var tables = SystemTables()
   /// Derived from the tables.
   public private(set) var keys: KeySchedule
-  /// As it was before each applied block that may still be rolled back, oldest first.
-  private var earlier: [KeySchedule] = []
+  /// SEAL-1. Derived from the tables.
+  public private(set) var sealingKeys: CommitteeKeySchedule
+  /// As they were before each applied block that may still be rolled back, oldest first.
+  private var earlier: [(keys: KeySchedule, sealingKeys: CommitteeKeySchedule)] = []
   private let underlyings: [UnderlyingTerms]
   private let base: Height
 
@@ -46,6 +50,7 @@ public struct SystemState: Sendable {
     keys = KeySchedule(
       chain: chain, committee: KeyCommittee(genesis.validators.map(\.key)), settings: genesis.keys, scheme: scheme,
       from: genesis.base)
+    sealingKeys = CommitteeKeySchedule(purpose: .sealing, chain: chain, scheme: scheme)
     base = genesis.base
   }
 
@@ -63,6 +68,7 @@ public struct SystemState: Sendable {
 
   /// After all records were loaded: the key generation under way hears its messages again.
   public mutating func rebuild() {
+    tables.committeeKeys.load(into: &sealingKeys)
     guard let record = tables.keys[SystemKey()], let top = tables.blocks[SystemKey()]?.height else { return }
     let successions: [ActivatedSuccession] = (0..<tables.successions.count).compactMap {
       tables.successions[GenerationKey(UInt32(truncatingIfNeeded: $0 + 1))]
@@ -87,7 +93,7 @@ public struct SystemState: Sendable {
     height: Height, messages: [LaneKeyMessage], endorsements: [KeySuccession.Endorsement] = [], next: [PublicKey]?,
     terms: KeyScheduleTerms = KeyScheduleTerms()
   ) -> [MembershipStep] {
-    earlier.append(keys)
+    earlier.append((keys, sealingKeys))
     guard keys.settings.isOn else { return [] }
     for endorsement in endorsements { keys.endorse(endorsement) }
     return applyKeys(height: height, messages, next: next.map { KeyCommittee($0) }, terms: terms).map { step in
@@ -97,6 +103,28 @@ public struct SystemState: Sendable {
       case .failed: .fail
       }
     }
+  }
+
+  /// SEAL-1, after `advance`. `isOn` is the parameter `sealing`, and `lockedKey` the key of the batch that was locked before
+  /// this block.
+  mutating func advanceSealingKeys(
+    _ block: OrderedBlock, orderedBy committee: Committee, isOn: Bool, lockedKey: PublicKey?
+  ) {
+    let isNeeded: Bool = isOn && committee.protocolRules.makesCommitteeKeys && keys.active != nil
+    guard isNeeded || sealingKeys.hasStarted else { return }
+    var input: CommitteeKeyBlock = CommitteeKeyBlock(
+      moment: ChainMoment(height: block.header.height, time: block.header.timestamp),
+      members: isNeeded ? KeyMembers(keys.holders.keys) : nil,
+      successors: keys.successors.flatMap { KeyMembers($0.keys) }, lockedKey: lockedKey)
+    input.addEntries(of: .sealing, in: block.batches, owners: committee.keys)
+    sealingKeys.advance(input)
+    tables.committeeKeys.store(sealingKeys)
+  }
+
+  /// SEAL-10: a batch under this key was abandoned. Does nothing unless it is still the active key.
+  mutating func retireSealingKey(_ key: PublicKey) {
+    sealingKeys.retire(key)
+    tables.committeeKeys.store(sealingKeys)
   }
 
   /// Last of a block: keeps the root of its receipts, and binds its events to those before. Gives the link's bytes.
@@ -119,27 +147,14 @@ public struct SystemState: Sendable {
   ) -> [KeySchedule.Step] {
     let before = keys.record
     var count = tables.keys[SystemKey()]?.messages ?? 0
-    var heard: [Speaker: (messages: Int, faults: Int)] = [:]
-    let most = max(keys.holders.keys.count, keys.successors?.keys.count ?? 0) + 4
-    for said in messages {
-      // Each proof costs everybody some time: who sends false ones is not listened to any more in this block. In each lane
-      // apart, for anybody can put another's name to what is false.
-      let message = said.message
-      let speaker = Speaker(lane: said.lane, sender: message.sender)
-      let known = heard[speaker] ?? (0, 0)
-      guard known.messages < most, known.faults < 2 else { continue }
-      let refusal = keys.apply(message)
-      let isFaulty = [
-        .badSignature, .badProof, .invalidPoint, .noSuchDealing, .falseComplaint, .notTheDealersShare, .wrongSize,
-      ].contains(refusal)
-      heard[speaker] = (known.messages + 1, known.faults + (isFaulty ? 1 : 0))
-      switch refusal {
-      // A false complaint is held against its sender.
-      case nil, .falseComplaint:
-        tables.keyMessages.put(KeyMessageRecord(height: height, message: message), for: KeyMessageKey(count))
-        count &+= 1
-      default: continue
-      }
+    var budget: KeyMessageBudget = KeyMessageBudget(
+      participants: max(keys.holders.keys.count, keys.successors?.keys.count ?? 0))
+    for said in messages where budget.allows(said) {
+      let refusal: KeyGenerationRefusal? = keys.apply(said.message)
+      budget.charge(said, refusal: refusal)
+      guard refusal.changesState else { continue }
+      tables.keyMessages.put(KeyMessageRecord(height: height, message: said.message), for: KeyMessageKey(count))
+      count &+= 1
     }
     let steps = keys.endBlock(height, next: next, terms: terms)
     if keys.record.running != before.running {
@@ -163,15 +178,10 @@ public struct SystemState: Sendable {
     }
   }
 
-  private struct Speaker: Hashable {
-    var lane: ValidatorIndex
-    var sender: Participant
-  }
-
   /// Takes the newest applied block back and reports the changes that undo it.
   public mutating func rollbackBlock(into changes: inout [RecordChange]) {
     tables.rollbackBlock(into: &changes)
-    if let before = earlier.popLast() { keys = before }
+    if let before = earlier.popLast() { (keys, sealingKeys) = before }
   }
 
   /// The oldest applied block is final.
@@ -181,18 +191,8 @@ public struct SystemState: Sendable {
   }
 
   /// The schedule after the last block that cannot be rolled back any more.
-  public var finalKeys: KeySchedule { earlier.first ?? keys }
-}
-
-/// A key generation message in the lane of whoever said it or passed it on.
-public struct LaneKeyMessage: Sendable {
-  public var lane: ValidatorIndex
-  public var message: KeyGenerationMessage
-
-  public init(lane: ValidatorIndex, message: KeyGenerationMessage) {
-    self.lane = lane
-    self.message = message
-  }
+  public var finalKeys: KeySchedule { earlier.first?.keys ?? keys }
+  public var finalSealingKeys: CommitteeKeySchedule { earlier.first?.sealingKeys ?? sealingKeys }
 }
 
 extension KeyScheduleTerms {
@@ -203,6 +203,14 @@ extension KeyScheduleTerms {
       time: time, minimumEpoch: rules.epochsHaveMinimumLength ? epoch.multiplied(by: Duration64.second) ?? .max : nil,
       rekeyAfter: rules.replacesLostGroupKey ? rekey.multiplied(by: Duration64.second) ?? .max : nil,
       dealsFromRepairedShares: rules.dealsFromRepairedShares)
+  }
+}
+
+extension KeyMembers {
+  /// With the committee's own f and Q. Nil for an empty or oversized list.
+  public init?(_ keys: [PublicKey]) {
+    let rules: VoteRules = VoteRules(n: keys.count)
+    self.init(keys: keys, threshold: rules.f + 1, quorum: rules.quorum)
   }
 }
 

@@ -119,11 +119,12 @@ public struct Ceremony: Sendable {
   public let id: Digest
 
   /// Nil if the numbers do not fit: a threshold outside 1...recipients, no or too many participants, or holders that are
-  /// not as many as the old key has shares. `excused`: holders that are not waited for any more.
+  /// not as many as the old key has shares. `excused`: holders that are not waited for any more. `domain` separates
+  /// the ceremonies of committee keys from the group key's and from each other.
   public init?(
     chain: Digest, epoch: Epoch, attempt: UInt32 = 0, source: Source, dealers: [PublicKey], recipients: [PublicKey],
     threshold: Int, windows: CeremonyWindows = CeremonyWindows(), excused: [PublicKey] = [],
-    dealsFromRepairedShares: Bool = false
+    dealsFromRepairedShares: Bool = false, domain: String = "novation/key-generation/v1"
   ) {
     guard (1...Frost.participantsMax).contains(recipients.count), (1...recipients.count).contains(threshold),
       (1...Frost.participantsMax).contains(dealers.count)
@@ -156,7 +157,7 @@ public struct Ceremony: Sendable {
     writer.write(recipients)
     writer.write(UInt16(truncatingIfNeeded: threshold))
     for window in [windows.keys, windows.dealing, windows.complaints, windows.life] { writer.write(window) }
-    id = Blake2b.hash(domain: "novation/key-generation/v1", writer.bytes)
+    id = Blake2b.hash(domain: domain, writer.bytes)
   }
 
   private static func required(

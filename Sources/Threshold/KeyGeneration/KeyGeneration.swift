@@ -150,13 +150,7 @@ public struct KeyGeneration: Sendable {
   /// Takes the next message of the chain. Nil if it was accepted.
   public mutating func apply(_ message: KeyGenerationMessage) -> KeyGenerationRefusal? {
     guard message.ceremony == ceremony.id else { return .wrongCeremony }
-    let identity: PublicKey?
-    if case .dealing = message.body {
-      identity = ceremony.dealerKey(message.sender)
-    } else {
-      identity = ceremony.recipientKey(message.sender)
-    }
-    guard let identity else { return .unknownSender }
+    guard let identity = identity(of: message) else { return .unknownSender }
     // What is cheap to refuse is refused before a signature is verified.
     if let refusal = untimely(message) { return refusal }
     guard scheme.verify(message.signature, message.signingBytes, by: identity) else { return .badSignature }
@@ -169,6 +163,17 @@ public struct KeyGeneration: Sendable {
       return nil
     case .proofOfLife(let proof): return take(proof, of: message.sender)
     }
+  }
+
+  /// The identity that must have signed `message`, if the present phase can still take it. Verifies nothing.
+  public func awaitedSender(of message: KeyGenerationMessage) -> PublicKey? {
+    guard message.ceremony == ceremony.id, let identity = identity(of: message) else { return nil }
+    return untimely(message) == nil ? identity : nil
+  }
+
+  private func identity(of message: KeyGenerationMessage) -> PublicKey? {
+    if case .dealing = message.body { return ceremony.dealerKey(message.sender) }
+    return ceremony.recipientKey(message.sender)
   }
 
   /// The phase and what the sender has said before. The sender is known to exist.
@@ -282,6 +287,9 @@ public struct KeyGeneration: Sendable {
     case .done, .failed: return
     }
   }
+
+  /// Ends the present phase, whoever is missing. For a caller that keeps its own deadlines instead of calling `endBlock`.
+  public mutating func endPhase() { endBlock(deadline) }
 
   private mutating func enter(_ next: Phase, until height: Height) {
     phase = next

@@ -93,6 +93,16 @@ public struct KeyGenerationMessage: Hashable, Sendable, WireCodable {
     /// A recipient holds the share behind its public share.
     case proofOfLife(SchnorrProof)
 
+    /// The `KeyGeneration.phaseNumber` in which it is accepted.
+    public var phaseNumber: Int {
+      switch self {
+      case .recipientKey: 0
+      case .dealing: 1
+      case .complaint, .acknowledgement: 2
+      case .proofOfLife: 3
+      }
+    }
+
     public func encode(to writer: inout WireWriter) {
       switch self {
       case .recipientKey(let key, let proof):

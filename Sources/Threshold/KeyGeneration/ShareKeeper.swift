@@ -19,6 +19,8 @@ public final class ShareKeeper {
   private static let seedsMax = 4
   private var held: [Held] = []
   private var seeds: [(ceremony: Digest, seed: SecretBytes)] = []
+  /// The secrets of committee keys, which share this keeper's file.
+  public let committee: CeremonySecrets = CeremonySecrets()
 
   public init() {}
 
@@ -67,10 +69,10 @@ public final class ShareKeeper {
   // MARK: On disk
 
   /// Everything, for one sealed file: a version byte; the number of seeds, each with its ceremony; the number of shares,
-  /// each with its epoch.
+  /// each with its epoch. Version 2 appends the secrets of committee keys, and is written only while there are some.
   public var contents: SecretBytes {
     let (seeds, held) = (seeds, held)
-    return SecretBytes(count: 3 + 64 * seeds.count + 40 * held.count) { out in
+    return SecretBytes(count: 3 + 64 * seeds.count + 40 * held.count + committee.encodedSize) { out in
       var place = 0
       func put(_ byte: UInt8) {
         out[place] = byte
@@ -80,7 +82,7 @@ public final class ShareKeeper {
         UnsafeMutableRawBufferPointer(rebasing: out[place..<place + bytes.count]).copyMemory(from: bytes)
         place += bytes.count
       }
-      put(1)
+      put(committee.encodedSize == 0 ? 1 : 2)
       put(UInt8(truncatingIfNeeded: seeds.count))
       for (ceremony, seed) in seeds {
         ceremony.bytes.withUnsafeBytes { put($0) }
@@ -91,6 +93,7 @@ public final class ShareKeeper {
         withUnsafeBytes(of: one.epoch.littleEndian) { put($0) }
         one.share.withBytes { put($0) }
       }
+      committee.encode { put($0) }
     }
   }
 
@@ -103,7 +106,8 @@ public final class ShareKeeper {
         defer { rest = rest.dropFirst(count) }
         return UnsafeRawBufferPointer(rebasing: rest.prefix(count))
       }
-      guard take(1)?.first == 1, let seedCount = take(1)?.first, seedCount <= Self.seedsMax else { return false }
+      guard let version = take(1)?.first, version == 1 || version == 2 else { return false }
+      guard let seedCount = take(1)?.first, seedCount <= Self.seedsMax else { return false }
       for _ in 0..<seedCount {
         guard let name = take(32), let ceremony = Digest(Array(name)), let seed = take(32) else { return false }
         seeds.append((ceremony, SecretBytes(copying: seed)))
@@ -115,7 +119,7 @@ public final class ShareKeeper {
         else { return false }
         held.append(Held(share, Epoch(littleEndian: epoch.loadUnaligned(as: Epoch.self))))
       }
-      return rest.isEmpty
+      return version == 1 ? rest.isEmpty : committee.decode(UnsafeRawBufferPointer(rebasing: rest))
     }
     guard isRight else { return nil }
   }

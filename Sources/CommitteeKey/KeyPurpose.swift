@@ -1,0 +1,26 @@
+// What a committee key is for. Keys of different purposes share no ceremony, seed or secret.
+
+public import Ledger
+public import Wire
+
+/// The raw value is the key of the purpose's state records, so it never changes.
+public enum KeyPurpose: UInt8, CaseIterable, TableKey {
+  /// SEAL-1: clients encrypt sealed orders to this key.
+  case sealing = 1
+
+  /// The domain of its ceremony ids, to which every proof, mask and polynomial of a ceremony is bound.
+  var ceremonyDomain: String {
+    switch self {
+    case .sealing: "novation/sealing-key-generation/v1"
+    }
+  }
+
+  public var tableHash: Int { Int(rawValue) }
+
+  public func encode(to writer: inout WireWriter) { writer.write(rawValue) }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    guard let purpose = KeyPurpose(rawValue: try reader.read()) else { throw reader.invalid("key purpose") }
+    self = purpose
+  }
+}
