@@ -122,7 +122,7 @@ public struct CommitteeKeySchedule: Sendable {
     runCeremony(in: block)
     if record.active?.isLost == true { deactivate(keeping: block.lockedKey) }
     if record.former?.publicKey != block.lockedKey { record.former = nil }
-    if ceremony == nil, let members = block.members { startIfDue(members, successors: successors, at: block.moment) }
+    if let members = block.members { startIfDue(members, successors: successors, at: block.moment) }
   }
 
   /// Lets go of whatever belongs to neither the members nor their successors, and hands over to a key made in advance.
@@ -180,12 +180,15 @@ public struct CommitteeKeySchedule: Sendable {
     }
   }
 
-  /// A missing key comes first, then the successors' key, then a renewal.
+  /// A missing key comes first, and cancels the successors' ceremony. Then comes their key, and then a renewal.
   private mutating func startIfDue(_ members: KeyMembers, successors: KeyMembers?, at now: ChainMoment) {
     let mayMembersStart: Bool = now.time >= record.membersBackoff.retryAt
     if record.active == nil {
-      if mayMembersStart { start(for: members, record.membersBackoff, at: now) }
-    } else if let successors, record.upcoming == nil, now.time >= record.successorsBackoff.retryAt {
+      if mayMembersStart, ceremony?.members != members { start(for: members, record.membersBackoff, at: now) }
+      return
+    }
+    guard ceremony == nil else { return }
+    if let successors, record.upcoming == nil, now.time >= record.successorsBackoff.retryAt {
       start(for: successors, record.successorsBackoff, at: now)
     } else if mayMembersStart, isRenewalDue(at: now.time) {
       start(for: members, record.membersBackoff, at: now)
