@@ -74,6 +74,7 @@ let cores: [Target] = [
   module("Channel", ["Wire", "Sodium", "Primitives"]),
   module("Ledger", ["CBlake2", "Wire", "Sodium", "Primitives"]),
   module("Governance", ["Wire", "Ledger", "Primitives"]),
+  module("CommitteeKey", ["Ledger", "Threshold", "Wire", "Sodium", "Primitives"]),
   module("Outage", ["Pricing", "Wire", "Ledger", "Primitives"]),
   module("SealQueue", ["Wire", "Ledger", "Primitives"]),
   module("Clearing", ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger", "Primitives"]),
@@ -83,7 +84,8 @@ let cores: [Target] = [
   module(
     "Execution",
     [
-      "Clearing", "Consensus", "Gossip", "Governance", "Ledger", "Primitives", "SealQueue", "Sealing", "Sodium",
+      "Clearing", "CommitteeKey", "Consensus", "Gossip", "Governance", "Ledger", "Primitives", "SealQueue", "Sealing",
+      "Sodium",
       "Threshold", "Wire",
     ]),
   module(
@@ -92,7 +94,8 @@ let cores: [Target] = [
   module(
     "Replica",
     [
-      "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Sodium", "StateSync",
+      "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Sodium",
+      "StateSync",
       "Threshold", "Tuning", "Wire",
     ]),
   module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
@@ -101,7 +104,8 @@ let cores: [Target] = [
   module(
     "Simulator",
     [
-      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Outage", "Primitives",
+      "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Outage",
+      "Primitives",
       "Reference",
       "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
@@ -121,7 +125,8 @@ let tested: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Channel", "Clearing", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Reliability", "Replica",
+      "Channel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Reliability",
+      "Replica",
       "Sealing", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
@@ -144,6 +149,7 @@ let tested: [Target] = [
     of: "Clearing",
     ["AllocationCounter", "Governance", "Ledger", "Outage", "Pricing", "SealQueue", "Sodium", "Wire", "Primitives"],
     settings: unoptimised),
+  tests(of: "CommitteeKey", ["Ledger", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),
   tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives"]),
   tests(of: "Consensus", ["Sodium", "Wire", "Primitives"]),
@@ -151,7 +157,8 @@ let tested: [Target] = [
   tests(
     of: "Replica",
     [
-      "Clearing", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Sodium", "StateSync", "Storage",
+      "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Sodium",
+      "StateSync", "Storage",
       "TestSupport", "Threshold", "Tuning", "Wire", "Primitives",
     ]),
   tests(of: "Training", ["Primitives", "Simulator", "Tuning"], settings: unoptimised),
@@ -187,14 +194,16 @@ let shell: [Target] = [
   module(
     "APIModel",
     [
-      "Clearing", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Pricing", "Primitives",
+      "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Pricing",
+      "Primitives",
       "Replica",
       "Threshold", "Tuning", "Wire",
     ]),
   module(
     "Verifier",
     [
-      "APIModel", "Clearing", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Primitives",
+      "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform",
+      "Primitives",
       "Replica", "Sodium",
       "Threshold", "Wire",
     ]),
@@ -216,7 +225,8 @@ let shell: [Target] = [
   module(
     "Node",
     [
-      "APIModel", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform", "Primitives",
+      "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform",
+      "Primitives",
       "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Tuning", "Wire",
     ],
     [
@@ -227,7 +237,8 @@ let shell: [Target] = [
   module(
     "Server",
     [
-      "APIModel", "CLinux", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Node", "Outage",
+      "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger",
+      "Node", "Outage",
       "Platform", "Primitives", "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Survival", "Threshold",
       "Transport", "Tuning", "Wire",
     ],
@@ -241,7 +252,8 @@ let shell: [Target] = [
   module(
     "Maintenance",
     [
-      "APIModel", "Clearing", "Client", "Consensus", "Execution", "Ledger", "Node", "Platform", "Primitives", "Replica",
+      "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "Execution", "Ledger", "Node", "Platform",
+      "Primitives", "Replica",
       "Sodium", "Storage", "Threshold", "Tuning", "Wire",
     ]),
   module(
@@ -277,7 +289,8 @@ let shell: [Target] = [
   .target(
     name: "TextFuzzTargets",
     dependencies: [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Governance", "Ledger",
+      "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets",
+      "Governance", "Ledger",
       "Maintenance",
       "Node", "Outage", "Platform", "Primitives", "Replica", "Server", "Simulator", "Sodium", "Threshold", "Verifier",
       "Wire",
@@ -286,7 +299,8 @@ let shell: [Target] = [
   tests(
     of: "Node",
     [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip", "Governance",
+      "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip",
+      "Governance",
       "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Reliability", "Replica", "Server", "Simulator",
       "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Training", "Tuning",
       "Wire",

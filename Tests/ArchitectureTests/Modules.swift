@@ -35,6 +35,7 @@ struct Module {
     // The in-memory twin of the disk is a store like the other, shared between threads, and needs a lock.
     Module("Ledger", layer: 2, ["CBlake2", "Wire", "Sodium", "Synchronization"]),
     Module("Governance", layer: 3, ["Wire", "Ledger"]),
+    Module("CommitteeKey", layer: 3, ["Ledger", "Threshold", "Wire", "Sodium"]),
     Module("Outage", layer: 3, ["Pricing", "Wire", "Ledger"]),
     Module("SealQueue", layer: 3, ["Wire", "Ledger"]),
     Module("Clearing", layer: 3, ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger"]),
@@ -84,7 +85,7 @@ struct Module {
   /// Layers 1 to 3.
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
-    "Gossip", "Outage", "SealQueue", "Sealing", "Tuning",
+    "CommitteeKey", "Gossip", "Outage", "SealQueue", "Sealing", "Tuning",
   ]
 
   private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])

@@ -114,7 +114,9 @@ import Wire
   @Test func aDealerOfWrongSharesIsDisqualified() throws {
     let network = KeyNetwork(members: 4)
     network.tamper = { [unowned network] node, message in
-      guard node == 0, case .dealing = message.body, let state = network.schedule.ceremony?.state else { return [message] }
+      guard node == 0, case .dealing = message.body, let state = network.schedule.ceremony?.state else {
+        return [message]
+      }
       return [Self.garbageDealing(by: network.nodes[0].signer, in: state.ceremony)]
     }
     network.run(blocks: 4)

@@ -71,7 +71,8 @@ final class KeyNetwork {
 
   /// Puts a report in the node's lane, true or not.
   func report(_ key: ThresholdKey, by node: Int) {
-    reports.append((identity(node), LostShareReport(purpose: .sealing, key: key.publicKey, signedBy: nodes[node].signer)))
+    reports.append(
+      (identity(node), LostShareReport(purpose: .sealing, key: key.publicKey, signedBy: nodes[node].signer)))
   }
 
   func step() {

@@ -5,8 +5,10 @@ import Threshold
 
 @Suite struct SecretsFormatTests {
   /// Format 1: one seed with its ceremony id, and one share with its epoch.
-  private static let released: [UInt8] = [[1, 1], [UInt8](repeating: 7, count: 64), [1], [UInt8](repeating: 3, count: 40)]
-    .flatMap { $0 }
+  private static let released: [UInt8] = [
+    [1, 1], [UInt8](repeating: 7, count: 64), [1], [UInt8](repeating: 3, count: 40),
+  ]
+  .flatMap { $0 }
   private static let entry: [UInt8] = [1, 2, 5, 0, 0, 0, 0, 0, 0, 0] + [UInt8](repeating: 4, count: 32)
 
   private func open(_ bytes: [UInt8]) -> ShareKeeper? { ShareKeeper(contents: SecretBytes(copying: bytes)) }
