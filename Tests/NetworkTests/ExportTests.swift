@@ -54,6 +54,7 @@ extension NetworkTests {
 
       let fees = rows(export("fees")).filter { $0["trade"] == trade["trade"] }
       #expect(fees.map { $0["role"] } == ["taker", "maker"])
+      #expect(fees.map { $0["quantity"]?.replacing("-", with: "") } == [trade["quantity"], trade["quantity"]])
       #expect(fees.map { $0["fee"] } == [trade["takerFee"], trade["makerFee"]])
 
       let statement = rows(export("statement", ["--account", devnet.account("alice")]))

@@ -60,10 +60,7 @@ struct ExportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Export the fee for each side of each trade.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let columns = [
-        "height", "time", "sequence", "trade", "instrument", "account", "role",
-        "Key name or account ID (64 hexadecimal digits).", "fee",
-      ]
+      let columns = ["height", "time", "sequence", "trade", "instrument", "account", "role", "quantity", "fee"]
       try await options.run("fees", types: ["trade"], account: options.accountID, columns) { event in
         columns.map { event[$0] }
       }
