@@ -195,17 +195,13 @@ let shell: [Target] = [
     "APIModel",
     [
       "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Pricing",
-      "Primitives",
-      "Replica",
-      "Threshold", "Tuning", "Wire",
+      "Primitives", "Replica", "SealQueue", "Threshold", "Tuning", "Wire",
     ]),
   module(
     "Verifier",
     [
       "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform",
-      "Primitives",
-      "Replica", "Sodium",
-      "Threshold", "Wire",
+      "Primitives", "Replica", "SealQueue", "Sodium", "Threshold", "Wire",
     ]),
   module(
     "Client", ["APIModel", "Clearing", "Execution", "Platform", "Primitives", "Sodium", "Verifier", "Wire"],
@@ -226,8 +222,8 @@ let shell: [Target] = [
     "Node",
     [
       "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform",
-      "Primitives",
-      "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Transport", "Tuning", "Wire",
+      "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync", "Storage", "Threshold", "Transport",
+      "Tuning", "Wire",
     ],
     [
       .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),
@@ -238,9 +234,8 @@ let shell: [Target] = [
     "Server",
     [
       "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger",
-      "Node", "Outage",
-      "Platform", "Primitives", "Reliability", "Replica", "Sodium", "StateSync", "Storage", "Survival", "Threshold",
-      "Transport", "Tuning", "Wire",
+      "Node", "Outage", "Platform", "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync",
+      "Storage", "Survival", "Threshold", "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
@@ -253,8 +248,7 @@ let shell: [Target] = [
     "Maintenance",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "Execution", "Ledger", "Node", "Platform",
-      "Primitives", "Replica",
-      "Sodium", "Storage", "Threshold", "Tuning", "Wire",
+      "Primitives", "Replica", "Sodium", "Storage", "Threshold", "Tuning", "Wire",
     ]),
   module(
     "DevTools",
@@ -290,20 +284,17 @@ let shell: [Target] = [
     name: "TextFuzzTargets",
     dependencies: [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets",
-      "Governance", "Ledger",
-      "Maintenance",
-      "Node", "Outage", "Platform", "Primitives", "Replica", "Server", "Simulator", "Sodium", "Threshold", "Verifier",
-      "Wire",
+      "Governance", "Ledger", "Maintenance", "Node", "Outage", "Platform", "Primitives", "Replica", "SealQueue",
+      "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
     ],
     path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
   tests(
     of: "Node",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip",
-      "Governance",
-      "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Reliability", "Replica", "Server", "Simulator",
-      "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Transport", "Verifier", "Training", "Tuning",
-      "Wire",
+      "Governance", "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Reliability", "Replica", "SealQueue",
+      "Server", "Simulator", "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Training",
+      "Transport", "Tuning", "Verifier", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
       .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),
@@ -312,8 +303,8 @@ let shell: [Target] = [
   .testTarget(
     name: "NetworkTests",
     dependencies: [
-      "Clearing", "Consensus", "Execution", "Governance", "LinkProxy", "Primitives", "Reliability", "Simulator",
-      "Sodium", "TestSupport", "Wire",
+      "Clearing", "Consensus", "Execution", "Governance", "Ledger", "LinkProxy", "Primitives", "Reliability",
+      "Simulator", "Sodium", "Storage", "TestSupport", "Wire",
     ],
     swiftSettings: unoptimised),
 ]
