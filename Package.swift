@@ -78,7 +78,7 @@ let cores: [Target] = [
   module("Outage", ["Pricing", "Wire", "Ledger", "Primitives"]),
   module("SealQueue", ["Wire", "Ledger", "Primitives"]),
   module("Clearing", ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger", "Primitives"]),
-  module("Reference", ["Clearing", "Governance", "Ledger", "Outage", "Primitives", "Wire"]),
+  module("Reference", ["Clearing", "Governance", "Ledger", "Outage", "Primitives", "SealQueue", "Wire"]),
   module("Consensus", ["Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
   module(
@@ -151,7 +151,8 @@ let tested: [Target] = [
     settings: unoptimised),
   tests(of: "CommitteeKey", ["Ledger", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),
   tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
-  tests(of: "Reference", ["Clearing", "Ledger", "Primitives"]),
+  tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
+  .testTarget(name: "BarrierModelTests", dependencies: ["Sealing", "TestSupport"], swiftSettings: strict),
   tests(of: "Consensus", ["Sodium", "Wire", "Primitives"]),
   tests(of: "Gossip", ["Sodium", "Wire", "Primitives"]),
   tests(
