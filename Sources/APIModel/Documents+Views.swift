@@ -8,6 +8,7 @@ import Platform
 import Pricing
 public import Primitives
 public import Replica
+import SealQueue
 import Wire
 
 public func money(_ value: Int64) -> String { Decimal.format(value, scale: Decimal.moneyScale) }
@@ -291,6 +292,7 @@ extension ReceiptDocument {
         ? nil : outcome.combos.map { InstrumentName.format($0, underlyings: underlyings) },
       refused: outcome.status != .executed || outcome.errors.isEmpty
         ? nil : outcome.errors.map { RefusedActionDocument(action: $0.action, error: ErrorDocument.Detail($0.code)) },
+      duplicateOf: outcome.duplicateOf?.hex, sealed: outcome.sealed.map { SealedReceiptDocument($0) },
       proof: nil, error: outcome.reportedError.map { ErrorDocument.Detail($0) })
   }
 }

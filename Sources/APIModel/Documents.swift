@@ -799,7 +799,7 @@ public struct ReceiptDocument: Codable, Sendable {
   public var refused: [RefusedActionDocument]?
   /// With `duplicateClientId`: the transaction that has the client id.
   public var duplicateOf: String?
-  /// Only for an envelope that was admitted to the queue.
+  /// Only for an envelope that was admitted to the queue, or refused as `badSeal`.
   public var sealed: SealedReceiptDocument?
   @Nullable public var proof: CertificateDocument?
   @Nullable public var error: ErrorDocument.Detail?

@@ -32,7 +32,7 @@ public struct SealingDocument: Codable, Sendable {
   public var committee: UInt64
   /// Validators that together can open an envelope.
   @Nullable public var threshold: Int?
-  /// Validators that proved to hold a share when the key was made, and have not reported its loss.
+  /// Validators that were dealt a share and have not reported its loss.
   @Nullable public var holders: Int?
   /// USD for each 256 bytes of an envelope's body.
   public var fee: String
@@ -48,7 +48,7 @@ public struct SealingDocument: Codable, Sendable {
   public var proof: ProofDocument?
 }
 
-/// The `sealed` member of an admitted envelope's receipt.
+/// The `sealed` member of an envelope's receipt.
 public struct SealedReceiptDocument: Codable, Sendable {
   public enum State: String, Codable, Sendable {
     /// Unread, in the queue or, with a `closedHeight`, in the locked batch.
@@ -58,10 +58,12 @@ public struct SealedReceiptDocument: Codable, Sendable {
     case dropped
     /// Its batch could not be opened and is void. Validators may have read it.
     case abandoned
+    /// Its size or proof was invalid, so it never joined the queue.
+    case refused
   }
 
   public var state: State
-  public var queuedHeight: UInt64
+  @Nullable public var queuedHeight: UInt64?
   @Nullable public var closedHeight: UInt64?
   @Nullable public var openedHeight: UInt64?
   /// USD that is held or was paid; 0 after a refund.

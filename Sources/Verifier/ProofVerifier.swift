@@ -22,7 +22,7 @@ public struct ProofFault: Error, Equatable, CustomStringConvertible {
 /// What a document was found to prove.
 public struct ProofReport: Codable, Sendable, Equatable {
   public enum Kind: String, Codable, Sendable {
-    case certificate, block, receipt, account, order, instrument, withdrawal, reliability
+    case certificate, block, receipt, account, order, instrument, withdrawal, reliability, sealing
   }
 
   public struct Unproven: Codable, Sendable, Equatable {
@@ -71,22 +71,29 @@ public struct ProofVerifier: Sendable {
     self.genesis = genesis
   }
 
-  public func verify(_ bytes: [UInt8]) throws(ProofFault) -> ProofReport {
-    guard let document = JSONText.parse(JSONValue.self, bytes), case .object(let members) = document else {
+  static func parse(_ bytes: [UInt8]) throws(ProofFault) -> JSONValue {
+    guard let document = JSONText.parse(JSONValue.self, bytes), case .object = document else {
       throw ProofFault("the document is not a JSON object")
     }
     // Programs differ in which of two values they take.
     if let name = RepeatedNames.first(in: bytes) { throw ProofFault("\"\(name)\" appears twice in one object") }
+    return document
+  }
+
+  public func verify(_ bytes: [UInt8]) throws(ProofFault) -> ProofReport {
+    let document: JSONValue = try Self.parse(bytes)
+    let members: [String: JSONValue] = document.object ?? [:]
     if members["transaction"] != nil { return try verifyReceipt(document) }
     if members["withdrawal"] != nil { return try verifyWithdrawal(document) }
     if members["order"] != nil { return try verifyOrder(document) }
     if members["instrument"]?.object != nil { return try verifyInstrument(document) }
     if members["account"] != nil { return try verifyAccount(document) }
     if members["underlying"] != nil { return try verifyReliability(document) }
+    if members["enabled"] != nil { return try verifySealing(document).report }
     if members["signature"] != nil { return try verifyCertificate(document) }
     if members["parent"] != nil { return try verifyBlock(document) }
     throw ProofFault(
-      "the document is not a certificate, block, receipt, account, order, instrument or withdrawal, nor a reliability record"
+      "the document is not a certificate, block, receipt, account, order, instrument or withdrawal, nor a reliability record or a sealing key"
     )
   }
 
@@ -109,6 +116,9 @@ public struct ProofVerifier: Sendable {
 
   private func verifyReceipt(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     guard let proof = document["proof"], proof != .null else {
+      if document["status"]?.string == "queued" {
+        throw ProofFault("the envelope is still queued; its receipt can be proven once it has left the queue")
+      }
       throw ProofFault("the receipt has no proof; request it with --proof once its height is certified")
     }
     let certified = try CertifiedState(proof, verifier: self)
@@ -135,13 +145,15 @@ public struct ProofVerifier: Sendable {
   static let otherRecord = "in a record that is not part of this proof"
 
   /// The records that are a document's proof, and the certified state that they are of.
-  func records(of document: JSONValue, _ noun: String) throws(ProofFault) -> (CertifiedState, ProvenRecords) {
+  func records(of document: JSONValue, _ noun: String, allowsAbsence: Bool = false) throws(ProofFault) -> (
+    CertifiedState, ProvenRecords
+  ) {
     guard let proof = document["proof"], proof != .null else {
       throw ProofFault("the \(noun) has no proof; request it with --proof")
     }
     guard let certificate = proof["certificate"] else { throw ProofFault("proof.certificate is missing") }
     let certified = try CertifiedState(certificate, verifier: self)
-    return (certified, try ProvenRecords(proof, root: certified.stateRoot))
+    return (certified, try ProvenRecords(proof, root: certified.stateRoot, allowsAbsence: allowsAbsence))
   }
 
   private func verifyAccount(_ document: JSONValue) throws(ProofFault) -> ProofReport {

@@ -16,12 +16,14 @@ struct ProvenRecords {
   }
 
   private var items: [Item] = []
+  /// The keys that are proven to have no record, with empty values.
+  private var absent: [Item] = []
   /// The records as they were printed; everything in them was checked.
   let document: JSONValue
   private static let countMax = 100_000
 
   /// Refuses a record whose path does not end in the root.
-  init(_ proof: JSONValue, root: Digest) throws(ProofFault) {
+  init(_ proof: JSONValue, root: Digest, allowsAbsence: Bool) throws(ProofFault) {
     guard let records = proof["records"], let list = records.array, !list.isEmpty, list.count <= Self.countMax else {
       throw ProofFault("proof.records is not a list of 1 to \(Self.countMax) records")
     }
@@ -34,20 +36,20 @@ struct ProvenRecords {
       guard let number = record["table"]?.integer, let table = UInt8(exactly: number) else {
         throw ProofFault("\(name).table is not a table number")
       }
-      guard let value = record["value"], value != .null else {
+      guard let value = record["value"], value != .null || allowsAbsence else {
         throw ProofFault("\(name) proves that a record is absent, which supports nothing in the document")
       }
       let item = Item(
         table: TableID(table), key: try Self.hex(record["key"], name + ".key"),
-        value: try Self.hex(value, name + ".value"))
+        value: value == .null ? [] : try Self.hex(value, name + ".value"))
       let path: StateProof = try Self.decode(try Self.hex(record["path"], name + ".path"), name + ".path")
-      guard path.verify(root: root, table: item.table, key: item.key, value: item.value) else {
+      guard path.verify(root: root, table: item.table, key: item.key, value: value == .null ? nil : item.value) else {
         throw ProofFault("\(name) is not under the certified state root")
       }
       guard !items.contains(where: { $0.table == item.table && $0.key == item.key }) else {
         throw ProofFault("\(name) appears twice")
       }
-      items.append(item)
+      if value == .null { absent.append(item) } else { items.append(item) }
     }
   }
 
@@ -90,6 +92,16 @@ struct ProvenRecords {
     guard let item = items.first(where: { $0.table == table && $0.key == bytes }) else { return nil }
     let record: Record = try Self.decode(item.value, "the record of table \(table.rawValue)")
     return record
+  }
+
+  /// Nil if the proof shows that there is no such record. Refuses a proof that says nothing about the key.
+  func recordOrAbsence<Record: WireDecodable>(in table: TableID, _ key: some TableKey) throws(ProofFault) -> Record? {
+    if let record: Record = try record(in: table, key) { return record }
+    let bytes: [UInt8] = key.wireBytes
+    guard absent.contains(where: { $0.table == table && $0.key == bytes }) else {
+      throw ProofFault("proof.records lacks the record \(Hex.encode(bytes)) of table \(table.rawValue)")
+    }
+    return nil
   }
 
   // MARK: Accounts

@@ -5,6 +5,7 @@ public import Clearing
 import Execution
 public import Primitives
 public import Replica
+import SealQueue
 
 /// The state that a read saw; `ReadPoint` without its strings.
 public struct StatePoint: Sendable {
@@ -49,6 +50,10 @@ public struct DocumentWriter: ~Copyable {
     json.removeAll()
     json.open("{")
     if !outcome.combos.isEmpty { list("combos", outcome.combos) { $0.name($1) } }
+    if let first = outcome.duplicateOf {
+      json.key("duplicateOf")
+      json.hex(first)
+    }
     json.key("error")
     if let code = outcome.reportedError { detail(code) } else { json.literal("null") }
     list("fills", outcome.fills) { $0.append($1) }
@@ -60,6 +65,10 @@ public struct DocumentWriter: ~Copyable {
     json.key("proof")
     json.literal("null")
     if outcome.status == .executed, !outcome.errors.isEmpty { list("refused", outcome.errors) { $0.append($1) } }
+    if let sealed = outcome.sealed {
+      json.key("sealed")
+      append(sealed)
+    }
     json.key("stateRoot")
     json.hex(receipt.stateRoot)
     json.key("status")
@@ -67,6 +76,21 @@ public struct DocumentWriter: ~Copyable {
     json.key("transaction")
     json.hex(receipt.transaction)
     if !outcome.withdrawals.isEmpty { list("withdrawals", outcome.withdrawals) { $0.json.number($1) } }
+    json.close("}")
+  }
+
+  private mutating func append(_ sealed: SealOutcome) {
+    json.open("{")
+    json.key("closedHeight")
+    json.number(sealed.closedHeight)
+    json.key("fee")
+    json.money(sealed.fee)
+    json.key("openedHeight")
+    json.number(sealed.openedHeight)
+    json.key("queuedHeight")
+    json.number(sealed.queuedHeight)
+    json.key("state")
+    json.string(SealedReceiptDocument.State(sealed.state).rawValue)
     json.close("}")
   }
 
