@@ -32,13 +32,38 @@ extension NodeAPI {
     return Self.marketPrice(side, best: best, protection: protection, tick: max(1, tick ?? 1))
   }
 
+  /// The price of a sealed market order. It comes from the lists of all instruments and all combos, so the requests do not
+  /// tell the node which book or side is meant. The lists have only the best prices, which may be the account's own.
+  public func listedMarketPrice(
+    _ side: Side, _ instrument: InstrumentID, protection: Int64, terms: NetworkTerms, timeout: Duration
+  ) async throws(CommandFailure) -> Price {
+    let name: String = InstrumentName.format(instrument, underlyings: terms.underlyings)
+    var books: [JSONValue] = []
+    for list in ["instruments", "combos"] {
+      books += try await read(RequestPath(list), timeout: timeout)[list]?.array ?? []
+    }
+    guard let book: JSONValue = books.first(where: { $0["name"]?.string == name }) else {
+      throw CommandFailure(
+        .failed, "\(name) is not listed",
+        hint: "see `novation \(instrument.isCombo ? "combo list" : "query instrument")`")
+    }
+    let offers: [Price] = (side == .buy ? ["bestAsk", "impliedAsk"] : ["bestBid", "impliedBid"]).compactMap(book.price)
+    guard let best: Price = side == .buy ? offers.min() : offers.max() else {
+      throw CommandFailure(
+        .failed, "\(name) has no \(side == .buy ? "asks" : "bids")", hint: "place a limit order with --price instead")
+    }
+    return Self.marketPrice(side, best: best, protection: protection, tick: max(1, book.price("tick") ?? 1))
+  }
+
   /// On the tick, and never better than the best price.
   public static func marketPrice(_ side: Side, best: Price, protection: Int64, tick: Price) -> Price {
     let room = Int64(clamping: Int128(best.magnitude) * Int128(protection) / 1_000_000) / tick * tick
     // Only what the books of a combo's legs offer can be beside its tick.
     let rest = best % tick
     let near = best - rest
-    return side == .buy ? near + (rest > 0 ? tick : 0) + room : near - (rest < 0 ? tick : 0) - room
+    return side == .buy
+      ? near.saturatingAdding(rest > 0 ? tick : 0).saturatingAdding(room)
+      : near.saturatingAdding(rest < 0 ? -tick : 0).saturatingAdding(-room)
   }
 
   /// Ids of the open orders of all accounts of an owner.

@@ -5,8 +5,8 @@ public import Platform
 public import Primitives
 
 public struct NodeAPI: Sendable {
-  /// How long a write waits: for finality, for its certificate, or not at all.
-  public enum Wait: String, Sendable { case final, proven, accepted }
+  /// How long a write waits: for finality, for its certificate, not at all, or until an envelope is in the queue.
+  public enum Wait: String, Sendable { case final, proven, accepted, queued }
 
   /// A receipt, and why the command does not succeed if it does not.
   public struct Submission: Sendable {
@@ -97,7 +97,7 @@ public struct NodeAPI: Sendable {
     return printable(hint).replacing("consistency=local", with: "--consistency local")
   }
 
-  private static func unknown(_ hash: Digest, _ reason: String) -> Submission {
+  static func unknown(_ hash: Digest, _ reason: String) -> Submission {
     let failure = CommandFailure(
       .unknown, "outcome unknown: \(reason)",
       hint: """

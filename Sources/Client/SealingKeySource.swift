@@ -1,0 +1,75 @@
+// SEAL-2: gets the sealing key from a node, and accepts it only with a recent proof under the trusted group key.
+
+import APIModel
+public import Platform
+public import Primitives
+import Verifier
+
+public struct SealingKeySource: Sendable {
+  private static let pollInterval: Duration = .milliseconds(100)
+  private static let notReady: CommandFailure = CommandFailure(
+    .failed, "the validators have not finished generating a sealing key",
+    hint: "see `novation query sealing`, and try again")
+
+  let api: NodeAPI
+  let chain: Digest
+  private let groupKey: PublicKey?
+
+  /// With a nil `groupKey` the node's word is taken for the group key. That is only for a node that the caller operates:
+  /// any other could substitute a sealing key of its own, and read the orders.
+  public init(api: NodeAPI, chain: Digest, groupKey: PublicKey?) {
+    self.api = api
+    self.chain = chain
+    self.groupKey = groupKey
+  }
+
+  /// The proven key. Waits for up to `timeout` while the validators are generating one, and fails at once if sealing is off.
+  public func current(timeout: Duration) async throws(CommandFailure) -> PublicKey {
+    guard let key: PublicKey = try await key(otherThan: [], until: .now + timeout) else { throw Self.notReady }
+    return key
+  }
+
+  /// As `current`, but also waits while the key is one of `used`. Nil if it still is at the deadline.
+  func key(otherThan used: [PublicKey], until deadline: ContinuousClock.Instant) async throws(CommandFailure)
+    -> PublicKey?
+  {
+    while true {
+      let key: PublicKey? = try await provenKey(timeout: max(.seconds(2), deadline - .now))
+      if let key, !used.contains(key) { return key }
+      guard ContinuousClock.now < deadline, (try? await Task.sleep(for: Self.pollInterval)) != nil else {
+        guard key == nil else { return nil }
+        throw Self.notReady
+      }
+    }
+  }
+
+  /// Nil while a key is being generated.
+  private func provenKey(timeout: Duration) async throws(CommandFailure) -> PublicKey? {
+    // A proof needs a certificate, which a network without sealing may never make. So ask without one first.
+    guard try Self.offersKey(try await api.read(RequestPath("sealing"), timeout: timeout)) else { return nil }
+    let document: JSONValue = try await api.read(RequestPath("sealing").with("proof", "true"), timeout: timeout)
+    guard try Self.offersKey(document) else { return nil }
+    let claimed: PublicKey? = document["proof"]?["certificate"]?["groupKey"]?.string.flatMap { PublicKey(hex: $0) }
+    do throws(ProofFault) {
+      let verifier: ProofVerifier = try ProofVerifier(chain: chain, groupKey: groupKey ?? claimed ?? .zero)
+      return try verifier.sealingTerms(in: Array(JSONText.render(document, pretty: false).utf8), now: Clock.wall).key
+    } catch {
+      throw CommandFailure(.failed, "the sealing key is not proven: \(printable(error.description))")
+    }
+  }
+
+  private static func offersKey(_ document: JSONValue) throws(CommandFailure) -> Bool {
+    if document["key"]?.string != nil { return true }
+    guard let reason: SealingDocument.Reason = document["reason"]?.string.flatMap(SealingDocument.Reason.init) else {
+      throw NodeAPI.failure(.malformed("/v1/sealing has neither a key nor a reason"))
+    }
+    switch reason {
+    case .generating: return false
+    case .notActive: throw CommandFailure(.failed, reason.explanation, hint: "see `novation validator propose upgrade`")
+    case .disabled:
+      throw CommandFailure(
+        .failed, reason.explanation,
+        hint: "validators enable them with `novation validator propose parameter sealing 1`")
+    }
+  }
+}
