@@ -103,6 +103,9 @@ enum ManualPage {
       .B NOVATION_SOCKET
       Unix socket of the node, where \\fB\\-\\-socket\\fR is not given.
       .TP
+      .B NOVATION_GROUP_KEY
+      Group key that \\fB\\-\\-sealed\\fR trusts, where neither \\fB\\-\\-group\\-key\\fR nor \\fB\\-\\-trust\\fR is given.
+      .TP
       .B NO_COLOR
       Disables colour.
 

@@ -31,6 +31,12 @@ struct GenesisCommand: ParsableCommand {
         ["BTC", "ETH"]
     @Option(help: "Public key authorised to credit deposits.") var custodian: String
     @Option(help: "Public key authorised to list instruments.") var listingAuthority: String
+    @Flag(help: "Enable sealed orders.") var sealing: Bool = false
+    @Option(
+      help: ArgumentHelp("With --sealing: fee for each 256 bytes of an envelope. (default: 0.01)", valueName: "usd"))
+    var sealingFee: MoneyArgument?
+    @Option(help: ArgumentHelp("With --sealing: minimum time between two batches. (default: 20ms)", valueName: "time"))
+    var sealingWindow: String?
     @Flag(help: "Replace an existing file.") var force = false
 
     func validate() throws {
@@ -39,15 +45,41 @@ struct GenesisCommand: ParsableCommand {
           throw ValidationError("--\(option) is \"\(text)\", but must be a time such as 2026-03-02T08:00:00Z.")
         }
       }
+      _ = try sealingTerms()
+    }
+
+    private func sealingTerms() throws -> GenesisFile.Sealing? {
+      guard sealing else {
+        if sealingFee == nil, sealingWindow == nil { return nil }
+        throw ValidationError("--sealing-fee and --sealing-window need --sealing.")
+      }
+      let fees: ClosedRange<Int64> = Parameter.sealingFeeMicros.terms.range
+      if let sealingFee, !fees.contains(sealingFee.value) {
+        let most: String = HumanText.decimal(Decimal.format(fees.upperBound, scale: Decimal.moneyScale))
+        throw ValidationError("--sealing-fee is \(sealingFee), but must be from 0 to \(most) USD.")
+      }
+      let windows: ClosedRange<Int64> = Parameter.sealingWindowMilliseconds.terms.range
+      let window: Int64? = try sealingWindow.map { text in
+        guard let span: Int64 = TimeSpan.parse(text), span % Duration64.millisecond == 0,
+          windows.contains(span / Duration64.millisecond)
+        else {
+          throw ValidationError(
+            "--sealing-window is \"\(text)\", but must be whole milliseconds from 0ms to \(windows.upperBound)ms.")
+        }
+        return span / Duration64.millisecond
+      }
+      return GenesisFile.Sealing(
+        windowMilliseconds: window, fee: sealingFee.map { Decimal.format($0.value, scale: Decimal.moneyScale) })
     }
 
     func run() throws {
       try explained {
         let second = Duration64.second
-        let created = try GenesisFile.create(
+        var created = try GenesisFile.create(
           name: name, network: network, time: time.flatMap(ISO8601.parse) ?? Clock.wall / second * second,
           clockStart: clockStart.flatMap(ISO8601.parse), clockRate: clockRate, underlyings: underlyings,
           custodian: custodian, listingAuthority: listingAuthority)
+        created.sealing = try sealingTerms()
         try created.save(to: file, replacing: force)
       }
       Terminal.error.line(

@@ -18,13 +18,18 @@ struct MarketOptions: ParsableArguments {
     if protection != nil, !market { throw ValidationError("--protection needs --market.") }
   }
 
-  func price(_ side: Side, _ instrument: String, by signing: SigningOptions) async throws -> Price {
+  func price(_ side: Side, _ instrument: String, by signing: SigningOptions, isSealed: Bool) async throws -> Price {
     let account = try signing.account()
     let terms = try await signing.terms()
     let id = try terms.instrument(instrument)
+    let (api, protection): (NodeAPI, Int64) = (signing.submit.socket.api, protection ?? 10_000)
     do {
-      return try await signing.submit.socket.api.marketPrice(
-        side, id, for: account, protection: protection ?? 10_000, terms: terms, timeout: signing.duration)
+      if isSealed {
+        return try await api.listedMarketPrice(
+          side, id, protection: protection, terms: terms, timeout: signing.duration)
+      }
+      return try await api.marketPrice(
+        side, id, for: account, protection: protection, terms: terms, timeout: signing.duration)
     } catch {
       // An older state, which the node may propose, is no basis for a price.
       let hint = error.hint?.contains("--consistency") == true ? "see `novation status`, and try again" : error.hint

@@ -13,7 +13,7 @@ struct QueryCommand: AsyncParsableCommand {
       Block.self, TransactionQuery.self,
       CertificateQuery.self, KeysQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self,
       ListingRules.self,
-      ParametersQuery.self, ReliabilityQuery.self, SurvivalQuery.self,
+      ParametersQuery.self, ReliabilityQuery.self, SurvivalQuery.self, SealingQuery.self,
     ])
 
   struct Account: AsyncParsableCommand {

@@ -10,19 +10,27 @@ struct RejectionFigures {
   let terms: NetworkTerms
   let account: AccountID
   let actions: [Action]
+  /// A node can make up a rejection to see what is asked next. So no request may depend on sealed actions.
+  let isSealed: Bool
 
   /// One sentence, or nil if there is nothing to add or the node does not answer promptly.
   func sentence(for receipt: JSONValue) async -> String? {
     let name: String? = receipt["error"]?["code"]?.string ?? receipt["orders"]?.array?.first?["error"]?.string
     switch RejectionCode.allCases.first(where: { $0.name == name }) {
     case .badPrice:
-      guard let order, let tick = await instrument(of: order)?["tick"]?.string else { return nil }
+      guard let (order, instrument) = await orderWithInstrument(), let tick = instrument["tick"]?.string else {
+        return nil
+      }
       return "The price is \(Self.money(order.price)), and the tick size is \(HumanText.decimal(tick))."
     case .outsideBand:
-      guard let order, let mark = await instrument(of: order)?["markPrice"]?.string else { return nil }
+      guard let (order, instrument) = await orderWithInstrument(), let mark = instrument["markPrice"]?.string else {
+        return nil
+      }
       return "The price is \(Self.money(order.price)), and the mark is \(HumanText.decimal(mark))."
     case .badQuantity:
-      guard let order, let lot = await instrument(of: order)?["lot"]?.string else { return nil }
+      guard let (order, instrument) = await orderWithInstrument(), let lot = instrument["lot"]?.string else {
+        return nil
+      }
       let quantity: String = HumanText.decimal(Decimal.format(order.quantity, scale: Decimal.quantityScale))
       return "The quantity is \(quantity), and the lot size is \(HumanText.decimal(lot))."
     case .insufficientMargin, .marginCall:
@@ -45,7 +53,7 @@ struct RejectionFigures {
 
   /// DSR-7: what the add-on has to do with a refusal for margin; nil if nothing.
   private func outageAddOn(beside margin: JSONValue) async -> String? {
-    if let order, let answer = await whatIf(resting: order) {
+    if !isSealed, let order, let answer = await whatIf(resting: order) {
       guard answer["covered"]?.bool == true, answer["coversOutageAddOn"]?.bool == false else { return nil }
       let excess: String = HumanText.decimal(answer["after"]?.text("excess") ?? "")
       let addOn: String = OutageAddOnView.addOn(answer["after"])
@@ -87,8 +95,16 @@ struct RejectionFigures {
     }
   }
 
-  private func instrument(of order: PlaceOrder) async -> JSONValue? {
-    await read("instruments", InstrumentName.format(order.instrument, underlyings: terms.underlyings))?["instrument"]
+  private func orderWithInstrument() async -> (PlaceOrder, JSONValue)? {
+    let everything: RequestPath = RequestPath("instruments").with("consistency", "local")
+    let listed: JSONValue? = isSealed ? try? await api.read(everything, timeout: .seconds(2)) : nil
+    guard let order else { return nil }
+    let name: String = InstrumentName.format(order.instrument, underlyings: terms.underlyings)
+    let instrument: JSONValue? =
+      isSealed
+      ? listed?["instruments"]?.array?.first { $0["name"]?.string == name }
+      : await read("instruments", name)?["instrument"]
+    return instrument.map { (order, $0) }
   }
 
   private func read(_ collection: String, _ name: String) async -> JSONValue? {

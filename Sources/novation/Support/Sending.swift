@@ -19,17 +19,34 @@ struct SubmitOptions: ParsableArguments {
     if noWait && proven { throw ValidationError("--no-wait and --proven cannot be used together.") }
   }
 
-  private var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
+  var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
 
-  /// Submits, prints the receipt, and throws what the exit code shall say. `adding`: what a command has to say beside a
-  /// receipt that is no refusal.
+  func submit(_ transaction: SignedTransaction) async -> NodeAPI.Submission {
+    await socket.api.submit(
+      transaction.bytes, hash: transaction.hash, wait: wait, timeoutSeconds: timeout.timeout.value)
+  }
+
+  /// Signs the actions and submits them: in an envelope if `seal` says so, and then in no other way.
   func submit(
-    _ transaction: SignedTransaction, figures: RejectionFigures? = nil,
+    _ actions: [Action], key: SigningKey, account: AccountID?, mode: TransactionMode, clientID: UInt64?,
+    terms: NetworkTerms, seal: SealOptions?
+  ) async throws -> NodeAPI.Submission {
+    if let seal, seal.sealed {
+      return try await seal.submit(
+        actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)
+    }
+    let lifetime: Int64 = timeout.timeout.value * Duration64.second
+    return await submit(
+      terms.sign(actions, key: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime))
+  }
+
+  /// Prints the receipt, and throws what the exit code shall say. `adding`: what a command has to say beside a receipt
+  /// that is no refusal.
+  func report(
+    _ submission: NodeAPI.Submission, figures: RejectionFigures? = nil,
     adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }
   ) async throws {
-    let seconds = timeout.timeout.value
-    var result = await socket.api.submit(
-      transaction.bytes, hash: transaction.hash, wait: wait, timeoutSeconds: seconds)
+    var result: NodeAPI.Submission = submission
     if result.failure == nil, let members = result.receipt.object {
       result.receipt = .object(members.merging(adding(result.receipt)) { $1 })
     }
@@ -47,7 +64,7 @@ struct SubmitOptions: ParsableArguments {
     if let reason = Terminal.outputFailure {
       throw CommandFailure(
         .unknown, "the transaction is \(result.receipt.text("status")), but its receipt cannot be written: \(reason)",
-        hint: "see `novation query transaction \(transaction.hash.hex)`")
+        hint: "see `novation query transaction \(printable(result.receipt.text("transaction")))`")
     }
   }
 }
@@ -93,18 +110,19 @@ struct SigningOptions: ParsableArguments {
 
   /// Signs what `actions` makes of the network's terms, and submits it.
   func send(
-    mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil,
+    mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil, seal: SealOptions? = nil,
     adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) throws -> [Action]
   ) async throws {
     let opened = try key.open(socket: submit.socket.socket)
     let terms = try await terms()
-    let lifetime = submit.timeout.timeout.value * Duration64.second
     let actions: [Action] = try actions(terms)
     let account: AccountID? = try principal.account(socket: submit.socket.socket, key: opened.publicKey)
-    try await submit.submit(
-      terms.sign(actions, key: opened, account: account, mode: mode, clientID: clientID, lifetime: lifetime),
+    try await submit.report(
+      try await submit.submit(
+        actions, key: opened, account: account, mode: mode, clientID: clientID, terms: terms, seal: seal),
       figures: RejectionFigures(
-        api: submit.socket.api, terms: terms, account: account ?? AccountID(opened.publicKey), actions: actions),
+        api: submit.socket.api, terms: terms, account: account ?? AccountID(opened.publicKey), actions: actions,
+        isSealed: seal?.sealed == true),
       adding: adding)
   }
 }

@@ -24,7 +24,7 @@ struct ComboCommand: AsyncParsableCommand {
         For example, a call spread: --leg BTC-27MAR26-100000-C:1 --leg BTC-27MAR26-110000-C:-1. A combo has 2 to \
         8 legs on one underlying, with ratios of at most 10, one of which must be 1. Legs are sorted by contract \
         and the first is always bought; if you sell it, all signs are reversed. The receipt shows the combo's \
-        name and legs, and notes any reversal.
+        name and legs, and notes any reversal. Creating a combo is public; orders in it can be sealed.
         """)
     @Option(help: "A leg as NAME:RATIO, with a negative ratio if the combo's buyer sells it; repeatable.")
     var leg: [String]

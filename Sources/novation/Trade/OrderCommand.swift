@@ -48,9 +48,11 @@ struct OrderCommand: AsyncParsableCommand {
     @Option(help: "Number that groups orders, so that they can be cancelled together.") var label: UInt32?
     @OptionGroup(title: "Market orders") var market: MarketOptions
     @OptionGroup(title: "Stop, take-profit and iceberg orders") var triggers: TriggerOptions
+    @OptionGroup(title: SealOptions.title) var seal: SealOptions
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
+      try seal.validate(with: signing.submit)
       if (timeInForce == .gtt) != (goodTill != nil) {
         throw ValidationError("--good-till and --time-in-force gtt must be used together.")
       }
@@ -91,8 +93,9 @@ struct OrderCommand: AsyncParsableCommand {
     func run() async throws {
       let end = try end()
       let (side, force) = (side == .buy ? Side.buy : .sell, market.market ? .ioc : force)
-      let price = market.market ? try await market.price(side, instrument, by: signing) : price?.value ?? 0
-      try await signing.send { terms in
+      let price =
+        market.market ? try await market.price(side, instrument, by: signing, isSealed: seal.sealed) : price?.value ?? 0
+      try await signing.send(seal: seal) { terms in
         let instrument = try terms.instrument(instrument)
         guard volatility == nil || instrument.kind?.isOption == true else {
           throw CommandFailure(.failed, "\(self.instrument) is not an option", hint: "give --price, not --volatility")
@@ -111,8 +114,10 @@ struct OrderCommand: AsyncParsableCommand {
   struct Cancel: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Cancel one order or mass-cancel many.")
     @OptionGroup var selection: CancelSelection
+    @OptionGroup(title: SealOptions.title) var seal: SealOptions
     @OptionGroup var signing: SigningOptions
-    func run() async throws { try await selection.send(signing) }
+    func validate() throws { try seal.validate(with: signing.submit) }
+    func run() async throws { try await selection.send(signing, seal) }
   }
 
   struct Amend: AsyncParsableCommand {
@@ -124,9 +129,11 @@ struct OrderCommand: AsyncParsableCommand {
     @Option(help: "New remaining quantity in contracts. (default: unchanged)") var quantity: QuantityArgument?
     @Option(help: "New price in USD per contract; a combo's may be negative: --price=-5 (default: unchanged)")
     var price: MoneyArgument?
+    @OptionGroup(title: SealOptions.title) var seal: SealOptions
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
+      try seal.validate(with: signing.submit)
       if (id == nil) == (clientId == nil) { throw ValidationError("Give either an order ID or --client-id.") }
       if quantity == nil, price == nil { throw ValidationError("Give --quantity, --price or both.") }
       if let quantity, quantity.value <= 0 {
@@ -137,7 +144,7 @@ struct OrderCommand: AsyncParsableCommand {
     func run() async throws {
       let reference: OrderReference = id.map { .order($0) } ?? .client(clientId ?? 0)
       let price = if let price { price.value } else { try await presentPrice() }
-      try await signing.send { _ in
+      try await signing.send(seal: seal) { _ in
         [.amend(AmendOrder(order: reference, quantity: quantity?.value ?? 0, price: price))]
       }
     }
@@ -208,11 +215,11 @@ struct CancelSelection: ParsableArguments {
     if label == 0 { throw ValidationError("--label is 0, but must be above zero.") }
   }
 
-  func send(_ signing: SigningOptions) async throws {
+  func send(_ signing: SigningOptions, _ seal: SealOptions) async throws {
     // Where one order is named, the engine refuses if there is none.
     let nothing: [String: JSONValue] = ["note": .string("no \(triggers ? "triggers" : "orders") to cancel")]
     try await signing.send(
-      adding: { $0["status"] == "final" && $0["orders"]?.array?.isEmpty == true ? nothing : [:] }
+      seal: seal, adding: { $0["status"] == "final" && $0["orders"]?.array?.isEmpty == true ? nothing : [:] }
     ) { terms in [.cancel(try selector(terms))] }
   }
 

@@ -11,6 +11,11 @@ enum ReceiptView {
     facts.add("status", TextTable.Cell(status, colour(status)))
     if let reason = receipt["error"]?["message"]?.string { facts.add("reason", printable(reason)) }
     facts.add("transaction", receipt["transaction"]?.string)
+    facts.add("duplicate of", receipt["duplicateOf"]?.string.map(printable))
+    if let sealed: JSONValue = receipt["sealed"], sealed != .null {
+      facts.add("sealed", progress(of: sealed))
+      facts.add("sealing fee", fee(of: sealed))
+    }
     if let height = receipt["height"]?.integer {
       facts.add("height", "\(height), index \(receipt["index"]?.integer ?? 0)")
     }
@@ -26,6 +31,25 @@ enum ReceiptView {
     if !legs.isEmpty { facts.add("legs", legs.joined(separator: ", ")) }
     if let note = receipt["note"]?.string { facts.add("note", note) }
     return facts.render(style: style) + orders(receipt, style) + fills(receipt, style) + refused(receipt, style)
+  }
+
+  /// How far an envelope has come.
+  private static func progress(of sealed: JSONValue) -> String {
+    var steps: [String] = ["queued", "closed", "opened"].compactMap { step in
+      sealed[step + "Height"]?.integer.map { "\(step) at \($0)" }
+    }
+    switch sealed.text("state") {
+    case "dropped": steps.append("dropped unread")
+    case "refused": steps.append("refused unread")
+    case "abandoned": steps.append("abandoned; it may have been read")
+    default: break
+    }
+    return steps.joined(separator: ", ")
+  }
+
+  private static func fee(of sealed: JSONValue) -> String {
+    guard Decimal.parse(sealed.text("fee"), scale: Decimal.moneyScale) != 0 else { return "none" }
+    return printable(HumanText.decimal(sealed.text("fee"))) + (sealed.text("state") == "queued" ? " USD, held" : " USD")
   }
 
   /// What of a best-effort transaction was not done. Orders say so themselves.

@@ -19,16 +19,22 @@ struct SubmitCommand: AsyncParsableCommand {
       "buy",
          "quantity": "0.5", "price": "1250.25", "postOnly": true}, {"type": "cancel", "order": "17"}]}
       An action's type is \(ActionDocument.types).
+
+      With --sealed, the file contains JSON actions of the types place, trigger, link, amend and cancel, or a signed \
+      envelope. The document's own clientId and mode stay public.
       """)
 
   @Argument(help: "File, or - for standard input.", completion: .file()) var file: String
   @Option(help: "Key to sign JSON actions with.", completion: .file()) var key: String?
   @OptionGroup var password: PasswordOption
   @OptionGroup var principal: PrincipalOption
+  @OptionGroup(title: SealOptions.title) var seal: SealOptions
   @OptionGroup var options: SubmitOptions
 
   /// Room for the JSON of as many actions as a transaction may have.
   private static let fileLimit = 4 << 20
+
+  func validate() throws { try seal.validate(with: options) }
 
   func run() async throws {
     let name = file == "-" ? "standard input" : file
@@ -40,7 +46,10 @@ struct SubmitCommand: AsyncParsableCommand {
     if text.first(where: { !Self.isSpace($0) }) == UInt8(ascii: "{") {
       try await signAndSubmit(text, name)
     } else {
-      try await options.submit(try signed(bytes, name))
+      let (signed, decoded): (SignedTransaction, Transaction) = try signed(bytes, name)
+      try await options.report(
+        seal.sealed
+          ? try await seal.submit(signed, decoded: decoded, from: name, options) : await options.submit(signed))
     }
   }
 
@@ -59,27 +68,24 @@ struct SubmitCommand: AsyncParsableCommand {
     let opened = try access.open(socket: options.socket.socket)
     let terms = try await NetworkTerms.load(from: options.socket.api, timeout: options.timeout.timeout.duration)
     let actions = try ActionDocument(document, terms: terms)
-    try await options.submit(
-      terms.sign(
+    try await options.report(
+      try await options.submit(
         actions.actions, key: opened,
         account: try principal.account(socket: options.socket.socket, key: opened.publicKey),
-        mode: actions.mode,
-        clientID: actions.clientID,
-        lifetime: options.timeout.timeout.value * Duration64.second))
+        mode: actions.mode, clientID: actions.clientID, terms: terms, seal: seal))
   }
 
   /// Checked here, so that the refusal of a truncated file names the file and the byte.
-  private func signed(_ bytes: [UInt8], _ name: String) throws -> SignedTransaction {
+  private func signed(_ bytes: [UInt8], _ name: String) throws -> (SignedTransaction, Transaction) {
     var bytes = bytes
     if bytes.allSatisfy({ $0 < 0x80 }) {
       let text = String(decoding: bytes.filter { !Self.isSpace($0) }, as: UTF8.self)
       if let decoded = Hex.decode(text) { bytes = decoded }
     }
     do {
-      _ = try WireReader.decode(Transaction.self, from: bytes)
+      return (SignedTransaction(bytes: bytes), try WireReader.decode(Transaction.self, from: bytes))
     } catch {
       throw CommandFailure(.failed, "\(name) is not a signed transaction: \(error)")
     }
-    return SignedTransaction(bytes: bytes)
   }
 }
