@@ -94,9 +94,8 @@ let cores: [Target] = [
   module(
     "Replica",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "Sodium",
-      "StateSync",
-      "Threshold", "Tuning", "Wire",
+      "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "SealQueue",
+      "Sealing", "Sodium", "StateSync", "Threshold", "Tuning", "Wire",
     ]),
   module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
   module("Survival", ["Clearing", "Primitives"]),
@@ -126,8 +125,7 @@ let tested: [Target] = [
     name: "FuzzTargets",
     dependencies: [
       "Channel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Reliability",
-      "Replica",
-      "Sealing", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
+      "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
@@ -158,9 +156,8 @@ let tested: [Target] = [
   tests(
     of: "Replica",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Sodium",
-      "StateSync", "Storage",
-      "TestSupport", "Threshold", "Tuning", "Wire", "Primitives",
+      "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "SealQueue",
+      "Sealing", "Sodium", "StateSync", "Storage", "TestSupport", "Threshold", "Tuning", "Wire", "Primitives",
     ]),
   tests(of: "Training", ["Primitives", "Simulator", "Tuning"], settings: unoptimised),
   tests(

@@ -1,11 +1,14 @@
 // Applies blocks to the replicated state, and takes them back until they are final.
 
 public import Clearing
+import CommitteeKey
 public import Consensus
 import Gossip
 import Governance
 public import Ledger
 public import Primitives
+import SealQueue
+import Sealing
 import Threshold
 import Wire
 
@@ -21,6 +24,8 @@ public struct BlockExecutor {
   /// The version that the next block follows. It is stored because every step of a replica asks, and asking the clearing
   /// house from another module makes the compiler copy all of it.
   public private(set) var nextProtocolVersion: ProtocolVersion
+  /// Nil while no envelope is queued or locked. It is stored for the same reason.
+  public private(set) var sealing: SealingStatus?
 
   /// Takes the state after a final block, with its indices rebuilt.
   public init(clearing: ClearingHouse, system: SystemState, tree: StateTree) {
@@ -29,6 +34,7 @@ public struct BlockExecutor {
     self.system = system
     self.tree = tree
     nextProtocolVersion = clearing.nextProtocolVersion
+    sealing = SealingStatus(of: clearing, system)
   }
 
   /// Applies the child of the last applied block. `committee` ordered it.
@@ -41,9 +47,10 @@ public struct BlockExecutor {
       height: height, messages: block.keyMessages, endorsements: endorsements ?? [],
       next: clearing.nextValidators?.map(\.key),
       terms: KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing))
-    let input: BlockInput = BlockInput(
+    var input: BlockInput = BlockInput(
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
       conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.leader(of: block.header.view))])
+    let passage: SealBarrier.Passage? = passBarrier(block, orderedBy: committee, into: &input)
     var result: BlockResult = BlockResult()
     clearing.apply(input, into: &result)
     let receipts: [[UInt8]] = result.outcomes.map { $0.wireBytes }
@@ -52,10 +59,42 @@ public struct BlockExecutor {
     tree.update(result.changes)
     undoableBlocks += 1
     nextProtocolVersion = clearing.nextProtocolVersion
+    let wasSealing: Bool = sealing != nil
+    sealing = SealingStatus(of: clearing, system)
     return ExecutedBlock(
       endsCommittee: clearing.committeeNumber > committee.epoch, changesMembers: steps.contains(.adopt),
       stateRoot: tree.root, result: result, receipts: receipts, events: events,
-      receiptsProof: tree.proof(table: system.tables.blocks.id, key: SystemKey().wireBytes).wireBytes)
+      receiptsProof: tree.proof(table: system.tables.blocks.id, key: SystemKey().wireBytes).wireBytes,
+      sealing: input.sealing, barrier: wasSealing || sealing != nil ? BarrierReport(passage, status: sealing) : nil)
+  }
+
+  /// SEAL-6, SEAL-8: advances the sealing keys and completes the engine's input. Returns nil unless the state is locked.
+  private mutating func passBarrier(
+    _ block: OrderedBlock, orderedBy committee: Committee, into input: inout BlockInput
+  ) -> SealBarrier.Passage? {
+    let lockedKey: PublicKey? = sealing?.batch?.lock.key
+    system.advanceSealingKeys(block, orderedBy: committee, isOn: clearing.isSealingOn, lockedKey: lockedKey)
+    if let key = system.sealingKeys.active?.publicKey {
+      input.sealing.key = key
+      input.sealing.mayClose = BarrierRule.mayClose(
+        blocksToHandOver: blocksToHandOver(after: input.height, from: committee), faults: committee.f)
+    }
+    guard lockedKey != nil, let batch = LockedBatch(of: clearing, system) else { return nil }
+    let passage: SealBarrier.Passage = system.passBarrier(block, orderedBy: committee, batch: batch)
+    input.sealing.verdict = passage.verdict
+    input.transactions = passage.transactions
+    return passage
+  }
+
+  /// The fewest blocks after `height` that `committee` orders before other members or another version take over; nil if neither
+  /// is scheduled. The key schedule has seen the block at `height`, and the engine has not.
+  private func blocksToHandOver(after height: Height, from committee: Committee) -> UInt64? {
+    guard system.keys.holders.keys == committee.keys else { return 0 }
+    var last: Height? = clearing.upgrade?.from
+    if let successors = system.keys.successors?.keys, successors != committee.keys {
+      last = [last, system.keys.earliestNextEpoch(after: height)].compactMap { $0 }.min()
+    }
+    return last.map { $0.subtracting(height) ?? 0 }
   }
 
   /// Takes back the newest applied block.
@@ -67,6 +106,7 @@ public struct BlockExecutor {
     if !Mutant.has(.rollbackKeepsTree) { tree.update(changes) }
     undoableBlocks -= 1
     nextProtocolVersion = clearing.nextProtocolVersion
+    sealing = SealingStatus(of: clearing, system)
   }
 
   /// The oldest applied block is final: frees its undo log.

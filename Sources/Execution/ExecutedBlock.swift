@@ -2,6 +2,7 @@
 
 public import Clearing
 public import Primitives
+public import SealQueue
 
 /// What executing a block gave.
 public struct ExecutedBlock: Sendable {
@@ -17,6 +18,10 @@ public struct ExecutedBlock: Sendable {
   public var events: [UInt8]
   /// Path in the state tree of the record that holds the root over them.
   public var receiptsProof: [UInt8]
+  /// What the engine was told about sealed orders.
+  public var sealing: SealingInput = SealingInput()
+  /// Nil unless envelopes were queued or locked before or after it.
+  public var barrier: BarrierReport?
 }
 
 extension ExecutedBlock {

@@ -15,6 +15,10 @@ public struct OrderedBlock {
   private(set) var batches: [HeldBatch] = []
   public private(set) var transactions: [TransactionInput] = []
   private(set) var keyMessages: [LaneKeyMessage] = []
+  /// SEAL-7: the entries that claim to be share bundles, undecoded.
+  private(set) var bundles: [(lane: ValidatorIndex, bytes: [UInt8])] = []
+  /// For each of `batches`.
+  private var checks: [[TransactionInput]] = []
 
   public init(header: Header, cut: LaneCut, parentView: View, parentCut: LaneCut) {
     self.header = header
@@ -26,18 +30,28 @@ public struct OrderedBlock {
   /// Adds the next batch in execution order. `checked` has the result of `TransactionCheck` for each of its entries.
   public mutating func append(_ held: HeldBatch, checked: [TransactionInput], validators: Int) {
     batches.append(held)
+    checks.append(checked)
     // VER-2: every entry was checked under the rules of the committee that ordered it.
     guard let rules: ProtocolRules = checked.first?.rules,
       held.batch.transactions.contains(where: { Self.isSkipped($0, under: rules) })
     else { return transactions.append(contentsOf: checked) }
     keyMessages += KeyMessageEnvelope.messages(in: held.batch, validators: validators)
-    for (bytes, input) in zip(held.batch.transactions, checked) where !Self.isSkipped(bytes, under: rules) {
-      transactions.append(input)
+    for (bytes, input) in zip(held.batch.transactions, checked) {
+      if BundleEntry.isOne(bytes, under: rules) { bundles.append((held.batch.lane, bytes)) }
+      if !Self.isSkipped(bytes, under: rules) { transactions.append(input) }
     }
   }
 
-  /// Key generation messages and probes (DSR-1) never reach the engine.
+  /// Visits `transactions` a batch at a time, with their lane and bytes.
+  func forEachBatch(_ body: (ValidatorIndex, [(bytes: [UInt8], input: TransactionInput)]) -> Void) {
+    for (held, checked) in zip(batches, checks) {
+      body(held.batch.lane, zip(held.batch.transactions, checked).filter { !Self.isSkipped($0, under: $1.rules) })
+    }
+  }
+
+  /// Key generation messages, share bundles and probes (DSR-1) never reach the engine.
   private static func isSkipped(_ bytes: [UInt8], under rules: ProtocolRules) -> Bool {
-    KeyMessageEnvelope.isOne(bytes) || (ProbeMarker.isOne(bytes, under: rules) && !Mutant.has(.probeReachesEngine))
+    KeyMessageEnvelope.isOne(bytes) || BundleEntry.isOne(bytes, under: rules)
+      || (ProbeMarker.isOne(bytes, under: rules) && !Mutant.has(.probeReachesEngine))
   }
 }

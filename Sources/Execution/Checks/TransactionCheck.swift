@@ -4,6 +4,8 @@
 public import Clearing
 import Gossip
 public import Primitives
+import SealQueue
+import Sealing
 public import Sodium
 import Wire
 
@@ -39,8 +41,17 @@ public enum TransactionCheck {
       }
       return TransactionInput(
         hash: hash, transaction: transaction, signatureValid: true,
-        evidence: EvidenceCheck.verdict(on: transaction, chain: chain, scheme: scheme, rules: rules), rules: rules)
+        evidence: EvidenceCheck.verdict(on: transaction, chain: chain, scheme: scheme, rules: rules), rules: rules,
+        isSealValid: hasValidSeal(transaction))
     }
+  }
+
+  /// Roughly how many signature checks `run` costs for these bytes, without decoding them. Firm quotes are not counted.
+  public static func cost(of bytes: [UInt8]) -> Int {
+    // The version, three keys, the nonce and the expiry come first. Then: an optional client id, the mode, a count and a tag.
+    let flag: Int = 1 + 3 * 32 + 2 * 8
+    guard bytes.count > flag + SealedPayload.overheadBytes else { return 1 }
+    return bytes[flag + (bytes[flag] == 0 ? 6 : 14)] == ActionTag.sealed.rawValue ? 12 : 1
   }
 
   /// Vector lanes pay only when most of them are filled.
@@ -71,6 +82,12 @@ public enum TransactionCheck {
     if verdicts.count == transactions.count { return verdicts }
     var remaining: IndexingIterator<[Bool]> = verdicts.makeIterator()
     return transactions.map { $0?.chain == chain && remaining.next() == true }
+  }
+
+  /// SEAL-5: runs only after the signer's check, like the quotes'.
+  private static func hasValidSeal(_ transaction: Transaction) -> Bool {
+    guard let envelope = transaction.envelope, let payload = SealedPayload(envelope.payload) else { return false }
+    return payload.isValid(label: transaction.label(for: envelope.key).wireBytes, key: envelope.key)
   }
 
   /// Stops at the first bad quote, and runs only after the signer's check, so that a forgery costs one verification.

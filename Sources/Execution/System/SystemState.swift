@@ -18,11 +18,13 @@ public struct SystemTables: StateTables {
   public var keySupplement = Table<SystemKey, KeySchedule.Supplement>(id: TableID(67), limit: 1, since: 2)
   public var successions = Table<GenerationKey, ActivatedSuccession>(id: TableID(68), since: 2)
   public var committeeKeys: CommitteeKeyTables = CommitteeKeyTables()
+  /// Tables 75 to 77.
+  public var barrier: SealBarrier = SealBarrier()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(&blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
-      visitor.list(&successions), visitor.list(&committeeKeys)
+      visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&barrier)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -121,10 +123,11 @@ public struct SystemState: Sendable {
     tables.committeeKeys.store(sealingKeys)
   }
 
-  /// SEAL-10: a batch under this key was abandoned. Does nothing unless it is still the active key.
-  mutating func retireSealingKey(_ key: PublicKey) {
-    sealingKeys.retire(key)
-    tables.committeeKeys.store(sealingKeys)
+  /// SEAL-8, after `advanceSealingKeys`, in a block whose parent state has locked `batch`.
+  mutating func passBarrier(_ block: OrderedBlock, orderedBy committee: Committee, batch: LockedBatch)
+    -> SealBarrier.Passage
+  {
+    tables.barrier.pass(block, orderedBy: committee, batch: batch)
   }
 
   /// Last of a block: keeps the root of its receipts, and binds its events to those before. Gives the link's bytes.
