@@ -6,6 +6,8 @@ import Execution
 import Gossip
 import Ledger
 public import Primitives
+import SealQueue
+import Sealing
 import Threshold
 import Tuning
 import Wire
@@ -15,19 +17,24 @@ extension Replica {
     _ bytes: [UInt8], _ input: TransactionInput, ticket: UInt64, isMoreComing: Bool, at now: Moment,
     into effects: inout [Effect]
   ) {
-    if isNew(input.hash, ticket: ticket, into: &effects) {
+    if BundleEntry.isOne(bytes, under: committee.protocolRules) {
+      // SEAL-7: it would use up this lane's attempt.
+      effects.append(.refused(ticket: ticket, .noLane))
+    } else if isNew(input.hash, ticket: ticket, into: &effects) {
       let isRepeated: Bool = lanes.hasTaken(hash: input.hash)
       let hasRoom: Bool = mempool.hasRoom
       if isRepeated || follower.isUncommitted(input.hash),
         let answer = uncommittedReceipt(of: input.hash, for: ticket)
       {
         effects.append(answer)
+      } else if hasRoom, sealing.isDeferred(input.hash) {
+        mempool.wait(for: input.hash, ticket: ticket)
       } else if role.isObserver {
         return forward(bytes, input.hash, ticket: ticket, at: now, into: &effects)
       } else if hasRoom, isRepeated, lanes.isPending(bytes) {
         // ANSWER-1: it came from an observer, or before a restart.
         mempool.wait(for: input.hash, ticket: ticket)
-      } else if hasRoom, lanes.canAccept(bytes: bytes.count) {
+      } else if hasRoom, laneAccepts(transactionBytes: bytes.count) {
         // One that is in the ledger is ordered once more, and its receipt says that the nonce was used (D8).
         if isRepeated { ordering.allowRepetition(of: input.hash) }
         mempool.wait(for: input.hash, ticket: ticket)
@@ -46,7 +53,30 @@ extension Replica {
   /// ANSWER-1: whether this node took the transaction before, so that it may execute or have executed.
   public func mayExecute(_ transaction: Digest) -> Bool {
     mempool.remembers(transaction) || lanes.hasTaken(hash: transaction)
-      || follower.isUncommitted(transaction)
+      || follower.isUncommitted(transaction) || sealing.isDeferred(transaction)
+  }
+
+  /// D9, SEAL-8: whether the own lane has room for a transaction, even if a lock holds everything in it. Entries that the
+  /// engine never sees are never held, and ask the lane itself.
+  public func laneAccepts(transactionBytes count: Int) -> Bool { lanes.canAccept(bytes: count + sealing.laneReserve) }
+
+  /// SEAL-7: puts this validator's bundle in its lane while the final state is locked and lacks it. That state advances only
+  /// when the node's own votes are durable.
+  mutating func releaseBundle(at now: Moment) {
+    let isTipSafe: Bool = BarrierRule.mayRelease(isFinal: !hasSpeculation, ownVotesAreDurable: !hasSpeculation)
+    guard let status = isTipSafe ? executor.sealing : sealing.status, let closed = status.batch?.lock.height,
+      role.isValidator, !isCommitteeOver,
+      let entry = bundles.dueEntry(
+        for: status, as: identity.key, seemsOver: isBehind || executor.sealing?.batch?.lock.height != closed,
+        shares: sealingKeyHolder, at: now.monotonic),
+      lanes.canAccept(bytes: entry.count)
+    else { return }
+    bundles.noteSubmitted(at: now.monotonic)
+    let hash: Digest = TransactionCheck.hash(of: entry)
+    if lanes.hasTaken(hash: hash), lanes.isPending(entry) { return }
+    ordering.allowRepetition(of: hash)
+    ordering.stepLanes(.submit(transaction: entry, hash: hash, isMoreComing: true), at: now)
+    ordering.stepLanes(.seal, at: now)
   }
 
   /// ANSWER-1: the answer to a submission that this node does not take. Every refusal of a transaction comes from here.
@@ -78,7 +108,7 @@ extension Replica {
   /// yet be ordered where it was; the engine executes nothing twice (D8).
   mutating func sealStranded(at now: Moment, into effects: inout [Effect]) {
     guard mempool.nextStranded != nil else { return }
-    while let bytes = mempool.nextStranded, lanes.canAccept(bytes: bytes.count) {
+    while let bytes = mempool.nextStranded, laneAccepts(transactionBytes: bytes.count) {
       mempool.removeNextStranded()
       if Mutant.has(.resealedTransactionRefused) {
         let waiting: [UInt64] = mempool.takeTickets(of: TransactionCheck.hash(of: bytes)) ?? []

@@ -35,9 +35,9 @@ extension Replica {
         offence: offence, report: report, dueAt: finalHeight.saturatingAdding(1 + UInt64(rank) * Docket.turn)))
   }
 
-  /// The block of this height is final.
+  /// The block of this height is final. A waiting block (SEAL-8) could not have recorded an offence, so it costs no attempt.
   mutating func prosecute(at height: Height, _ now: Moment) {
-    guard role.isValidator, !docket.isEmpty, !ordering.isLaneSuspended, !isBehind else { return }
+    guard role.isValidator, !docket.isEmpty, !ordering.isLaneSuspended, !isBehind, !sealing.isWaiting else { return }
     let due: [Docket.Case] = docket.takeDue(at: height) { executor.clearing.offence($0)?.height }
     for entry in due { file(entry, now) }
   }
@@ -45,7 +45,7 @@ extension Replica {
   private mutating func file(_ entry: Docket.Case, _ now: Moment) {
     let random = Blake2b.hash(entry.report.proof).words.0 &+ entry.attempts
     let bytes = identity.transaction(.reportEvidence(entry.report), random: random, at: now.wall)
-    guard lanes.canAccept(bytes: bytes.count) else { return }
+    guard laneAccepts(transactionBytes: bytes.count) else { return }
     counters.evidenceReported &+= 1
     ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
   }

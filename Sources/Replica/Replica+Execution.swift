@@ -157,6 +157,7 @@ extension Replica {
       guard journal.isDurable(orWaitFor: block.restsOn) else { return }
       blocks.release(block)
       executor.release()
+      if let report = executed.barrier { sealing.noteFinal(report) }
       if executed.changesMembers, !executed.endsCommittee { tellMembers(into: &effects) }
       takePart(at: block.header.height, now, into: &effects)
       holdCommitteeKeys(after: block.header, at: now, into: &effects)
@@ -167,10 +168,15 @@ extension Replica {
       tellIfLast(block, isFinal: true, at: now)
       ordering.stepLanes(.ordered(block.cut), at: now)
       for held in block.batches ?? [] { mempool.forgetBatch(held.hash) }
-      let traffic: BlockTraffic = BlockTraffic(
+      var traffic: BlockTraffic = BlockTraffic(
         of: block, own: role.index, under: committee.protocolRules, mempool: &mempool)
+      sealing.deferProbes(in: &traffic)
       deliver(
         executed, height: block.header.height, isFast: certificate.kind == .fastFinal, into: &effects)
+      // SEAL-8, ANSWER-2: only batches that this node has forgotten can have filled its share.
+      for lost in executed.barrier?.dropped ?? [] where lost.lane == index && !sealing.isDeferred(lost.transaction) {
+        effects += mempool.drop(lost.transaction).map { .undecided(ticket: $0) }
+      }
       effects.append(
         .finalized(
           FinalizedBlock(

@@ -51,7 +51,7 @@ extension Replica {
     guard follower.hasQueuedTransactions else { return }
     let (time, isCurrent): (Timestamp, Bool) = (finalBlock.header.timestamp, !isBehind)
     let (due, given): ([[UInt8]], [Digest]) = follower.takeDue(
-      at: now, isOver: { !mempool.isAwaited($0) },
+      at: now, isOver: { !mempool.isAwaited($0) || sealing.isDeferred($0) },
       isFutile: { $0.isFutile(in: executor.clearing, finalTime: time, isCurrent: isCurrent) })
     // ANSWER-2: a validator may hold it all the same, so its clients are told that the outcome is unknown.
     for hash in given {

@@ -60,7 +60,7 @@ extension Replica {
     guard !late.isEmpty else { return }
     let bytes = identity.transaction(
       .report(LatenessReport(committee: committee.epoch, late: late)), random: height, at: now.wall)
-    if lanes.canAccept(bytes: bytes.count) {
+    if laneAccepts(transactionBytes: bytes.count) {
       ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
     }
   }

@@ -143,7 +143,7 @@ extension Replica {
     if KeyMessageEnvelope.isOne(transaction) {
       return takeIn(keyMessage: transaction, from: observer, at: now, into: &effects)
     }
-    let hasRoom: Bool = role.isObserver || lanes.canAccept(bytes: transaction.count)
+    let hasRoom: Bool = role.isObserver || laneAccepts(transactionBytes: transaction.count)
     if !observerService.beginCheck(of: transaction, from: observer, hasRoom: hasRoom, at: now.monotonic, into: &effects)
     {
       counters.observerTransactionsRefused &+= 1
@@ -182,7 +182,7 @@ extension Replica {
     }
     // Of nobody; or on its way already, from here or from a client of this node.
     guard input.transaction.map({ clearing.tables.accounts.contains(AccountKey($0.account)) }) ?? false,
-      mempool.acceptsForwarded(input.hash), lanes.canAccept(bytes: bytes.count)
+      mempool.acceptsForwarded(input.hash), !sealing.isDeferred(input.hash), laneAccepts(transactionBytes: bytes.count)
     else {
       counters.observerTransactionsRefused &+= 1
       return

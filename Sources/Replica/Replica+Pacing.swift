@@ -13,7 +13,7 @@ import Tuning
 
 extension Replica {
   mutating func tellWork(at now: Moment) {
-    let waiting: BlockPacer.Work = waitingWork(at: now.monotonic)
+    let waiting: BlockPacer.Work = waitingWork(at: now)
     let (isDue, hasChanged): (Bool, Bool) = proposals.pace(
       waiting, in: consensus.view, under: committee.protocolRules, at: now.monotonic)
     if hasChanged { ordering.stepConsensus(.work(isDue), at: now) }
@@ -21,14 +21,20 @@ extension Replica {
   }
 
   /// What the next parent's cut lacks, or else what needs a later block.
-  private mutating func waitingWork(at now: Instant) -> BlockPacer.Work {
+  private mutating func waitingWork(at moment: Moment) -> BlockPacer.Work {
+    let now: Instant = moment.monotonic
     let parent: Digest = consensus.parentCandidate.flatMap { blocks.contains($0) ? $0 : nil } ?? blocks.target
     if let isDue = consensus.isHandOverBlockDue(over: parent) { return isDue ? .urgent : .none }
     // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
     let reached: View = committee.quorum == 1 ? consensus.lastFinalView : finalView
     if let wanted = reads.viewWanted, wanted > reached { return .urgent }
     let cut: LaneCut? = blocks.cut(of: parent)
+    let pace: SealingPace? = sealingPace(over: parent)
+    let closeTime: Instant? = pace?.closeTime(
+      isLeader: consensus.leader == index, viewEntry: consensus.viewEntryTime, at: moment)
+    if let closeTime, closeTime <= now { return .urgent }
     if let cut, lanes.hasWork(beyond: cut) {
+      if let work = pace?.bundleWork(in: lanes, beyond: cut, isLeader: consensus.leader == index) { return work }
       guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else {
         let pause: Instant = tuner.pause(at: now)
         return pause > 0 && consensus.leader == index ? .paused(dueAt: consensus.viewEntryTime + pause) : .urgent
@@ -37,17 +43,29 @@ extension Replica {
       if tuner.skipsGathering, consensus.leader == index || Mutant.has(.voterSkipsGathering) { return .urgent }
       return .prices(isComplete: count == committee.n && consensus.leader == index)
     }
-    if let cut, parent != consensus.lastFinalHash, !lanes.isOrdered(cut) {
-      return .unfinalParent(dueAt: consensus.viewEntryTime + consensus.measuredDelay)
+    if let cut, parent != consensus.lastFinalHash, !lanes.isOrdered(cut) || blocks.hasSpeculativeSealing {
+      return .unfinalParent(dueAt: min(consensus.viewEntryTime + consensus.measuredDelay, closeTime ?? .max))
     }
+    if let closeTime { return .paused(dueAt: closeTime) }
     // PACE-3: only the leader, so that nobody's timer depends on it.
     let isPauseOver: Bool = now - consensus.viewEntryTime >= BlockPacer.progressInterval
-    return isPauseOver && consensus.leader == index && isProcedureUnderWay ? .progress : .none
+    guard isPauseOver, consensus.leader == index else { return .none }
+    return isProcedureUnderWay || pace?.countsBlocks(members: committee.keys, at: moment.wall) == true
+      ? .progress : .none
+  }
+
+  /// Nil unless `parent` is executed, and left envelopes queued or locked.
+  private func sealingPace(over parent: Digest) -> SealingPace? {
+    guard let status = executor.sealing, parent == blocks.executedTip, let time = blocks[parent]?.header.timestamp
+    else {
+      return nil
+    }
+    return SealingPace(status: status, parentTime: time)
   }
 
   /// PACE-3: somebody waits for something that takes a number of blocks.
   private var isProcedureUnderWay: Bool {
-    if checkpoints.isWanted { return true }
+    if checkpoints.isWanted || isMakingCommitteeKey { return true }
     let keys: KeySchedule = system.finalKeys
     // TSS-10: the windows of the first key are the time that validators have to start.
     guard keys.active != nil else { return false }

@@ -71,7 +71,9 @@ extension Replica {
       let executed = last.executed
     else { return }
     invariant(executor.undoableBlocks == 0, "nothing is executed above the last block of a committee")
-    var left: [[UInt8]] = lanes.unordered(after: last.cut).filter { !KeyMessageEnvelope.isOne($0) }
+    var left: [[UInt8]] = lanes.unordered(after: last.cut).filter {
+      !KeyMessageEnvelope.isOne($0) && !BundleEntry.isOne($0, under: committee.protocolRules)
+    }
     left += mempool.changeCommittee()
     let formerKeys: [PublicKey] = committee.keys
     committee = Committee(of: clearing)
@@ -79,11 +81,12 @@ extension Replica {
     // Nothing but the last block of the former committee is left of what was under way.
     blocks = BlockTree(base: last.baseOfNextCommittee)
     proposals = ProposalQueue()
+    bundles.changeCommittee()
     renumberPeers(formerKeys: formerKeys, at: now.monotonic)
     counters.committees &+= 1
     effects.append(.committee(index: index, members))
     start(at: now)
-    if role.isValidator { left += follower.takeQueued { !mempool.isAwaited($0) } }
+    if role.isValidator { left += follower.takeQueued { !mempool.isAwaited($0) || sealing.isDeferred($0) } }
     resubmit(left, at: now, into: &effects)
   }
 

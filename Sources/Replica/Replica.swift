@@ -15,6 +15,7 @@ public import Clearing
 import CommitteeKey
 public import Consensus
 public import Execution
+import Gossip
 import Governance
 public import Ledger
 public import Primitives
@@ -37,6 +38,8 @@ public struct Replica {
   var proposals: ProposalQueue = ProposalQueue()
   var blocks: BlockTree
   @usableFromInline var executor: BlockExecutor
+  /// Sealed orders in the final state.
+  public internal(set) var sealing: SealingTracker
   var commits: CommitPipeline
   var journal: JournalProgress
   var reads: ReadIndex
@@ -54,6 +57,7 @@ public struct Replica {
   var repair: ShareRepair
   var sealingKeyHolder: CommitteeKeyHolder
   var docket: Docket = Docket()
+  var bundles: BundleSender = BundleSender()
   /// Chooses the timer and batch settings. It outlasts committees.
   public internal(set) var tuner: Tuner
 
@@ -93,6 +97,7 @@ public struct Replica {
       recoveredLanes: first.remembered.lanes, recentRoots: recovery.recentRoots, bootId: bootId)
     blocks = BlockTree(base: base)
     executor = BlockExecutor(clearing: clearing, system: system, tree: tree)
+    sealing = SealingTracker(executor, owner: identity.key, laneBytesMax: settings.lanes.bytesAhead)
     commits = CommitPipeline(committed: base.header.height)
     journal = JournalProgress(recovery, epoch: committee.epoch)
     reads = ReadIndex(validators: committee.n, bootId: bootId)
@@ -207,6 +212,7 @@ public struct Replica {
       if isExecuting { execute(at: now, into: &effects) }
       advanceFinal(at: now, into: &effects)
       attendToKeys(at: now, into: &effects)
+      if sealing.isLocked || executor.sealing != nil { releaseBundle(at: now) }
       serveReads(at: now, into: &effects)
       tellWork(at: now)
     } while ordering.hasEffects

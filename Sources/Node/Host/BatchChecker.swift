@@ -18,7 +18,8 @@ final class BatchChecker: @unchecked Sendable {
     let rules: ProtocolRules
   }
 
-  private static let inlineTransactionsMax: Int = 192
+  /// In signature checks, so that all but a few envelopes go to the workers.
+  private static let inlineCostMax: Int = 192
   private static let inlineBytesMax: Int = 128 << 10
   /// Bytes do not bound the time well, because a transaction may carry many signatures. After a check of at least `slowBytesMin`
   /// that took longer than `slowTime`, the workers get everything for four times as long.
@@ -30,6 +31,7 @@ final class BatchChecker: @unchecked Sendable {
   private let loop: any EventLoop
   private var jobs: [Job] = []
   private var transactionCount: Int = 0
+  private var queuedCost: Int = 0
   private var byteCount: Int = 0
   private var inlineFrom: Instant = .min
   /// Called with the `.verified` input of a batch that a worker checked.
@@ -49,7 +51,8 @@ final class BatchChecker: @unchecked Sendable {
 
   func add(_ batch: Digest, _ transactions: [[UInt8]], rules: ProtocolRules) {
     let bytes: Int = transactions.reduce(0) { $0 + $1.count }
-    guard transactionCount + transactions.count <= Self.inlineTransactionsMax, byteCount + bytes <= Self.inlineBytesMax,
+    let cost: Int = transactions.reduce(0) { $0 + TransactionCheck.cost(of: $1) }
+    guard queuedCost + cost <= Self.inlineCostMax, byteCount + bytes <= Self.inlineBytesMax,
       jobs.first.map({ $0.rules.version == rules.version }) ?? true, Clock.monotonic >= inlineFrom
     else {
       let chain: Digest = chain
@@ -65,6 +68,7 @@ final class BatchChecker: @unchecked Sendable {
     }
     jobs.append(Job(batch: batch, transactions: transactions, rules: rules))
     transactionCount += transactions.count
+    queuedCost += cost
     byteCount += bytes
   }
 
@@ -77,7 +81,7 @@ final class BatchChecker: @unchecked Sendable {
       if took > Self.slowTime, byteCount >= Self.slowBytesMin { inlineFrom = began + 5 * took }
       onTimed(transactionCount, took)
       jobs.removeAll(keepingCapacity: true)
-      (transactionCount, byteCount) = (0, 0)
+      (transactionCount, queuedCost, byteCount) = (0, 0, 0)
     }
     let all: [[UInt8]] = jobs.count == 1 ? first.transactions : jobs.flatMap { $0.transactions }
     let checked: [TransactionInput] = TransactionCheck.run(all: all, chain: chain, scheme: .ed25519, rules: first.rules)

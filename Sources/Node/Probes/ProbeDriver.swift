@@ -113,7 +113,7 @@ public final class ProbeDriver {
       conditions.validators = replica.committee.n
       conditions.leader = Int(replica.consensus.leader)
       conditions.sendsProbes = host.rules.skipsProbes
-      conditions.acceptsOrders = host.isStarted && replica.lanes.canAccept(bytes: ProbeMarker.size)
+      conditions.acceptsOrders = host.isStarted && replica.laneAccepts(transactionBytes: ProbeMarker.size)
       conditions.isCurrent = host.isInQuorum(replica) && !replica.isBehind
       return conditions
     }

@@ -7,11 +7,11 @@ import Primitives
 
 /// One pass over the entries of a final block.
 public struct BlockTraffic: Sendable {
-  /// The newest batch of this node's lane that is final with this block; 0 for an observer.
+  /// The newest batch of this node's lane that is final with this block; 0 for an observer, and in a waiting block (SEAL-8).
   public private(set) var ownSequence: UInt64 = 0
   /// The tickets of this node's probes in the block.
   public private(set) var probeTickets: [UInt64] = []
-  /// Whether it holds anything but probes, price observations and key generation messages.
+  /// Whether it holds anything but probes, price observations, key generation messages and share bundles.
   public private(set) var hasClientTransactions: Bool = false
   /// The size of all entries except probes.
   private(set) var transactionBytes: Int = 0
@@ -22,7 +22,7 @@ public struct BlockTraffic: Sendable {
     for held in block.batches ?? [] {
       for bytes in held.batch.transactions {
         if !ProbeMarker.isOne(bytes, under: rules) {
-          add(bytes)
+          add(bytes, under: rules)
         } else if held.batch.lane == own {
           probeTickets += mempool.drop(TransactionCheck.hash(of: bytes))
         }
@@ -30,9 +30,18 @@ public struct BlockTraffic: Sendable {
     }
   }
 
-  private mutating func add(_ bytes: [UInt8]) {
+  /// Makes a waiting block report no progress of the own lane, and returns the tickets that it had.
+  mutating func withholdProbes() -> [UInt64] {
+    defer { (ownSequence, probeTickets) = (0, []) }
+    return probeTickets
+  }
+
+  /// Adds the tickets that earlier blocks withheld.
+  mutating func add(probes: [UInt64]) { probeTickets.insert(contentsOf: probes, at: 0) }
+
+  private mutating func add(_ bytes: [UInt8], under rules: ProtocolRules) {
     transactionBytes += bytes.count
-    guard !hasClientTransactions else { return }
+    guard !hasClientTransactions, !BundleEntry.isOne(bytes, under: rules) else { return }
     hasClientTransactions = !KeyMessageEnvelope.isOne(bytes) && Transaction.soleActionTag(of: bytes) != .observe
   }
 }

@@ -52,6 +52,9 @@ struct BlockTree {
   /// The hashes of all batches that are attached to a block.
   var batchHashes: Set<Digest> { Set(blocks.values.lazy.flatMap { $0.batches ?? [] }.map(\.hash)) }
 
+  /// Whether a block that is not final yet has queued, closed, opened or dropped envelopes, which it can do with an empty cut.
+  var hasSpeculativeSealing: Bool { speculative.contains { blocks[$0]?.$executed?.value.barrier != nil } }
+
   func hasCertifiedState(at height: Height) -> Bool {
     blocks.values.contains { $0.header.height == height && $0.stateCertificate != nil }
   }

@@ -1,4 +1,4 @@
-// Decides when a block is due (PACE-1 to PACE-3 of docs/spec/pacing.md), so that an idle network makes one block per round of prices.
+// Decides when a block is due (PACE-1 to PACE-5 of docs/spec/pacing.md), so that an idle network makes one block per round of prices.
 
 import Clearing
 import Gossip
@@ -10,14 +10,24 @@ struct BlockPacer: Sendable {
     case none
     /// Price observations only. `isComplete`: this node leads and has every validator's. A voter cannot know that.
     case prices(isComplete: Bool)
+    /// PACE-5: share bundles only. `isComplete`: this node leads and has enough to open the batch.
+    case bundles(isComplete: Bool)
     /// Nothing new, but the parent holds transactions and is not final. It needs a child if that has not changed by `dueAt`.
     case unfinalParent(dueAt: Instant)
     /// Nothing, but this node leads and a procedure that counts blocks is under way (PACE-3).
     case progress
-    /// Transactions, but this node leads and its profile has a pause that lasts until `dueAt` (TUNE-3).
+    /// Work that is not due before `dueAt`: transactions during a leader's pause (TUNE-3), or queued envelopes (PACE-4).
     case paused(dueAt: Instant)
     /// A transaction of a client, a key generation message, a read or a hand-over.
     case urgent
+
+    /// Nil unless the work is gathered for a while.
+    fileprivate var isComplete: Bool? {
+      switch self {
+      case .prices(let isComplete), .bundles(let isComplete): isComplete
+      case .none, .unfinalParent, .progress, .paused, .urgent: nil
+      }
+    }
   }
 
   /// PACE-1: how long observations wait for the rest of their round. Below the time after which a lane asks for acks (D3).
@@ -38,7 +48,7 @@ struct BlockPacer: Sendable {
   mutating func isDue(_ work: Work, in view: View, under rules: ProtocolRules, at now: Instant) -> Bool {
     if view != gatherView { (gatherView, gatherEnd) = (view, nil) }
     var isDue: Bool = work != .none
-    if case .prices(let isComplete) = work, rules.gathersObservations {
+    if let isComplete = work.isComplete, rules.gathersObservations {
       let end: Instant = gatherEnd ?? now.saturatingAdding(Self.gatherTime)
       gatherEnd = end
       isDue = isComplete || (now >= end && !Mutant.has(.pricesAwaitEveryValidator))
