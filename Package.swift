@@ -104,9 +104,8 @@ let cores: [Target] = [
     "Simulator",
     [
       "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Outage",
-      "Primitives",
-      "Reference",
-      "Replica", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
+      "Primitives", "Reference", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "Threshold",
+      "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
   module("Training", ["Primitives", "Simulator", "Sodium", "Tuning"]),
 ]
