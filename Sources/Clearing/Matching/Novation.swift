@@ -108,7 +108,7 @@ extension ClearingHouse {
   private mutating func keepTrade(_ deal: Deal, _ trade: UInt64) {
     let place = Int(deal.instrument)
     let view = TradeView(
-      trade: trade, height: block.height, timestamp: totals.timestamp, instrument: live.instruments[place].id,
+      trade: trade, height: block.height, timestamp: block.time, instrument: live.instruments[place].id,
       price: deal.price, quantity: deal.lots, takerSide: deal.takerSide)
     // Twice the kept number at most, so that dropping old ones costs little for each trade.
     if live.instruments[place].trades.count >= 2 * Limits.maxTradesKept {

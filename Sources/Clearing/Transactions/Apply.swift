@@ -13,7 +13,8 @@ extension ClearingHouse {
   /// settlements and margin calls; class 1 (post-only); triggers; class 2 (the rest); the close of the next batch.
   public mutating func apply(_ input: BlockInput, into result: inout BlockResult) {
     result.removeAll()
-    block.open(height: input.height, parent: totals.height, sealingKey: input.sealing.key)
+    let time: Timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
+    block.open(height: input.height, time: time, parent: totals.height, sealingKey: input.sealing.key)
     result.outcomes.reserveCapacity(input.transactions.count)
     totals.height = input.height
     let lock: SealLock? = tables.seals.lock
@@ -45,7 +46,7 @@ extension ClearingHouse {
   private mutating func advance(
     _ input: BlockInput, ending lock: SealLock?, into outcomes: inout [TransactionOutcome]
   ) {
-    totals.timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
+    totals.timestamp = block.time
     if let lock, !Mutant.has(.pricesBeforeBatch) { endBatch(lock, input.sealing.verdict, into: &outcomes) }
     beginGovernance(input)
     beginOutages(ledBy: input.leader)

@@ -9,8 +9,9 @@ struct BlockContext: Sendable {
   private(set) var isOpen: Bool = false
   /// The height of the previous block. The audits read it after the block has closed.
   var parent: Height = 0
-  /// The block's own height. While a sealed batch executes, the engine's height is that of the closing block.
+  /// The block's own height and time. While a sealed batch executes, the engine's are those of the closing block.
   private(set) var height: Height = 0
+  private(set) var time: Timestamp = 0
   /// SEAL-5: the active sealing key, if any.
   private(set) var sealingKey: PublicKey?
   /// The sequence number of the first event that follows time-driven work and liquidation. The audits read this too.
@@ -34,10 +35,11 @@ struct BlockContext: Sendable {
   private var movesLeft: Int = 0
 
   /// Resets every field. Buffers keep their capacity.
-  mutating func open(height: Height, parent: Height, sealingKey: PublicKey?) {
+  mutating func open(height: Height, time: Timestamp, parent: Height, sealingKey: PublicKey?) {
     invariant(!isOpen, "a block is already open")
     isOpen = true
     self.height = height
+    self.time = time
     self.parent = parent
     self.sealingKey = sealingKey
     firstOfCommands = 0
