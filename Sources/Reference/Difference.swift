@@ -8,7 +8,8 @@ extension Model {
   /// The first thing in which the engine's state is not the model's; nil if there is none. Mutating for the engine
   /// because reading an account may bring its risk arrays up to date.
   public func difference(from engine: inout ClearingHouse) -> String? {
-    totalsDifference(engine) ?? moneyDifference(engine) ?? orderDifference(engine) ?? waitingDifference(engine)
+    if let difference = totalsDifference(engine) ?? sealingDifference(engine) { return difference }
+    return moneyDifference(engine) ?? orderDifference(engine) ?? waitingDifference(engine)
       ?? marketDifference(engine) ?? defaultDifference(engine) ?? ownerDifference(engine) ?? custodyDifference(engine)
       ?? outageDifference(engine) ?? marginDifference(&engine)
   }

@@ -49,6 +49,7 @@ public struct Differential {
     /// Cancels without being asked by reason.
     public var cancels: [CancelReason: Int] = [:]
     public var outages: [OutageCase: Int] = [:]
+    public var sealing: [SealingCase: Int] = [:]
 
     public init() {}
 
@@ -78,12 +79,15 @@ public struct Differential {
       refusals.merge(other.refusals) { $0 + $1 }
       cancels.merge(other.cancels) { $0 + $1 }
       outages.merge(other.outages) { $0 + $1 }
+      sealing.merge(other.sealing) { $0 + $1 }
     }
   }
 
-  public init(seed: UInt64, regime: Generator.Regime = .ordinary) {
+  /// With `isSealing`, the validators turn sealed orders on as soon as the version allows it.
+  public init(seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false) {
     let (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
     generator = Generator(seed: seed, cast: cast, regime: regime)
+    if isSealing { generator.sealer = Sealer(seed: seed) }
     detours = SeededRandom(seed: seed).stream(2)
     let version = Generator.Era(seed: seed).firstVersion
     model = Model(genesis: genesis, chain: chain, version: version)
@@ -106,11 +110,14 @@ public struct Differential {
     if let difference = takeDetour(block) { return difference }
     engine.apply(block, into: &result)
     engine.releaseBlock()
-    let version = model.state.version
+    let before: State = model.state
     let outcomes = model.apply(block)
     count(block, outcomes)
     report.outages = model.outageCases
-    countVersionRules(isActivation: model.state.version != version)
+    countVersionRules(isActivation: model.state.version != before.version)
+    for found in SealingCase.all(in: block, outcomes, before: before, model: model) {
+      report.sealing[found, default: 0] += 1
+    }
     return model.difference(outcomes, from: result) ?? model.difference(from: &engine)
   }
 

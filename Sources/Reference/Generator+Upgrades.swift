@@ -23,8 +23,11 @@ extension Generator {
     guard era != .released, model.state.motions.isEmpty else { return [] }
     let change: ValidatorChange
     if model.state.version < newestProtocolVersion {
-      guard chance(regime == .ordinary ? 20 : 200) else { return [] }
+      guard chance(regime == .ordinary && sealer == nil ? 20 : 200) else { return [] }
       change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
+    } else if sealer != nil, chance(model.parameter(.sealing) == 1 ? 80 : 300), let value = sealer?.parameter(on: model)
+    {
+      change = .parameter(value)
     } else {
       guard chance(regime == .halts ? 10 : 5) else { return [] }
       let values: [ParameterValue] = [

@@ -58,6 +58,8 @@ public struct Generator: Sendable {
   /// The usual gap between rounds when prices are sparse.
   let sparseGap: Timestamp
   var leaders: SeededRandom
+  /// Nil for a market without sealed orders.
+  var sealer: Sealer?
 
   /// 2026-01-05 08:00 UTC.
   public static let start: Timestamp = 1_767_600_000 * Model.second
@@ -157,9 +159,10 @@ public struct Generator: Sendable {
     var inputs: [TransactionInput] = []
     for wish in outageWishes(on: model) ?? ordinaryWishes(on: model) { inputs.append(input(wish, model)) }
     if chance(20), !inputs.isEmpty { inputs.append(inputs[Int(random.below(UInt64(inputs.count)))]) }
-    return BlockInput(
+    let block: BlockInput = BlockInput(
       height: model.state.height + 1, timestamp: chance(10) ? pick([0, .min, time - Model.second]) : time,
       transactions: inputs, leader: leader(at: model.state.height + 1))
+    return sealer?.seal(block, on: model) ?? block
   }
 
   /// Advances `time`, and returns the commands of a block.

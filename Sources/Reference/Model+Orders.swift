@@ -22,7 +22,7 @@ extension Model {
   ) throws(Rejection) -> Placed {
     if let client = order.clientID, isTaken(client, account) { throw Rejection(.duplicateClientId) }
     let id = state.nextOrder
-    let placed = try submit(order, id: id, account, placed: state.timestamp, isQuote, path: path)
+    let placed = try submit(order, id: id, account, placed: placingTime(of: order), isQuote, path: path)
     take(order.clientID, by: id, account)
     report(order, placed, place)
     return placed
@@ -35,9 +35,12 @@ extension Model {
     return isOpen || used.time + Self.memory >= state.timestamp
   }
 
+  /// An order's client id is remembered from this time.
+  func placingTime(of order: PlaceOrder) -> Timestamp { order.clientID == nil ? state.timestamp : clientIDTime }
+
   mutating func take(_ client: UInt64?, by order: OrderID, _ account: AccountID) {
     guard let client else { return }
-    state.clientOrders[OwnNumber(account: account, number: client)] = (order, state.timestamp)
+    state.clientOrders[OwnNumber(account: account, number: client)] = (order, clientIDTime)
   }
 
   /// Lets an order trade, and puts what is left of it into the book if it may stay there.

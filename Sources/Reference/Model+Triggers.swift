@@ -71,7 +71,7 @@ extension Model {
       let id = first + UInt64(number)
       var entry = Trigger(
         account: account, order: trigger.order, source: trigger.source, condition: trigger.condition,
-        level: trigger.level, placed: state.timestamp, parent: parent, kind: kind)
+        level: trigger.level, placed: placingTime(of: trigger.order), parent: parent, kind: kind)
       entry.order.quantity = lots ?? entry.order.quantity
       if triggers.count == 2 { entry.partner = first + UInt64(1 - number) }
       state.triggers[id] = entry

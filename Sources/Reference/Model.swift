@@ -4,6 +4,7 @@
 public import Clearing
 public import Governance
 public import Primitives
+import SealQueue
 
 /// A clearing house that copies everything before it tries something, and computes everything from the beginning.
 public struct Model: Sendable {
@@ -16,6 +17,8 @@ public struct Model: Sendable {
   var isFundHeld = false
   /// How often each case of DSR-5 to DSR-8 has come up. It is no part of the state, so a refusal does not undo it.
   var outageCases: [OutageCase: Int] = [:]
+  /// The time of the opening block, while its batch executes (SEAL-9).
+  var openingTime: Timestamp?
 
   static let second: Int64 = 1_000_000_000
   /// What is further away is taken as this.
@@ -56,8 +59,23 @@ public struct Model: Sendable {
   /// Rule 8. The outcomes are in order of execution; the block's events are in `events`.
   public mutating func apply(_ block: BlockInput) -> [TransactionOutcome] {
     state.events = []
+    guard let lock = state.seals.lock else { return advance(block) }
+    guard block.sealing.verdict == .waiting else { return unlock(lock, in: block) + advance(block) }
+    // SEAL-8
     state.height = block.height
-    state.timestamp = min(max(state.timestamp, block.timestamp), Self.endOfTime)
+    _ = enactMotions()
+    return block.transactions.enumerated().compactMap { execute($1, place: $0, key: nil) }
+  }
+
+  func time(of block: BlockInput) -> Timestamp { min(max(state.timestamp, block.timestamp), Self.endOfTime) }
+
+  /// Rule 7: the time from which a client id that is used now is remembered.
+  var clientIDTime: Timestamp { openingTime ?? state.timestamp }
+
+  /// A block on a state that is not locked.
+  private mutating func advance(_ block: BlockInput) -> [TransactionOutcome] {
+    state.height = block.height
+    state.timestamp = time(of: block)
     state.delegationsBefore = state.delegations
     let isActivation = enactMotions()
     watchOutages(leader: block.leader)
@@ -74,7 +92,7 @@ public struct Model: Sendable {
     var outcomes: [TransactionOutcome] = []
     for rank in 0...2 {
       for (place, input) in block.transactions.enumerated() where Self.rank(input.transaction) == rank {
-        outcomes.append(execute(input, place: place))
+        if let outcome = execute(input, place: place, key: block.sealing.key) { outcomes.append(outcome) }
       }
       if rank == 0 {
         endPrices(isActivation: isActivation)
@@ -83,7 +101,7 @@ public struct Model: Sendable {
       if rank == 1 { fireTriggers() }
     }
     sweepCombos()
-    return outcomes
+    return outcomes + closeQueue(block.sealing)
   }
 
   /// What the last block did.
@@ -95,7 +113,7 @@ public struct Model: Sendable {
   }
 
   /// A transaction goes with its most aggressive action.
-  private static func rank(_ transaction: Transaction?) -> Int {
+  static func rank(_ transaction: Transaction?) -> Int {
     let ranks = transaction?.actions.map { action -> Int in
       switch action {
       case .place(let order): order.postOnly ? 1 : 2
@@ -130,25 +148,36 @@ public struct Model: Sendable {
 
   // MARK: Transactions
 
-  private mutating func execute(_ input: TransactionInput, place: Int) -> TransactionOutcome {
+  /// Nil for an envelope that joins the queue or is in it already (SEAL-5).
+  private mutating func execute(_ input: TransactionInput, place: Int, key: PublicKey?) -> TransactionOutcome? {
+    if state.seals.envelopes.contains(where: { $0.hash == input.hash }) { return nil }
     state.outcome = TransactionOutcome(hash: input.hash, input: UInt32(place))
-    state.transactions += 1
     state.quotes = 0
     do throws(Rejection) {
       let transaction = try admit(input)
-      let numbering = numbering(transaction)
-      state.nonces.insert(OwnNumber(account: numbering, number: transaction.nonce))
-      if let client = transaction.clientID {
-        let own = OwnNumber(account: numbering, number: client)
-        state.clientTransactions[own] = (input.hash, state.timestamp)
-      }
+      useNonce(of: transaction)
       renewLease(transaction.account)
+      if let envelope = transaction.envelope {
+        try enqueue(envelope, of: transaction, input, key: key)
+        return nil
+      }
+      rememberClientID(of: transaction, hash: input.hash)
       run(transaction)
     } catch {
       state.outcome.status = .rejected
       state.outcome.rejection = error.code
     }
+    state.transactions += 1
     return state.outcome
+  }
+
+  private mutating func useNonce(of transaction: Transaction) {
+    state.nonces.insert(OwnNumber(account: numbering(transaction), number: transaction.nonce))
+  }
+
+  mutating func rememberClientID(of transaction: Transaction, hash: Digest) {
+    guard let client = transaction.clientID else { return }
+    state.clientTransactions[OwnNumber(account: numbering(transaction), number: client)] = (hash, clientIDTime)
   }
 
   /// Rules 5 to 7.
@@ -169,6 +198,8 @@ public struct Model: Sendable {
     guard !state.nonces.contains(OwnNumber(account: numbering, number: transaction.nonce)) else {
       throw Rejection(.nonceUsed)
     }
+    // SEAL-5: a refused envelope must not be admitted later.
+    if transaction.envelope != nil { useNonce(of: transaction) }
     if let client = transaction.clientID,
       let first = state.clientTransactions[OwnNumber(account: numbering, number: client)],
       first.time + Self.memory >= state.timestamp
@@ -176,10 +207,16 @@ public struct Model: Sendable {
       state.outcome.duplicateOf = first.hash
       throw Rejection(.duplicateClientId)
     }
+    if let first = envelope(withClientIDOf: transaction) {
+      state.outcome.duplicateOf = first
+      throw Rejection(.duplicateClientId)
+    }
     let observations = transaction.actions.filter { if case .observe = $0 { true } else { false } }
     guard observations.isEmpty || observations.count == transaction.actions.count else {
       throw Rejection(.mixedActions)
     }
+    let hasEnvelope: Bool = transaction.actions.contains { if case .sealed = $0 { true } else { false } }
+    guard !hasEnvelope || transaction.actions.count == 1 else { throw Rejection(.mixedActions) }
     return transaction
   }
 
@@ -193,7 +230,7 @@ public struct Model: Sendable {
     account.words.0 == 0 && account.words.1 == 0 && account.words.2 == 0 && account.words.3 <= 255
   }
 
-  private mutating func run(_ transaction: Transaction) {
+  mutating func run(_ transaction: Transaction) {
     let before = state
     for (place, action) in transaction.actions.enumerated() {
       let saved = state
@@ -305,7 +342,8 @@ public struct Model: Sendable {
     case .proposeChange(let change): try propose(change, signer, account)
     case .approveChange(let id): try approve(id, signer, account)
     case .withdrawChange(let id): try withdrawMotion(id, signer, account)
-    case .sealed: throw Rejection(.sealingUnavailable)
+    // An envelope is queued and never run, and a body cannot hold one.
+    case .sealed: throw Rejection(.badSeal)
     // What validators do to each other is not modelled.
     case .standby, .report, .postBond, .releaseBond, .reportEvidence:
       throw Rejection(.malformed)

@@ -214,6 +214,7 @@ struct State: Sendable {
   var history: [UnderlyingID: [PastIndex]] = [:]
   var ranges: [UnderlyingID: PriceRange] = [:]
   var outages: [UnderlyingID: OutageLog] = [:]
+  var seals: Seals = Seals()
   /// Marks and scenario values: a function of `feeds`.
   var values: [InstrumentID: Valuation] = [:]
   /// The prices and ranges that they were made from.

@@ -59,10 +59,11 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     }
   }
 
-  /// Not by commands of this size, or not by those that the model knows.
+  /// Not by commands of this size, not by those that the model knows, or only in `SealingDifferentialTests`.
   private static let unreachable: Set<RejectionCode> = [
     .protected, .bookFull, .unknownValidator, .validatorConflict, .tooFewValidators,
     .unknownChange, .changeClosed, .fixedValidators, .unknownStandby, .standbyRests, .standbyDecided, .badReport,
     .badEvidence, .lateEvidence, .punishedBefore, .jailed, .bondLocked, .badUpgrade, .degradedSurface, .notHeld,
+    .badSeal, .sealKeyChanged, .sealQueueFull, .sealingUnavailable,
   ]
 }
