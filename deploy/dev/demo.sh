@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Starts four validators on this machine, clears a session that the program generates from a seed (with a crash of the
-# market in it), prints what happened, and stops everything it started. `make demo` builds first.
+# market in it), places a sealed order, prints what happened, and stops everything it started.
+# `make demo` builds first.
 #
 #   SEED=7 deploy/dev/demo.sh      another session
 #   KEEP=1 deploy/dev/demo.sh      leaves the nodes' directories, with their logs
@@ -31,6 +32,10 @@ say "four validators under $directory"
 
 say "a session from seed $seed"
 "$novation" replay --tape "$seed" --dir "$directory"
+
+say "a sealed order, which no validator can read until its place is final"
+"$novation" order place --sealed --socket "$directory/node0/novation.sock" --key "$directory/keys/alice.key" \
+  --side buy --quantity 0.01 --instrument BTC-6APR26 --market
 
 say "the network afterwards"
 "$novation" devnet status --dir "$directory"

@@ -34,6 +34,8 @@ public struct DevnetOptions: Sendable {
   public var isTuned: Bool = NodeConfiguration().consensus.tuning == .learned
   public var tuningModel: TuningModel?
   public var protocolVersion: ProtocolVersion = newestProtocolVersion
+  /// Enable sealed orders at genesis, if the protocol version has them.
+  public var allowsSealing: Bool = true
   /// List options and futures of the synthetic market at genesis.
   public var listInstruments = true
   /// Accounts besides those of the traders, with money and with keys that trade for them: some 600 bytes of state each.
@@ -142,6 +144,9 @@ public struct Devnet: Sendable {
     // EPOCH-1: a length that was given in blocks has no minimum in time, even where it equals the default.
     if options.epochBlocks != nil, ProtocolRules(version: options.protocolVersion).epochsHaveMinimumLength {
       file.parameters = [Parameter.epochSeconds.name: 0]
+    }
+    if options.allowsSealing, ProtocolRules(version: options.protocolVersion).allowsSealedOrders {
+      file.sealing = GenesisFile.Sealing()
     }
     if options.listInstruments {
       file.instruments = SyntheticListing.instruments(from: start).map {

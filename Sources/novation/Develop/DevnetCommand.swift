@@ -61,6 +61,7 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(help: "Accounts to create at genesis, for testing a large state; 600 bytes each. (default: 0)")
     var accounts: Int?
     @Flag(help: "List no instruments at genesis.") var noInstruments = false
+    @Flag(help: "Do not enable sealed orders on a new network.") var noSealing: Bool = false
     @Flag(help: "Enable production safeguards: price bands, fitted volatility surfaces and an insurance fund.")
     var protected = false
     @Flag(help: "Give each node of a new network a dashboard on a free port.") var dashboard = false
@@ -122,7 +123,7 @@ struct DevnetCommand: AsyncParsableCommand {
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
         || protocolVersion != nil || heartbeat != nil || tuning != nil || tuningModel != nil
-        || protected
+        || protected || noSealing
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
       {
@@ -152,6 +153,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.protocolVersion = protocolVersion ?? newestProtocolVersion
       options.accounts = accounts ?? options.accounts
       options.listInstruments = !noInstruments
+      options.allowsSealing = !noSealing
       options.isProtected = protected
       options.hasDashboard = dashboard
       return try Devnet.create(at: directory.dir, options: options)

@@ -32,6 +32,15 @@ import Testing
     #expect(try Devnet(at: directory.path + "/net").document.keys.map(\.name).contains("alice"))
   }
 
+  @Test(arguments: [(2, true, true), (2, false, false), (1, true, false)] as [(UInt32, Bool, Bool)])
+  func sealingIsOnUnlessRefusedOrTheVersionLacksIt(version: UInt32, allowsSealing: Bool, isOn: Bool) throws {
+    let directory = TemporaryDirectory()
+    var options = DevnetOptions()
+    (options.protocolVersion, options.allowsSealing) = (version, allowsSealing)
+    let devnet = try Devnet.create(at: directory.path + "/net", options: options)
+    #expect((try GenesisFile.load(devnet.layout.genesis).sealing != nil) == isOn)
+  }
+
   @Test func whatIsThereIsNotOverwritten() throws {
     let directory = TemporaryDirectory()
     #expect(throws: DevnetError.self) { try Devnet(at: directory.path) }
