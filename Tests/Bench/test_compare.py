@@ -47,6 +47,12 @@ class TableTests(unittest.TestCase):
         self.assertTrue(judge("memory", [200], []).is_met)
         self.assertFalse(judge("memory", [200.1], [1000]).is_met)
 
+    def test_sealing_may_cost_plain_orders_five_percent(self) -> None:
+        for figure, within, beyond in (("single", 950, 949), ("p50", 1050, 1051)):
+            for value, is_met in ((within, True), (beyond, False)):
+                samples = {(f"{figure}On", "new"): [value], (f"{figure}Off", "new"): [1000]}
+                self.assertEqual(table.judge(target(f"{figure}On"), samples).is_met, is_met)
+
     def test_a_missing_or_zero_sample_is_an_error(self) -> None:
         for new in ([], [3, 0, 3], [float("nan")]):
             with self.assertRaises(ValueError):
@@ -56,7 +62,7 @@ class TableTests(unittest.TestCase):
         self.assertEqual(table.needed([target("crowded")]), {("crowded", "new"), ("single", "new")})
 
     def test_some_phase_measures_every_figure(self) -> None:
-        networks = (measure.FOUR, measure.CROWDED, measure.THIRTEEN, measure.FILLED)
+        networks = [value for value in vars(measure).values() if isinstance(value, measure.Network)]
         measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
         self.assertEqual(measured | {"puts"}, {figure for figure, _ in table.needed(table.TARGETS)})
 

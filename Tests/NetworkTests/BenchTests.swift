@@ -56,5 +56,31 @@ extension NetworkTests {
       #expect(bench(devnet, ["--only", "single,nothing"]).code == 2)
       #expect(bench(devnet, ["--etcd", "1"]).code == 2)
     }
+
+    @Test func sealedLoadsAreOpenedAndTrade() throws {
+      let devnet: Devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let result: Program.Result = bench(devnet, ["--sealed", "--only", "held,batch", "--rate", "50"])
+      try #require(result.code == 0, result.summary)
+      let report: JSON = result.json
+      #expect(report["loads"].list.count == 2 && report["check"]["lost"].integer == 0, result.summary)
+      for load in report["loads"].list {
+        #expect(
+          load["sent"].integer > 0 && load["unopened"].integer == 0 && load["failed"].integer == 0, result.summary)
+      }
+      #expect(report["speculation"][0]["trades"].integer > 0, result.summary)
+      let status: JSON = devnet.run(["status", "--socket", devnet.socket(0), "--json"]).json
+      #expect(status["sealing"]["batchesOpened"].integer > 0)
+
+      #expect(bench(devnet, ["--sealed", "--batch", "65"]).code == 2)
+      #expect(bench(devnet, ["--sealed", "--siege"]).code == 2)
+    }
+
+    @Test func aSealedLoadIsRefusedWhereSealingIsOff() throws {
+      let devnet: Devnet = try Devnet(["--validators", "1", "--no-sealing"], nodes: 1)
+      defer { devnet.tearDown() }
+      let result: Program.Result = bench(devnet, ["--sealed"])
+      #expect(result.code == 1 && result.summary.contains("has not enabled sealed orders"), result.summary)
+    }
   }
 }

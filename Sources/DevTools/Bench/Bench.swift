@@ -14,6 +14,8 @@ public enum BenchPhase: String, CaseIterable, Sendable {
   case memory
 
   public static let standard: Set<BenchPhase> = Set(allCases).subtracting([.memory])
+  /// The standard phases that send orders.
+  public static let trading: Set<BenchPhase> = [.idle, .single, .held, .batch]
 }
 
 public struct BenchOptions: Sendable {
@@ -30,6 +32,8 @@ public struct BenchOptions: Sendable {
   public var connections = 128
   public var seed: UInt64 = 1
   public var kills = false
+  /// Whether every order travels in an envelope.
+  public var isSealed: Bool = false
   public var phases: Set<BenchPhase> = BenchPhase.standard
   /// Where the memory phase ends: the actions of all phases together.
   public var actions: Int = 1_000_000
@@ -70,12 +74,18 @@ public struct Bench: Sendable {
     self.progress = progress
     began = Clock.monotonic
     progress("reading the market")
-    network = try await BenchNetwork(sockets: options.sockets)
+    var network: BenchNetwork = try await BenchNetwork(sockets: options.sockets)
+    if options.isSealed {
+      progress("waiting for the sealing key")
+      network.sealer = try await BenchSealer(socket: network.sockets[0], chain: network.chain)
+    }
+    self.network = network
   }
 
   private func measure() async throws -> BenchReport {
     let chosen: Set<BenchPhase> = options.phases
-    var figures: BenchFigures = BenchFigures(nodes: network.sockets.count, batchSize: options.batch)
+    var figures: BenchFigures = BenchFigures(
+      nodes: network.sockets.count, batchSize: options.batch, isSealed: options.isSealed)
     if chosen.contains(.machine) {
       progress("measuring this machine")
       figures.machine = try await MachineLimits.measure(in: devnet?.layout.directory ?? "/tmp")
@@ -99,7 +109,7 @@ public struct Bench: Sendable {
       phases.warnings.append("no receipt could be checked, because all were pruned; raise ledger.keep_blocks")
     }
     return BenchReport(
-      chainId: network.chain.hex, nodes: network.sockets.count, machine: figures.machine,
+      chainId: network.chain.hex, nodes: network.sockets.count, isSealed: options.isSealed, machine: figures.machine,
       signatures: figures.signatures,
       loads: figures.loads, reads: figures.reads, speculation: phases.speculation, check: check,
       actions: phases.actions,

@@ -5,6 +5,7 @@ import Platform
 struct BenchFigures {
   let nodes: Int
   let batchSize: Int
+  let isSealed: Bool
   var machine: MachineLimits?
   var signatures: SignatureSpeed?
   var reads: BenchReport.Reads?
@@ -60,10 +61,14 @@ struct BenchFigures {
 
   private var loadLines: [Line] {
     var lines: [Line] = []
-    if let idle { lines.append(time("one order on an idle network, p50", idle.latency.p50Milliseconds)) }
+    let order: String = isSealed ? "sealed order" : "order"
+    if let idle { lines.append(time("one \(order) on an idle network, p50", idle.latency.p50Milliseconds)) }
     if let saturated {
-      lines.append(Line("single-action transactions/s", count(saturated.transactionsPerSecond)))
-      if let machine, let signatures {
+      lines.append(
+        Line(
+          isSealed ? "single-action envelopes/s" : "single-action transactions/s",
+          count(saturated.transactionsPerSecond)))
+      if let machine, let signatures, !isSealed {
         // If the cores did nothing but verify each signature once on every node.
         let limit: Double = Double(machine.cores) * signatures.knownKeysPerSecond / Double(nodes)
         let percent: Int = Int(100 * saturated.transactionsPerSecond / max(1, limit))
@@ -79,7 +84,7 @@ struct BenchFigures {
       }
     }
     if let batched {
-      lines.append(Line("order actions/s, \(batchSize) per transaction", count(batched.actionsPerSecond)))
+      lines.append(Line("\(order) actions/s, \(batchSize) per transaction", count(batched.actionsPerSecond)))
     }
     return lines
   }

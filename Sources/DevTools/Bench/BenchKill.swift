@@ -18,7 +18,7 @@ extension BenchPhases {
         """)
     }
     let seconds: Double = 16
-    let scripts: [LoadScript] = await sign(rate * seconds * 2, spare: 20, seconds: seconds)
+    let scripts: [LoadScript] = try await sign(rate * seconds * 2, spare: 20, seconds: seconds)
     let plan: LoadPlan = LoadPlan(
       endpoints: network.endpoints, scripts: scripts, pacing: .open(perSecond: rate), seconds: seconds)
     let report: @Sendable (Int) -> Void = reporter("killing node\(victim) under load")

@@ -41,7 +41,7 @@ struct BenchPhases {
   mutating func idle() async throws -> BenchReport.Load {
     let name: String = "idle, one at a time"
     let seconds: Double = min(60, options.seconds)
-    let scripts: [LoadScript] = await sign(Double(Bench.idleOrders + 50), by: 1, seconds: seconds)
+    let scripts: [LoadScript] = try await sign(Double(Bench.idleOrders + 50), by: 1, seconds: seconds)
     let outcome: LoadOutcome = try await run(
       name, scripts, .single(pause: 10 * Duration64.millisecond), seconds: seconds, warmup: Duration64.second / 2,
       speculates: true)
@@ -50,7 +50,7 @@ struct BenchPhases {
 
   mutating func hold(rate: Double) async throws -> BenchReport.Load {
     let name: String = "held at \(Int(rate)) tx/s"
-    let scripts: [LoadScript] = await sign(rate * secondsWithWarmup * 1.5, spare: 20, seconds: options.seconds)
+    let scripts: [LoadScript] = try await sign(rate * secondsWithWarmup * 1.5, spare: 20, seconds: options.seconds)
     let outcome: LoadOutcome = try await run(
       name, scripts, .open(perSecond: rate), seconds: options.seconds, warmup: Bench.warmup, speculates: true)
     return BenchReport.Load(name, outcome, since: began)
@@ -61,11 +61,11 @@ struct BenchPhases {
   mutating func saturate(size: Int) async throws -> BenchReport.Load {
     let name: String = "saturated, \(size) action\(size == 1 ? "" : "s")"
     let count: Int = size == 1 ? traders.count : batchTraders
-    let trial: [LoadScript] = await sign(0, spare: 10, by: count, size: size, seconds: 0)
+    let trial: [LoadScript] = try await sign(0, spare: 10, by: count, size: size, seconds: 0)
     var expected: Double = try await run("trial, \(name)", trial, .closed, seconds: 10).finalsPerSecond
     var attempts: Int = 0
     while true {
-      let scripts: [LoadScript] = await sign(
+      let scripts: [LoadScript] = try await sign(
         expected * secondsWithWarmup * Self.supplyFactor, spare: 10, by: count, size: size, seconds: options.seconds)
       let outcome: LoadOutcome = try await run(name, scripts, .closed, seconds: options.seconds, warmup: Bench.warmup)
       attempts += 1
@@ -90,7 +90,7 @@ struct BenchPhases {
       let before: Int = actions
       // In portions, so that no nonce expires before it is sent.
       let portion: Int = min(goal - actions, size == 1 ? 40_000 : 400_000)
-      let scripts: [LoadScript] = await sign(
+      let scripts: [LoadScript] = try await sign(
         Double(portion) / Double(size), spare: 1, by: count, size: size, seconds: 0)
       let name: String = "\(HumanText.count(Int64(actions))) of \(HumanText.count(Int64(total))) actions"
       let outcome: LoadOutcome = try await run(name, scripts, .closed, seconds: 60)
@@ -103,23 +103,23 @@ struct BenchPhases {
   /// Signs `total` transactions among the first `count` traders, and `spare` more for each, on all cores.
   mutating func sign(
     _ total: Double, spare: Int = 0, by count: Int? = nil, size: Int = 1, seconds: Double
-  ) async -> [LoadScript] {
+  ) async throws -> [LoadScript] {
     let signers: [BenchTrader] = Array(traders.prefix(count ?? traders.count))
     let each: Int = Int(total) / signers.count + spare
     var scripts: [LoadScript] = [LoadScript](repeating: LoadScript(), count: signers.count)
-    await withTaskGroup(of: (Int, BenchTrader, LoadScript).self) { [network] group in
+    try await withThrowingTaskGroup(of: (Int, BenchTrader, LoadScript).self) { [network] group in
       for (place, signer) in signers.enumerated() {
         group.addTask {
           var trader: BenchTrader = signer
-          let script: LoadScript = trader.script(of: each, size: size, seconds: seconds, on: network)
+          let script: LoadScript = try trader.script(of: each, size: size, seconds: seconds, on: network)
           return (place, trader, script)
         }
       }
       var done: Int = 0
-      for await (place, trader, script) in group {
+      for try await (place, trader, script) in group {
         (traders[place], scripts[place]) = (trader, script)
         done += each
-        progress("signing transactions: \(done) of \(each * signers.count)")
+        progress("\(network.sealer == nil ? "signing" : "sealing") transactions: \(done) of \(each * signers.count)")
       }
     }
     return scripts

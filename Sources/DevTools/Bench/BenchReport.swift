@@ -27,6 +27,8 @@ public struct BenchReport: Codable, Sendable {
     public var unsent: Int
     public var rejected: Int
     public var refusedOrders: Int
+    /// Envelopes that were refused, dropped or abandoned. They count in neither rate nor latency.
+    public var unopened: Int
     public var busy: Int
     public var unknown: Int
     public var failed: Int
@@ -93,6 +95,8 @@ public struct BenchReport: Codable, Sendable {
 
   public var chainId: String
   public var nodes: Int
+  /// Whether the orders of all loads travelled in envelopes.
+  public var isSealed: Bool
   /// The results of phases that did not run are left out.
   public var machine: MachineLimits?
   public var signatures: SignatureSpeed?
@@ -125,7 +129,8 @@ extension BenchReport.Load {
       transactionsPerSecond: outcome.finalsPerSecond, actionsPerSecond: Double(outcome.actions) / outcome.seconds,
       latency: LatencySummary(outcome.latencies), sent: outcome.sent, unsent: outcome.unsent,
       rejected: outcome.rejected,
-      refusedOrders: outcome.refusedOrders, busy: outcome.busy, unknown: outcome.unknown, failed: outcome.failed,
+      refusedOrders: outcome.refusedOrders, unopened: outcome.unopened, busy: outcome.busy, unknown: outcome.unknown,
+      failed: outcome.failed,
       generatorCores: outcome.generatorCores, nodeCores: outcome.processCores,
       allNodeCores: outcome.processCores.isEmpty ? nil : outcome.processCores.reduce(0, +))
   }

@@ -43,28 +43,33 @@ struct BenchTrader: Sendable {
 
   /// Signs `count` transactions of `size` actions, for a load that lasts `seconds`. They follow one that cancels all of the
   /// account's orders, since the end of an earlier script may never have been sent.
-  mutating func script(of count: Int, size: Int, seconds: Double, on network: BenchNetwork) -> LoadScript {
+  mutating func script(of count: Int, size: Int, seconds: Double, on network: BenchNetwork) throws(CommandFailure)
+    -> LoadScript
+  {
     var script: LoadScript = LoadScript()
     open.removeAll()
-    sign([.cancel(.all)], chain: network.chain, at: Clock.wall, into: &script)
+    try sign([.cancel(.all)], on: network, at: Clock.wall, into: &script)
     // A nonce is valid for three minutes, which signing and a long load could exceed. Later ones are therefore postdated.
     let lead: Int64 = Int64(max(0, seconds - 60) * Double(Duration64.second)) / Int64(max(1, count))
     for step in 0..<count {
       let actions: [Action] = size == 1 ? [single(step, network.markets)] : batch(size, network.markets)
-      sign(actions, chain: network.chain, at: Clock.wall + lead * Int64(step), into: &script)
+      try sign(actions, on: network, at: Clock.wall + lead * Int64(step), into: &script)
     }
     return script
   }
 
   /// Nonces of one millisecond count up, so that none repeats.
-  private mutating func sign(_ actions: [Action], chain: Digest, at time: Timestamp, into script: inout LoadScript) {
+  private mutating func sign(
+    _ actions: [Action], on network: BenchNetwork, at time: Timestamp, into script: inout LoadScript
+  ) throws(CommandFailure) {
     counter &+= 1
     var transaction = Transaction(
-      chain: chain, signer: key.publicKey, nonce: Nonce.make(time: time, random: counter),
+      chain: network.chain, signer: key.publicKey, nonce: Nonce.make(time: time, random: counter),
       expiry: time + Limits.nonceLifetime, mode: .bestEffort, actions: actions)
+    if let sealer: BenchSealer = network.sealer { transaction = try sealer.seal(transaction) }
     transaction.signature = key.sign(transaction.signingBytes)
     let bytes = transaction.wireBytes
-    script.add(transaction: bytes, hash: Blake2b.hash(bytes), actions: actions.count)
+    script.add(transaction: bytes, hash: Blake2b.hash(bytes), actions: actions.count, isSealed: network.sealer != nil)
   }
 
   /// Quote, quote, trade, cancel, cancel: the book neither grows nor empties.
@@ -119,6 +124,8 @@ struct BenchNetwork: Sendable {
   let sockets: [String]
   let chain: Digest
   let markets: [BenchMarket]
+  /// Nil unless orders are sealed.
+  var sealer: BenchSealer?
   private static let marketsMax = 12
 
   var endpoints: [LoadEndpoint] { sockets.map { .unix(path: $0) } }

@@ -67,6 +67,6 @@ final class LoadConnection {
     }
     guard bytes.count - head.bodyStart >= length else { return nil }
     let body: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[head.bodyStart...])
-    return LoadResult(status: head.status, body: body, isTransaction: sent.request.actions > 0)
+    return LoadResult(status: head.status, body: body, to: sent.request)
   }
 }

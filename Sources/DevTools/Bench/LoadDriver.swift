@@ -138,7 +138,7 @@ struct LoadDriver: ~Copyable {
     switch (pacing, result) {
     case (.open, _), (.scheduled, _): break
     case (.single(let pause), _): paused.append((now + pause, connection))
-    case (.closed, .busy): paused.append((now + Self.pauseWhenBusy, connection))
+    case (.closed, .busy), (.closed, .unopened): paused.append((now + Self.pauseWhenBusy, connection))
     case (.closed, _): sendNext(on: connection)
     }
   }
@@ -155,6 +155,7 @@ struct LoadDriver: ~Copyable {
       outcome.acknowledged.append(Acknowledgement(hash: flight.request.hash, height: height, node: node, at: now))
       count(flight, at: now)
     case .answered: count(flight, at: now)
+    case .unopened: outcome.unopened += 1
     case .busy: outcome.busy += 1
     case .unknown: outcome.unknown += 1
     case .failed(let status):

@@ -81,6 +81,7 @@ struct LoadOutcome: Sendable {
   var unsent: Int = 0
   var rejected: Int = 0
   var refusedOrders: Int = 0
+  var unopened: Int = 0
   var busy: Int = 0
   var unknown: Int = 0
   var failed: Int = 0
@@ -96,6 +97,7 @@ struct LoadOutcome: Sendable {
   func warnings(of name: String) -> [String] {
     var warnings: [String] = []
     if failed > 0 { warnings.append("\(name): replies with unexpected status, last \(lastFailure)") }
+    if unopened > 0 { warnings.append("\(name): \(unopened) envelopes were never opened, and are not counted") }
     if unsent > 0 { warnings.append("\(name): the rate was not held; \(unsent) requests were never sent") }
     return warnings
   }

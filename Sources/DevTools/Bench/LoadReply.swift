@@ -9,6 +9,8 @@ enum LoadResult: Sendable {
   case final(height: Height, refused: Int)
   /// Final at `height`, and refused by the engine.
   case rejected(height: Height)
+  /// An envelope that was refused, dropped or abandoned: none of its orders reached the engine.
+  case unopened
   /// Success of a request that is not a transaction.
   case answered
   /// Told to slow down: nothing happened.
@@ -42,10 +44,12 @@ struct ReplyHead {
 }
 
 extension LoadResult {
-  init(status: Int, body: UnsafeRawBufferPointer, isTransaction: Bool) {
+  init(status: Int, body: UnsafeRawBufferPointer, to request: LoadScript.Request) {
     switch status {
-    case 200 where !isTransaction: self = .answered
+    case 200 where request.actions == 0: self = .answered
     case 200 where body.find("\"final\"", anchor: 5) == nil: self = .unknown
+    case _ where (status == 200 || status == 422) && request.isSealed && body.find("\"opened\"", anchor: 2) == nil:
+      self = .unopened
     case 200:
       let refused: Int = body.count(of: "\"rejected\"", anchor: 3)
       self = Self.height(in: body).map { .final(height: $0, refused: refused) } ?? .failed(status: status)

@@ -10,6 +10,7 @@ struct LoadScript: Sendable {
     var hash: Digest
     /// Zero unless it is a transaction.
     var actions: Int
+    var isSealed: Bool
   }
 
   private(set) var bytes: [UInt8] = []
@@ -17,11 +18,11 @@ struct LoadScript: Sendable {
   /// Whether the script starts again at its end. Only idempotent requests may repeat.
   var repeats: Bool = false
 
-  mutating func add(transaction: [UInt8], hash: Digest, actions: Int) {
+  mutating func add(transaction: [UInt8], hash: Digest, actions: Int, isSealed: Bool = false) {
     let head: String =
       "POST /v1/transactions?wait=final HTTP/1.1\r\nHost: novation\r\nContent-Type: application/octet-stream\r\n"
       + "Content-Length: \(transaction.count)\r\n\r\n"
-    add(head: head, body: transaction, hash: hash, actions: actions)
+    add(head: head, body: transaction, hash: hash, actions: actions, isSealed: isSealed)
   }
 
   mutating func add(get target: String) { add(head: "GET \(target) HTTP/1.1\r\nHost: novation\r\n\r\n") }
@@ -33,10 +34,12 @@ struct LoadScript: Sendable {
     add(head: head, body: Array(json.utf8))
   }
 
-  private mutating func add(head: String, body: [UInt8] = [], hash: Digest = .zero, actions: Int = 0) {
+  private mutating func add(
+    head: String, body: [UInt8] = [], hash: Digest = .zero, actions: Int = 0, isSealed: Bool = false
+  ) {
     let start: Int = bytes.count
     bytes.append(contentsOf: head.utf8)
     bytes.append(contentsOf: body)
-    requests.append(Request(range: start..<bytes.count, hash: hash, actions: actions))
+    requests.append(Request(range: start..<bytes.count, hash: hash, actions: actions, isSealed: isSealed))
   }
 }

@@ -84,7 +84,7 @@ struct RealTrial: Sendable {
     let bench: Bench = try await Bench(options, devnet: devnet) { _ in }
     var phases: BenchPhases = BenchPhases(bench, traders: try await bench.fundedTraders())
     let seconds: Double = Double(script.end - Self.warmUp) / Double(Duration64.second)
-    let scripts: [LoadScript] = await phases.sign(
+    let scripts: [LoadScript] = try await phases.sign(
       Double(2 * orders.count), spare: 4, size: orders.map(\.actions).max() ?? 1, seconds: seconds)
     return LoadPlan(
       endpoints: bench.network.endpoints, scripts: scripts, pacing: .scheduled(orders.map(\.at)), seconds: seconds,

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import DevTools
+import Execution
 import Platform
 
 struct BenchCommand: AsyncParsableCommand {
@@ -37,6 +38,8 @@ struct BenchCommand: AsyncParsableCommand {
       "Write to a test etcd on this port of 127.0.0.1 instead, for comparison; repeat for more members.",
       valueName: "port"))
   var etcdPorts: [Int] = []
+  @Flag(help: "Seal every order, and count it once it is opened. The default phases are idle, single, held and batch.")
+  var sealed: Bool = false
   @Flag(help: "Also kill and restart the last node under load.") var kill = false
   @Flag(
     help: """
@@ -67,6 +70,10 @@ struct BenchCommand: AsyncParsableCommand {
     guard !siege || (only == nil && actions == nil) else {
       throw ValidationError("--siege cannot be combined with --only or --actions.")
     }
+    guard !(sealed && siege) else { throw ValidationError("--siege cannot be combined with --sealed.") }
+    guard !sealed || batch <= SealingFault.actionsMax else {
+      throw ValidationError("--batch is \(batch), but an envelope holds at most \(SealingFault.actionsMax) actions.")
+    }
     if let actions, !(1...1_000_000_000).contains(actions) {
       throw ValidationError("--actions is \(actions), but must be from 1 to 1000000000.")
     }
@@ -77,7 +84,9 @@ struct BenchCommand: AsyncParsableCommand {
   }
 
   private func validateEtcd() throws {
-    guard dir == nil, sockets.isEmpty, custodian == nil, rate == nil, only == nil, actions == nil, !kill, !siege else {
+    guard dir == nil, sockets.isEmpty, custodian == nil, rate == nil, only == nil, actions == nil, !kill, !siege,
+      !sealed
+    else {
       throw ValidationError("--etcd can be combined only with --seconds, --connections, --seed and --json.")
     }
     if let port: Int = etcdPorts.first(where: { !(1...65_535).contains($0) }) {
@@ -93,7 +102,8 @@ struct BenchCommand: AsyncParsableCommand {
       }
       return phase
     }
-    return (named.map { Set($0) } ?? BenchPhase.standard).union(actions == nil ? [] : [.memory])
+    return (named.map { Set($0) } ?? (sealed ? BenchPhase.trading : BenchPhase.standard)).union(
+      actions == nil ? [] : [.memory])
   }
 
   func run() async throws {
@@ -107,6 +117,7 @@ struct BenchCommand: AsyncParsableCommand {
     options.connections = connections
     options.seed = seed
     options.kills = kill
+    options.isSealed = sealed
     options.phases = try phases()
     options.actions = actions ?? options.actions
     let progress = Progress("bench")

@@ -85,6 +85,31 @@ CROWDED: Network = Network(
 THIRTEEN: Network = Network(
     "13 validators", "--validators 13", (Phase("100 tx/s", "--only held --rate 100", {"p50Of13": latency("p50")}),)
 )
+SEALED: Network = Network(
+    "sealed orders",
+    "",
+    (
+        Phase("idle", "--sealed --only idle", {"sealedIdle": latency("p50")}),
+        Phase("single actions", "--sealed --only single", {"sealedSingle": load("transactionsPerSecond")}),
+        Phase("batches", "--sealed --only batch", {"sealedBatch": load("actionsPerSecond")}),
+    ),
+)
+
+
+def plain_orders(sealing: str, options: str) -> Network:
+    """Plain orders on a fresh devnet with sealing On or Off, while nobody seals."""
+    return Network(
+        f"plain orders, sealing {sealing.lower()}",
+        options,
+        (
+            Phase("single actions", "--only single", {f"single{sealing}": load("transactionsPerSecond")}),
+            Phase("1,000 tx/s", "--only held --rate 1000", {f"p50{sealing}": latency("p50")}),
+        ),
+    )
+
+
+SEALING_ON: Network = plain_orders("On", "")
+SEALING_OFF: Network = plain_orders("Off", "--no-sealing")
 # The load after which release 0.1.0 had 258 MB.
 FILLED: Network = Network(
     "memory",
@@ -133,6 +158,9 @@ class Session:
             partial(self.measure_network, CROWDED, "new"),
             partial(self.measure_network, THIRTEEN, "old"),
             partial(self.measure_network, THIRTEEN, "new"),
+            partial(self.measure_network, SEALED, "new"),
+            partial(self.measure_network, SEALING_ON, "new"),
+            partial(self.measure_network, SEALING_OFF, "new"),
         ]
         for step in reversed(steps) if index % 2 else steps:
             step()

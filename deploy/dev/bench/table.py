@@ -44,6 +44,18 @@ TARGETS: tuple[Target, ...] = (
     Target(
         "accounts", "tx/s, 200,000 accounts against few", ("crowded", "new"), ("single", "new"), ">=", Fraction(85, 100)
     ),
+    Target("sealed", "single-order envelopes/s", ("sealedSingle", "new"), None, ">=", Fraction(400)),
+    Target("sealed", "sealed actions/s, 64 an envelope", ("sealedBatch", "new"), None, ">=", Fraction(8000)),
+    Target("sealed", "p50 of an idle sealed order, ms", ("sealedIdle", "new"), None, "<=", Fraction(30)),
+    Target(
+        "sealing",
+        "plain tx/s, sealing on against off",
+        ("singleOn", "new"),
+        ("singleOff", "new"),
+        ">=",
+        Fraction(95, 100),
+    ),
+    Target("sealing", "  p50 at 1,000 tx/s, ms", ("p50On", "new"), ("p50Off", "new"), "<=", Fraction(105, 100)),
 )
 ROWS: tuple[str, ...] = tuple(dict.fromkeys(target.row for target in TARGETS))
 
