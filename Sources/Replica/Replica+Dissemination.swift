@@ -67,7 +67,8 @@ extension Replica {
     guard let status = isTipSafe ? executor.sealing : sealing.status, let closed = status.batch?.lock.height,
       role.isValidator, !isCommitteeOver,
       let entry = bundles.dueEntry(
-        for: status, as: identity.key, seemsOver: isBehind || executor.sealing?.batch?.lock.height != closed,
+        for: status, as: identity.key,
+        seemsOver: validatorHeight > finalHeight || executor.sealing?.batch?.lock.height != closed,
         shares: sealingKeyHolder, at: now.monotonic),
       lanes.canAccept(bytes: entry.count)
     else { return }

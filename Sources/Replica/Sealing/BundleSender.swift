@@ -31,7 +31,7 @@ struct BundleSender {
   /// The entry to put in the own lane now, if any. Call `noteSubmitted` once the lane has it.
   ///
   /// - Parameters:
-  ///   - seemsOver: this node is catching up, or has executed a later block that ends the lock.
+  ///   - seemsOver: other validators have stored later blocks, or this node has executed a later block that ends the lock.
   ///   - shares: without the key's share nothing is due here, and the holder reports the loss.
   mutating func dueEntry(
     for status: SealingStatus, as member: PublicKey, seemsOver: Bool, shares: borrowing CommitteeKeyHolder,
