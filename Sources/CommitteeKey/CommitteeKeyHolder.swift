@@ -60,7 +60,7 @@ public struct CommitteeKeyHolder {
     let label: CeremonySecrets.Label = purpose.label(.seed, ceremony: ceremony.number)
     let kept: SecretBytes? = keeper.committee[label]
     // A new seed is useless once the encryption keys are fixed.
-    guard let seed = kept ?? (ceremony.state.phase == .keys ? seeds?.draw() : nil) else { return false }
+    guard let seed = kept ?? (ceremony.state.phase == .keys ? seeds?.drawAndRatchet() : nil) else { return false }
     if kept == nil { keeper.committee.keep(seed, as: label) }
     party = (ceremony.number, KeyGenerationParty(ceremony.state.ceremony, signer: signer, seed: seed, oldShare: nil))
     return kept == nil

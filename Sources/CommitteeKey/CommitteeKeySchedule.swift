@@ -52,6 +52,8 @@ public struct CommitteeKeySchedule: Sendable {
     var generations: UInt64 = 0
     /// Until then, fewer than f + 1 lost shares cause no renewal.
     var reportsWaitUntil: Timestamp = 0
+    /// Keys in a row that were lost soon after they were made.
+    var earlyLosses: UInt8 = 0
     /// Kept apart, so that absent successors never delay the members' key.
     var membersBackoff: Backoff = Backoff()
     var successorsBackoff: Backoff = Backoff()
@@ -120,7 +122,7 @@ public struct CommitteeKeySchedule: Sendable {
     take(block.reports)
     follow(block.members, successors: successors, lockedKey: block.lockedKey)
     runCeremony(in: block)
-    if record.active?.isLost == true { deactivate(keeping: block.lockedKey) }
+    retireIfLost(at: block.moment.time, lockedKey: block.lockedKey)
     if record.former?.publicKey != block.lockedKey { record.former = nil }
     if let members = block.members { startIfDue(members, successors: successors, at: block.moment) }
   }
@@ -141,6 +143,16 @@ public struct CommitteeKeySchedule: Sendable {
   /// Makes `publicKey` unusable if it is the active key. The next block starts its renewal, and until then `key` finds it.
   public mutating func retire(_ publicKey: PublicKey) {
     if record.active?.publicKey == publicKey { deactivate(keeping: publicKey) }
+  }
+
+  /// From the second in a row, an early loss counts as a failed ceremony. Otherwise f faulty members and one that is always too
+  /// slow for the first window would retire one key after the other.
+  private mutating func retireIfLost(at time: Timestamp, lockedKey: PublicKey?) {
+    guard record.active?.isLost == true, let createdAt = record.active?.createdAt else { return }
+    deactivate(keeping: lockedKey)
+    guard time < createdAt.saturatingAdding(KeyTiming.earlyLoss) else { return record.earlyLosses = 0 }
+    for _ in 0..<record.earlyLosses { record.membersBackoff.noteFailure(at: time) }
+    record.earlyLosses = record.earlyLosses.saturatingAdding(1)
   }
 
   /// A block costs one signature check for each report that counts, and at most two more for each lane.
@@ -172,6 +184,7 @@ public struct CommitteeKeySchedule: Sendable {
     case (.made(let keys), false):
       record.upcoming = ThresholdKey(keys: keys, members: running.members.keys, createdAt: time)
     case (.made(let keys), true):
+      if record.active != nil { record.earlyLosses = 0 }
       if record.active?.lostShares.isEmpty == false {
         record.reportsWaitUntil = time.saturatingAdding(KeyTiming.reportedRenewalInterval)
       }
@@ -237,6 +250,7 @@ extension CommitteeKeySchedule.Record: WireCodable {
     writer.write(ceremonies)
     writer.write(generations)
     writer.write(reportsWaitUntil)
+    writer.write(earlyLosses)
     for backoff in [membersBackoff, successorsBackoff] {
       writer.write(backoff.failures)
       writer.write(backoff.retryAt)
@@ -250,6 +264,7 @@ extension CommitteeKeySchedule.Record: WireCodable {
     ceremonies = try reader.readOrdinal()
     generations = try reader.readOrdinal()
     reportsWaitUntil = try reader.read()
+    earlyLosses = try reader.read()
     membersBackoff = CommitteeKeySchedule.Backoff(failures: try reader.read(), retryAt: try reader.read())
     successorsBackoff = CommitteeKeySchedule.Backoff(failures: try reader.read(), retryAt: try reader.read())
   }

@@ -7,6 +7,8 @@ enum KeyTiming {
   static let lifetime: Int64 = Duration64.day
   /// The minimum time between two renewals that fewer than f + 1 lost shares caused.
   static let reportedRenewalInterval: Int64 = Duration64.hour
+  /// A key that f + 1 members lack at this age was probably made without them.
+  static let earlyLoss: Int64 = Duration64.minute
   /// After this many failures in a row, a ceremony no longer speeds up an idle network.
   static let hurriedAttempts: UInt8 = 3
   /// A node repeats what the final state lacks after both of these have passed.

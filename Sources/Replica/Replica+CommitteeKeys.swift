@@ -18,7 +18,9 @@ extension Replica {
   public func holdsShare(of key: ThresholdKey) -> Bool { sealingKeyHolder.share(of: key) != nil }
 
   /// PACE-3
-  var isMakingCommitteeKey: Bool { system.finalSealingKeys.needsBlocks(isNeeded: clearing.parameter(.sealing) == 1) }
+  var isMakingCommitteeKey: Bool {
+    system.finalSealingKeys.needsBlocks(isNeeded: clearing.isSealingOn && system.keys.active != nil)
+  }
 
   /// After each final block. What a full lane refuses is sent again like anything else that the chain lacks.
   mutating func holdCommitteeKeys(after header: Header, at now: Moment, into effects: inout [Effect]) {

@@ -1,11 +1,10 @@
+import CommitteeKey
 import Ledger
 import Primitives
 import Sodium
 import Testing
 import Threshold
 import Wire
-
-@testable import CommitteeKey
 
 @Suite struct CeremonyTests {
   @Test(arguments: [1, 2, 3, 4, 5, 7, 10]) func everybodyGetsAShareInFiveBlocks(n: Int) throws {
@@ -101,12 +100,14 @@ import Wire
     network.blockInterval = Duration64.second
     for node in [1, 2] { network.nodes[node].isUp = false }
     var hurried: [Height] = []
+    var attempts: UInt64 = 0
     for _ in 0..<1200 {
       network.step()
+      attempts = network.schedule.ceremony?.number ?? attempts
       if network.schedule.needsBlocks(isNeeded: true) { hurried.append(network.now.height) }
     }
     #expect(hurried.first == 1 && hurried.last ?? .max < 64)
-    #expect((8...16).contains(network.schedule.record.ceremonies))
+    #expect((8...16).contains(attempts))
     for node in network.nodes { node.isUp = true }
     #expect(network.nextKey(within: 140) != nil)
   }

@@ -1,11 +1,10 @@
 // A chain with one schedule and a real holder for each node. What a node says after a block is in the next one.
 
+import CommitteeKey
 import Ledger
 import Primitives
 import Sodium
 import Threshold
-
-@testable import CommitteeKey
 
 final class KeyNetwork {
   final class Node {

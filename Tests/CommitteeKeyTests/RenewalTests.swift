@@ -1,10 +1,9 @@
+import CommitteeKey
 import Ledger
 import Primitives
 import Sodium
 import Testing
 import Threshold
-
-@testable import CommitteeKey
 
 @Suite struct RenewalTests {
   let network = KeyNetwork(members: 4, nodes: 6)
@@ -78,6 +77,17 @@ import Threshold
     #expect(network.nextKey(within: 4)?.generation == 3)
   }
 
+  @Test func aFaultyMemberAndASlowOneDoNotRetireKeysForEver() throws {
+    network.nodes[3].delay = 60
+    network.schedule.retire(first.publicKey)
+    for _ in 0..<1000 {
+      if let key = network.schedule.active { network.report(key, by: 0) }
+      network.step()
+    }
+    let key = try #require(network.schedule.active)
+    #expect(key.generation <= 7 && network.holds(3, key))
+  }
+
   @Test func aReportCountsOnlyForAMemberThatSignedItInItsOwnLane() {
     let report = LostShareReport(purpose: .sealing, key: first.publicKey, signedBy: network.nodes[0].signer)
     network.reports = [(network.identity(1), report)]
@@ -148,7 +158,7 @@ import Threshold
   @Test func aChangeOfAddressNeedsNoKey() {
     network.successors = network.members
     network.run(blocks: 3)
-    #expect(network.schedule.record.ceremonies == 1)
+    #expect(network.schedule.ceremony == nil)
   }
 
   @Test func absentSuccessorsDoNotDelayAMissingKey() {

@@ -1,10 +1,9 @@
+import CommitteeKey
 import Ledger
 import Primitives
 import Sodium
 import Testing
 import Threshold
-
-@testable import CommitteeKey
 
 @Suite struct SchedulePropertyTests {
   /// Crashes, lost files, slow lanes, false reports, locks and hand-overs in any order, and then a calm period.
@@ -73,8 +72,12 @@ import Threshold
   /// The chain goes on with the reloaded schedule.
   private func checkReload(of network: KeyNetwork) {
     let (live, loaded) = (network.schedule, network.reloaded())
-    #expect(loaded.record == live.record && loaded.ceremony?.record == live.ceremony?.record)
-    #expect(loaded.ceremony?.transcript == live.ceremony?.transcript)
+    var tables = CommitteeKeyTables()
+    var stored: [RecordChange] = []
+    tables.store(loaded)
+    tables.sealBlock(into: &stored)
+    #expect(Set(stored) == Set(network.records.values))
+    #expect(loaded.keysInUse == live.keysInUse && loaded.upcoming == live.upcoming)
     #expect(loaded.ceremony?.state.phase == live.ceremony?.state.phase)
     #expect(loaded.ceremony?.state.awaited == live.ceremony?.state.awaited)
     network.schedule = loaded

@@ -26,6 +26,12 @@ import Threshold
     #expect(reopened.contents.withBytes { Array($0) } == Self.released)
   }
 
+  @Test func aSourceForgetsWhatDeterminedACeremonysSeed() {
+    let (ratcheted, plain) = (SeedSource(SecretBytes(count: 32)), SeedSource(SecretBytes(count: 32)))
+    #expect(ratcheted.drawAndRatchet().isEqual(to: plain.draw()))
+    #expect(!ratcheted.draw().isEqual(to: plain.draw()))
+  }
+
   @Test func damagedContentsDoNotOpen() {
     let whole: [UInt8] = [2, 0, 0] + Self.entry
     #expect(open(whole) != nil)

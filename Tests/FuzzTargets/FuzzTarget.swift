@@ -16,7 +16,8 @@ public struct FuzzTarget: Sendable {
   }
 
   public static let all: [FuzzTarget] =
-    decoders + parts + signing + successions + repair + sealedPayloads + texts + files + probes + machines
+    decoders + parts + signing + successions + repair + committeeKeys + sealedPayloads + texts + files + probes
+    + machines
 
   public static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }
 }
