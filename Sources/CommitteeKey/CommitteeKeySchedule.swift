@@ -52,7 +52,7 @@ public struct CommitteeKeySchedule: Sendable {
     var generations: UInt64 = 0
     /// Until then, fewer than f + 1 lost shares cause no renewal.
     var reportsWaitUntil: Timestamp = 0
-    /// Keys in a row that were lost soon after they were made.
+    /// Keys that were lost soon after they were made, since the last one that served its time.
     var earlyLosses: UInt8 = 0
     /// Kept apart, so that absent successors never delay the members' key.
     var membersBackoff: Backoff = Backoff()
@@ -145,14 +145,11 @@ public struct CommitteeKeySchedule: Sendable {
     if record.active?.publicKey == publicKey { deactivate(keeping: publicKey) }
   }
 
-  /// From the second in a row, an early loss counts as a failed ceremony. Otherwise f faulty members and one that is always too
-  /// slow for the first window would retire one key after the other.
   private mutating func retireIfLost(at time: Timestamp, lockedKey: PublicKey?) {
     guard record.active?.isLost == true, let createdAt = record.active?.createdAt else { return }
     deactivate(keeping: lockedKey)
-    guard time < createdAt.saturatingAdding(KeyTiming.earlyLoss) else { return record.earlyLosses = 0 }
-    for _ in 0..<record.earlyLosses { record.membersBackoff.noteFailure(at: time) }
-    record.earlyLosses = record.earlyLosses.saturatingAdding(1)
+    let isEarly: Bool = time < createdAt.saturatingAdding(KeyTiming.earlyLoss)
+    record.earlyLosses = isEarly ? record.earlyLosses.saturatingAdding(1) : 0
   }
 
   /// A block costs one signature check for each report that counts, and at most two more for each lane.
@@ -184,7 +181,7 @@ public struct CommitteeKeySchedule: Sendable {
     case (.made(let keys), false):
       record.upcoming = ThresholdKey(keys: keys, members: running.members.keys, createdAt: time)
     case (.made(let keys), true):
-      if record.active != nil { record.earlyLosses = 0 }
+      if record.active?.lostShares.isEmpty == true { record.earlyLosses = 0 }
       if record.active?.lostShares.isEmpty == false {
         record.reportsWaitUntil = time.saturatingAdding(KeyTiming.reportedRenewalInterval)
       }
@@ -216,8 +213,11 @@ public struct CommitteeKeySchedule: Sendable {
 
   private mutating func start(for members: KeyMembers, _ backoff: Backoff, at now: ChainMoment) {
     record.ceremonies = record.ceremonies.saturatingAdding(1)
+    // Repeated early losses lengthen the windows too. Otherwise f faulty members and one that is too slow for the first window
+    // would retire one key after the other.
+    let failures: UInt8 = backoff.failures.saturatingAdding(max(record.earlyLosses, 1) - 1)
     ceremony = KeyCeremony(
-      KeyCeremony.Record(number: record.ceremonies, members: members, failures: backoff.failures, phaseStart: now),
+      KeyCeremony.Record(number: record.ceremonies, members: members, failures: failures, phaseStart: now),
       purpose: purpose, chain: chain, scheme: scheme)
   }
 

@@ -80,12 +80,12 @@ import Threshold
   @Test func aFaultyMemberAndASlowOneDoNotRetireKeysForEver() throws {
     network.nodes[3].delay = 60
     network.schedule.retire(first.publicKey)
-    for _ in 0..<1000 {
+    for _ in 0..<700 {
       if let key = network.schedule.active { network.report(key, by: 0) }
       network.step()
     }
     let key = try #require(network.schedule.active)
-    #expect(key.generation <= 7 && network.holds(3, key))
+    #expect(key.generation == 6 && network.holds(3, key))
   }
 
   @Test func aReportCountsOnlyForAMemberThatSignedItInItsOwnLane() {
