@@ -140,11 +140,6 @@ public struct CommitteeKeySchedule: Sendable {
     if successors == nil { record.successorsBackoff = Backoff() }
   }
 
-  /// Makes `publicKey` unusable if it is the active key. The next block starts its renewal, and until then `key` finds it.
-  public mutating func retire(_ publicKey: PublicKey) {
-    if record.active?.publicKey == publicKey { deactivate(keeping: publicKey) }
-  }
-
   private mutating func retireIfLost(at time: Timestamp, lockedKey: PublicKey?) {
     guard record.active?.isLost == true, let createdAt = record.active?.createdAt else { return }
     deactivate(keeping: lockedKey)

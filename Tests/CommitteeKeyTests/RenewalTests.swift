@@ -11,6 +11,8 @@ import Threshold
 
   init() throws { first = try #require(network.nextKey()) }
 
+  private func retireFirst() { for node in [0, 2] { network.report(first, by: node) } }
+
   @Test func aKeyIsRenewedDailyWithoutAGap() {
     network.skip(Duration64.day - Duration64.second)
     #expect(network.schedule.ceremony == nil)
@@ -79,13 +81,13 @@ import Threshold
 
   @Test func aFaultyMemberAndASlowOneDoNotRetireKeysForEver() throws {
     network.nodes[3].delay = 60
-    network.schedule.retire(first.publicKey)
+    retireFirst()
     for _ in 0..<700 {
       if let key = network.schedule.active { network.report(key, by: 0) }
       network.step()
     }
     let key = try #require(network.schedule.active)
-    #expect(key.generation == 6 && network.holds(3, key))
+    #expect(key.generation == 5 && network.holds(3, key))
   }
 
   @Test func aReportCountsOnlyForAMemberThatSignedItInItsOwnLane() {
@@ -96,21 +98,13 @@ import Threshold
     #expect(network.schedule.active == first && network.schedule.ceremony == nil)
   }
 
-  @Test func retiringAnotherKeyChangesNothing() throws {
-    network.schedule.retire(first.publicKey)
-    #expect(network.schedule.active == nil && network.schedule.key(first.publicKey) == first)
-    let second = try #require(network.nextKey(within: 5))
-    network.schedule.retire(first.publicKey)
-    #expect(network.schedule.active == second)
-  }
-
   enum Ending: CaseIterable { case renewal, retirement, handOver, switchedOff }
 
   @Test(arguments: Ending.allCases) func aLockedKeyKeepsItsSharesAndTakesReports(ending: Ending) {
     network.lockedKey = first.publicKey
     switch ending {
     case .renewal: network.skip(Duration64.day)
-    case .retirement: network.schedule.retire(first.publicKey)
+    case .retirement: retireFirst()
     case .handOver: network.members = [4, 3, 2, 1]
     case .switchedOff: network.members = nil
     }
@@ -119,7 +113,7 @@ import Threshold
     #expect((0..<4).allSatisfy { network.holds($0, first) })
     for node in [1, 3] { network.nodes[node].restart(losingFile: true) }
     network.run(blocks: 2)
-    #expect(network.reloaded().key(first.publicKey)?.lostShares == [2, 4])
+    #expect(network.reloaded().key(first.publicKey)?.lostShares == (ending == .retirement ? [1, 2, 3, 4] : [2, 4]))
     network.lockedKey = nil
     network.step()
     #expect(network.schedule.key(first.publicKey) == nil && !network.holds(0, first) && !network.holds(2, first))
@@ -166,7 +160,7 @@ import Threshold
     for node in [4, 5] { network.nodes[node].isUp = false }
     network.run(blocks: 400)
     #expect(network.schedule.ceremony?.members == network.committee(network.successors))
-    network.schedule.retire(first.publicKey)
+    retireFirst()
     #expect(network.nextKey(within: 5)?.members == first.members)
   }
 
