@@ -123,8 +123,8 @@ let tested: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Channel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Ledger", "Primitives", "Reliability",
-      "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
+      "Channel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives",
+      "Reliability", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
