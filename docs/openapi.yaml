@@ -693,6 +693,32 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/sealing:
+    get:
+      operationId: getSealing
+      tags: [reads]
+      summary: "The key, terms and queue of sealed orders"
+      description: "Check the proof and its age before sealing to the key (spec/proofs.md). Without a key, reason says why, and the proof shows that there is none."
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+        - $ref: "#/components/parameters/Proof"
+      responses:
+        "200":
+          description: "The state of sealing."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Sealing"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/blocks/{height}:
     get:
       operationId: getBlock
@@ -734,7 +760,7 @@ paths:
         - $ref: "#/components/parameters/Proof"
       responses:
         "200":
-          description: "The receipt. Rejected transactions have one too."
+          description: "The receipt. Rejected transactions have one too. An envelope that is queued or locked has the status queued."
           content:
             application/json:
               schema:
@@ -845,7 +871,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); trade (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); trade (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -892,7 +918,7 @@ paths:
               schema:
                 $ref: "#/components/schemas/Receipt"
         "202":
-          description: "With wait=accepted: the transaction was forwarded and is not yet final."
+          description: "With wait=accepted: the transaction was forwarded and is not yet final. With wait=queued: the envelope has joined the queue."
           content:
             application/json:
               schema:
@@ -1173,7 +1199,7 @@ components:
       name: types
       in: query
       required: false
-      description: "Comma-separated event types; all but outageAddOn if omitted."
+      description: "Comma-separated event types; all but outageAddOn, sealClosed, sealOpened and sealAbandoned if omitted."
       schema:
         type: string
     Window:
@@ -1240,7 +1266,7 @@ components:
       name: topics
       in: query
       required: false
-      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, certificates and greeks. greeks covers the instruments listed in instruments."
+      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, sealing, certificates and greeks. greeks covers the instruments listed in instruments."
       schema:
         type: string
         default: "blocks,trades"
@@ -1248,10 +1274,10 @@ components:
       name: wait
       in: query
       required: false
-      description: "final waits for finality and execution. proven also waits for the certificate and includes it in the receipt. accepted does not wait."
+      description: "final waits for finality and execution. proven also waits for the certificate and includes it in the receipt. accepted does not wait. For an envelope, final waits for its opening and queued only for its admission; for other transactions they are the same."
       schema:
         type: string
-        enum: [final, proven, accepted]
+        enum: [final, proven, accepted, queued]
         default: final
     Timeout:
       name: timeout
@@ -1526,6 +1552,8 @@ components:
           $ref: "#/components/schemas/SafeToStop"
         ledger:
           $ref: "#/components/schemas/LedgerForecast"
+        sealing:
+          $ref: "#/components/schemas/SealingStatus"
         upgrade:
           description: "The approved upgrade and its activation height; null if there is none."
           oneOf:
@@ -3631,7 +3659,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred or outageAddOn"
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, sealQueued, sealResolved, sealClosed, sealOpened or sealAbandoned"
         account:
           $ref: "#/components/schemas/Hash"
         counterparty:
@@ -3657,10 +3685,13 @@ components:
           description: "taker or maker"
         detail:
           type: string
-          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees), the waterfall layer, the new default fund contribution, the new bond, or an offence and its penalty."
+          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, or the state of an envelope."
         outageAddOn:
           description: "Only for that type, whose account is the house's external one."
           $ref: "#/components/schemas/OutageAddOnEvent"
+        seal:
+          description: "Only for the events of sealed orders. Those of a whole batch have the account that holds the fees."
+          $ref: "#/components/schemas/SealEvent"
     Reliability:
       type: object
       required: [summary, probes, probeWindow, timeline, predictionError, deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
@@ -4086,7 +4117,7 @@ components:
             - type: "null"
         status:
           type: string
-          description: "final, accepted, rejected or unknown"
+          description: "final, accepted, queued, rejected or unknown"
         orders:
           type: array
           items:
@@ -4117,6 +4148,11 @@ components:
                 description: "The action's index in the transaction, starting at 0."
               error:
                 $ref: "#/components/schemas/ErrorDetail"
+        duplicateOf:
+          description: "With duplicateClientId: the transaction that has the client ID."
+          $ref: "#/components/schemas/Hash"
+        sealed:
+          $ref: "#/components/schemas/SealedReceipt"
         proof:
           oneOf:
             - $ref: "#/components/schemas/Certificate"
@@ -4369,6 +4405,7 @@ components:
                   - $ref: "#/components/schemas/PositionMovedEvent"
                   - $ref: "#/components/schemas/PositionsTransferredEvent"
                   - $ref: "#/components/schemas/WaterfallEvent"
+                  - $ref: "#/components/schemas/SealEvent"
     UndoneEvent:
       type: object
       description: "The block was rolled back, and none of its effects happened. If it had no events for this stream, only this event is sent."
@@ -4481,6 +4518,125 @@ components:
           $ref: "#/components/schemas/Decimal"
         height:
           type: integer
+    Sealing:
+      type: object
+      required: [enabled, key, reason, generation, committee, threshold, holders, fee, windowMilliseconds, queued, locked, height, stateRoot, consistency]
+      properties:
+        enabled:
+          type: boolean
+          description: "The parameter sealing. Orders can be sealed only while there is a key as well."
+        key:
+          description: "The key to seal to."
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        reason:
+          type: [string, "null"]
+          description: "Why there is no key: notActive (protocol version 1), disabled or generating."
+        generation:
+          type: [integer, "null"]
+          description: "The key's number, which rises with every renewal."
+        committee:
+          type: integer
+          description: "The number of the present committee."
+        threshold:
+          type: [integer, "null"]
+          description: "Validators that together can open an envelope."
+        holders:
+          type: [integer, "null"]
+          description: "Validators that were dealt a share and have not reported its loss."
+        fee:
+          description: "USD for each 256 bytes of an envelope's body."
+          $ref: "#/components/schemas/Decimal"
+        windowMilliseconds:
+          type: integer
+          description: "Minimum time between two batches."
+        queued:
+          type: integer
+          description: "Envelopes that wait for the next batch."
+        locked:
+          type: boolean
+          description: "A batch is closed and not opened yet. Nothing else executes meanwhile."
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+        proof:
+          $ref: "#/components/schemas/Proof"
+    SealedReceipt:
+      type: object
+      description: "Only for an envelope that was admitted to the queue, or refused as badSeal."
+      required: [state, queuedHeight, closedHeight, openedHeight, fee]
+      properties:
+        state:
+          type: string
+          description: "queued, opened, dropped, abandoned or refused"
+        queuedHeight:
+          type: [integer, "null"]
+        closedHeight:
+          type: [integer, "null"]
+          description: "Set once the envelope is in a batch. With the state queued, that batch is locked."
+        openedHeight:
+          type: [integer, "null"]
+        fee:
+          description: "Held while the envelope is queued, and afterwards what stayed paid."
+          $ref: "#/components/schemas/Decimal"
+    SealingStatus:
+      type: object
+      required: [enabled, key, ownShare, queued, locked, lockedMilliseconds, held, batchesOpened, batchesAbandoned]
+      properties:
+        enabled:
+          type: boolean
+        key:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        ownShare:
+          type: [string, "null"]
+          description: "held or missing; null without a key, and on an observer."
+        queued:
+          type: integer
+        locked:
+          type: boolean
+        lockedMilliseconds:
+          type: [integer, "null"]
+          description: "Time since the locked batch closed."
+        held:
+          type: integer
+          description: "Transactions that wait for the locked batch."
+        batchesOpened:
+          type: integer
+          description: "Since this node started."
+        batchesAbandoned:
+          type: integer
+          description: "Since this node started."
+    SealEvent:
+      type: object
+      description: "sealQueued and sealResolved have transaction, account and fee, and sealResolved also refund and state. sealClosed, sealOpened and sealAbandoned have envelopes and closedHeight, and sealClosed also key."
+      required: [height]
+      properties:
+        height:
+          type: integer
+        transaction:
+          $ref: "#/components/schemas/Hash"
+        account:
+          $ref: "#/components/schemas/Hash"
+        fee:
+          description: "Held at sealQueued, and finally paid at sealResolved."
+          $ref: "#/components/schemas/Decimal"
+        refund:
+          $ref: "#/components/schemas/Decimal"
+        state:
+          type: string
+          description: "opened, dropped, abandoned or refused"
+        envelopes:
+          type: integer
+        closedHeight:
+          type: integer
+        key:
+          $ref: "#/components/schemas/Hash"
     ChainReliability:
       type: object
       required: [underlying, status, observedSeconds, openGapSeconds, deadlines, horizonSeconds, addOnPpm, nextAddOnPpm, nextAt, targetPpm, height, stateRoot, consistency]

@@ -8,10 +8,12 @@ public import Threshold
 
 extension ReplicaHost {
   /// Hands a checked transaction to the replica and waits for finality at most `timeout` nanoseconds.
-  public func submit(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64) async -> SubmitOutcome {
+  public func submit(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, untilQueued: Bool = false) async
+    -> SubmitOutcome
+  {
     let outcome: SubmitOutcome? = try? await loop.waitUnlessCancelled { [self] in
       let promise: EventLoopPromise<SubmitOutcome> = loop.makePromise()
-      submit(bytes, input, timeout: timeout) { promise.succeed($0) }
+      submit(bytes, input, timeout: timeout, untilQueued: untilQueued) { promise.succeed($0) }
       return promise.futureResult
     }
     return outcome ?? .unknown

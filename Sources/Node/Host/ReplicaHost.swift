@@ -2,6 +2,7 @@
 // waiting; messages and answers leave when the journal records they depend on are durable (`DurabilityGate`), which
 // another thread sees to while the loop goes on.
 
+public import APIModel
 public import Clearing
 import Consensus
 import CoreMetrics
@@ -15,6 +16,7 @@ import NIOPosix
 import Platform
 public import Primitives
 public import Replica
+import SealQueue
 public import Sodium
 import StateSync
 public import Storage
@@ -26,6 +28,8 @@ import Wire
 /// What became of a submitted transaction.
 public enum SubmitOutcome: Sendable {
   case final(Receipt)
+  /// Only for a client that waits until its envelope is queued.
+  case queued(PendingEnvelope)
   case refused(Refusal)
   /// Not final within the time the client gave, or the node has stopped waiting for it; it may still become final.
   case unknown
@@ -330,7 +334,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       submissions.sealed(batch.sequence, lastTicket: takenTicket, at: now)
       probes.sealed(batch.sequence)
     }
-    if submissions.isTracking, let progress = replica.ownLaneProgress() { submissions.advance(to: progress, at: now) }
+    if submissions.isTracking, let progress = replica.ownLaneProgress() {
+      submissions.advance(to: progress, isHolding: replica.sealing.heldTransactions > 0, at: now)
+    }
     forecaster.meter.produced(effects)
     journal.take(effects, into: &ready)
     effects.removeAll(keepingCapacity: true)
@@ -512,6 +518,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     clockLead = Clock.wall.subtracting(block.header.timestamp)
     metrics.finalized(block, at: Clock.wall)
     recent.add(block)
+    submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)
     tellUpgrade()
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
@@ -547,9 +554,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   // Each callback runs exactly once, on the loop, and possibly before the call returns. It may call the host again.
 
   /// Hands a checked transaction to the replica, and reports its outcome within `timeout` nanoseconds and a few milliseconds.
-  /// `arrivedAt` is when the request was read, before its check.
+  /// `arrivedAt` is when the request was read, before its check. `untilQueued`: an envelope's admission is its outcome.
   public func submit(
-    _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, arrivedAt: Instant? = nil,
+    _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, arrivedAt: Instant? = nil, untilQueued: Bool = false,
     then answer: @escaping (SubmitOutcome) -> Void
   ) {
     guard isStarted, !isHalted else {
@@ -557,7 +564,12 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       return answer(withReplica { $0.mayExecute(input.hash) } ? .unknown : .refused(.noLane))
     }
     nextTicket += 1
-    submissions.add(nextTicket, arrivedAt: arrivedAt, timeout: timeout, answer: answer)
+    if input.transaction?.envelope == nil {
+      submissions.add(nextTicket, arrivedAt: arrivedAt, timeout: timeout, answer: answer)
+    } else {
+      submissions.envelopes.add(
+        nextTicket, untilQueued: untilQueued ? input.hash : nil, timeout: timeout, answer: answer)
+    }
     feed(.submit(bytes: bytes, input, ticket: nextTicket, isMoreComing: true))
   }
 

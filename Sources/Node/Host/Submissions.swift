@@ -15,6 +15,7 @@ final class Submissions {
   }
 
   private let clients: WaitingClients<Client>
+  let envelopes: EnvelopeClients
   private let metrics: NodeMetrics
   /// Receipts that `sendReceipts` has yet to hand out.
   private var receipts: [(ticket: UInt64, client: Client, receipt: Receipt, at: Instant)] = []
@@ -26,6 +27,7 @@ final class Submissions {
   init(loop: any EventLoop, metrics: NodeMetrics) {
     self.metrics = metrics
     clients = WaitingClients(loop: loop) { $0.answer(.unknown) }
+    envelopes = EnvelopeClients(loop: loop, latency: metrics.sealed)
   }
 
   func add(_ ticket: UInt64, arrivedAt: Instant?, timeout: Int64, answer: @escaping (SubmitOutcome) -> Void) {
@@ -50,9 +52,10 @@ final class Submissions {
 
   func sent(_ sequence: UInt64, at now: Instant) { stages.sent(sequence, at: now) }
 
-  func advance(to progress: LaneProgress, at now: Instant) {
+  /// `isHolding`: final blocks have transactions without a receipt (SEAL-8), whose batches must still be measured.
+  func advance(to progress: LaneProgress, isHolding: Bool, at now: Instant) {
     stages.advance(to: progress, at: now)
-    finalSequence = progress.final
+    finalSequence = isHolding ? 0 : progress.final
   }
 
   func certify(through height: Height, at now: Instant) { reliability.certify(through: height, at: now) }
@@ -61,7 +64,8 @@ final class Submissions {
 
   func finalize(_ ticket: UInt64, with receipt: Receipt, at now: Instant) {
     reliability.finalize(ticket, height: receipt.height, at: now)
-    if let client = clients.remove(ticket) { receipts.append((ticket, client, receipt, now)) }
+    guard let client = clients.remove(ticket) else { return envelopes.answer(ticket, with: .final(receipt)) }
+    receipts.append((ticket, client, receipt, now))
   }
 
   /// Each receipt costs a write to its client's socket, so the host calls this after the writes that consensus waits for.
@@ -78,17 +82,23 @@ final class Submissions {
     receipts.removeAll(keepingCapacity: true)
     stages.forget(through: finalSequence)
     finalSequence = 0
+    envelopes.sendAnswers()
   }
 
   func refuse(_ ticket: UInt64, _ refusal: Refusal) {
     reliability.refuse(ticket)
     clients.remove(ticket)?.answer(.refused(refusal))
+    envelopes.answer(ticket, with: .refused(refusal))
   }
 
-  func giveUp(_ ticket: UInt64) { clients.remove(ticket)?.answer(.unknown) }
+  func giveUp(_ ticket: UInt64) {
+    clients.remove(ticket)?.answer(.unknown)
+    envelopes.answer(ticket, with: .unknown)
+  }
 
   func giveUpAll() {
     sendReceipts()
     clients.expireAll()
+    envelopes.giveUpAll()
   }
 }

@@ -13,6 +13,8 @@ public struct NodeMetrics: Sendable {
   public let registry: PrometheusRegistry
   /// Of a client's transaction, from its arrival at this node to finality.
   let finality: CoreMetrics.Timer
+  /// Of a client's envelope, from its arrival at this node to the finality of its opening.
+  let sealed: CoreMetrics.Timer
   /// In the order of `OrderStage`.
   let stages: [CoreMetrics.Timer]
   /// From the time in a block's header to its finality here.
@@ -25,8 +27,7 @@ public struct NodeMetrics: Sendable {
   let peerFaults: Counter
   private let transactions: Counter
   private let bytes: Counter
-  /// By the raw value of the code.
-  private let rejections: [Counter]
+  private let rejections: [RejectionCode: Counter]
   /// By verdict.
   private let lines: [ObservationVerdict: Counter]
   private let probes: [ProbeOutcome: Counter]
@@ -48,6 +49,9 @@ public struct NodeMetrics: Sendable {
   static let families: [MetricFamily] = [
     .histogram(
       "novation_finality_seconds", latencies, "Time from a transaction's arrival at this node to its finality."),
+    .histogram(
+      "novation_sealed_seconds", latencies,
+      "Time from an envelope's arrival at this node to the finality of its opening."),
     .histogram(
       "novation_block_finality_seconds", latencies,
       "Time from a block's timestamp to its finality at this node, including clock skew."),
@@ -75,6 +79,7 @@ public struct NodeMetrics: Sendable {
     func counter(_ name: String) -> Counter { Counter(label: name, factory: registry) }
     self.registry = registry
     finality = timer("novation_finality_seconds")
+    sealed = timer("novation_sealed_seconds")
     blockFinality = timer("novation_block_finality_seconds")
     stages = OrderStage.allCases.map {
       CoreMetrics.Timer(label: "novation_order_stage_seconds", dimensions: [("stage", $0.rawValue)], factory: registry)
@@ -86,9 +91,10 @@ public struct NodeMetrics: Sendable {
     peerFaults = counter("novation_peer_faults_total")
     transactions = counter("novation_executed_transactions_total")
     bytes = counter("novation_executed_bytes_total")
-    rejections = RejectionCode.allCases.map {
-      Counter(label: "novation_rejections_total", dimensions: [("reason", $0.name)], factory: registry)
-    }
+    rejections = Dictionary(
+      uniqueKeysWithValues: RejectionCode.allCases.map {
+        ($0, Counter(label: "novation_rejections_total", dimensions: [("reason", $0.name)], factory: registry))
+      })
     probeLatency = timer("novation_probe_seconds")
     probes = Dictionary(
       uniqueKeysWithValues: [ProbeOutcome.measured, .carried, .refused, .missed, .unfinished].map {
@@ -121,10 +127,7 @@ public struct NodeMetrics: Sendable {
 
   func judged(_ verdict: ObservationVerdict) { lines[verdict]?.increment() }
 
-  private func count(_ code: RejectionCode) {
-    guard rejections.indices.contains(Int(code.rawValue)) else { return }
-    rejections[Int(code.rawValue)].increment()
-  }
+  private func count(_ code: RejectionCode) { rejections[code]?.increment() }
 
   /// `route` is the pattern of the path, never what a client sent.
   public func answered(_ route: String, status: Int, nanoseconds: Int64) {

@@ -19,9 +19,12 @@ extension APIServer {
     "deposit", "withdrawal", "withdrawalPaid", "withdrawalRefused", "transfer", "trade", "settlement", "positionMoved",
     "gain",
     "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn",
+    "sealQueued", "sealResolved", "sealClosed", "sealOpened", "sealAbandoned",
   ]
   /// A request that names no types gets those that concern an account.
-  private static let defaultEventTypes: Set<String> = eventTypes.subtracting(["outageAddOn"])
+  private static let defaultEventTypes: Set<String> = eventTypes.subtracting([
+    "outageAddOn", "sealClosed", "sealOpened", "sealAbandoned",
+  ])
 
   func events(_ request: Request) async throws -> Response {
     let query = request.uri.queryParameters

@@ -104,7 +104,10 @@ extension APIServer {
     }
     let options = try options(request, hasProof: true)
     try await reachLedger(options, isFound: try host.store.place(of: hash) != nil)
-    guard var document = try storedReceipt(hash) else { throw missing("transaction \(hash.hex)") }
+    let pending: PendingEnvelope? = try storedEnvelope(hash)
+    guard var document = try storedReceipt(hash) ?? pending.map({ ReceiptDocument($0) }) else {
+      throw missing("transaction \(hash.hex)")
+    }
     if options.wantsProof, let height = document.height, let index = document.index {
       document.proof = try await receiptProof(height, Int(index))
     }
@@ -123,16 +126,18 @@ extension APIServer {
     return ReceiptDocument(receipt, underlyings: info.genesis.market.underlyings)
   }
 
-  /// The transaction itself, from the batches of its block.
+  /// The transaction itself, from the batches of its receipt's block or, if it was held (SEAL-8), of an earlier one. Nil if that
+  /// block is not in the ledger.
   func storedTransaction(_ hash: Digest) throws -> Transaction? {
-    guard let place = try host.store.place(of: hash), let block = try host.store.block(at: place.height) else {
-      return nil
-    }
-    for batch in block.batches {
-      let transactions = (try? WireReader.decode(LaneBatch.self, from: batch))?.transactions ?? []
-      for bytes in transactions where TransactionCheck.hash(of: bytes) == hash {
-        return try? WireReader.decode(Transaction.self, from: bytes)
+    var height: Height? = try host.store.place(of: hash)?.height
+    while let block = try height.flatMap({ try host.store.block(at: $0) }) {
+      for batch in block.batches {
+        let transactions = (try? WireReader.decode(LaneBatch.self, from: batch))?.transactions ?? []
+        for bytes in transactions where TransactionCheck.hash(of: bytes) == hash {
+          return try? WireReader.decode(Transaction.self, from: bytes)
+        }
       }
+      height = block.height.subtracting(1)
     }
     return nil
   }

@@ -23,7 +23,9 @@ extension APIServer {
       let statistics = replica.consensus.statistics
       let behind = replica.isBehind || !host.isStarted
       let shares: ShareReport = ShareReport(replica, host)
-      let warnings = NodeWarnings.all(replica, host, info) + shares.warnings + (outlook?.warnings ?? [])
+      let sealing: SealingReport = SealingReport(replica, host)
+      let warnings =
+        NodeWarnings.all(replica, host, info) + shares.warnings + sealing.warnings + (outlook?.warnings ?? [])
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
         height: replica.finalHeight, view: replica.consensus.view, epoch: replica.keyEpoch ?? 0,
@@ -51,7 +53,8 @@ extension APIServer {
         uptimeSeconds: (Clock.monotonic - info.startedAt) / Duration64.second, version: NodeProcess.version,
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
-        shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, warnings: warnings,
+        shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
+        warnings: warnings,
         consistency: "local")
     }
   }

@@ -12,12 +12,13 @@ import Node
 import Platform
 import Primitives
 import Replica
+import SealQueue
 import Sodium
 import Storage
 import Wire
 
 extension APIServer {
-  enum Wait: String { case final, accepted, proven }
+  enum Wait: String { case final, accepted, queued, proven }
 
   /// Canonical bytes, or `{"transaction": "hex of them"}`.
   func submit(_ request: Request) async throws -> Response {
@@ -42,6 +43,11 @@ extension APIServer {
   func submit(_ bytes: [UInt8], _ input: TransactionInput, wait: Wait, timeout: Int64) async throws -> JSONReply {
     // ANSWER-1: what has executed gets its receipt, however late it comes again.
     if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
+    // An envelope that has joined the queue gets its receipt whether or not it has expired since.
+    if let pending = try await pendingEnvelope(input) {
+      if wait == .accepted || wait == .queued { return try await conclude(.queued(pending), of: input, wait: wait) }
+      return try await conclude(await host.submit(bytes, input, timeout: timeout), of: input, wait: wait)
+    }
     do {
       try check(input, bytes)
       // Nobody hears what becomes of it, so it is not taken where nothing can.
@@ -54,19 +60,21 @@ extension APIServer {
       if input.signatureValid { await host.flushLedger() }
       // The ledger's time is read before the receipt, so that a transaction without one is in no block up to that time.
       let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
+      let isQueued: Bool = try storedEnvelope(input.hash) != nil
       if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
-      if try await mayExecute(input, after: ledgerTime) { throw APIError.unknown(input.hash) }
+      if try await mayExecute(input, after: ledgerTime) || isQueued { throw APIError.unknown(input.hash) }
       throw error
     }
     if wait == .accepted {
       switch await host.hand(bytes, input, timeout: Self.submitTimeout) {
       case .refused(let refusal)?: throw APIError(refusal)
       case .unknown?: throw APIError.unknown(input.hash)
-      case .final?, nil: break
+      case .final?, .queued?, nil: break
       }
       return JSONReply(ReceiptDocument(accepted: input.hash), status: .accepted)
     }
-    return try await conclude(await host.submit(bytes, input, timeout: timeout), of: input, wait: wait)
+    let outcome: SubmitOutcome = await host.submit(bytes, input, timeout: timeout, untilQueued: wait == .queued)
+    return try await conclude(outcome, of: input, wait: wait)
   }
 
   func conclude(_ outcome: SubmitOutcome, of input: TransactionInput, wait: Wait) async throws -> JSONReply {
@@ -74,7 +82,7 @@ extension APIServer {
     case .final(let receipt):
       // The same bytes may have been on their way through another node: then these were executed, and only their repetition
       // was refused.
-      if receipt.outcome.rejection == .nonceUsed {
+      if receipt.mayRefuseCopy {
         guard let first = try await firstReceipt(input.hash, by: receipt.height) else {
           throw APIError.unknown(input.hash)
         }
@@ -84,6 +92,7 @@ extension APIServer {
         return try await respond(document, wait: wait)
       }
       return try await respond(ReceiptDocument(receipt, underlyings: info.genesis.market.underlyings), wait: wait)
+    case .queued(let pending): return JSONReply(ReceiptDocument(pending), status: .accepted)
     case .refused(let refusal): throw APIError(refusal)
     case .unknown:
       // ANSWER-2: it may have reached the ledger between the look there and the submission.
@@ -112,7 +121,10 @@ extension APIServer {
   /// A client id was used before: what the transaction did that used it, if that asked for the same. Nil when it did not, or
   /// is not in the ledger in time.
   private func firstReceipt(_ hash: Digest, repeatedBy input: TransactionInput) async throws -> ReceiptDocument? {
-    guard let known = try await findInLedger(within: 2 * Duration64.second, { try storedReceipt(hash) }),
+    // No two envelopes are alike, and this node cannot read a refused one.
+    guard input.transaction?.envelope == nil, try storedEnvelope(hash) == nil,
+      let known = try await findInLedger(within: 2 * Duration64.second, { try storedReceipt(hash) }),
+      known.sealed == nil,
       try storedTransaction(hash)?.asksTheSame(as: input.transaction) == true
     else { return nil }
     return known
@@ -191,7 +203,7 @@ extension APIServer {
   private func wait(_ request: Request) throws -> Wait {
     guard let text = request.uri.queryParameters["wait"] else { return .final }
     guard let wait = Wait(rawValue: String(text)) else {
-      throw APIError.malformed("wait \"\(text.prefix(40))\" is unknown", hint: "Use final, accepted or proven.")
+      throw APIError.malformed("wait \"\(text.prefix(40))\" is unknown", hint: "Use final, accepted, queued or proven.")
     }
     return wait
   }
@@ -276,7 +288,13 @@ extension APIError {
 
 extension Receipt {
   /// Whether `conclude` looks for an earlier receipt to answer with.
-  var mayBeRepetition: Bool { outcome.rejection == .nonceUsed || outcome.duplicateOf != nil }
+  var mayBeRepetition: Bool { mayRefuseCopy || outcome.duplicateOf != nil }
+
+  /// Whether a copy of a transaction that executed would be refused like this. A copy that was held behind a batch can expire
+  /// before its turn.
+  fileprivate var mayRefuseCopy: Bool {
+    outcome.rejection == .nonceUsed || (outcome.rejection == .expired && outcome.sealed == nil)
+  }
 }
 
 extension Transaction {

@@ -31,7 +31,7 @@ struct APIServer: Sendable {
   static let name: String = "novation"
   /// What a request's `timeout` may be.
   static let timeoutSeconds: ClosedRange<Int64> = 1...300
-  /// Longest wait of a write that asks for finality, in nanoseconds.
+  /// Longest wait of a write that asks for finality, in nanoseconds. It outlasts a lock that ends in abandonment (SEAL-10).
   static let submitTimeout: Int64 = 30 * Duration64.second
   /// Longest wait of a linearizable read.
   static let readTimeout: Int64 = 5 * Duration64.second
@@ -158,6 +158,7 @@ struct APIServer: Sendable {
     router.get("/v1/validators") { request, _ in try await validators(request) }
     router.get("/v1/validators/refusal") { request, _ in try await refusal(request) }
     router.get("/v1/keys") { request, _ in try await keys(request) }
+    router.get("/v1/sealing") { request, _ in try await sealing(request) }
     router.get("/v1/reliability") { request, _ in try await reliability(request) }
     router.get("/v1/tuning") { _, _ in try await tuning() }
     router.get("/v1/reliability/{underlying}") { request, context in try await chainReliability(request, context) }
@@ -243,7 +244,7 @@ struct ReadOptions {
       throw .malformed(
         "this resource has no proof",
         hint:
-          "Omit proof. It exists for an account, block, transaction, order, instrument, withdrawal or reliability record."
+          "Omit proof. It exists for an account, block, transaction, order, instrument, withdrawal, reliability record or sealing key."
       )
     }
     guard !wantsProof || consistency != .speculative else {

@@ -41,6 +41,7 @@ struct NodeFigures: Sendable {
   private let streams: Int
   private let journalBytes: Int
   private let shares: ShareReport
+  private let sealing: SealingReport
   private let tuning: TuningFigures
   private let now = Clock.wall
 
@@ -74,12 +75,14 @@ struct NodeFigures: Sendable {
     streams = host.streams
     journalBytes = host.journalBytes
     shares = ShareReport(replica, host)
+    sealing = SealingReport(replica, host)
     tuning = TuningFigures(replica)
   }
 
   func render(into text: inout PrometheusText) {
     renderConsensus(&text)
     shares.render(into: &text)
+    sealing.render(into: &text)
     tuning.render(into: &text)
     renderNetwork(&text)
     renderLanes(&text)

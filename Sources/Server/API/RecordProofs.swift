@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+import CommitteeKey
 import Execution
 import Governance
 import HTTPTypes
@@ -11,6 +12,7 @@ import Outage
 import Platform
 import Primitives
 import Replica
+import SealQueue
 import Wire
 
 /// Proven bytes of some records at one height, before the certificate of that height is at hand.
@@ -89,6 +91,21 @@ struct RecordProofs: Sendable {
     return proofs
   }
 
+  /// The records of `SealingRecords`, or their absence.
+  static func sealing(in replica: Replica) -> RecordProofs {
+    var proofs: RecordProofs = RecordProofs(of: replica)
+    proofs.add(replica.system.tables.committeeKeys.published, KeyPurpose.sealing, replica)
+    for parameter in SealingRecords.parameters {
+      let value: [UInt8]? = replica.clearing.parameterRecord(parameter)?.wireBytes
+      proofs.add(GovernanceTable.parameters, parameter, value: value, replica)
+    }
+    // The queue reads as its default value both before its first record and when that record has the default value.
+    let isStored: Bool = replica.tree.proof(table: SealQueueTable.status, key: SingletonKey().wireBytes).end == .record
+    proofs.add(
+      SealQueueTable.status, SingletonKey(), value: isStored ? replica.clearing.sealQueue.wireBytes : nil, replica)
+    return proofs
+  }
+
   /// The record that says which underlyings the numbers in the others mean.
   private mutating func addNames(_ replica: Replica) { add(replica.system.tables.blocks, SystemKey(), replica) }
 
@@ -112,6 +129,7 @@ extension OrderReadDocument: ProvableDocument {}
 extension InstrumentReadDocument: ProvableDocument {}
 extension WithdrawalDocument: ProvableDocument {}
 extension ChainReliabilityDocument: ProvableDocument {}
+extension SealingDocument: ProvableDocument {}
 
 extension APIServer {
   /// Answers with a document, and where it is asked for with the proof of its records. Then it reads until the height that

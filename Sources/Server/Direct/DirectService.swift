@@ -111,7 +111,7 @@ final class DirectService: @unchecked Sendable {
       documents.write(receipt)
       respondWithDocument(to: exchange, receipt.outcome.status == .executed ? .ok : .unprocessableContent)
     case .refused(let refusal): respond(to: exchange, APIError(refusal))
-    case .final, .unknown: finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final) }
+    case .final, .queued, .unknown: finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final) }
     }
   }
 

@@ -12,7 +12,8 @@ import Sodium
 
 /// Confined to the replica's loop. The request gate bounds the queue. Results come in the order of arrival.
 final class SubmissionVerifier {
-  private static let inlineCountMax: Int = 64
+  /// In signature checks, of which an envelope costs several.
+  private static let inlineCostMax: Int = 64
   /// A transaction can hold many signatures, so size bounds the work where the count does not.
   private static let inlineBytesMax: Int = 32 << 10
   /// After a batch that held the loop for longer, the worker takes over for four times as long.
@@ -49,7 +50,7 @@ final class SubmissionVerifier {
     transactions = []
     completions = []
     let began: Instant = Clock.monotonic
-    if began >= inlineFrom, batch.count <= Self.inlineCountMax,
+    if began >= inlineFrom, batch.reduce(0, { $0 + TransactionCheck.cost(of: $1) }) <= Self.inlineCostMax,
       batch.reduce(0, { $0 + $1.count }) <= Self.inlineBytesMax
     {
       let inputs: [TransactionInput] = TransactionCheck.run(all: batch, chain: chain, scheme: .ed25519, rules: rules)

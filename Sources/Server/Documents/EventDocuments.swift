@@ -4,6 +4,7 @@ public import APIModel
 import Clearing
 import Governance
 import Primitives
+import SealQueue
 
 /// One account's side of an event.
 public struct EventDocument: Codable, Sendable {
@@ -13,7 +14,8 @@ public struct EventDocument: Codable, Sendable {
   /// Of the event in the chain; a trade has two entries with one sequence, its sides.
   public var sequence: UInt64
   /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
-  /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn
+  /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn |
+  /// sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned
   public var type: String
   public var account: String
   /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
@@ -36,6 +38,8 @@ public struct EventDocument: Codable, Sendable {
   public var detail: String?
   /// Of a change of the outage add-on, whose `account` is the house's external one.
   public var outageAddOn: OutageAddOnDocument?
+  /// Of an event of sealed orders. That of a whole batch has the account that holds the fees.
+  public var seal: SealEventDocument?
 }
 
 public struct EventsDocument: Codable, Sendable {
@@ -167,7 +171,21 @@ struct EventDocuments {
         underlying: Int(underlying) < underlyings.count ? underlyings[Int(underlying)].symbol : "?", addOnPpm: rate,
         nextAddOnPpm: next, nextAt: ISO8601.format(time), height: height)
       append(sequence, "outageAddOn", SystemAccount.external.id) { $0.outageAddOn = change }
+    case .sealQueued(_, let account, let fee): addSeal(event, account, amount: 0 &- fee)
+    case .sealResolved(_, let account, let state, let fee, let refund):
+      // Only a refused envelope has not paid when it was queued.
+      addSeal(event, account, amount: state == .refused ? 0 &- fee : refund)
+    case .sealClosed, .sealOpened, .sealAbandoned: addSeal(event, .sealFees, amount: nil)
     default: break
+    }
+  }
+
+  private mutating func addSeal(_ event: Event, _ account: AccountID, amount: Amount?) {
+    guard let (name, seal) = SealEventDocument.named(event.kind, height: height) else { return }
+    append(event.sequence, name, account) {
+      $0.amount = amount.map(money)
+      $0.detail = seal.state
+      $0.seal = seal
     }
   }
 

@@ -48,11 +48,15 @@ struct Heartbeat: Service {
       let interval = min((notifier.watchdogMicroseconds ?? .max) / 3, 2_000_000)
       var saidAt = Clock.monotonic
       var shareLog: ShareLog = ShareLog()
+      var sealingLog: SealingLog = SealingLog()
       var trimmer: HeapTrimmer = HeapTrimmer()
       while !Task.isCancelled {
         if !isReadySent { isReadySent = notifier.send(ready, isRepeated: true) }
         if let report = try? await host.readSpeculative({ [host] in ShareReport($0, host) }) {
           shareLog.note(report, in: log)
+        }
+        if let report = try? await host.readSpeculative({ [host] in SealingReport($0, host) }) {
+          sealingLog.note(report, in: log)
         }
         if let vitality = try? await host.vitality() {
           notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line, isRepeated: true)

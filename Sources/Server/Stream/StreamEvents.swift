@@ -14,6 +14,7 @@ import Threshold
 struct StreamTopics: Sendable {
   static let names: Set<String> = [
     "blocks", "trades", "books", "orders", "marks", "settlements", "margin", "liquidations", "certificates", "greeks",
+    "sealing",
   ]
   /// Instruments that may be named.
   static let instrumentsMax = 64
@@ -211,6 +212,9 @@ struct StreamEvents {
           underlying: name(underlying), addOnPpm: rate, nextAddOnPpm: next, nextAt: ISO8601.format(time),
           height: height), to: &list)
     default:
+      if wanted.has("sealing"), let (name, seal) = SealEventDocument.named(event.kind, height: height) {
+        add(name, id, seal, to: &list)
+      }
       if wanted.has("liquidations") { addLiquidation(event, id, height, to: &list) }
     }
   }

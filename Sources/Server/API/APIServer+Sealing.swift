@@ -1,0 +1,58 @@
+// `GET /v1/sealing`, and the lookup of envelopes that have no receipt yet.
+
+import APIModel
+import Clearing
+import CommitteeKey
+import Execution
+import Governance
+import Hummingbird
+import Ledger
+import Node
+import Primitives
+import Replica
+import SealQueue
+import Storage
+import Threshold
+import Wire
+
+extension APIServer {
+  func sealing(_ request: Request) async throws -> Response {
+    try await answer(
+      try ReadOptions(request, hasProof: true),
+      { replica, point in
+        let key: ThresholdKey? = replica.system.sealingKeys.active
+        let records: SealingRecords = SealingRecords(
+          key: key.map { PublishedKey($0) }, queue: replica.clearing.sealQueue
+        ) {
+          replica.clearing.parameter($0)
+        }
+        return SealingDocument(
+          records, rules: replica.clearing.rules, committee: replica.clearing.committeeNumber,
+          holders: key.map(Self.holders(of:)), at: point)
+      }, proofs: { RecordProofs.sealing(in: $0) })
+  }
+
+  private static func holders(of key: ThresholdKey) -> Int {
+    key.members.indices.map { Participant(truncatingIfNeeded: $0 + 1) }.count {
+      key.keys.publicShare(of: $0) != nil && !key.lostShares.contains($0)
+    }
+  }
+
+  /// The envelope, if it is queued or locked in this node's final state.
+  func pendingEnvelope(_ input: TransactionInput) async throws -> PendingEnvelope? {
+    guard input.signatureValid, input.transaction?.envelope != nil else { return nil }
+    let hash: Digest = input.hash
+    // A read of the final state pauses execution, which a new envelope must not do.
+    guard try await host.readSpeculative({ $0.clearing.queuedEnvelope(hash) != nil }) else { return nil }
+    return try await host.readLocal { PendingEnvelope(hash, in: $0.clearing) }
+  }
+
+  /// The same in the ledger's state. The ledger may move on during and after the call, so look for a receipt afterwards.
+  func storedEnvelope(_ hash: Digest) throws -> PendingEnvelope? {
+    guard let bytes = try host.store.record(table: SealQueueTable.envelopes, key: QueuedEnvelopeKey(hash).wireBytes)
+    else { return nil }
+    let status: SealQueueRecord? = try host.store.record(table: SealQueueTable.status, key: SingletonKey().wireBytes)
+      .map { try WireReader.decode(SealQueueRecord.self, from: $0) }
+    return PendingEnvelope(try WireReader.decode(QueuedEnvelope.self, from: bytes), lock: status?.lock)
+  }
+}
