@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+import CommitteeKey
 import Execution
 import Glibc
 import Ledger
@@ -244,6 +245,9 @@ public struct Doctor {
       if opens, let identity = try? node.loadIdentity() {
         let file: SecretsFile = SecretsFile(home: diagnosis.home, identity: identity, chain: node.genesis.chain)
         if let finding = ShareAudit.share(in: file, of: key, schedule: schedule) { diagnosis.findings.append(finding) }
+        if let finding = try SealingAudit.key(in: store).flatMap({ SealingAudit.share(in: file, of: key, key: $0) }) {
+          diagnosis.findings.append(finding)
+        }
       } else {
         add(
           "share", .warning, "not checked: the identity key cannot be opened without its password",
