@@ -331,6 +331,30 @@ tests:
               summary: "a detected a protocol violation by a peer; its log names the validator"
       - { eval_time: 20m, alertname: NovationPeerBreaksRules, exp_alerts: [] }
 
+  - name: a batch is abandoned in time, and a later one stays locked
+    interval: 1m
+    input_series:
+      - { series: 'novation_sealing_lock_seconds{job="novation",instance="a"}', values: '0 11 0 40 0x20' }
+      - { series: 'novation_sealing_batches_abandoned_total{job="novation",instance="a"}', values: '0 0 1x20' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationSealedBatchLocked, exp_alerts: [] }
+      - { eval_time: 1m, alertname: NovationSealedBatchAbandoned, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationSealedBatchAbandoned
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a saw the network abandon a batch of sealed orders"
+              description: "Validators lacked shares of the sealing key. The orders did not execute, but may have been read."
+      - eval_time: 3m
+        alertname: NovationSealedBatchLocked
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees a batch of sealed orders that is neither opened nor abandoned"
+              description: "No transaction executes meanwhile. Start the validators that are down."
+      - { eval_time: 15m, alertname: NovationSealedBatchAbandoned, exp_alerts: [] }
+
   - name: a lane forks
     interval: 1m
     input_series:

@@ -104,6 +104,19 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} detected a protocol violation by a peer; its log names the validator"
+      - alert: NovationSealedBatchLocked
+        # A batch that cannot be opened is abandoned after about ten seconds.
+        expr: novation_sealing_lock_seconds > 15
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} sees a batch of sealed orders that is neither opened nor abandoned"
+          description: "No transaction executes meanwhile. Start the validators that are down."
+      - alert: NovationSealedBatchAbandoned
+        expr: increase(novation_sealing_batches_abandoned_total[10m]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} saw the network abandon a batch of sealed orders"
+          description: "Validators lacked shares of the sealing key. The orders did not execute, but may have been read."
       - alert: NovationLaneForked
         expr: novation_lane_forks_total > 0
         labels: { severity: ticket }
