@@ -145,6 +145,10 @@ extension FuzzTarget {
       try judge.take(quote, reference: nil, isListed: true, now: 1_767_600_000 * Duration64.second)
     },
     reader("backup-manifest", [Sample.backup]) { _ = try present(JSONText.parse(BackupManifest.self, $0)) },
+    reader("sealing-key", [JSONText.render(Sample.fixture.sealingDocument(), pretty: false)]) { bytes in
+      let terms = try Sample.fixture.verifier.sealingTerms(in: bytes, now: Sample.fixture.header.timestamp)
+      precondition(terms.key == ProofFixture.sealingKey && terms.fee == 250_000, "terms that no state had")
+    },
     reader("proof", try Sample.proofs()) { bytes in
       let (genesis, group) = (Sample.fixture.genesis, Sample.fixture.group.publicKey)
       let report = try ProofVerifier(chain: genesis.chain, groupKey: group, genesis: genesis).verify(bytes)

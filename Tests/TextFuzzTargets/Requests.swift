@@ -87,6 +87,7 @@ private struct LoneNode {
       "validators/refusal?signer=\(Sample.account)&action=\(Hex.encode(Action.approveChange(.zero).wireBytes))",
       "reliability?target=100&window=24h", "blocks/1", "transactions/\(signed.hash.hex)", "certificates/1?votes=true",
       "events?from=1&to=2", "stream?topics=blocks,trades&instruments=BTC-27MAR26&from=1", "stream\nLast-Event-ID: 1.0",
+      "sealing?consistency=local&proof=0",
     ].map { "GET /v1/" + $0 }
     for seed in writes + reads where status(of: Array(seed.utf8)) == 400 { throw NodeError("malformed: \(seed)") }
     return (writes + reads).map { Array($0.utf8) }

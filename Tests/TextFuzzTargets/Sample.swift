@@ -89,6 +89,9 @@ enum Sample {
       "trading":{"limitOfMarkPpm":100000,"limitOfIndexPpm":10000,"openingAuctionSeconds":5,"leastAllocation":"0.1"},
       "custody":{"sources":["bank"],"least":"1","accountDaily":"1000","largeFrom":"500","delaySeconds":60},
       """,
+      """
+      "protocolVersion":2,"sealing":{"windowMilliseconds":100,"fee":"0.02"},"parameters":{"epochSeconds":60},
+      """,
     ].map { genesis(more: $0) } + [resumed]
 
   private static let resumed = """
@@ -165,6 +168,7 @@ enum Sample {
       fixture.certificate(voters: [0, 1, 2]), fixture.receipt(at: 2), fixture.withdrawalDocument(),
       fixture.accountDocument(), fixture.positionsDocument([ProofFixture.call]), fixture.ordersDocument(),
       fixture.orderDocument(), fixture.instrumentDocument(ProofFixture.settled), fixture.blockDocument(3),
+      fixture.sealingDocument(),
     ].map { JSONText.render($0, pretty: false) }
   }
 }

@@ -7,10 +7,11 @@
     novation query order|instrument|block ... --proof --json | verify.py CHAIN GROUP_KEY
     novation query withdrawal NUMBER --proof --json | verify.py CHAIN GROUP_KEY
     novation query reliability UNDERLYING --proof --json | verify.py CHAIN GROUP_KEY
+    novation query sealing --proof --json | verify.py CHAIN GROUP_KEY
 
 Needs Python 3.8 and PyNaCl. Prints what is proven; ends with an error otherwise.
 """
-import json, struct, sys, time
+import io, json, struct, sys, time
 from hashlib import blake2b
 from nacl.exceptions import BadSignatureError
 from nacl.signing import VerifyKey
@@ -37,11 +38,20 @@ def certificate(c, chain, key):
     return struct.unpack("<Q", header[16:24])[0], root
 
 def record(root, table, key, value, path):
-    """A record of the state under the root: the bits of its hash say on which side each sibling lies."""
+    """A record of the state under the root: the bits of its hash say on which side each sibling lies.
+    A value of None says that there is no such record."""
     place = digest(bytes([table]), key)
     count = struct.unpack("<I", path[:4])[0]
-    need(len(path) == 5 + 32 * count and path[-1] == 0, "not the path of a record that is there")
-    at = node(0x10, place, digest(value))
+    end = path[4 + 32 * count :]
+    if value is not None:
+        need(end == b"\0", "not the path of a record that is there")
+        at = node(0x10, place, digest(value))
+    elif end == b"\1":
+        at = bytes(32)
+    else:
+        differing = int.from_bytes(place, "big") ^ int.from_bytes(end[1:33], "big")
+        need(len(end) == 65 and end[0] == 2 and 0 < differing < 2 ** (256 - count), "not the path of an absent record")
+        at = node(0x10, end[1:33], end[33:])
     for depth in reversed(range(count)):
         sibling = path[4 + 32 * depth : 36 + 32 * depth]
         right = place[depth // 8] >> (7 - depth % 8) & 1
@@ -79,6 +89,22 @@ def market(document, chain, key):
     return (f"instrument {number:x} at height {height}: {held} lots held, last at {last / 10**6:.6f}, "
         f"settled at {settled / 10**6:.6f} USD")
 
+usd = lambda amount: "%d.%06d" % divmod(amount, 10**6)
+
+def envelope(outcome):
+    """The `sealed` member of a receipt, from what follows the errors of its outcome; None for a plain transaction."""
+    rest = io.BytesIO(outcome[37:])
+    number = lambda size: int.from_bytes(rest.read(size), "little")
+    optional = lambda size: number(size) if number(1) else None
+    optional(1), optional(32)
+    for _ in range(number(4)):
+        number(10), optional(8), number(8), optional(8), number(17), optional(1)
+    for count, size in (4, 89), (2, 8), (4, 8), (4, 3):  # fills, withdrawals, combos, errors
+        rest.read(number(count) * size)
+    state = rest.read(1)
+    return None if not state else {"state": ["opened", "dropped", "abandoned", "refused"][state[0]],
+        "queuedHeight": optional(8), "closedHeight": optional(8), "openedHeight": optional(8), "fee": usd(number(8))}
+
 def receipt(document, height, root):
     proof, index = document["proof"]["receipt"], document["index"]
     value, outcome = bytes.fromhex(proof["record"]), bytes.fromhex(proof["outcome"])
@@ -93,7 +119,10 @@ def receipt(document, height, root):
     need(of == height == document["height"] and not path and at == value[12:44], "not the receipt of its place")
     status = "rejected" if outcome[36] else "final"
     need(outcome[:32].hex() == document["transaction"] and status == document["status"], "another transaction")
-    return f"receipt of {document['transaction']}: {status} at height {height}, index {index}"
+    sealed = envelope(outcome)
+    need(document.get("sealed") == sealed, "sealed does not follow from the outcome")
+    return (f"receipt of {document['transaction']}: {status} at height {height}, index {index}"
+        + (f", envelope {sealed['state']} for {sealed['fee']} USD" if sealed else ""))
 
 def solvency(account, cash, proof):
     """The balance is in the sum of all that the house owes."""
@@ -164,6 +193,32 @@ def reliability(document, chain, key):
     return (f"reliability of {document['underlying']} at height {height}: {late[1]} of {observed} seconds late, "
         f"horizon {expected['horizonSeconds']} s, add-on {rate} ppm, next {announced} ppm")
 
+def sealing(document, chain, key):
+    """The sealing key and its terms. Seal to the key only if the age that this prints is at most a minute."""
+    proof = document["proof"]
+    height, root = certificate(proof["certificate"], chain, key)
+    values = {}
+    for r in proof["records"]:
+        name, value = bytes.fromhex(r["key"]), None if r["value"] is None else bytes.fromhex(r["value"])
+        record(root, r["table"], name, value, bytes.fromhex(r["path"]))
+        values[r["table"], name] = value
+    keys = [(71, b"\1"), (63, b"\0")] + [(56, struct.pack("<H", number)) for number in (20, 21, 22)]
+    need(all(k in values for k in keys), "a record of sealing is missing")
+    published, queue, *stored = (values[k] for k in keys)
+    on, window, fee = (struct.unpack_from("<q", v)[0] if v else initial for v, initial in zip(stored, (0, 20, 10000)))
+    public, generation, threshold = struct.unpack_from("<32sQH", published) if on and published else [None] * 3
+    queue = queue or bytes(6)
+    locked = queue[13 if queue[4] else 5] == 1
+    expected = {
+        "enabled": on == 1, "key": public and public.hex(), "generation": generation, "threshold": threshold,
+        "fee": usd(fee), "windowMilliseconds": window, "locked": locked,
+        "queued": 0 if locked else struct.unpack_from("<I", queue)[0],
+    }
+    for field, value in expected.items():
+        need(document[field] == value, f"{field} does not follow from the records")
+    age = (time.time_ns() - struct.unpack_from("<q", bytes.fromhex(proof["certificate"]["header"]), 136)[0]) // 10**9
+    return (f"sealing key {public.hex()}" if public else "no sealing key") + f" at height {height}, {age} s ago"
+
 def main(chain, key):
     chain, key, document = bytes.fromhex(chain), bytes.fromhex(key), json.load(sys.stdin)
     if "transaction" in document:
@@ -172,6 +227,8 @@ def main(chain, key):
         return withdrawal(document, chain, key)
     if "underlying" in document:
         return reliability(document, chain, key)
+    if "enabled" in document:
+        return sealing(document, chain, key)
     if "parent" in document:
         return block(document, chain, key)
     if "order" in document or "instrument" in document:
