@@ -77,7 +77,7 @@ public struct SealedRequest: Sendable {
         return NodeAPI.unknown(first, "the node reported an envelope as refused, but now says that it was admitted")
       }
       guard code == RejectionCode.sealKeyChanged.name || code == RejectionCode.sealingUnavailable.name,
-        result.receipt["sealed"]?["state"] != "abandoned", ContinuousClock.now < deadline
+        result.receipt["sealed"]?["state"] != "abandoned"
       else { return result }
       earlier.append((sealingKey, sent.hash))
       onStage(.newKey)
@@ -85,6 +85,7 @@ public struct SealedRequest: Sendable {
         guard let next: PublicKey = try await source.key(otherThan: earlier.map(\.key), until: deadline) else {
           return NodeAPI.unknown(sent.hash, "the node refused the envelope's sealing key, but proves no other")
         }
+        guard ContinuousClock.now < deadline else { return result }
         sealingKey = next
         sent = try envelope(chain: source.chain, to: next, signedBy: key)
       } catch {

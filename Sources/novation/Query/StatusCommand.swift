@@ -39,6 +39,7 @@ enum StatusView {
     facts.add("group key", status["groupKey"]?.string)
     facts.add("key generation", status["groupKeyGeneration"]?.integer.flatMap { $0 > 0 ? String($0) : nil })
     facts.add("shares", shares(status["shares"]))
+    facts.add("sealing", sealing(status["sealing"]))
     facts.add("peers", peers(status))
     facts.add("finality", finality(status))
     addTotals(status, to: &facts)
@@ -69,6 +70,20 @@ enum StatusView {
     guard let shares, let own = shares["own"]?.string else { return nil }
     guard let holders = shares["holders"]?.integer else { return "own \(own)" }
     return "own \(own); \(holders) holders, \(shares.text("threshold")) must sign"
+  }
+
+  /// Nil while sealing is off and no batch is left to open.
+  private static func sealing(_ sealing: JSONValue?) -> String? {
+    guard let sealing, sealing["enabled"]?.bool == true || sealing["locked"]?.bool == true else { return nil }
+    var parts: [String] = [
+      sealing["enabled"]?.bool != true ? "off" : sealing["key"]?.string == nil ? "generating a key" : "available"
+    ]
+    if let own: String = sealing["ownShare"]?.string { parts.append("own share \(printable(own))") }
+    if let queued: Int64 = sealing["queued"]?.integer, queued > 0 { parts.append("\(queued) queued") }
+    if let span: Int64 = sealing["lockedMilliseconds"]?.integer?.multiplied(by: Duration64.millisecond) {
+      parts.append("locked for \(HumanText.duration(span)), \(sealing["held"]?.integer ?? 0) held")
+    }
+    return parts.joined(separator: "; ")
   }
 
   private static func role(_ status: JSONValue) -> String {
