@@ -7,6 +7,7 @@ enum Purpose: UInt64 {
   case clients, strangers, strained, crisis, resharing
   case mix, traders, house, version, upgrade, rollout, governance, stateSync, absences
   case keyLoss, trial, tuning
+  case sealing, sealedClients, envelopes
 }
 
 extension SeededRandom {

@@ -27,6 +27,13 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case crashDuringFetch, fetchResumed, stateLieReported
   case healed
   case groupKeyReplaced
+  // Sealed orders. They stay last: see `ofSealing`.
+  case envelopeOpened, envelopeRefused, envelopeExpired, envelopeRefunded, envelopeAbandoned
+  case forgeryRefused, forgeryOpened, sealedOrderFilled, finalBatchRead
+  case waitingBlock, transactionHeld, heldShareExceeded, leaderInsertedAfterReading
+  case closingBlockUndone, handOverWhileLocked, keyRenewedWhileLocked
+
+  static var ofSealing: [Mark] { Array(allCases.drop { $0 != .envelopeOpened }) }
 }
 
 extension SimulationFamily {
@@ -41,6 +48,11 @@ extension SimulationFamily {
     case .resharing: ofKeys
     case .tuned: [.fastFinal, .committeeTookOver]
     case .rekey: [.groupKeyReplaced]
+    case .sealed:
+      [
+        .envelopeOpened, .envelopeRefused, .envelopeExpired, .forgeryRefused, .forgeryOpened, .sealedOrderFilled,
+        .finalBatchRead, .waitingBlock, .transactionHeld,
+      ]
     case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
     case .upgrade:
       [
@@ -52,6 +64,7 @@ extension SimulationFamily {
     case .swarm, .strained:
       Mark.allCases.filter { mark in
         ![Self.succession, .crisis, .upgrade, .stateSync, .rekey].contains { $0.marks.contains(mark) }
+          && !Mark.ofSealing.contains(mark)
       }
     case .storm: Self.swarm.marks.filter { !ofKeys.contains($0) }
     }

@@ -1,5 +1,6 @@
 // Links between machines. Sessions carry messages while both ends are up; what a partition or a loss takes is gone.
 
+import CommitteeKey
 import Consensus
 import Execution
 import Primitives
@@ -118,7 +119,8 @@ extension Simulation {
     return AdversaryView(
       now: now, wall: host.clock.wall(at: now), view: host.process?.replica.consensus.view ?? 0,
       delay: victim?.process?.replica.consensus.currentDelay ?? Duration64.second,
-      keys: options.epochBlocks > 0 ? host.process?.replica.system.finalKeys.running : nil)
+      keys: options.epochBlocks > 0 ? host.process?.replica.system.finalKeys.running : nil,
+      sealingKeys: sealed == nil ? nil : host.process?.replica.system.finalSealingKeys.ceremony?.state)
   }
 
   /// `message` is what `bytes` encode, for scripts.

@@ -9,6 +9,8 @@ import Ledger
 import Primitives
 import Reference
 import Replica
+import SealQueue
+import Sealing
 import Sodium
 import Wire
 
@@ -18,10 +20,13 @@ struct Oracle {
   private let scheme: SignatureScheme
   private var height: Height = 0
   /// What the engine made of final blocks that nobody has stored yet.
-  private var results: [Height: (result: BlockResult, rules: ProtocolRules, leader: PublicKey)] = [:]
+  private var results: [Height: (executed: ExecutedBlock, rules: ProtocolRules, leader: PublicKey)] = [:]
   /// The committee of the newest block. The model knows no changes of validators, so only an upgrade replaces it.
   private var committee: Committee
   private(set) var transactions: UInt64 = 0
+  /// SEAL-8: the transactions of waiting blocks, and how many bytes each lane has among them.
+  private var held: [TransactionInput] = []
+  private var heldBytes: [ValidatorIndex: Int] = [:]
 
   init(_ genesis: Genesis, scheme: SignatureScheme) {
     model = Model(
@@ -38,7 +43,7 @@ struct Oracle {
       committee = Committee(chain: chain, epoch: block.header.epoch, keys: committee.keys, protocolRules: rules)
     }
     let leader: PublicKey = committee.keys[Int(committee.leader(of: block.header.view))]
-    results[block.header.height] = (block.executed.result, rules, leader)
+    results[block.header.height] = (block.executed, rules, leader)
   }
 
   /// What an honest node is about to store. The first disagreement.
@@ -51,21 +56,30 @@ struct Oracle {
   }
 
   private mutating func judge(_ block: StoredBlock) -> String? {
-    guard let (result, rules, leader) = results.removeValue(forKey: block.height) else {
+    guard let (executed, rules, leader) = results.removeValue(forKey: block.height) else {
       return "stored before it was final"
     }
+    let isWaiting: Bool = executed.barrier?.decision == .wait
     var inputs: [TransactionInput] = []
+    if !isWaiting { (inputs, held, heldBytes) = (held, [], [:]) }
     for bytes in block.batches {
       guard let batch = try? WireReader.decode(LaneBatch.self, from: bytes) else { return "a batch does not decode" }
       for transaction in batch.transactions where !KeyMessageEnvelope.isOne(transaction) {
-        if ProbeMarker.isOne(transaction, under: rules) { continue }
-        inputs.append(TransactionCheck.run(transaction, chain: chain, scheme: scheme, rules: rules))
+        if ProbeMarker.isOne(transaction, under: rules) || BundleEntry.isOne(transaction, under: rules) { continue }
+        let input: TransactionInput = TransactionCheck.run(transaction, chain: chain, scheme: scheme, rules: rules)
+        if !isWaiting || !input.signatureValid {
+          inputs.append(input)
+        } else if heldBytes[batch.lane, default: 0] + transaction.count <= BarrierChecker.heldBytesMax {
+          heldBytes[batch.lane, default: 0] += transaction.count
+          held.append(input)
+        }
       }
     }
     transactions += UInt64(inputs.count)
-    let input = BlockInput(height: block.height, timestamp: block.timestamp, transactions: inputs, leader: leader)
+    let input = BlockInput(
+      height: block.height, timestamp: block.timestamp, transactions: inputs, leader: leader, sealing: executed.sealing)
     let outcomes = model.apply(input)
-    return model.difference(outcomes, from: result)
+    return model.difference(outcomes, from: executed.result)
   }
 
   /// A node's tables, if it stands where the model does.

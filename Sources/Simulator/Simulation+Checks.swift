@@ -29,6 +29,7 @@ extension Simulation {
     report.unpaid += UInt64(block.executed.result.outcomes.count { $0.rejection == .unknownAccount })
     versionChecker.sees(block, from: host, self)
     oracle?.sees(block, under: versionChecker.rules(of: block.header.epoch))
+    sealed?.sees(block, from: host, self)
     rollout?.sees(finalAt: block.header.height, self)
     note(block.certificate.kind == .fastFinal ? .fastFinal : .slowFinal)
     if let crashed = leaderCrashedIn, block.header.view > crashed {

@@ -16,6 +16,10 @@ extension Simulation {
   func perform(_ effects: [Effect], _ host: SimulatedHost) {
     // The checker hears of blocks before the receipts that name them.
     for case .finalized(let block) in effects { finalized(block, host) }
+    if let sealed {
+      sealed.sees(effects, of: host, self)
+      guard host.isUp else { return }
+    }
     var released: [Effect] = []
     swap(&released, &ready)
     host.gate.take(effects, into: &released)
@@ -141,6 +145,7 @@ extension Simulation {
       host.commit = commit
       if host.isHonest, !isTrial { checker.requireFetchable(commit, of: host, self) }
       if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
+      if host.isHonest { sealed?.sees(commit, of: host, self) }
       let latency =
         options.disk.commitMin + diskRandom.exponential(options.disk.commitMean, isExact: options.drawsExactTimes)
       if let processors {
@@ -215,15 +220,19 @@ extension Simulation {
     schedule(.wake, for: host, number: host.wakeNumber, after: at - now)
   }
 
-  private func verify(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules, _ host: SimulatedHost) {
-    let inputs: [TransactionInput]
-    if let known = verified[batch] {
-      inputs = known
-    } else {
-      inputs = transactions.map { TransactionCheck.run($0, chain: chain, scheme: options.signatures, rules: rules) }
-      if verified.count >= 4096 { verified.removeAll(keepingCapacity: true) }
-      verified[batch] = inputs
+  /// The verdicts of `TransactionCheck` on a batch, computed once for all nodes.
+  func checked(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules) -> [TransactionInput] {
+    if let known = verified[batch] { return known }
+    let inputs: [TransactionInput] = transactions.map {
+      TransactionCheck.run($0, chain: chain, scheme: options.signatures, rules: rules)
     }
+    if verified.count >= 4096 { verified.removeAll(keepingCapacity: true) }
+    verified[batch] = inputs
+    return inputs
+  }
+
+  private func verify(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules, _ host: SimulatedHost) {
+    let inputs: [TransactionInput] = checked(batch, transactions, rules)
     if let processors {
       return processors.check(batch, inputs, bytes: transactions.reduce(0) { $0 + $1.count }, at: host)
     }

@@ -8,7 +8,7 @@ extension Simulation {
   private static let maintenancePause: Instant = 250 * Duration64.millisecond
   private static let maintenancePatience: Instant = 5 * Duration64.minute
 
-  private var isMaintained: Bool { rollout != nil || stateSync != nil }
+  private var isMaintained: Bool { rollout != nil || stateSync != nil || sealed != nil }
 
   /// The network has just been healed, and finality is timed.
   var isProbingLiveness: Bool { if case .liveness = phase { true } else { false } }
@@ -19,6 +19,7 @@ extension Simulation {
     rollout?.tick(self)
     stateSync?.tick(self)
     keyLoss?.tick(self)
+    sealed?.tick(self)
   }
 
   /// Crashes a machine if it is up, and then starts it again after `span`.
@@ -46,6 +47,7 @@ extension Simulation {
   func finishMaintenance() {
     guard isMaintained else { return }
     require("an upgrade completes after healing") { rollout?.unfinishedWork(self) }
+    require("sealed orders are opened after healing") { sealed?.unfinishedWork(self) }
     let audit: LedgerAudit = LedgerAudit(acknowledged: checker.lastTold.height)
     require("nothing acknowledged is lost") { audit.laggard(self) }
     if report.violations.isEmpty, let fault = audit.difference(self) { violate("nothing acknowledged is lost", fault) }

@@ -44,6 +44,7 @@ public final class Simulation {
   let rollout: Rollout?
   let stateSync: StateSyncHosting?
   let keyLoss: KeyLoss?
+  let sealed: SealedRun?
   let keyScheduleChecker: KeyScheduleChecker = KeyScheduleChecker()
   /// Nil unless `options.costs` is set.
   private(set) var processors: Processors?
@@ -116,6 +117,7 @@ public final class Simulation {
       committee: committee, people: identities.validators.map(\.publicKey), scheme: options.signatures, chain: chain)
     versionChecker = VersionChecker(committee)
     keyLoss = options.keyLoss.map { KeyLoss($0) }
+    sealed = SealedRun(options, identities: identities, random: random)
     rollout = options.upgrade.map { Rollout($0, random: random) }
     stateSync = options.stateSync.map { StateSyncHosting($0, random: random) }
     oracle = options.hasOracle ? Oracle(genesis, scheme: options.signatures) : nil
@@ -221,7 +223,9 @@ public final class Simulation {
       report.messages &+= 1
       processors?.noteDelivery(event, at: host)
       if let adversary = host.adversary { tell(adversary, of: host, event) }
-      step(host, .message(from: number(of: event.from, at: host), event.bytes))
+      let input: Input = .message(from: number(of: event.from, at: host), event.bytes)
+      let delay: Instant = host.adversary?.intercepts(event.bytes, from: event.from, at: host, self) ?? 0
+      if delay > 0 { schedule(input, for: host, after: delay) } else { step(host, input) }
     case .wake:
       guard event.number == host.wakeNumber else { return }
       host.wake = nil

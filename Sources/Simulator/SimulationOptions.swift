@@ -77,6 +77,8 @@ public struct SimulationOptions: Sendable {
   public var stateSync: StateSyncOptions?
   /// More shares of the group key are lost at once than it tolerates.
   public var keyLoss: KeyLossOptions?
+  /// Sealed orders. Without them sealing is off.
+  public var sealing: SealingOptions?
   /// A view may go by for each of these before finality has to return after healing, and one for each adversary.
   public var viewsToFinality: View
 
@@ -195,7 +197,7 @@ extension SimulationOptions: CustomStringConvertible {
     ]
     let versions: [String?] = [
       "protocol version \(version)", upgrade?.description, stateSync?.description, keyLoss?.description,
-      costs?.description, tuning?.description,
+      costs?.description, tuning?.description, sealing?.description,
     ]
     return (lines + versions.compactMap { $0 }).joined(separator: "\n")
   }

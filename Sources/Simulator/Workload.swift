@@ -82,7 +82,7 @@ extension Simulation {
       // A client that is not sure sends the same bytes again: they are executed once, perhaps where they were before.
       return submit(recent.bytes, to: host, after: recent.after)
     }
-    guard let bytes = nextTransaction(at: host) else { return }
+    guard let bytes = nextTransaction(at: host), host.isUp else { return }
     if load.random.below(8) == 0 { load.recent = (bytes, checker.lastTold) }
     let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures, rules: host.rules)
     let isTaken = isValidator && (options.joiners == 0 || !KeyMessageEnvelope.isOne(bytes))
@@ -92,7 +92,7 @@ extension Simulation {
 
   func submit(
     _ bytes: [UInt8], to host: SimulatedHost, checked: TransactionInput? = nil, isMarker: Bool = false,
-    after: Place? = nil, for errand: Errand? = nil
+    after: Place? = nil, for errand: Errand? = nil, isMoreComing: Bool = false
   ) {
     load.nextTicket += 1
     let ticket = load.nextTicket
@@ -105,7 +105,14 @@ extension Simulation {
         hash: input.hash, at: now, after: after ?? checker.lastTold, isMarker: isMarker, isRepeated: after != nil,
         errand: errand)
     }
-    step(host, .submit(bytes: bytes, input, ticket: ticket))
+    step(host, .submit(bytes: bytes, input, ticket: ticket, isMoreComing: isMoreComing))
+  }
+
+  /// They share one batch.
+  func submit(together transactions: [[UInt8]], to host: SimulatedHost) {
+    for (place, bytes) in transactions.enumerated() where host.isUp {
+      submit(bytes, to: host, isMoreComing: place + 1 < transactions.count)
+    }
   }
 
   func submitMarker(to host: SimulatedHost) {
@@ -126,16 +133,23 @@ extension Simulation {
   }
 
   /// True time, as a client with a good clock knows it.
-  private var wall: Timestamp { genesis.market.time + now }
+  var wall: Timestamp { genesis.market.time + now }
 
   func transaction(
     by signer: Signer, _ actions: [Action], mode: TransactionMode = .bestEffort, client: UInt64? = nil
   ) -> [UInt8] {
-    var transaction = Transaction(
-      chain: chain, signer: signer.publicKey, nonce: Nonce.make(time: wall, random: load.random.next()),
-      expiry: wall + 60 * Duration64.second, clientID: client, mode: mode, actions: actions)
+    var transaction: Transaction = unsigned(by: signer, actions, mode: mode, client: client)
     transaction.signature = signer.sign(transaction.signingBytes)
     return transaction.wireBytes
+  }
+
+  func unsigned(
+    by signer: Signer, _ actions: [Action], mode: TransactionMode = .bestEffort, client: UInt64? = nil,
+    lifetime: Instant = 60 * Duration64.second
+  ) -> Transaction {
+    Transaction(
+      chain: chain, signer: signer.publicKey, nonce: Nonce.make(time: wall, random: load.random.next()),
+      expiry: wall + lifetime, clientID: client, mode: mode, actions: actions)
   }
 
   /// The client reads its account and the market at the node that it is about to send to.
@@ -147,7 +161,9 @@ extension Simulation {
     let market: MarketSnapshot = MarketSnapshot(process.replica.clearing, wall: wall)
     let index: [Price] = load.index
     switch load.mix.next(trader: trader, account: account, in: market, index: index) {
-    case .signed(let signer, let actions, let mode): return transaction(by: signer, actions, mode: mode)
+    case .signed(let signer, let actions, let mode):
+      return sealed?.seal(actions, mode: mode, by: signer, at: host, self)
+        ?? transaction(by: signer, actions, mode: mode)
     case .noise(let bytes): return bytes
     }
   }

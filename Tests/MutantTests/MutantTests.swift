@@ -67,6 +67,7 @@ enum Arena: Sendable {
   /// Validators that lie about round trips.
   case linkLiars
   case outage(OutageScenario)
+  case sealing(SealingScenario)
   case market
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
@@ -76,7 +77,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .liveness, .linkLiars, .outage, .tuning: self
+    case .liveness, .linkLiars, .outage, .sealing, .tuning: self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .scripted: self
     }
@@ -103,6 +104,7 @@ enum Arena: Sendable {
     case .liveness(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .linkLiars: return LinkAttack.run(seed: seed).violations.first?.description
     case .outage(let scenario): return scenario.run(seed: seed).report.violations.first?.description
+    case .sealing(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
     case .market:
@@ -158,6 +160,13 @@ extension Mutant {
     case .tunedBatchesFillWindow: .tuning(.smallBatches)
     case .profileSwitchedAtOnce: .tuning(.forgedFeatures)
     case .nullifiedViewsKeepProfile: .tuning(.badModel)
+    case .bundleReleasedOnNotarization: .sealing(.undoneClose)
+    case .sealLabelUnbound: .sealing(.forgedEnvelopes)
+    case .pricesBeforeBatch, .batchAtOpeningTime, .abandonedWithoutDenials: .sealing(.withheldBundles)
+    case .bundleUnchecked: .sealing(.forgedBundles)
+    case .sealFeeNotRefunded: .sealing(.lostShares)
+    case .queuedCopyAnswered: .sealing(.duplicates)
+    case .committeeKeyOutlivesMembers: .sealing(.handOver)
     default: .network(.none)
     }
   }

@@ -25,9 +25,13 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case linkLiar
   case gapStretcher
   case featureForger
+  case frontRunner, bundleWithholder, bundleForger, laneOverflower
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
+  ]
+  static let ofSealing: [AdversaryKind] = [
+    .frontRunner, .bundleWithholder, .bundleForger, .badDealer, .falseComplainer, .staleDealer, .lateLeader,
   ]
   /// Those that need no group key, as the swarm draws them. What came later is not among them: the seeds that are written
   /// down would mean other runs.
@@ -69,6 +73,10 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .voteWithholder: VoteWithholder()
     case .backdatingLeader: BackdatingLeader(tools)
     case .gapStretcher: GapStretcher(tools)
+    case .frontRunner: FrontRunner(tools)
+    case .bundleWithholder: BundleWithholder(tools)
+    case .bundleForger: BundleForger(tools)
+    case .laneOverflower: LaneOverflower(tools)
     }
   }
 }
@@ -105,6 +113,12 @@ struct AdversaryView {
   let delay: Instant
   /// The key generation under way in its own replica's final state.
   @Boxed var keys: KeyGeneration?
+  /// The same for the sealing key.
+  @Boxed var sealingKeys: KeyGeneration?
+
+  func generation(of ceremony: Digest) -> KeyGeneration? {
+    [keys, sealingKeys].first { $0?.ceremony.id == ceremony } ?? nil
+  }
 }
 
 /// What it says to one peer, after a delay.
@@ -119,6 +133,9 @@ protocol Adversary: AnyObject {
   func sends(_ message: PeerMessage, to peer: ValidatorIndex, at view: AdversaryView, into lies: inout [Lie])
   /// Somebody says this to it; what is appended is said at once.
   func hears(_ bytes: [UInt8], from peer: ValidatorIndex, into lies: inout [Lie])
+  /// It may act on a message through its own machine. Returns how much later its replica gets the message.
+  func intercepts(_ bytes: [UInt8], from sender: ValidatorIndex, at host: SimulatedHost, _ simulation: Simulation)
+    -> Instant
   /// Messages leave before what they promise is durable.
   var liesAboutSync: Bool { get }
   /// Every restart finds an empty journal and says nothing about it.
@@ -134,6 +151,9 @@ extension Adversary {
     lies.append(Lie(bytes: message.wireBytes, to: peer))
   }
   func hears(_ bytes: [UInt8], from peer: ValidatorIndex, into lies: inout [Lie]) {}
+  func intercepts(_ bytes: [UInt8], from sender: ValidatorIndex, at host: SimulatedHost, _ simulation: Simulation)
+    -> Instant
+  { 0 }
   var liesAboutSync: Bool { false }
   var forgetsVotes: Bool { false }
   var priceFactor: Int64 { 100 }

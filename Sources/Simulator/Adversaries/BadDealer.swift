@@ -7,9 +7,9 @@ import Replica
 import Sodium
 import Threshold
 
-final class BadDealer: Adversary {
+final class BadDealer: LaneForging {
   private var tools: AdversaryTools
-  private let lane: ForgedLane
+  let lane: ForgedLane
 
   init(_ tools: AdversaryTools) {
     self.tools = tools
@@ -18,7 +18,7 @@ final class BadDealer: Adversary {
 
   func sends(_ message: PeerMessage, to peer: ValidatorIndex, at view: AdversaryView, into lies: inout [Lie]) {
     lane.sends(message, to: peer, into: &lies) { own in
-      guard case .dealing(let honest) = own.body, let ceremony = view.keys?.ceremony, ceremony.id == own.ceremony else {
+      guard case .dealing(let honest) = own.body, let ceremony = view.generation(of: own.ceremony)?.ceremony else {
         return [own]
       }
       return [lane.message(own.ceremony, .dealing(spoil(honest, ceremony)))]

@@ -7,9 +7,9 @@ import Replica
 import Sodium
 import Threshold
 
-final class FalseComplainer: Adversary {
+final class FalseComplainer: LaneForging {
   private let tools: AdversaryTools
-  private let lane: ForgedLane
+  let lane: ForgedLane
   private var own: Participant { Participant(tools.index) + 1 }
 
   init(_ tools: AdversaryTools) {
@@ -19,7 +19,7 @@ final class FalseComplainer: Adversary {
 
   func sends(_ message: PeerMessage, to peer: ValidatorIndex, at view: AdversaryView, into lies: inout [Lie]) {
     lane.sends(message, to: peer, into: &lies) { honest in
-      guard let state = view.keys, state.ceremony.id == honest.ceremony else { return [honest] }
+      guard let state = view.generation(of: honest.ceremony) else { return [honest] }
       let ceremony = state.ceremony
       let secret = SecretScalar(
         seed: SecretBytes(copying: ceremony.id.bytes), domain: "false complainer", context: tools.signer.publicKey.bytes

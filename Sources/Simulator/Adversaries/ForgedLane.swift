@@ -1,6 +1,7 @@
 // A validator's own lane as it tells it to others: its replica's batches with something else in them, chained and signed
 // anew. Told to everybody alike, it is no fork of the lane.
 
+import CommitteeKey
 import Consensus
 import Execution
 import Gossip
@@ -10,11 +11,18 @@ import Sodium
 import Threshold
 import Wire
 
+/// An adversary that lies in key generations.
+protocol LaneForging: Adversary {
+  var lane: ForgedLane { get }
+}
+
 final class ForgedLane {
   private let tools: AdversaryTools
   /// What is told, by the hash of the replica's own batch and by its own.
   private var instead: [Digest: LaneBatch] = [:]
   private var told: [Digest: LaneBatch] = [:]
+  /// The ceremonies in which it has said something else than its replica.
+  private(set) var spoiledCeremonies: Set<Digest> = []
   private var chain: Digest { tools.laneChain }
 
   init(_ tools: AdversaryTools) { self.tools = tools }
@@ -28,9 +36,17 @@ final class ForgedLane {
     guard case .lane(.batch(let own)) = message, own.lane == tools.index else {
       return lies.append(Lie(bytes: message.wireBytes, to: peer))
     }
+    func replace(_ honest: KeyGenerationMessage) -> [KeyGenerationMessage] {
+      let said: [KeyGenerationMessage] = change(honest)
+      if said != [honest] { spoiledCeremonies.insert(honest.ceremony) }
+      return said
+    }
     let forged = forge(own) { transactions in
       transactions.flatMap { bytes -> [[UInt8]] in
-        KeyMessageEnvelope.decode(bytes).map { change($0).map(KeyMessageEnvelope.encode) } ?? [bytes]
+        if case .message(let purpose, let honest)? = CommitteeKeyEntry(entry: bytes) {
+          return replace(honest).map { CommitteeKeyEntry.message(purpose, $0).entry }
+        }
+        return KeyMessageEnvelope.decode(bytes).map { replace($0).map(KeyMessageEnvelope.encode) } ?? [bytes]
       }
     }
     lies.append(Lie(bytes: PeerMessage.lane(.batch(forged)).wireBytes, to: peer))

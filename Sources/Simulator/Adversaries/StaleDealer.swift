@@ -6,8 +6,8 @@ import Primitives
 import Replica
 import Threshold
 
-final class StaleDealer: Adversary {
-  private let lane: ForgedLane
+final class StaleDealer: LaneForging {
+  let lane: ForgedLane
   /// What its replica said, by ceremony, oldest first.
   private var said: [(ceremony: Digest, messages: [KeyGenerationMessage])] = []
 

@@ -21,7 +21,7 @@ struct SimulateCommand: AsyncParsableCommand {
   @Option(
     help:
       """
-      Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, tuned, upgrade 60; \
+      Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, tuned, upgrade, sealed 60; \
       state-sync, crisis, resharing, rekey, succession 120)
       """
   )
@@ -37,6 +37,10 @@ struct SimulateCommand: AsyncParsableCommand {
   var operations: Int?
   @Option(help: "With --operations: write the histories to this directory, for Knossos.", completion: .directory)
   var history: String?
+  @Flag(
+    help: "Measure what a front-running validator gains from plain and from sealed orders instead. (default: 100 seeds)"
+  )
+  var frontRunning: Bool = false
   @Option(help: "Parallel runs. (default: one per processor)") var jobs: Int?
   @Option(help: "Forecast finality instead, for the validators and latencies in this file.", completion: .file())
   var topology: String?
@@ -67,10 +71,18 @@ struct SimulateCommand: AsyncParsableCommand {
     }
     guard history == nil || operations != nil else { throw ValidationError("--history needs --operations") }
     guard html == nil || topology != nil else { throw ValidationError("--html needs --topology") }
+    guard !frontRunning || (validators ?? 4 >= 4 && seeds ?? 1 <= 100_000) else {
+      throw ValidationError("--front-running needs at least 4 validators, and at most 100000 seeds.")
+    }
+    let isOtherKind: Bool = family != .swarm || twins != nil || operations != nil || topology != nil
+    guard !frontRunning || (!isOtherKind && campaign == nil && hours == nil && duration == nil) else {
+      throw ValidationError("--front-running takes only --seed, --seeds, --validators, --jobs and --json.")
+    }
     guard seeds == nil || hours == nil else { throw ValidationError("Give either --seeds or --hours.") }
   }
 
   func run() async throws {
+    if frontRunning { return try measureFrontRunning() }
     if let topology { return try forecast(topology) }
     if let operations { return try judge(operations) }
     let file = try campaign.map { try CampaignFile(path: $0) }
@@ -115,6 +127,7 @@ struct SimulateCommand: AsyncParsableCommand {
     case .succession: .succession(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .rekey: .rekey(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .tuned: .tuned(seed: seed, validators: validators, duration: duration ?? minute)
+    case .sealed: .sealed(seed: seed, validators: validators, duration: duration ?? minute)
     case .upgrade: .upgrade(seed: seed, validators: validators, duration: duration ?? minute)
     case .stateSync: .stateSync(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     }
@@ -133,6 +146,7 @@ extension SimulationFamily: EnumerableFlag {
     case .succession: "Reconfiguration: validators join, leave and rotate keys under faults."
     case .rekey: "Too many validators lose their shares at once, so the group key has to be replaced."
     case .tuned: "Like --storm or --succession, with mixed and worst-case tuning profiles."
+    case .sealed: "Sealed and forged orders under faults, with validators that read, withhold and forge shares."
     case .upgrade: "A network of protocol version 1 is upgraded node by node, with faults around the activation."
     case .stateSync:
       "State sync: ledgers are pruned, so nodes that were offline or lost their disks must fetch a checkpoint."
