@@ -25,7 +25,7 @@ extension Flaw {
     case .abandonsWithoutDenials, .abandonsWithoutDeadline, .oneLateLeaderSuffices, .wipesLockedKey,
       .wipesBeforeFinality:
       (.losses, .wronglyAbandoned)
-    case .lateLeadersSurviveHandOver: (.handOver, .wronglyAbandoned)
+    case .departedLeadersCount: (.handOver, .wronglyAbandoned)
     case .thresholdIsQuorum, .deniesOnlyActiveKey, .sendsBundleOnce: (.losses, .deadlock)
     case .ignoresChangeOfMembers: (.handOver, .deadlock)
     }

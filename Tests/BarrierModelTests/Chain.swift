@@ -135,7 +135,7 @@ struct Chain: Equatable {
   private mutating func advanceKeys(_ block: Block, flaw: Flaw?) {
     if block.leaver != 0 {
       members = members & ~block.leaver | newcomer
-      if flaw != .lateLeadersSurviveHandOver { lateLeaders = 0 }
+      if flaw != .departedLeadersCount { lateLeaders &= members }
     }
     guard block.renewsKey || block.leaver != 0 else { return }
     activeKey += 1

@@ -36,7 +36,7 @@ enum Flaw: CaseIterable, Sendable {
   case releasesOnNotarization, releasesBeforeVotesAreDurable, sharesOpenEverythingUnderTheKey
   case waitingBlocksExecute, waitingBlocksApplyDueSteps, heldRunBeforeBatch
   case refusalKeepsNonce, queuedCopyIsAnswered, abandonmentDropsHeld
-  case abandonsWithoutDenials, abandonsWithoutDeadline, oneLateLeaderSuffices, lateLeadersSurviveHandOver
+  case abandonsWithoutDenials, abandonsWithoutDeadline, oneLateLeaderSuffices, departedLeadersCount
   case wipesLockedKey, wipesBeforeFinality
   case thresholdIsQuorum, deniesOnlyActiveKey, sendsBundleOnce, ignoresChangeOfMembers
 }
