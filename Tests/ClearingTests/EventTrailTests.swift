@@ -3,6 +3,7 @@
 import Clearing
 import Ledger
 import Primitives
+import SealQueue
 import Testing
 
 /// Balances by nothing but events.
@@ -47,6 +48,10 @@ private struct Book {
       pay(transfer.cash, from: transfer.from, to: transfer.to)
       pay(transfer.fromFee, from: transfer.from, to: .fees)
       pay(transfer.toFee, from: transfer.to, to: .fees)
+    case .sealQueued(_, let account, let fee): pay(fee, from: account, to: AccountID.sealFees)
+    case .sealResolved(_, let account, let state, let fee, let refund):
+      pay(fee, from: state == .refused ? account : .sealFees, to: .insurance)
+      pay(refund, from: .sealFees, to: account)
     default: break
     }
   }
@@ -145,6 +150,22 @@ private struct Book {
       if round == 20 { act(Market.bob, .bid(LiquidationBid(account: alice, share: 300_000, leastReward: 1))) }
     }
     #expect(market.account(Market.alice)?.positions.isEmpty == true && book.cash[alice] == 0)
+  }
+
+  @Test func `Every sealing fee and refund is an event`() {
+    let sealed = SealedMarket()
+    var book = Book()
+    book.cash = balances(sealed.market)
+    let opened = BatchVerdict.opened([SealedBody.encode([.cancel(.all)])])
+    for verdict in [.waiting, opened, .abandoned, opened] {
+      var bad = sealed.envelope(Market.bob, [])
+      bad.isSealValid = false
+      sealed.block([bad, sealed.envelope(Market.alice, [])], verdict: verdict)
+      sealed.market.time += second
+      for event in sealed.market.result.events { book.take(event) }
+      #expect(balances(sealed.market).allSatisfy { book.cash[$0, default: 0] == $1 })
+    }
+    #expect(book.cash[alice] == usd(1_000_000) - 3 * SealedMarket.fee)
   }
 
   @Test(arguments: [1, 2, 3, 4] as [UInt64])

@@ -449,19 +449,6 @@ struct Chaos {
   }
 
   /// A new engine from the records of another.
-  func restarted(_ house: inout ClearingHouse) -> ClearingHouse {
-    var dump = Dump()
-    house.visitTables(&dump)
-    var fresh = ClearingHouse(restoring: house.genesis, chain: house.chain)
-    for pair in dump.pairs {
-      var load = LoadRecord(table: pair.table, key: pair.key, value: pair.value ?? [])
-      fresh.visitTables(&load)
-      #expect(load.isTaken && load.error == nil)
-    }
-    fresh.rebuildIndices()
-    return fresh
-  }
-
   @Test func `Random bytes are refused, not trapped on`() {
     var random = SeededRandom(seed: 9)
     for length in 0..<4_000 {

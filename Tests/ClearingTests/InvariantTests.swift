@@ -410,7 +410,7 @@ import Testing
     func replay(_ log: [BlockInput], _ change: (inout ClearingHouse) -> Void = { _ in }) -> Digest {
       var snapshot = first
       change(&snapshot)
-      var house = FuzzTests().restarted(&snapshot)
+      var house = restarted(&snapshot)
       for block in log {
         house.apply(block, into: &result)
         house.releaseBlock()
