@@ -12,8 +12,8 @@ public struct BlockEvents: WireCodable, Hashable, Sendable {
   /// In their order, without a gap in the sequence.
   public var events: [Event]
 
-  /// Far above what one block can do.
-  public static let countMax = 1 << 22
+  /// Far above what one block can do, even one that executes a sealed batch and the held transactions of every lane.
+  public static let countMax = 1 << 28
 
   public init(timestamp: Timestamp, previous: Digest, events: [Event]) {
     self.timestamp = timestamp

@@ -140,7 +140,7 @@ extension ClearingHouse {
   /// block, and again after another one came.
   private mutating func isSound(_ account: Int32) -> Bool {
     let number = Int(account)
-    if live.accounts[number].soundAt == totals.height { return true }
+    if live.accounts[number].soundAt == totals.height, block.height == totals.height { return true }
     let isSound = !live.accounts[number].holdings.contains {
       live.instruments[Int(live.holdings[Int($0)].instrument)].isDegraded
     }

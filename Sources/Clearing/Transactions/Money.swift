@@ -53,10 +53,11 @@ extension ClearingHouse {
 
   /// INV-17, P3: whether all that an account holds or orders has prices of at most 3 s. An account can have thousands of
   /// holdings and a transaction a thousand transfers, so they are gone through once a block: nothing comes to an account at an
-  /// older price. Where one is stale, it is looked at first the next time.
+  /// older price. Where one is stale, it is looked at first the next time. A sealed batch runs at its closing block's height,
+  /// and must not trust what that block found: a restarted node would not know it.
   mutating func isPricedAfresh(_ account: Int32) -> Bool {
     let number = Int(account)
-    if live.accounts[number].freshAt == totals.height { return true }
+    if live.accounts[number].freshAt == totals.height, block.height == totals.height { return true }
     let last = live.accounts[number].staleHolding
     if last >= 0, live.holdings[Int(last)].account == account, !live.holdings[Int(last)].isEmpty,
       !isPricedAfresh(holding: last)
