@@ -80,7 +80,7 @@ extension NetworkTests {
       let devnet: Devnet = try Devnet(["--validators", "1", "--no-sealing"], nodes: 1)
       defer { devnet.tearDown() }
       let result: Program.Result = bench(devnet, ["--sealed"])
-      #expect(result.code == 1 && result.summary.contains("has not enabled sealed orders"), result.summary)
+      #expect(result.code == 1 && result.error.contains("has not enabled sealed orders"), result.summary)
     }
   }
 }
