@@ -201,7 +201,7 @@ let shell: [Target] = [
       "Primitives", "Replica", "SealQueue", "Sodium", "Threshold", "Wire",
     ]),
   module(
-    "Client", ["APIModel", "Clearing", "Execution", "Platform", "Primitives", "Sodium", "Verifier", "Wire"],
+    "Client", ["APIModel", "Clearing", "Execution", "Platform", "Primitives", "Sealing", "Sodium", "Verifier", "Wire"],
     [
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
       .product(name: "NIOPosix", package: nio),

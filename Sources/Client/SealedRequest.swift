@@ -4,6 +4,7 @@ public import Clearing
 import Execution
 public import Platform
 public import Primitives
+import Sealing
 public import Sodium
 import Wire
 
@@ -13,6 +14,10 @@ public struct SealedRequest: Sendable {
 
   /// An envelope's default lifetime. It limits how long a node can hold one back and still have it executed.
   public static let defaultLifetime: Int64 = 5 * Duration64.second
+
+  /// An abandoned batch may have been read, and a node can pass it off as a change of key. No batch is abandoned this soon
+  /// after it was sent, even with two seconds between the validators' clocks.
+  private static let resealingWindow: Duration = .nanoseconds(BarrierRule.patience) - .seconds(2)
 
   /// Public, like the account and the mode. Every envelope of this request carries it, so at most one of them executes.
   public let clientID: UInt64
@@ -53,18 +58,16 @@ public struct SealedRequest: Sendable {
     }
   }
 
-  /// Seals, submits and waits. If the sealing key changes before the envelope is opened, seals again (SEAL-11) until
-  /// `timeoutSeconds` have passed. Throws only if nothing was sent.
-  ///
-  /// A second envelope goes only to another proven key, so a node cannot obtain one by making up a refusal.
+  /// Seals, submits and waits. If the sealing key changes before the envelope is opened, seals again (SEAL-11), but only to
+  /// another proven key and within `resealingWindow`. Throws only if nothing was sent.
   public func submit(
     through source: SealingKeySource, signedBy key: SigningKey, wait: NodeAPI.Wait, timeoutSeconds: Int64,
     onStage: (Stage) -> Void = { _ in }
   ) async throws(CommandFailure) -> NodeAPI.Submission {
-    let deadline: ContinuousClock.Instant = .now + .seconds(timeoutSeconds)
     onStage(.key)
     var sealingKey: PublicKey = try await source.current(timeout: .seconds(timeoutSeconds))
     var sent: SignedTransaction = try envelope(chain: source.chain, to: sealingKey, signedBy: key)
+    let deadline: ContinuousClock.Instant = .now + min(.seconds(timeoutSeconds), Self.resealingWindow)
     var earlier: [(key: PublicKey, hash: Digest)] = []
     while true {
       onStage(.receipt)
@@ -90,7 +93,7 @@ public struct SealedRequest: Sendable {
         sent = try envelope(chain: source.chain, to: next, signedBy: key)
       } catch {
         result.failure = CommandFailure(
-          .failed, "the envelope was refused unread and cannot be sealed again: \(error.message)", hint: error.hint)
+          .failed, "the node refused the envelope, and it cannot be sealed again: \(error.message)", hint: error.hint)
         return result
       }
     }

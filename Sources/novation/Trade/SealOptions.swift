@@ -145,9 +145,9 @@ struct SealOptions: ParsableArguments {
   private static func hint(for receipt: JSONValue) -> String? {
     guard receipt["sealed"]?["state"] != "opened" else { return nil }
     return switch RejectionCode.allCases.first(where: { $0.name == receipt["error"]?["code"]?.string }) {
-    case .expired: "the envelope expired unread; check this machine's clock, or give a longer --seal-expiry"
+    case .expired: "the envelope expired before its batch; check this machine's clock, or give a longer --seal-expiry"
     case .insufficientMargin, .marginCall, .stalePrice:
-      "the envelope was refused unread, because its fee needs free cash; see `novation query sealing`"
+      "the sealing fee needs free cash; see `novation query sealing`"
     default: nil
     }
   }

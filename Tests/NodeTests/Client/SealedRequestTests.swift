@@ -156,6 +156,14 @@ private final class ScriptedNode: Sendable {
     #expect(node.envelopes.count == 1 && result.failure?.code == .unknown && result.receipt["status"] == "unknown")
   }
 
+  @Test func `SEAL-11: a key that comes too late gets no second envelope`() async throws {
+    // More reads than fit into the ten seconds after which a batch can be abandoned.
+    let late = Array(repeating: nil, count: 50) + [keys[1]]
+    let node = try ScriptedNode(keys: [keys[0]], [.init(code: "sealingUnavailable", keys: late)])
+    let result = try await node.submit()
+    #expect(node.envelopes.count == 1 && result.failure?.message.contains("cannot be sealed again") == true)
+  }
+
   @Test func `SEAL-11: a false refusal that comes to light names the first envelope`() async throws {
     let node = try ScriptedNode(
       keys: [keys[0]], [.init(code: "sealKeyChanged", keys: [keys[1]]), .init(code: "duplicateClientId")])
