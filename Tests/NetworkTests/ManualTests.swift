@@ -41,6 +41,13 @@ extension NetworkTests {
       try expect(printed, "Tuning", /mode +\w+/)
     }
 
+    @Test func theSealedOrdersPageFillsAndCancelsInEnvelopes() throws {
+      let printed: [String: String] = try follow("docs/sealed-orders.md")
+      try expect(printed, "Send a sealed order", /sealed +queued at \d+, closed at \d+, opened at \d+/)
+      try expect(printed, "Send a sealed order", /BTC-22APR26 +2 +0 +filled/)
+      try expect(printed, "Pin the group key", /BTC-22APR26 +2 +3 +cancelled/)
+    }
+
     private func expect(_ printed: [String: String], _ heading: String, _ pattern: Regex<Substring>) throws {
       let output: String = try #require(printed[heading], "the page has no section \(heading)")
       #expect(output.contains(pattern), "\(heading):\n\(output)")
