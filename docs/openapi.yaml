@@ -4532,7 +4532,7 @@ components:
             - type: "null"
         reason:
           type: [string, "null"]
-          description: "Why there is no key: notActive (protocol version 1), disabled or generating."
+          description: "Why there is no key: notActive (protocol version 1), disabled, generating, or noGroupKey (the genesis turns key generation off)."
         generation:
           type: [integer, "null"]
           description: "The key's number, which rises with every renewal."

@@ -29,9 +29,9 @@ public struct SealingRecords: Sendable {
 }
 
 extension SealingDocument {
-  /// `holders` is that of the key in `records`.
-  public init(_ records: SealingRecords, rules: ProtocolRules, committee: UInt64, holders: Int?, at point: ReadPoint) {
-    let reason: Reason = records.isEnabled ? .generating : rules.allowsSealedOrders ? .disabled : .notActive
+  /// `holders` is that of the key in `records`. `obstacle` is a reason that no record shows.
+  public init(_ records: SealingRecords, obstacle: Reason?, committee: UInt64, holders: Int?, at point: ReadPoint) {
+    let reason: Reason = obstacle ?? (records.isEnabled ? .generating : .disabled)
     self.init(
       enabled: records.isEnabled, key: records.key?.publicKey.hex, reason: records.key == nil ? reason : nil,
       generation: records.key?.generation, committee: committee, threshold: records.key.map { Int($0.threshold) },

@@ -10,6 +10,8 @@ public struct SealingDocument: Codable, Sendable {
     case disabled
     /// The validators have not finished a key, or are replacing one whose shares were lost.
     case generating
+    /// The genesis turns key generation off, so there will never be a key.
+    case noGroupKey
 
     /// A sentence for people, without a full stop.
     public var explanation: String {
@@ -17,6 +19,7 @@ public struct SealingDocument: Codable, Sendable {
       case .notActive: "sealed orders need protocol version 2"
       case .disabled: "this network has not enabled sealed orders"
       case .generating: "the validators are generating a sealing key"
+      case .noGroupKey: "sealed orders need a group key, and this network's genesis turns key generation off"
       }
     }
   }

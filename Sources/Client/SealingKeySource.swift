@@ -66,6 +66,7 @@ public struct SealingKeySource: Sendable {
     switch reason {
     case .generating: return false
     case .notActive: throw CommandFailure(.failed, reason.explanation, hint: "see `novation validator propose upgrade`")
+    case .noGroupKey: throw CommandFailure(.failed, reason.explanation)
     case .disabled:
       throw CommandFailure(
         .failed, reason.explanation,

@@ -52,9 +52,10 @@ extension ProofVerifier {
     let point: ReadPoint = ReadPoint(
       height: certified.header.height, stateRoot: certified.stateRoot.hex, consistency: "")
     var expected: [String: JSONValue] = JSONValue.members(
-      of: SealingDocument(sealing, rules: .newest, committee: 0, holders: nil, at: point))
+      of: SealingDocument(sealing, obstacle: nil, committee: 0, holders: nil, at: point))
     for name in ["consistency", "committee", "holders"] { expected[name] = nil }
-    if !sealing.isEnabled, document["reason"]?.string == SealingDocument.Reason.notActive.rawValue {
+    let claimed: SealingDocument.Reason? = document["reason"]?.string.flatMap(SealingDocument.Reason.init)
+    if sealing.key == nil, claimed == .noGroupKey || (claimed == .notActive && !sealing.isEnabled) {
       expected["reason"] = nil
     }
     let report: ProofReport = try report(

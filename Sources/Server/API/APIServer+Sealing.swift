@@ -27,9 +27,14 @@ extension APIServer {
           replica.clearing.parameter($0)
         }
         return SealingDocument(
-          records, rules: replica.clearing.rules, committee: replica.clearing.committeeNumber,
+          records, obstacle: Self.obstacleToSealing(in: replica), committee: replica.clearing.committeeNumber,
           holders: key.map(Self.holders(of:)), at: point)
       }, proofs: { RecordProofs.sealing(in: $0) })
+  }
+
+  private static func obstacleToSealing(in replica: Replica) -> SealingDocument.Reason? {
+    guard replica.clearing.rules.allowsSealedOrders else { return .notActive }
+    return replica.keySchedule.settings.isOn ? nil : .noGroupKey
   }
 
   private static func holders(of key: ThresholdKey) -> Int {

@@ -108,7 +108,7 @@ private final class ScriptedNode: Sendable {
     }
     let state = SealingRecords(key: key, queue: SealQueueRecord()) { $0 == .sealing ? 1 : $0.terms.initial }
     let document = SealingDocument(
-      state, rules: .newest, committee: 0, holders: 4,
+      state, obstacle: nil, committee: 0, holders: 4,
       at: ReadPoint(height: 5, stateRoot: tree.root.hex, consistency: "linearizable"))
     let proof: JSONValue = [
       "records": .array(proven), "stateRoot": .string(tree.root.hex), "certificate": Self.value(certificate),

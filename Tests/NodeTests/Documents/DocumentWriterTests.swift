@@ -6,6 +6,7 @@ import Platform
 import Primitives
 import Reference
 import Replica
+import SealQueue
 import Testing
 
 @Suite struct DocumentWriterTests {
@@ -119,6 +120,13 @@ private struct Values {
     for _ in 0..<random.below(3) { outcome.withdrawals.append(unsigned()) }
     for _ in 0..<random.below(3) { outcome.combos.append(instrument()) }
     for action in 0..<random.below(3) { outcome.errors.append(ActionError(action: UInt16(action), code: code())) }
+    if flag() { outcome.duplicateOf = bytes() as Digest }
+    if flag() {
+      outcome.sealed = SealOutcome(
+        state: pick(SealState.allCases), queuedHeight: flag() ? unsigned() : nil,
+        closedHeight: flag() ? unsigned() : nil,
+        openedHeight: flag() ? unsigned() : nil, fee: signed())
+    }
     return Receipt(
       transaction: outcome.hash, height: unsigned(), index: UInt32(truncatingIfNeeded: unsigned()), stateRoot: bytes(),
       outcome: outcome)
