@@ -27,7 +27,7 @@ extension NetworkTests {
     private let sealed = ["--sealed", "--seal-expiry", "60s"]
 
     private func order(_ side: String, _ instrument: String, _ terms: String...) -> [String] {
-      ["order", "place", "--side", side, "--instrument", instrument, "--quantity", "0.013"] + terms
+      ["order", "place", "--side", side, "--instrument", instrument, "--quantity", "0.1"] + terms
     }
 
     private var resting: [String] { order("buy", future.name, "--price", future.low) }
@@ -107,6 +107,7 @@ extension NetworkTests {
         (["order", "cancel", "--client-id", "77"], [], false),
         (["cancel", "--instrument", future.name], [], false),
       ]
+      var sizes: Set<Int> = []
       var clientIDs: Set<UInt64?> = []
       for (arguments, before, fills) in cases {
         let result = through(proxy, arguments)
@@ -120,9 +121,10 @@ extension NetworkTests {
         }
         let sent = try WireReader.decode(Transaction.self, from: try #require(requests.last).body)
         #expect(sent.sealingKey?.hex == Self.sealingKey(devnet) && sent.mode == .allOrNothing)
-        #expect(requests.last?.body.count == 630, "all envelopes of one order have one size")
+        sizes.insert(sent.wireBytes.count)
         clientIDs.insert(sent.clientID)
       }
+      #expect(sizes.count == 1, "the size must not tell one kind of order from another")
       #expect(clientIDs.count == cases.count && clientIDs.isDisjoint(with: [nil, 77]))
     }
 
@@ -209,15 +211,16 @@ extension NetworkTests {
       let envelope = Hex.encode(try #require(proxy.takeRequests().last).body)
       let again = direct(["submit", "-"], input: full)
       #expect(again.code == 1 && again.json["duplicateOf"] == first.json["transaction"], again.summary)
-      let resent = direct(["submit", "-"], input: envelope)
+      let resent = devnet.ask(["submit", "-", "--sealed"], input: envelope)
       #expect(resent.code == 0 && resent.json["transaction"] == first.json["transaction"], resent.summary)
 
       #expect(
         devnet.run(["cancel", "--all", "--key", devnet.keyPath("alice"), "--socket", proxy.socket]).code == 0)
       let plain = Hex.encode(try #require(proxy.takeRequests().last).body)
-      expectUnsent(through(proxy, ["submit", "-"], input: plain), proxy, saying: "signed plain transaction")
+      let signed = ["submit", "-", "--sealed", "--group-key", devnet.groupKey, "--socket", proxy.socket]
+      expectUnsent(devnet.run(signed, input: plain), proxy, saying: "signed plain transaction")
       let foreign = envelope.replacing(Self.sealingKey(devnet), with: devnet.account("bob"))
-      expectUnsent(through(proxy, ["submit", "-"], input: foreign), proxy, saying: "not sealed to the network's")
+      expectUnsent(devnet.run(signed, input: foreign), proxy, saying: "not sealed to the network's")
     }
 
     @Test func receiptsAndTheQueryShowTheStateOfSealing() {

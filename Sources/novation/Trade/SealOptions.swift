@@ -30,7 +30,8 @@ struct SealOptions: ParsableArguments {
     completion: .file())
   var trust: String?
   @Option(
-    help: ArgumentHelp("Time after which an unopened envelope is void, from 1s to 3m. (default: 5s)", valueName: "time")
+    help: ArgumentHelp(
+      "Time within which the envelope must join a batch, from 1s to 3m. (default: 5s)", valueName: "time")
   )
   var sealExpiry: Seconds?
   @Flag(help: "Return once the envelope is queued, without waiting for it to be opened.") var queued: Bool = false
@@ -97,7 +98,9 @@ struct SealOptions: ParsableArguments {
       let chain: Digest = try await NetworkTerms.load(from: options.socket.api, timeout: timeout).chain
       guard try await source(chain, options).current(timeout: timeout) == sealedTo else {
         throw CommandFailure(
-          .failed, "\(name) is not sealed to the network's present key", hint: "seal it again with the same client ID")
+          .failed, "\(name) is not sealed to the network's present key",
+          hint:
+            "if `novation query transaction \(signed.hash.hex)` has no receipt, seal it again with the same client ID")
       }
     } catch {
       throw Self.unsent(error)
