@@ -64,6 +64,7 @@ public struct SealedPayload: Hashable, Sendable {
   /// The same for a body that the caller has padded to one of `SealPadding.sizes`.
   public init(sealingPadded padded: [UInt8], label: [UInt8], key: PublicKey, seed: SecretBytes) throws(SealError) {
     precondition(SealPadding.sizes.contains(padded.count), "a padded body has one of the three sizes")
+    precondition(seed.count >= 32, "a short seed would let anybody search for r")
     let binding: Digest = Self.binding(label: label, key: key)
     let secret: SecretScalar = SecretScalar(
       seed: seed, domain: "novation/seal-secret/v1", context: binding.bytes + padded)
