@@ -9,6 +9,8 @@ final class LaneOverflower: Adversary {
 
   init(_ tools: AdversaryTools) { lane = RewrittenLane(tools) }
 
+  var hasMore: Bool { !extras.isEmpty }
+
   /// Each of its next batches carries one of these.
   func add(_ transaction: [UInt8]) { extras.append(transaction) }
 

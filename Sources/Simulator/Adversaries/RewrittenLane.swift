@@ -10,6 +10,9 @@ import Wire
 final class RewrittenLane {
   private let tools: AdversaryTools
   private let lane: ForgedLane
+  /// What is told, by the hash of the replica's own batch, and the newest of them.
+  private var batches: [Digest: LaneBatch] = [:]
+  private var tip: LanePoint?
   /// The blocks that it proposes, by the hash of those that its replica proposed.
   private var blocks: [Digest: Digest] = [:]
 
@@ -22,14 +25,12 @@ final class RewrittenLane {
   func sends(
     _ message: PeerMessage, to peer: ValidatorIndex, into lies: inout [Lie], _ change: ([[UInt8]]) -> [[UInt8]]
   ) {
-    func told(_ batch: LaneBatch) -> LaneBatch {
-      batch.lane != tools.index || lane.hasTold(batch.hash(chain: tools.laneChain)) ? batch : lane.forge(batch, change)
-    }
+    func told(_ batch: LaneBatch) -> LaneBatch { batch.lane == tools.index ? rewrite(batch, change) : batch }
     var said: PeerMessage = message
     switch message {
     case .lane(.batch(let batch)): said = .lane(.batch(told(batch)))
     case .lane(.batches(let batches)): said = .lane(.batches(batches.map(told)))
-    case .lane(.solicit(let point)): said = .lane(.solicit(lane.point(insteadOf: point.hash) ?? point))
+    case .lane(.solicit(let point)): said = .lane(.solicit(self.point(insteadOf: point.hash) ?? point))
     // Its replica sees both versions, and would report itself.
     case .lane(.evidence(_)), .consensus(.evidence(_)): return
     case .consensus(.proposal(let own)) where own.header.leader == tools.index:
@@ -47,9 +48,25 @@ final class RewrittenLane {
     lane.hears(bytes, from: peer, into: &lies)
   }
 
+  /// The replica starts a new branch whenever a rewritten batch becomes final. Each new batch of it extends the told lane.
+  private func rewrite(_ own: LaneBatch, _ change: ([[UInt8]]) -> [[UInt8]]) -> LaneBatch {
+    let hash: Digest = own.hash(chain: tools.laneChain)
+    if let known: LaneBatch = batches[hash] { return known }
+    if lane.hasTold(hash) { return own }
+    var next: LaneBatch = own
+    if let tip { (next.sequence, next.previousHash) = (tip.sequence + 1, tip.hash) }
+    batches[hash] = lane.forge(next, change)
+    tip = point(insteadOf: hash)
+    return batches[hash] ?? own
+  }
+
+  private func point(insteadOf hash: Digest) -> LanePoint? {
+    batches[hash].map { LanePoint(lane: $0.lane, sequence: $0.sequence, hash: $0.hash(chain: tools.laneChain)) }
+  }
+
   private func rewrite(_ own: Proposal) -> Proposal {
     guard let cut: LaneCut = try? WireReader.decode(LaneCut.self, from: own.cut),
-      let tip: LaneTip = cut.tip(of: tools.index), let point: LanePoint = lane.point(insteadOf: tip.hash),
+      let tip: LaneTip = cut.tip(of: tools.index), let point: LanePoint = point(insteadOf: tip.hash),
       point.hash != tip.hash, let other = LaneCut(tips: cut.tips.map { $0 == tip ? LaneTip(point: point) : $0 })
     else { return own }
     var proposal: Proposal = own

@@ -37,10 +37,12 @@ struct LockScripts {
 
   /// Locks a batch that can neither open nor be abandoned, while blocks go on: f validators withhold their bundles, f report
   /// lost shares, f send bundles, and one is down.
-  private func stall(_ plain: Transaction) throws -> MadeEnvelope {
+  private func stall(_ plain: Transaction, isCopied: Bool = false) throws -> MadeEnvelope {
     simulation.crash(absentee)
     strikeAtClose(f..<2 * f, losesShares: true)
     let envelope: MadeEnvelope = try stage.send(plain, to: stage.hosts[2 * f])
+    // The first copy to be ordered closes the batch, so the others are held.
+    if isCopied { for host in stage.hosts[..<(2 * f)] { simulation.submit(envelope.bytes, to: host) } }
     try awaitLock(of: envelope, denials: f)
     return envelope
   }
@@ -91,7 +93,7 @@ struct LockScripts {
   // MARK: Scripts
 
   func duplicate() throws {
-    let locked: MadeEnvelope = try stall(stage.purchase())
+    let locked: MadeEnvelope = try stall(stage.purchase(), isCopied: true)
     for host in simulation.honest where host.isUp { simulation.submit(locked.bytes, to: host, after: .start) }
     try stage.pass(milliseconds: 500)
     try requireLocked(locked)
@@ -150,11 +152,16 @@ struct LockScripts {
     let envelope: MadeEnvelope = try stage.send(stage.purchase())
     try awaitLock(of: envelope, denials: f + 1)
     let (faulty, honest): (SimulatedHost, SimulatedHost) = (stage.hosts[0], stage.hosts[f])
-    for _ in 0..<80 {
-      (faulty.adversary as? LaneOverflower)?.add(bulk())
-      simulation.submit(simulation.transaction(by: faulty.signer, [.cancel(.all)]), to: faulty)
-      simulation.submit(bulk(), to: honest)
-      try stage.pass(milliseconds: 60)
+    guard let overflower: LaneOverflower = faulty.adversary as? LaneOverflower else { return }
+    for round in 0..<400 where stage.run.chain.isPending(envelope.hash) {
+      if round < 72 {
+        overflower.add(bulk())
+        simulation.submit(bulk(), to: honest)
+      }
+      if overflower.hasMore {
+        simulation.submit(simulation.transaction(by: faulty.signer, [.cancel(.all)]), to: faulty)
+      }
+      try stage.pass(milliseconds: 25)
     }
     try stage.expect(envelope, .abandoned, .sealingUnavailable)
     try stage.reach("every transaction that an honest lane took is answered") { honest.submissions.isEmpty }
