@@ -116,11 +116,13 @@ extension Simulation {
 
   private func view(of host: SimulatedHost) -> AdversaryView {
     let victim = hosts.first { $0.isHonest && $0.isUp }
+    // To look at the ceremonies copies the replica.
+    let system: SystemState? = host.adversary is any LaneForging ? host.process?.replica.system : nil
     return AdversaryView(
       now: now, wall: host.clock.wall(at: now), view: host.process?.replica.consensus.view ?? 0,
       delay: victim?.process?.replica.consensus.currentDelay ?? Duration64.second,
-      keys: options.epochBlocks > 0 ? host.process?.replica.system.finalKeys.running : nil,
-      sealingKeys: sealed == nil ? nil : host.process?.replica.system.finalSealingKeys.ceremony?.state)
+      keys: system?.finalKeys.running,
+      sealingKeys: system?.finalSealingKeys.ceremony?.state)
   }
 
   /// `message` is what `bytes` encode, for scripts.

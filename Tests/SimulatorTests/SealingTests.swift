@@ -48,14 +48,14 @@ import Testing
   @Test(arguments: 0..<4 as Range<UInt64>)
   func `SEAL-8 a front-runner profits from plain orders and gains nothing from sealed ones`(part: UInt64) {
     let count: UInt64 = TestVolume.choose(quick: 5, full: 250)
-    var (plain, sealed) = (FrontRunning(), FrontRunning())
+    var sums = FrontRunning()
     for seed in (part * count + 1)...(part + 1) * count {
-      plain.add(FrontRunning(seed: seed, isSealed: false))
-      let run = FrontRunning(seed: seed, isSealed: true)
-      #expect(run.overtaken == 0 && run.victimLoss == 0 && run.profit <= 0, "seed \(seed): \(run)")
-      sealed.add(run)
+      let run = FrontRunning(seed: seed)
+      #expect(run.violations.isEmpty, "\(run.violations)")
+      #expect(run.sealed.overtaken == 0 && run.sealed.victimLoss == 0 && run.sealed.profit <= 0, "seed \(seed): \(run)")
+      sums.add(run)
     }
-    #expect(plain.violations.isEmpty && sealed.violations.isEmpty, "\(plain.violations + sealed.violations)")
+    let (plain, sealed) = (sums.plain, sums.sealed)
     #expect(plain.orders == 4 * Int(count) && sealed.orders == plain.orders)
     #expect(plain.profit > 0 && plain.victimLoss > plain.profit && plain.overtaken > plain.orders / 8, "\(plain)")
     // It did read the envelopes before they executed, and used its other means.

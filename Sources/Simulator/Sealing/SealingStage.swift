@@ -50,10 +50,7 @@ final class SealingStage {
   /// Runs the script, and then goes on until the checkers have seen all of its blocks.
   func perform(_ script: () throws -> Void) -> SimulationReport {
     simulation.begin()
-    if (try? script()) != nil {
-      let height: Height = simulation.checker.height
-      try? reach("final blocks are stored") { run.barrier?.height ?? 0 >= height }
-    }
+    if (try? script()) != nil { try? awaitCheckers() }
     (run.onClose, run.onFinal, simulation.isBlocked) = (nil, nil, nil)
     return simulation.finish()
   }
@@ -72,6 +69,12 @@ final class SealingStage {
       try require(simulation.now < deadline, rule)
       try pass(milliseconds: 5)
     }
+  }
+
+  /// The barrier checker sees a block when it is stored.
+  func awaitCheckers() throws {
+    let height: Height = simulation.checker.height
+    try reach("final blocks are stored") { run.barrier?.height ?? 0 >= height }
   }
 
   func require(_ holds: Bool, _ rule: String, _ detail: @autoclosure () -> String = "") throws {
