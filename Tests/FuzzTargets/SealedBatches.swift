@@ -10,8 +10,21 @@ import Wire
 extension FuzzTarget {
   private static let sealingKey: PublicKey = Market.authority
 
+  /// Two orders that trade, and every other kind of sealable action.
   private static var sampleBodies: [[UInt8]] {
-    Market.transactions.map { SealedBody.encode($0.actions.filter(\.isSealable)) }.filter { $0.count > 4 }
+    func order(_ side: Side, client: UInt64? = nil) -> PlaceOrder {
+      PlaceOrder(instrument: Market.future, side: side, quantity: 3, price: 100_000_000_000, clientID: client)
+    }
+    let option: PlaceOrder = PlaceOrder(instrument: Market.option(100_000), side: .buy, quantity: 100, price: 0)
+    let stop: TriggerOrder = TriggerOrder(
+      order: order(.sell), source: .mark, condition: .atOrBelow, level: 99_000_000_000)
+    let bodies: [[Action]] = [
+      [.place(order(.sell, client: 7)), .amend(AmendOrder(order: .client(7), quantity: 2, price: 100_000_000_000))],
+      [.place(order(.buy)), .placeInVolatility(VolatilityOrder(order: option, volatility: 500_000))],
+      [.trigger(stop), .linked(LinkedOrders(kind: .oneTriggersOther, order: order(.buy), triggers: [stop]))],
+      [.cancel(.all)],
+    ]
+    return bodies.map(SealedBody.encode)
   }
 
   private static func envelope(payloadBytes: Int, signer: PublicKey, at time: Timestamp, salt: UInt64) -> Transaction {
