@@ -63,7 +63,9 @@ enum ChildProcess {
     guard let bytes = try? FileAccess.read("/proc/\(pid)/stat", limit: 4096),
       let close = bytes.lastIndex(of: 0x29), close + 2 < bytes.count
     else { return false }
-    return bytes[close + 2] == 0x5a
+    // The main thread is also a zombie while another thread calls exec, as a node does after state sync.
+    let threads: ArraySlice<UInt8>? = bytes[(close + 2)...].split(separator: 0x20).dropFirst(17).first
+    return bytes[close + 2] == 0x5a && threads?.elementsEqual("1".utf8) != false
   }
 
   /// Path of this program's own file.
