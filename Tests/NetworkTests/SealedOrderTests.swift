@@ -164,6 +164,10 @@ extension NetworkTests {
         #expect(answer.status == 422 && answer.code == code, answer.summary)
         refused.append(envelope)
       }
+      let page = try Exposition(devnet.api(1).get("/metrics").body)
+      for reason in ["duplicateClientId", "badSeal", "sealKeyChanged"] {
+        #expect(page.value("novation_rejections_total", ["reason": reason]) == 1, "\(reason)")
+      }
       refused.append(try expireInQueue(marker: markers[5]))
       try beginWindow()
 

@@ -168,6 +168,9 @@ extension NetworkTests {
             && devnet.api(node).status["syncing"] == .bool(false)
         }
         #expect(isSynced && devnet.advances([0, node], seconds: 120), devnet.logs())
+        // The block of the synced state has no events, so the history begins after it.
+        let events = devnet.api(node).get("/v1/events?types=sealOpened")
+        #expect(events.status == 200 && events.json["from"] == events.json["first"], events.summary)
       }
       load.stop()
       // Of three validators, the one that synced is needed.
@@ -209,7 +212,9 @@ extension NetworkTests {
       #expect(first["status"].text == "final" && first["height"] == void.json["height"], "\(first.rendered)")
       let repeated = devnet.api(2).send(try bob.order(.buy, at: low, sealedTo: nil, clientID: 9))
       #expect(repeated.status == 200 && repeated.json["transaction"].text == held.hash, repeated.summary)
-      #expect(api.metric("novation_sealing_batches_abandoned_total") == 1)
+      let page = try Exposition(api.get("/metrics").body)
+      #expect(page.value("novation_sealing_batches_abandoned_total") == 1)
+      #expect(page.value("novation_order_stage_seconds_count", ["stage": "final"]) == 1, "the held order is measured")
       #expect(Moment.wait(30) { devnet.log(0).contains("abandoned a batch of sealed orders") }, devnet.logs())
 
       let after = api.send(try alice.order(.buy, at: low, sealedTo: try devnet.sealingKey(after: key)))

@@ -32,8 +32,9 @@ extension APIServer {
     if try query["to"].flatMap({ Height($0) }) ?? .max > host.store.head()?.height ?? 0 { await host.flushLedger() }
     let newest = try host.store.head()
     let head = newest?.height ?? 0
-    // The block of the genesis has no events.
-    let first = max(info.genesis.base + 1, try host.store.firstHeight() ?? 0)
+    // The block of the genesis has no events, and neither has that of a synced state.
+    let oldest: Height = try host.store.firstHeight() ?? 0
+    let first: Height = max(info.genesis.base + 1, try host.store.events(at: oldest) == nil ? oldest + 1 : oldest)
     let from = try height(query["from"], "from") ?? first
     let to = try height(query["to"], "to") ?? .max
     guard from <= to || query["from"] == nil else {
