@@ -144,8 +144,8 @@ extension Simulation {
     case .commit(let commit):
       host.commit = commit
       if host.isHonest, !isTrial { checker.requireFetchable(commit, of: host, self) }
-      if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
       if host.isHonest { sealed?.sees(commit, of: host, self) }
+      if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
       let latency =
         options.disk.commitMin + diskRandom.exponential(options.disk.commitMean, isExact: options.drawsExactTimes)
       if let processors {

@@ -96,6 +96,8 @@ struct EnvelopeScripts {
       for envelope in pair { try stage.expect(envelope, .opened, nil) }
     }
     try stage.require(forgers.allSatisfy { $0.forgeries >= 5 && $0.cancellingPairs > 0 }, "bundles are forged")
+    try stage.awaitCheckers()
+    try stage.require(simulation.report.marks[.waitingBlock] >= 4, "forged bundles are checked and refused")
   }
 
   /// Every faulty validator lies in the ceremony of the sealing key, and every honest one gets a share all the same.

@@ -81,12 +81,12 @@ struct LockScripts {
 
   /// The order fills at the price that was quoted when it closed, and the held cancel executes after it.
   private func expectOldPrice(for envelope: MadeEnvelope, before held: [[UInt8]]) throws {
-    try stage.expect(envelope, .opened, nil)
     let fills: [FillOutcome] = try stage.receipt(of: envelope).fills
+    try stage.awaitCheckers()
+    try stage.expect(envelope, .opened, nil)
     try stage.require(
       fills.allSatisfy { abs($0.price - stage.centre) == 2 * SealingStage.step }, "SEAL-9: the prices of the close")
     try stage.require(stage.status(of: held[0]) == .executed, "SEAL-9: held transactions follow the batch")
-    // After a long lock the new quotes may have met stale prices.
     try stage.openMarket()
   }
 

@@ -97,6 +97,11 @@ public enum SealingScenario: CaseIterable, Sendable {
     }
     switch self {
     case .duplicates, .falseReceipt, .expiry, .switching: options.sealing?.windowMilliseconds = 2_000
+    case .forgedBundles:
+      // The forgers' links are the fastest, so their bundles are ordered first.
+      options.network.latencies = Array(
+        repeating: Array(repeating: Duration64.microsecond, count: validators), count: options.f)
+      options.network.latencyMean /= 8
     case .stateSync: options.stateSync = StateSyncOptions()
     case .handOver: (options.joiners, options.epochBlocks, options.heartbeat) = (1, 96, 30 * Duration64.millisecond)
     case .observer: options.joiners = 1
