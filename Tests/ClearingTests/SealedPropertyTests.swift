@@ -145,7 +145,9 @@ private struct SealedTraffic {
       let late = apply(other.block(delayed, verdict: other.opening(delayed)), to: &delayed)
       #expect(!expected.isEmpty && batchReceipts(late) == expected, "seed \(seed), block \(round)")
     }
-    #expect(fills > 10 && committees > 0 && parameters > 0, "\(fills) fills, \(committees), \(parameters)")
+    // Markets with price bands spend much of their time in auctions, where a batch fills nothing.
+    let leastFills = seed % 3 == 0 ? 1 : 10
+    #expect(fills >= leastFills && committees > 0 && parameters > 0, "\(fills) fills, \(committees), \(parameters)")
   }
 
   @Test(arguments: [11, 12, 13] as [UInt64])
