@@ -12,7 +12,7 @@ typealias Items = UInt8
 let founders: Validators = 0b01111
 let newcomer: Validators = 0b10000
 let plain: Items = 0b0100
-/// Anything driven by time or height that a batch could observe: a price, an expiry, a parameter change.
+/// Anything driven by time or height that a batch could observe: a price, an expiry, a liquidation.
 let dueStep: Items = 0b1000
 let faults = 1
 
