@@ -100,7 +100,8 @@ public final class Simulation {
     committee = genesis.committee
     let twins = twins(committee)
     precondition(
-      options.joiners == 0 || (options.adversaries.count <= 1 && twins.isEmpty), "a committee may shrink to four")
+      options.joiners == 0 || ((options.adversaries.count <= 1 || options.changeEvery == 0) && twins.isEmpty),
+      "a committee that its operators change may shrink to four")
     var settings = ReplicaSettings()
     settings.journalBytesMax = options.journalBytesMax
     settings.consensus.heartbeat = options.heartbeat
