@@ -180,8 +180,8 @@ extension NetworkTests {
       for node in 0..<5 {
         try searches[node].read(home: devnet.home(node), chain: devnet.chain)
         let search = searches[node]
-        // The search finds what is public, in each kind of place.
-        #expect(search.places(of: markers[0]).isSuperset(of: node < 4 ? [.api, .journal, .ledger] : [.api, .ledger]))
+        // The search finds what is public, in each kind of place. Only a lane's owner is certain to journal its batches.
+        #expect(search.places(of: markers[0]).isSuperset(of: node == 0 ? [.api, .journal, .ledger] : [.api, .ledger]))
         #expect(search.places(of: markers[1]).isSuperset(of: [.api, .ledger]), "node \(node)")
         #expect(search.places(of: Array("node started".utf8)).contains(.log))
         for envelope in refused { #expect(search.places(of: envelope.bytes).contains(.ledger), "node \(node)") }
