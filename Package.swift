@@ -204,7 +204,7 @@ let shell: [Target] = [
     "Client", ["APIModel", "Clearing", "Execution", "Platform", "Primitives", "Sealing", "Sodium", "Verifier", "Wire"],
     [
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
-      .product(name: "NIOPosix", package: nio),
+      .product(name: "NIOPosix", package: nio), .product(name: "NIOSSL", package: "swift-nio-ssl"),
     ]),
   module(
     "Transport",
@@ -312,6 +312,7 @@ let fetched: [Package.Dependency] = [
   .package(url: "https://github.com/apple/swift-log", from: "1.16.0"),
   .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
   .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
+  .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.0"),
   // Without its default traits Hummingbird needs no full Foundation.
   .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.0", traits: []),
   .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),

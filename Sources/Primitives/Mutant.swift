@@ -26,6 +26,8 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount
   case bandNarrowerThanTick, auctionOrdersUncounted, auctionPricedOnceMore, firmQuoteReserveUnchecked
   case decrementIgnoresShare
+  // Surface repair.
+  case repairedSurfaceUnchecked, surfaceFrozenInCrash
   // Outage add-on.
   case addOnInMaintenance, addOnUnpaced, addOnRisesUnderStress, addOnBlocksHedges, addOnWithdrawable
   case backdatedRoundSplitsGap

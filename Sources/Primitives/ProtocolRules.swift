@@ -75,6 +75,8 @@ public let newestProtocolVersion: ProtocolVersion = 2
 
   /// MARK-1: in the settlement window an expiry is marked on its expected settlement price.
   @inlinable public var marksFollowSettlementMean: Bool { includes(2) }
+  /// SURF-1 and the rules after it: surfaces follow steep smiles, and one that admits arbitrage is repaired rather than frozen.
+  @inlinable public var repairsSurfaces: Bool { includes(2) }
   /// AUCTION-1: a volatility auction is followed by a time in which no order calls another.
   @inlinable public var coolsDownAfterAuctions: Bool { includes(2) }
   /// OUTFLOW-1: splitting a withdrawal across accounts does not avoid its delay.

@@ -56,7 +56,7 @@ struct Module {
     Module("APIModel", layer: 6, shell),
     Module("Transport", layer: 6, shell.union(networking)),
     Module("Verifier", layer: 7, shell.union(["APIModel"])),
-    Module("Client", layer: 7, shell.union(networking).union(["APIModel", "Verifier"])),
+    Module("Client", layer: 7, shell.union(networking).union(["APIModel", "NIOSSL", "Verifier"])),
     Module("Node", layer: 7, host),
     Module("Server", layer: 8, host.union(server).union(["Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
