@@ -33,26 +33,44 @@ public enum TimeSpan {
     ("m", Duration64.minute), ("h", Duration64.hour), ("d", Duration64.day),
   ]
 
-  /// Nil unless it is a decimal number that is not negative and a unit, with a whole number of nanoseconds that fit 63 bits.
+  private static let spellings: [String: [String]] = [
+    "ms": ["msec", "millisecond"], "s": ["sec", "second"], "m": ["min", "minute"], "h": ["hr", "hour"], "d": ["day"],
+    "us": ["microsecond"], "ns": ["nanosecond"],
+  ]
+
+  /// Numbers with units, largest unit first: "90s", "1.5 min", "1h30m". Nil if the span is negative, is not a whole
+  /// number of nanoseconds or does not fit 63 bits. "1M" is refused because it may be a month.
   public static func parse(_ text: String) -> Int64? {
-    guard let unit = units.first(where: { unit in text.hasSuffix(unit.name) && !endsInLongerUnit(text, unit.name) })
-    else { return nil }
-    let number = text.dropLast(unit.name.count)
-    guard let point = number.firstIndex(of: ".") else {
-      return wholeNumber(number)?.multiplied(by: unit.nanoseconds)
-    }
-    let decimals = number.distance(from: point, to: number.endIndex) - 1
-    guard (1...9).contains(decimals), number.first != "-", let scaled = Decimal.parse(number, scale: decimals),
-      let product = scaled.multiplied(by: unit.nanoseconds)
-    else { return nil }
-    let divisor = (0..<decimals).reduce(Int64(1)) { power, _ in power * 10 }
-    return product % divisor == 0 ? product / divisor : nil
+    guard text.utf8.count <= 80 else { return nil }
+    var rest: Substring = text.trimmed
+    var total: Int64 = 0
+    var previous: Int64 = .max
+    repeat {
+      let number: Substring = rest.prefix { !$0.isLetter }
+      let name: Substring = rest[number.endIndex...].prefix(while: \.isLetter)
+      rest = rest[name.endIndex...]
+      guard let unit: Int64 = nanoseconds(in: name), unit < previous, let part: Int64 = span(number, unit),
+        let sum: Int64 = total.adding(part)
+      else { return nil }
+      (total, previous) = (sum, unit)
+    } while !rest.isEmpty
+    return total
   }
 
-  /// "10ms" also ends in "s": the letter before the unit decides.
-  private static func endsInLongerUnit(_ text: String, _ unit: String) -> Bool {
-    guard let last = text.dropLast(unit.count).utf8.last else { return true }
-    return !(0x30...0x39).contains(last)
+  private static func nanoseconds(in unit: Substring) -> Int64? {
+    guard unit != "M" else { return nil }
+    let word: String = unit.lowercased()
+    return units.first { name, _ in
+      name == word || spellings[name, default: []].contains { $0 == word || $0 + "s" == word }
+    }?.nanoseconds
+  }
+
+  private static func span(_ text: Substring, _ unit: Int64) -> Int64? {
+    guard let number: TypedNumber = try? TypedNumber(text), number.unit.isEmpty, !number.isNegative else { return nil }
+    if let whole: Int64 = try? number.scaled(by: 0) { return whole.multiplied(by: unit) }
+    guard let billionths: Int64 = try? number.scaled(by: 9) else { return nil }
+    let product: Int128 = Int128(billionths) * Int128(unit)
+    return product % 1_000_000_000 == 0 ? Int64(exactly: product / 1_000_000_000) : nil
   }
 
   /// In the largest unit that divides it: `parse` gives the same number back.

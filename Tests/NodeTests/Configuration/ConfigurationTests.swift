@@ -238,12 +238,13 @@ import Testing
   @Test(arguments: [
     ("1s", 1_000_000_000), ("250us", 250_000), ("10ms", 10_000_000), ("1.5s", 1_500_000_000), ("0.001ms", 1_000),
     ("2h", 7_200_000_000_000), ("7d", 604_800_000_000_000), ("30m", 1_800_000_000_000), ("5ns", 5),
+    ("1 s", 1_000_000_000), (".5s", 500_000_000), ("5 Minutes", 300_000_000_000), ("1h 30m", 5_400_000_000_000),
   ]) func spans(text: String, nanoseconds: Int) {
     #expect(TimeSpan.parse(text) == Int64(nanoseconds))
     #expect(TimeSpan.parse(TimeSpan.format(Int64(nanoseconds))) == Int64(nanoseconds))
   }
 
-  @Test(arguments: ["", "s", "1", "-1s", "1 s", "1.s", ".5s", "1.5ns", "1e3s", "999999999999d", "1S", "1mss"])
+  @Test(arguments: ["", "s", "1", "-1s", "1s1h", "1h30", "1,500s", "1.5ns", "1e3s", "999999999999d", "1M", "1mss"])
   func spansRefused(text: String) { #expect(TimeSpan.parse(text) == nil) }
 
   @Test(arguments: ["1@a:1", "65535@[::1]:0", String(repeating: "0a", count: 32) + "@h-1.example:65535"])

@@ -1,0 +1,93 @@
+// Amounts, quantities and fractions as people type them, as scaled integers. Text that the program wrote itself is read
+// with `Decimal.parse`.
+
+import Primitives
+
+public enum TypedDecimal {
+  /// A number without a unit, x 10^`scale`.
+  public static func parse(
+    _ text: some StringProtocol, scale: Int, mark: DecimalMark = .unknown, rounding: TypedNumber.Rounding = .exact
+  ) throws(TypedValueError) -> Int64 {
+    let number: TypedNumber = try TypedNumber(text, mark: mark)
+    guard number.unit.isEmpty else { throw number.refusal("is not a plain number") }
+    return try number.scaled(by: scale, rounding: rounding)
+  }
+
+  /// An amount or price in 1e-6 USD: `2500`, `$2500`, `2500 USD`, `2.5k`. Any other currency is refused.
+  public static func money(
+    _ text: some StringProtocol, mark: DecimalMark = .unknown, rounding: TypedNumber.Rounding = .exact
+  ) throws(TypedValueError) -> Int64 {
+    let number: TypedNumber = try TypedNumber(text, mark: mark)
+    switch number.unit {
+    case "", "usd": return try number.scaled(by: Decimal.moneyScale, rounding: rounding)
+    case "k": return try number.scaled(by: Decimal.moneyScale + 3, rounding: rounding)
+    default: throw number.refusal("is not in USD; write prices and amounts in USD, such as 2500.50")
+    }
+  }
+
+  /// Contracts, in lots of 1e-3.
+  public static func quantity(_ text: some StringProtocol) throws(TypedValueError) -> Int64 {
+    let number: TypedNumber = try TypedNumber(text)
+    guard ["", "contract", "contracts"].contains(number.unit) else {
+      throw number.refusal("is not a number of contracts, such as 0.5")
+    }
+    return try number.scaled(by: Decimal.quantityScale)
+  }
+
+  /// A count. It has no decimals, so a comma can only group thousands.
+  public static func wholeNumber(_ text: some StringProtocol) throws(TypedValueError) -> Int64 {
+    try parse(text, scale: 0, mark: .point)
+  }
+
+  /// A fraction x 10^`scale`: `0.0065`, `0.65%`, `65bp` and `6500ppm` are the same.
+  public static func fraction(
+    _ text: some StringProtocol, scale: Int, mark: DecimalMark = .unknown, rounding: TypedNumber.Rounding = .exact
+  ) throws(TypedValueError) -> Int64 {
+    try fraction(try TypedNumber(text, mark: mark), scale: scale, rounding: rounding)
+  }
+
+  /// A fraction that must carry its unit, for values that people give as often in percent as they do as a fraction.
+  public static func percentage(_ text: some StringProtocol, scale: Int) throws(TypedValueError) -> Int64 {
+    let number: TypedNumber = try TypedNumber(text)
+    guard !number.unit.isEmpty || number.double == 0 else { throw missingUnit(text, number) }
+    return try fraction(number, scale: scale, rounding: .exact)
+  }
+
+  /// A fraction that is refused without a unit if its size is `limit` or more: a percentage that lacks its sign.
+  public static func fraction(
+    _ text: some StringProtocol, scale: Int, bareBelow limit: Double, rounding: TypedNumber.Rounding = .exact
+  ) throws(TypedValueError) -> Int64 {
+    let number: TypedNumber = try TypedNumber(text)
+    guard !number.unit.isEmpty || abs(number.double) < limit else {
+      throw TypedValueError(
+        text,
+        "would be \(number.plain(shiftedBy: 2))%; write \(number.plain(shiftedBy: -2)) or \(number.plain())% "
+          + "(or \(number.plain(shiftedBy: 2))% if you mean that)", isAmbiguous: true)
+    }
+    return try fraction(number, scale: scale, rounding: rounding)
+  }
+
+  /// An annual volatility x 10^`scale`: `0.65` or `65%`. From 500 % up it needs the percent sign.
+  public static func volatility(
+    _ text: some StringProtocol, scale: Int = 6, rounding: TypedNumber.Rounding = .exact
+  ) throws(TypedValueError) -> Int64 {
+    try fraction(text, scale: scale, bareBelow: 5, rounding: rounding)
+  }
+
+  private static func fraction(
+    _ number: TypedNumber, scale: Int, rounding: TypedNumber.Rounding
+  ) throws(TypedValueError) -> Int64 {
+    switch number.unit {
+    case "": try number.scaled(by: scale, rounding: rounding)
+    case "%", "pct", "percent": try number.scaled(by: scale - 2, rounding: rounding)
+    case "bp", "bps": try number.scaled(by: scale - 4, rounding: rounding)
+    case "ppm": try number.scaled(by: scale - 6, rounding: rounding)
+    default: throw number.refusal("is neither a fraction such as 0.65 nor a percentage such as 65%")
+    }
+  }
+
+  private static func missingUnit(_ text: some StringProtocol, _ number: TypedNumber) -> TypedValueError {
+    let other: String = abs(number.double) <= 1 ? " or \(number.plain(shiftedBy: 2))%" : ""
+    return TypedValueError(text, "has no unit; write \(number.plain())%\(other)", isAmbiguous: true)
+  }
+}
