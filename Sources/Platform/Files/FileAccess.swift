@@ -37,9 +37,22 @@ public enum FileAccess {
   }
 
   private static func read(_ path: String, limit: Int, flags: Int32) throws(FileError) -> [UInt8] {
+    let (descriptor, first): (Int32, [UInt8]) = try openToRead(path, flags: flags)
+    defer { close(descriptor) }
+    return try read(descriptor: descriptor, name: path, limit: limit, after: first)
+  }
+
+  /// Opens a file or pipe that is too large to read at once. The caller closes the descriptor. `first` holds the bytes
+  /// that were already taken from a pipe.
+  public static func openToRead(_ path: String) throws(FileError) -> (descriptor: Int32, first: [UInt8]) {
+    try openToRead(path, flags: O_NONBLOCK)
+  }
+
+  private static func openToRead(_ path: String, flags: Int32) throws(FileError) -> (Int32, [UInt8]) {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC | flags)
     guard descriptor >= 0 else { throw .system(path, "open") { PathProblem.find(reading: path) } }
-    defer { close(descriptor) }
+    var isKept: Bool = false
+    defer { if !isKept { close(descriptor) } }
     var status: stat = stat()
     fstat(descriptor, &status)
     guard status.st_mode & S_IFMT != S_IFDIR else {
@@ -47,7 +60,8 @@ public enum FileAccess {
     }
     let first: [UInt8] = status.st_mode & S_IFMT == S_IFIFO ? try awaitWriter(descriptor, path: path) : []
     _ = fcntl(descriptor, F_SETFL, O_RDONLY)
-    return try read(descriptor: descriptor, name: path, limit: limit, after: first)
+    isKept = true
+    return (descriptor, first)
   }
 
   private static let writerWaitSeconds: Int32 = 3
