@@ -7,7 +7,6 @@ import FoundationEssentials
 import Platform
 import Pricing
 public import Primitives
-public import Replica
 import SealQueue
 import Wire
 

@@ -44,6 +44,10 @@ public struct ProofReport: Codable, Sendable, Equatable {
   /// Paths of the fields that were recomputed and found equal.
   public var proven: [String]
   public var unproven: [Unproven]
+  /// The document as its proof determines it, whatever was printed or left out. It is not printed.
+  public var values: JSONValue = .null
+  /// The network's underlyings in the order of their numbers, where the proof consists of records. It is not printed.
+  public var underlyings: [String] = []
   /// The header that the group signed. It is not printed.
   var certifiedHeader: Header?
 
@@ -195,7 +199,10 @@ public struct ProofVerifier: Sendable {
     expected["height"] = JSONValue(ordinal: certified.header.height)
     expected["stateRoot"] = root
     expected["proof"] = .object(proof)
-    return try report(kind, certified, document, expected: .object(expected), reasons: reasons, also: also)
+    var report: ProofReport = try report(
+      kind, certified, document, expected: .object(expected), reasons: reasons, also: also)
+    report.underlyings = (try? records.underlyings())?.map(\.symbol) ?? []
+    return report
   }
 
   func report(
@@ -212,7 +219,7 @@ public struct ProofVerifier: Sendable {
       kind: kind, chainId: chain.hex, height: certified.header.height, stateRoot: certified.stateRoot.hex,
       timestamp: ISO8601.format(certified.header.timestamp), groupKey: groupKey?.hex,
       voters: certified.voters, proven: comparison.proven, unproven: comparison.unproven + also,
-      certifiedHeader: certified.header)
+      values: expected, certifiedHeader: certified.header)
   }
 }
 

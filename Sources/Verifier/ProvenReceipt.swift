@@ -7,7 +7,6 @@ import Execution
 import Ledger
 import Platform
 import Primitives
-import Replica
 import Wire
 
 enum ProvenReceipt {

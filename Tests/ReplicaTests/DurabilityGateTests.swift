@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Ledger
 import Primitives

@@ -2,6 +2,7 @@
 // docs/spec/validators.md).
 
 import Clearing
+import Execution
 import Consensus
 import Foundation
 import Gossip

@@ -1,6 +1,7 @@
 // An upgrade of the protocol on whole replicas (V14), and what two nodes say first (V15).
 
 import Clearing
+import Execution
 import Consensus
 import Governance
 import Ledger

@@ -2,9 +2,8 @@
 // documents with sorted keys, which remain the definition; `DocumentWriterTests` compares the two.
 
 public import Clearing
-import Execution
+public import Execution
 public import Primitives
-public import Replica
 import SealQueue
 
 /// The state that a read saw; `ReadPoint` without its strings.

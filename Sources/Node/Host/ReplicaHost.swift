@@ -6,7 +6,7 @@ public import APIModel
 public import Clearing
 import Consensus
 import CoreMetrics
-import Execution
+public import Execution
 public import Gossip
 import Governance
 import Ledger

@@ -1,15 +1,15 @@
 // One line a message on standard error, as text for people or JSON for machines; the journal adds what is missing.
 
 public import Logging
-import NIOConcurrencyHelpers
+import Synchronization
 
 /// The level of all loggers of the process, which a reload may change.
 public final class LogLevelSetting: Sendable {
-  private let box: NIOLockedValueBox<Logger.Level>
-  public init(_ level: LogLevel) { box = NIOLockedValueBox(Self.level(level)) }
+  private let box: Mutex<Logger.Level>
+  public init(_ level: LogLevel) { box = Mutex(Self.level(level)) }
 
-  var level: Logger.Level { box.withLockedValue { $0 } }
-  public func set(_ level: LogLevel) { box.withLockedValue { $0 = Self.level(level) } }
+  var level: Logger.Level { box.withLock { $0 } }
+  public func set(_ level: LogLevel) { box.withLock { $0 = Self.level(level) } }
 
   private static func level(_ level: LogLevel) -> Logger.Level {
     Logger.Level(rawValue: level.rawValue) ?? .info

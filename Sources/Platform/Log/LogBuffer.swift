@@ -1,8 +1,8 @@
 // A bounded queue of log lines and the thread that writes them, so that no other thread waits for the log's reader.
 
 import Dispatch
+import DequeModule
 import Glibc
-import NIOCore
 import Synchronization
 
 /// Writes lines to a descriptor in order. When the queue is full the oldest lines are dropped, since the newest explain
@@ -10,7 +10,7 @@ import Synchronization
 /// notice marks the gap. The buffer and its thread last until the process ends.
 public final class LogBuffer: Sendable {
   private struct Queue {
-    var lines: CircularBuffer<String> = CircularBuffer()
+    var lines: Deque<String> = []
     var bytes: Int = 0
     /// Dropped lines that no notice has reported yet.
     var unreported: Int = 0

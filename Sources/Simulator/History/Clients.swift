@@ -4,6 +4,7 @@
 // changes it, and everybody may read it.
 
 import Clearing
+import Execution
 import Ledger
 public import Primitives
 import Replica

@@ -2,10 +2,10 @@
 
 import APIModel
 import Clearing
+import Execution
 import Platform
 import Primitives
 import Reference
-import Replica
 import SealQueue
 import Testing
 
