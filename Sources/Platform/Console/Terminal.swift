@@ -9,12 +9,23 @@ public struct Terminal: Sendable {
   public let descriptor: Int32
   /// Somebody is looking at it.
   public let isInteractive: Bool
-  public let style: Style
+  private let hasColour: Bool
 
   public init(descriptor: Int32) {
     self.descriptor = descriptor
     isInteractive = isatty(descriptor) == 1
-    style = Style(isOn: isInteractive && Self.environmentAllowsColour)
+    hasColour = isInteractive && Self.environmentAllowsColour
+  }
+
+  /// For the size that the terminal has now.
+  public var style: Style { Style(isOn: hasColour, width: width) }
+
+  /// The terminal's own width. Without one, `COLUMNS` or 80.
+  private var width: Int {
+    var size: winsize = winsize()
+    if isInteractive, ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 { return Int(size.ws_col) }
+    let named: Int? = getenv("COLUMNS").flatMap { Int(String(cString: $0)) }
+    return named.flatMap { (1...10_000).contains($0) ? $0 : nil } ?? TextLayout.standardWidth
   }
 
   public static let output = Terminal(descriptor: STDOUT_FILENO)
@@ -65,16 +76,25 @@ public struct Terminal: Sendable {
   }
 
   public func line(_ text: String = "") { write(text + "\n") }
+
+  /// Writes text for people, wrapping the lines that are wider than the terminal.
+  public func show(_ screen: String) { write(TextLayout.fit(screen, width: width)) }
 }
 
-/// Colours, or nothing where they are off.
+/// How a screen is drawn: its width, and colours or none.
 public struct Style: Sendable {
   public enum Colour: String, Sendable {
     case red = "31", green = "32", yellow = "33", cyan = "36", bold = "1", dim = "2"
   }
 
   public let isOn: Bool
-  public init(isOn: Bool) { self.isOn = isOn }
+  /// In terminal columns.
+  public let width: Int
+
+  public init(isOn: Bool, width: Int = TextLayout.standardWidth) {
+    self.isOn = isOn
+    self.width = width
+  }
 
   public func callAsFunction(_ colour: Colour, _ text: String) -> String {
     isOn ? "\u{1b}[\(colour.rawValue)m\(text)\u{1b}[0m" : text

@@ -1,6 +1,9 @@
 // Tables for people: columns aligned, numbers at their decimal point, colour added after the widths are known.
 
 /// A table with a heading line. Cells are plain text.
+///
+/// A table that is wider than the screen loses its empty columns, wraps its titles and text, hides its optional columns
+/// and then moves columns to a line below each row. No value is ever cut.
 public struct TextTable: Sendable {
   public enum Alignment: Sendable {
     case left
@@ -9,13 +12,26 @@ public struct TextTable: Sendable {
     case decimal
   }
 
+  /// Which columns make room when the screen is too narrow.
+  public enum Priority: Int, Sendable {
+    /// Hidden, with a note that says so.
+    case optional
+    /// Moved below the row before any normal column.
+    case low
+    case normal
+    /// Moved last.
+    case high
+  }
+
   public struct Column: Sendable {
     public var title: String
     public var alignment: Alignment
+    public var priority: Priority
 
-    public init(_ title: String, _ alignment: Alignment = .left) {
+    public init(_ title: String, _ alignment: Alignment = .left, priority: Priority = .normal) {
       self.title = title
       self.alignment = alignment
+      self.priority = priority
     }
   }
 
@@ -44,30 +60,65 @@ public struct TextTable: Sendable {
 
   /// Lines that end in a line end, without trailing spaces.
   public func render(style: Style = Style(isOn: false)) -> String {
-    let body = columns.indices.map { column in padDecimals(column) }
-    let widths = columns.indices.map { column in
-      max(columns[column].title.count, body[column].map(\.count).max() ?? 0)
-    }
-    var text = line(style) { (pad(columns[$0].title, widths[$0], columns[$0].alignment), .dim) }
+    let body: [[String]] = columns.indices.map(padDecimals)
+    let layout: TableLayout = TableLayout(columns: columns, body: body, width: style.width)
+    var text: String = grid(layout, style, alignsBottom: true) { (columns[$0].title, .dim) }
     for row in rows.indices {
-      text += line(style) { (pad(body[$0][row], widths[$0], columns[$0].alignment), rows[row][$0].colour) }
+      text += grid(layout, style, alignsBottom: false) { (body[$0][row], rows[row][$0].colour) }
+      text += details(of: rows[row], layout.folded, style)
+    }
+    guard !layout.hidden.isEmpty else { return text }
+    let names: String = layout.hidden.map { columns[$0].title.lowercased() }.joined(separator: ", ")
+    return text
+      + TextLayout.wrap("no room for \(names): widen the terminal or use --json", width: style.width)
+      .map { style(.dim, $0) + "\n" }.joined()
+  }
+
+  /// Whether every column has room in the grid.
+  public func fits(width: Int) -> Bool {
+    let layout: TableLayout = TableLayout(columns: columns, body: columns.indices.map(padDecimals), width: width)
+    return layout.folded.isEmpty && layout.hidden.isEmpty
+  }
+
+  /// One row of the grid, on as many lines as its tallest cell needs.
+  private func grid(
+    _ layout: TableLayout, _ style: Style, alignsBottom: Bool, _ cell: (Int) -> (text: String, colour: Style.Colour?)
+  ) -> String {
+    let cells: [[String]] = layout.shown.map { TextLayout.wrap(cell($0).text, width: layout.widths[$0]) }
+    let height: Int = cells.map(\.count).max() ?? 1
+    var text: String = ""
+    for line in 0..<height {
+      var pending: String = ""
+      for (column, lines) in zip(layout.shown, cells) {
+        let place: Int = alignsBottom ? line - (height - lines.count) : line
+        let padded: String = pad(
+          lines.indices.contains(place) ? lines[place] : "", layout.widths[column], columns[column].alignment)
+        let content: String = padded.trimmedEnd
+        if !content.isEmpty {
+          text += pending + (cell(column).colour.map { style($0, content) } ?? content)
+          pending = ""
+        }
+        pending += TextLayout.spaces(padded.count - content.count + TableLayout.gap)
+      }
+      text += "\n"
     }
     return text
   }
 
-  private func line(_ style: Style, _ cell: (Int) -> (String, Style.Colour?)) -> String {
-    var text = ""
-    var pending = ""
-    for column in columns.indices {
-      let (padded, colour) = cell(column)
-      let content = padded.trimmedEnd
-      if !content.isEmpty {
-        text += pending + (colour.map { style($0, content) } ?? content)
-        pending = ""
+  /// The cells of a row that have no room in the grid, as indented `title value` pairs.
+  private func details(of row: [Cell], _ folded: [Int], _ style: Style) -> String {
+    var lines: [String] = []
+    for column in folded where !row[column].text.isEmpty {
+      let (cell, title): (Cell, String) = (row[column], columns[column].title.lowercased())
+      let label: String = title.isEmpty ? "" : style(.dim, title) + " "
+      let pair: String = "  " + label + (cell.colour.map { style($0, cell.text) } ?? cell.text)
+      if let last: String = lines.last, TextLayout.width(of: last + pair) <= style.width {
+        lines[lines.count - 1] += pair
+      } else {
+        lines += TextLayout.wrap(pair, width: style.width, indent: 4)
       }
-      pending += String(repeating: " ", count: padded.count - content.count + 2)
     }
-    return text + "\n"
+    return lines.map { $0 + "\n" }.joined()
   }
 
   /// The column's cells with room after the point, so that aligning right aligns the points.
@@ -80,7 +131,7 @@ public struct TextTable: Sendable {
   }
 
   private func pad(_ text: String, _ width: Int, _ alignment: Alignment) -> String {
-    let space = String(repeating: " ", count: max(0, width - text.count))
+    let space: String = TextLayout.spaces(width - TextLayout.width(of: text))
     return alignment == .left ? text + space : space + text
   }
 }
@@ -90,26 +141,5 @@ extension String {
     var text = self[...]
     while text.last == " " { text.removeLast() }
     return String(text)
-  }
-}
-
-/// Lines of `name  value`, names aligned: one screen about one thing.
-public struct Facts: Sendable {
-  private var lines: [(name: String, value: TextTable.Cell)] = []
-  public init() {}
-
-  public mutating func add(_ name: String, _ value: TextTable.Cell) { lines.append((name, value)) }
-
-  /// Nothing if the value is nil.
-  public mutating func add(_ name: String, _ value: String?) {
-    if let value { add(name, TextTable.Cell(value)) }
-  }
-
-  public func render(style: Style = Style(isOn: false)) -> String {
-    let width = lines.map(\.name.count).max() ?? 0
-    return lines.map { name, value in
-      let padded = name + String(repeating: " ", count: width - name.count + 2)
-      return style(.dim, padded) + (value.colour.map { style($0, value.text) } ?? value.text) + "\n"
-    }.joined()
   }
 }
