@@ -31,7 +31,7 @@ extension NodeConfiguration {
   }
 
   /// Such a key is written as a comment, so that a release that does not know it still reads the file.
-  private func isUnset(_ setting: Setting) -> Bool {
+  private func isUnset(_ setting: Setting<NodeConfiguration>) -> Bool {
     switch setting.kind {
     case .optionalSize(let place, _), .optionalDuration(let place, _): self[keyPath: place] == nil
     default: setting.isCommentedByDefault && literal(setting.kind) == NodeConfiguration().literal(setting.kind)
@@ -39,11 +39,12 @@ extension NodeConfiguration {
   }
 
   /// The value as TOML.
-  private func literal(_ kind: Setting.Kind) -> String {
+  private func literal(_ kind: Setting<NodeConfiguration>.Kind) -> String {
     switch kind {
     case .text(let place, _, _), .path(let place), .optionalPath(let place), .secret(let place, _):
       quoted(self[keyPath: place])
     case .choice(_, let get, _): quoted(get(self))
+    case .subset(let place, _): "[" + self[keyPath: place].map(quoted).joined(separator: ", ") + "]"
     case .integer(let place, _): String(self[keyPath: place])
     case .size(let place, _): quoted(ByteSize.format(self[keyPath: place]))
     case .duration(let place, _): quoted(TimeSpan.format(self[keyPath: place]))

@@ -3,17 +3,17 @@
 import Glibc
 
 /// Silent where there is no service manager.
-struct SystemdNotifier: Sendable {
+public struct SystemdNotifier: Sendable {
   private let path: String?
 
-  init() { path = getenv("NOTIFY_SOCKET").map { String(cString: $0) } }
+  public init() { path = getenv("NOTIFY_SOCKET").map { String(cString: $0) } }
 
   /// Microseconds between two signs of life that the manager expects; nil without a watchdog.
-  var watchdogMicroseconds: Int64? { getenv("WATCHDOG_USEC").flatMap { Int64(String(cString: $0)) } }
+  public var watchdogMicroseconds: Int64? { getenv("WATCHDOG_USEC").flatMap { Int64(String(cString: $0)) } }
 
   /// False if a manager did not take the message. If its queue is full this waits up to a second, and not at all for a
   /// message that `isRepeated` soon anyway.
-  @discardableResult func send(_ message: String, isRepeated: Bool = false) -> Bool {
+  @discardableResult public func send(_ message: String, isRepeated: Bool = false) -> Bool {
     guard let path, !path.isEmpty, path.utf8.count < 108 else { return true }
     let descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     guard descriptor >= 0 else { return false }
