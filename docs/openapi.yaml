@@ -976,6 +976,24 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/oracle/feeds:
+    get:
+      operationId: listFeeds
+      tags: [reads]
+      summary: "The underlyings and expiries that a feeder should price (Unix socket only)"
+      responses:
+        "200":
+          description: "From this node's newest state, which may not be final."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FeedList"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/oracle/lines:
     post:
       operationId: publishLines
@@ -3589,6 +3607,44 @@ components:
           $ref: "#/components/schemas/Decimal"
         thetaPerDay:
           $ref: "#/components/schemas/Decimal"
+    FeedList:
+      type: object
+      required: [marketTime, protocolVersion, underlyings]
+      properties:
+        marketTime:
+          $ref: "#/components/schemas/Time"
+        protocolVersion:
+          type: integer
+        underlyings:
+          type: array
+          items:
+            $ref: "#/components/schemas/FeedUnderlying"
+    FeedUnderlying:
+      type: object
+      required: [name, index, time, expiries]
+      properties:
+        name:
+          type: string
+        index:
+          type: [string, "null"]
+          description: "The network's latest index in USD; null before the first round."
+        time:
+          type: [string, "null"]
+          description: "The real time of that index."
+        expiries:
+          type: array
+          description: "Every listed expiry that has not passed."
+          items:
+            $ref: "#/components/schemas/FeedExpiry"
+    FeedExpiry:
+      type: object
+      required: [expiry, average]
+      properties:
+        expiry:
+          $ref: "#/components/schemas/Time"
+        average:
+          type: [string, "null"]
+          description: "The time-weighted average of the index since the settlement window opened; null until then."
     FeedAnswer:
       type: object
       required: [accepted, refused, totals]

@@ -1,13 +1,26 @@
 // Prices of a feeder, for this validator to sign: on the Unix socket alone.
 
+import APIModel
+import Clearing
+import Execution
 import Hummingbird
 import NIOCore
 import Node
+import Platform
 import Primitives
 import Replica
 
 extension APIServer {
   static let feedLinesMax = 1024
+
+  /// A feeder asks every second, so this reads the speculative state.
+  func feedList() async throws -> Response {
+    let underlyings: [UnderlyingTerms] = info.genesis.market.underlyings
+    return APIResponse.json(
+      try await host.readSpeculative { [host] replica in
+        FeedListDocument(replica.clearing, underlyings: underlyings, rules: host.rules, now: Clock.wall)
+      })
+  }
 
   /// JSON lines; each is judged for itself, and what is refused of them does not stop the others.
   func feed(_ request: Request) async throws -> Response {

@@ -103,6 +103,7 @@ struct APIServer: Sendable {
     addReads(to: router, streams: Int(limits.streams), survival: SurvivalRoute(self, restFactor: 0))
     router.post("/v1/transactions") { request, _ in try await submit(request) }
     router.post("/v1/margin/what-if") { request, _ in try await whatIf(request) }
+    router.get("/v1/oracle/feeds") { _, _ in try await feedList() }
     router.post("/v1/oracle/lines") { request, _ in try await feed(request) }
     if info.genesis.market.network == "test" {
       router.post("/v1/test/observations") { request, _ in try await observe(request) }

@@ -1,0 +1,40 @@
+// The reply of `GET /v1/oracle/feeds`: the prices that a validator wants from its feeder.
+
+public struct FeedListDocument: Codable, Sendable {
+  public struct Underlying: Codable, Sendable {
+    public var name: String
+    /// The network's latest index and its real time; null before the first round.
+    @Nullable public var index: String?
+    @Nullable public var time: String?
+    /// Every listed expiry that has not passed, with or without prices so far.
+    public var expiries: [Expiry]
+
+    public init(name: String, index: String?, time: String?, expiries: [Expiry]) {
+      self.name = name
+      self.index = index
+      self.time = time
+      self.expiries = expiries
+    }
+  }
+
+  public struct Expiry: Codable, Sendable {
+    public var expiry: String
+    /// The time-weighted average of the index since the settlement window opened; null until then.
+    @Nullable public var average: String?
+
+    public init(expiry: String, average: String?) {
+      self.expiry = expiry
+      self.average = average
+    }
+  }
+
+  public var marketTime: String
+  public var protocolVersion: UInt32
+  public var underlyings: [Underlying]
+
+  public init(marketTime: String, protocolVersion: UInt32, underlyings: [Underlying]) {
+    self.marketTime = marketTime
+    self.protocolVersion = protocolVersion
+    self.underlyings = underlyings
+  }
+}
