@@ -76,11 +76,13 @@ public struct ProofVerifier: Sendable {
   }
 
   static func parse(_ bytes: [UInt8]) throws(ProofFault) -> JSONValue {
-    guard let document = JSONText.parse(JSONValue.self, bytes), case .object = document else {
-      throw ProofFault("the document is not a JSON object")
+    let document: JSONValue
+    do throws(JSONFault) {
+      document = try JSONText.read(JSONValue.self, bytes)
+    } catch {
+      throw ProofFault("the document is not valid JSON: \(error)")
     }
-    // Programs differ in which of two values they take.
-    if let name = RepeatedNames.first(in: bytes) { throw ProofFault("\"\(name)\" appears twice in one object") }
+    guard document.object != nil else { throw ProofFault("the document is not a JSON object") }
     return document
   }
 

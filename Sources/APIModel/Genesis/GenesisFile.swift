@@ -487,7 +487,7 @@ public struct GenesisFile: Codable, Sendable {
   public static func load(_ path: String) throws(GenesisError) -> GenesisFile {
     let bytes: [UInt8]
     do {
-      bytes = TextEncoding.utf8(try FileAccess.read(path, limit: bytesMax))
+      bytes = try FileAccess.read(path, limit: bytesMax)
     } catch {
       guard !FileAccess.exists(path) else { throw GenesisError(error.description) }
       throw GenesisError(
@@ -497,7 +497,7 @@ public struct GenesisFile: Codable, Sendable {
     do {
       return try JSONText.read(strictly: bytes)
     } catch {
-      throw GenesisError("\(path)\(line(of: error.key, in: bytes)): \(error)")
+      throw GenesisError("\(path): \(error)")
     }
   }
 

@@ -20,4 +20,23 @@ public enum TextEncoding {
     }
     return isInvalid ? bytes : text
   }
+
+  /// The same for a format that starts with an ASCII character and has no zero bytes in UTF-8, such as JSON. Its first
+  /// bytes also reveal UTF-16 without a mark, and UTF-32 (RFC 4627, section 3).
+  public static func utf8(startingWithASCII bytes: [UInt8]) -> [UInt8] {
+    guard bytes.count >= 4, bytes[..<4].contains(0) else { return utf8(bytes) }
+    let isBigEndian: Bool = bytes[0] == 0
+    guard bytes.count % 4 == 0, isBigEndian ? bytes[1] == 0 : bytes[2] == 0 && bytes[3] == 0 else {
+      guard isBigEndian != (bytes[1] == 0) else { return utf8(bytes) }
+      let text: [UInt8] = utf8((isBigEndian ? [0xfe, 0xff] : [0xff, 0xfe]) + bytes)
+      return text.count < bytes.count ? text : bytes
+    }
+    var text: [UInt8] = []
+    for start in stride(from: 0, to: bytes.count, by: 4) {
+      let unit: UInt32 = bytes[start..<start + 4].reduce(0) { $0 << 8 | UInt32($1) }
+      guard let scalar = Unicode.Scalar(isBigEndian ? unit : unit.byteSwapped), unit != 0 else { return bytes }
+      UTF8.encode(scalar) { text.append($0) }
+    }
+    return utf8(text)
+  }
 }

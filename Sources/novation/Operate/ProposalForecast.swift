@@ -148,7 +148,7 @@ extension JSONValue {
   /// A time that is written in milliseconds, in nanoseconds; nil where there is none.
   fileprivate var milliseconds: Instant? {
     switch self {
-    case .number(let value) where value > 0 && value < 1e9: Instant(value * 1e6)
+    case .decimal(let value) where value.double > 0 && value.double < 1e9: Instant(value.double * 1e6)
     case .integer(let value) where value > 0 && value < 1_000_000_000: value * Duration64.millisecond
     default: nil
     }

@@ -145,7 +145,7 @@ enum StatusView {
 
   private static func milliseconds(_ value: JSONValue?) -> String? {
     switch value {
-    case .number(let value) where value >= 0 && value < 1e9: HumanText.duration(Int64(value * 1e6))
+    case .decimal(let value) where (0..<1e9).contains(value.double): HumanText.duration(Int64(value.double * 1e6))
     case .integer(let value) where value >= 0 && value < 1_000_000_000:
       HumanText.duration(value * Duration64.millisecond)
     default: nil

@@ -137,13 +137,7 @@ struct TopView {
     }
   }
 
-  private func number(_ value: JSONValue?) -> Double? {
-    switch value {
-    case .number(let number): number
-    case .integer(let integer): Double(integer)
-    default: nil
-    }
-  }
+  private func number(_ value: JSONValue?) -> Double? { value?.double }
 
   private func tenths(_ value: Double) -> String {
     let tenths = Int64((value * 10).rounded())

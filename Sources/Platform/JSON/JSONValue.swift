@@ -1,18 +1,24 @@
 // A JSON document of any shape: what the API answers and what `--json` prints.
 
-import FoundationEssentials
-
 /// Objects print with sorted keys, so that the same data always gives the same text.
 public enum JSONValue: Sendable, Equatable {
   case null
   case bool(Bool)
   case integer(Int64)
   case unsigned(UInt64)
-  /// Only for figures such as milliseconds; amounts are strings.
-  case number(Double)
+  /// A number with a fraction, or one too large for the cases above. Amounts are written as strings.
+  case decimal(JSONNumber)
   case string(String)
   case array([JSONValue])
   case object([String: JSONValue])
+
+  /// A figure such as milliseconds; null if it is not finite.
+  public static func number(_ value: Double) -> JSONValue { JSONNumber(value).map(JSONValue.decimal) ?? .null }
+
+  /// Whole numbers that fit become integers, however they are written.
+  init(_ number: JSONNumber) {
+    self = number.integer().map(JSONValue.integer) ?? number.integer().map(JSONValue.unsigned) ?? .decimal(number)
+  }
 
   public subscript(key: String) -> JSONValue? {
     if case .object(let members) = self { members[key] } else { nil }
@@ -42,6 +48,21 @@ public enum JSONValue: Sendable, Equatable {
     }
   }
 
+  /// The exact value of a number, or of a string that holds a JSON number.
+  public var number: JSONNumber? {
+    switch self {
+    case .decimal(let value): value
+    case .integer, .unsigned, .string: scalarText.flatMap { JSONNumber($0) }
+    default: nil
+    }
+  }
+
+  /// `number` as the nearest `Double`. For statistics and models, never for amounts.
+  public var double: Double? { number?.double }
+
+  /// A string, or the exact value of a number without an exponent: the text for a decimal parser.
+  public var decimalText: String? { string ?? number?.plain }
+
   /// A scalar as people read it; nil for lists, objects and null.
   public var scalarText: String? {
     switch self {
@@ -49,7 +70,7 @@ public enum JSONValue: Sendable, Equatable {
     case .bool(let value): value ? "yes" : "no"
     case .integer(let value): String(value)
     case .unsigned(let value): String(value)
-    case .number(let value): String(value)
+    case .decimal(let value): value.description
     case .string(let value): value
     }
   }
@@ -57,6 +78,10 @@ public enum JSONValue: Sendable, Equatable {
 
 extension JSONValue: Codable {
   public init(from decoder: any Decoder) throws {
+    if let decoder = decoder as? JSONValueDecoder {
+      self = decoder.run.document.value(at: decoder.index)
+      return
+    }
     let container = try decoder.singleValueContainer()
     if container.decodeNil() {
       self = .null
@@ -84,7 +109,7 @@ extension JSONValue: Codable {
     case .bool(let value): try container.encode(value)
     case .integer(let value): try container.encode(value)
     case .unsigned(let value): try container.encode(value)
-    case .number(let value): try container.encode(value)
+    case .decimal(let value): try container.encode(value)
     case .string(let value): try container.encode(value)
     case .array(let value): try container.encode(value)
     case .object(let value): try container.encode(value)
@@ -101,22 +126,5 @@ extension JSONValue: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, Ex
   public init(arrayLiteral elements: JSONValue...) { self = .array(elements) }
   public init(dictionaryLiteral elements: (String, JSONValue)...) {
     self = .object(Dictionary(elements) { _, last in last })
-  }
-}
-
-/// JSON text of values, with sorted keys.
-public enum JSONText {
-  public static func render(_ value: some Encodable, pretty: Bool = true) -> String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    if pretty { encoder.outputFormatting.insert(.prettyPrinted) }
-    // Encoding fails on floating-point infinities only, which nothing here produces.
-    guard let data = try? encoder.encode(value) else { return "null" }
-    return String(decoding: data, as: UTF8.self)
-  }
-
-  /// Nil if the bytes are not the JSON of such a value.
-  public static func parse<Value: Decodable>(_ type: Value.Type = Value.self, _ bytes: [UInt8]) -> Value? {
-    try? JSONDecoder().decode(type, from: Data(bytes))
   }
 }

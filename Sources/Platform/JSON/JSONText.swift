@@ -1,0 +1,50 @@
+// Reading and writing JSON. docs/spec/input.md lists what the reader accepts.
+
+import FoundationEssentials
+
+/// The one way to read JSON. Numbers are exact, and a duplicate key is an error.
+///
+///     let reply: JSONValue = try JSONText.read(bytes)
+///     let genesis: GenesisFile = try JSONText.read(strictly: bytes)
+public enum JSONText {
+  /// Ignores keys that the type does not know, as is right for replies of other programs and later versions.
+  public static func read<Value: Decodable>(_ type: Value.Type = Value.self, _ bytes: [UInt8]) throws(JSONFault)
+    -> Value
+  {
+    try decode(bytes, isStrict: false)
+  }
+
+  /// Refuses keys that the type does not know, as is right for what people write: they may be misspelt.
+  public static func read<Value: Decodable>(_ type: Value.Type = Value.self, strictly bytes: [UInt8]) throws(JSONFault)
+    -> Value
+  {
+    try decode(bytes, isStrict: true)
+  }
+
+  /// `read` for callers that have no use for the reason.
+  public static func parse<Value: Decodable>(_ type: Value.Type = Value.self, _ bytes: [UInt8]) -> Value? {
+    try? read(type, bytes)
+  }
+
+  /// The text of a value, with sorted keys.
+  public static func render(_ value: some Encodable, pretty: Bool = true) -> String {
+    let encoder: JSONEncoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    if pretty { encoder.outputFormatting.insert(.prettyPrinted) }
+    // Encoding fails on floating-point infinities only, which nothing here produces.
+    guard let data = try? encoder.encode(value) else { return "null" }
+    return String(decoding: data, as: UTF8.self)
+  }
+
+  private static func decode<Value: Decodable>(_ bytes: [UInt8], isStrict: Bool) throws(JSONFault) -> Value {
+    let run: JSONDecoding = JSONDecoding(try JSONDocument(bytes), isStrict: isStrict)
+    let value: Value
+    do {
+      value = try JSONValueDecoder(run: run, index: 0).decode(Value.self)
+    } catch {
+      throw (error as? JSONMismatch)?.fault(in: run.document) ?? JSONFault(excerpt("\(error)"))
+    }
+    try run.refuseUnknownKeys()
+    return value
+  }
+}
