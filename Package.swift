@@ -189,6 +189,12 @@ let shell: [Target] = [
       .product(name: "NIOCore", package: nio),
     ]),
   module(
+    "HostNames", ["Platform", "Primitives"],
+    [
+      .product(name: "Logging", package: "swift-log"), .product(name: "NIOConcurrencyHelpers", package: nio),
+      .product(name: "NIOCore", package: nio), .product(name: "NIOPosix", package: nio),
+    ]),
+  module(
     "APIModel",
     [
       "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Pricing",
@@ -201,15 +207,22 @@ let shell: [Target] = [
       "Primitives", "Replica", "SealQueue", "Sodium", "Threshold", "Wire",
     ]),
   module(
-    "Client", ["APIModel", "Clearing", "Execution", "Platform", "Primitives", "Sealing", "Sodium", "Verifier", "Wire"],
+    "Client",
+    [
+      "APIModel", "Clearing", "Execution", "HostNames", "Platform", "Primitives", "Sealing", "Sodium", "Verifier",
+      "Wire",
+    ],
     [
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
       .product(name: "NIOPosix", package: nio), .product(name: "NIOSSL", package: "swift-nio-ssl"),
+      .product(name: "NIOTLS", package: nio), .product(name: "NIOConcurrencyHelpers", package: nio),
+      .product(name: "Logging", package: "swift-log"),
     ]),
   module(
     "Transport",
     [
-      "Channel", "Clearing", "Execution", "Gossip", "Governance", "Platform", "Primitives", "Replica", "Sodium", "Wire",
+      "Channel", "Clearing", "Execution", "Gossip", "Governance", "HostNames", "Platform", "Primitives", "Replica",
+      "Sodium", "Wire",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOConcurrencyHelpers", package: nio),
@@ -230,7 +243,8 @@ let shell: [Target] = [
   module(
     "Server",
     [
-      "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger",
+      "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "HostNames",
+      "Ledger",
       "Node", "Outage", "Platform", "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync",
       "Storage", "Survival", "Threshold", "Transport", "Tuning", "Wire",
     ],

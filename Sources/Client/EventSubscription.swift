@@ -18,7 +18,7 @@ public struct EventSubscription: Sendable {
 
   /// Reads one connection to its end. `take` returns false to stop. Throws if the node does not answer.
   public mutating func read(
-    from client: UnixHTTPClient, opened: () -> Void = {}, take: (ServerSentEvent) -> Bool
+    from client: HTTPClient, opened: () -> Void = {}, take: (ServerSentEvent) -> Bool
   ) async throws(ClientError) -> Outcome {
     switch try await client.events(target, after: lastEventID, withPositions: true, timeout: .seconds(5)) {
     case .refused(let reply): return .refused(reply)

@@ -14,10 +14,10 @@ public struct NodeAPI: Sendable {
     public var failure: CommandFailure?
   }
 
-  public let client: UnixHTTPClient
+  public let client: HTTPClient
 
-  public init(socket: String) { client = UnixHTTPClient(socket: socket) }
-  public init(client: UnixHTTPClient) { self.client = client }
+  public init(socket: String) { client = HTTPClient(socket: socket) }
+  public init(client: HTTPClient) { self.client = client }
 
   /// The document at `path`.
   public func read(_ path: RequestPath, timeout: Duration) async throws(CommandFailure) -> JSONValue {
@@ -53,7 +53,7 @@ public struct NodeAPI: Sendable {
       throw Self.failure(error)
     }
     let document = JSONText.parse(JSONValue.self, reply.body)
-    guard reply.status == 200 else { throw Self.refusal(status: reply.status, document).failure }
+    guard reply.status == 200 else { throw Self.refusal(reply).failure }
     guard let document else { throw Self.failure(.malformed("not JSON")) }
     return document
   }
@@ -67,11 +67,10 @@ public struct NodeAPI: Sendable {
       // The node should be the one to say that time is up: it knows more than a closed connection does.
       let reply = try await client.send(request, timeout: .seconds(timeoutSeconds + 2))
       return Self.judge(reply, hash: hash)
-    } catch ClientError.cannotConnect(let socket, let reason) {
-      let failure = Self.failure(.cannotConnect(socket: socket, reason: reason))
-      return Submission(receipt: Self.receipt(hash, "rejected", code: "unreachable", failure), failure: failure)
     } catch {
-      return Self.unknown(hash, error.description)
+      guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
+      let failure = Self.failure(error)
+      return Submission(receipt: Self.receipt(hash, "rejected", code: "unreachable", failure), failure: failure)
     }
   }
 
@@ -83,9 +82,11 @@ public struct NodeAPI: Sendable {
       return Submission(
         receipt: receipt, failure: CommandFailure(.failed, "rejected: \(printable(reason))", hint: hint(receipt)))
     }
-    let refusal = refusal(status: reply.status, document)
-    // Anything but a clear refusal may have been passed on to the validators.
-    if refusal.code == "unknown" || reply.status == 500 || reply.status == 504 || reply.status < 400 {
+    let refusal = refusal(reply)
+    // Anything but a clear refusal may have been passed on to the validators. A proxy also answers 502 when it loses the
+    // node's reply.
+    let isLost: Bool = [500, 502, 504].contains(reply.status) || refusal.failure.code == .unreachable
+    if refusal.code == "unknown" || isLost || reply.status < 300 {
       return unknown(hash, refusal.failure.message)
     }
     return Submission(receipt: receipt(hash, "rejected", code: refusal.code, refusal.failure), failure: refusal.failure)
@@ -118,25 +119,52 @@ public struct NodeAPI: Sendable {
     ]
   }
 
-  /// What an error document says.
-  private static func refusal(status: Int, _ document: JSONValue?) -> (code: String, failure: CommandFailure) {
-    let error = document?["error"]
-    let code = printable(error?["code"]?.string ?? "http\(status)")
-    let message = printable(error?["message"]?.string ?? "the node answered with status \(status)")
-    return (code, CommandFailure(.failed, message, hint: document.flatMap(hint)))
+  /// What a reply other than 200 means: the node's error document, or else what a proxy's status says.
+  public static func refusal(_ reply: HTTPReply) -> (code: String, failure: CommandFailure) {
+    guard let document = JSONText.parse(JSONValue.self, reply.body), let message = document["error"]?["message"]?.string
+    else { return ("http\(reply.status)", foreignRefusal(reply)) }
+    let code: String = printable(document["error"]?["code"]?.string ?? "http\(reply.status)")
+    return (code, CommandFailure(.failed, printable(message), hint: hint(document)))
   }
+
+  private static func foreignRefusal(_ reply: HTTPReply) -> CommandFailure {
+    let answered: String = "the server answered with status \(reply.status)"
+    switch reply.status {
+    case 300..<400:
+      let location: String = reply.headers["location"].map { " to \(printable(String($0.prefix(200))))" } ?? ""
+      return CommandFailure(.failed, "the server redirects\(location)", hint: "give the node's final URL")
+    case 400 where String(decoding: reply.body.prefix(1024), as: UTF8.self).contains("HTTPS"):
+      return CommandFailure(.failed, "the server expects TLS on this port", hint: "use https:// in the URL")
+    case 413: return CommandFailure(.failed, "\(answered): the request is too large")
+    case 429:
+      return CommandFailure(
+        .failed, "\(answered): too many requests", hint: "retry in \(max(1, reply.retryAfter ?? 1)) s")
+    case 502...:
+      return CommandFailure(
+        .unreachable, "the proxy got no answer from its node (status \(reply.status))",
+        hint: "retry later, or try another node")
+    default: return CommandFailure(.failed, answered, hint: notANode)
+    }
+  }
+
+  private static let notANode: String = "check that the socket or URL belongs to a Novation node"
 
   /// The exit code and sentence for a request that got no answer.
   public static func failure(_ error: ClientError) -> CommandFailure {
     switch error {
-    case .cannotConnect:
+    case .cannotConnect(let endpoint, let reason):
       CommandFailure(
-        .unreachable, error.description,
-        hint: "start a node (`novation devnet up` for a local network) or give --socket")
+        .unreachable, "cannot reach a node at \(endpoint): \(reason)",
+        hint: endpoint.socketPath == nil
+          ? "check the URL's scheme, host and port"
+          : "start a node (`novation devnet up` for a local network) or give --socket")
+    case .badCertificate:
+      CommandFailure(
+        .unreachable, error.description, hint: "check the URL; for a private certificate authority, give --ca-file")
     case .timedOut, .connectionLost:
       CommandFailure(.unreachable, error.description, hint: "check the node's log, or try another node")
     case .tooLarge, .malformed:
-      CommandFailure(.failed, error.description, hint: "check that the socket belongs to a Novation node")
+      CommandFailure(.failed, error.description, hint: notANode)
     }
   }
 }

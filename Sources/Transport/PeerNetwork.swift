@@ -11,6 +11,7 @@ import Execution
 import Glibc
 public import Gossip
 public import Governance
+import HostNames
 public import Logging
 public import NIOCore
 import NIOPosix

@@ -54,11 +54,13 @@ struct Module {
     Module("LinkProxy", layer: 5, system.union(["CPoll"])),
     Module("Training", layer: 6, system.union(["Simulator", "Sodium", "Tuning"])),
     Module("APIModel", layer: 6, shell),
-    Module("Transport", layer: 6, shell.union(networking)),
+    Module("HostNames", layer: 6, system.union(networking).union(["Platform"])),
+    Module("Transport", layer: 6, shell.union(networking).union(["HostNames"])),
     Module("Verifier", layer: 7, shell.union(["APIModel"])),
-    Module("Client", layer: 7, shell.union(networking).union(["APIModel", "NIOSSL", "Verifier"])),
+    Module(
+      "Client", layer: 7, shell.union(networking).union(["APIModel", "HostNames", "NIOSSL", "NIOTLS", "Verifier"])),
     Module("Node", layer: 7, host),
-    Module("Server", layer: 8, host.union(server).union(["Node"])),
+    Module("Server", layer: 8, host.union(server).union(["HostNames", "Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
     Module(
       "DevTools", layer: 8,

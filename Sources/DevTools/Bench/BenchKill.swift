@@ -59,7 +59,7 @@ extension BenchPhases {
 
   /// When a certificate above `height` first carried a vote of the node.
   private func firstVote(of node: Int, above height: Height, _ devnet: Devnet) async -> Instant? {
-    let client = UnixHTTPClient(socket: devnet.layout.socket(0))
+    let client = HTTPClient(socket: devnet.layout.socket(0))
     defer { client.close() }
     let deadline = Clock.monotonic + 20 * Duration64.second
     while Clock.monotonic < deadline {

@@ -48,7 +48,7 @@ extension BenchPhases {
   /// To the farthest of the nearest validators that make a quorum with the node itself.
   private func roundTrip() async -> Double? {
     let path = RequestPath("validators").with("consistency", "local")
-    let client = UnixHTTPClient(socket: network.sockets[0])
+    let client = HTTPClient(socket: network.sockets[0])
     guard let reply = try? await client.send(.get(path.description), timeout: .seconds(5)),
       let document = JSONText.parse(ValidatorsDocument.self, reply.body),
       let own = document.validators.first(where: { $0.health == "self" })

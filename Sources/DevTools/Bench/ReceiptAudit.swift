@@ -31,7 +31,7 @@ struct ReceiptAudit {
   }
 
   func check(_ sample: [Acknowledgement]) async -> Tally {
-    let clients: [UnixHTTPClient] = sockets.map { UnixHTTPClient(socket: $0) }
+    let clients: [HTTPClient] = sockets.map { HTTPClient(socket: $0) }
     defer { for client in clients { client.close() } }
     let deadline: Instant = Clock.monotonic + Self.patience
     var stored: [Int: Height] = [:]
@@ -62,7 +62,7 @@ struct ReceiptAudit {
   }
 
   /// The node's stored height once it reaches `height`, or at the deadline.
-  private func wait(for height: Height, on client: UnixHTTPClient, until deadline: Instant) async -> Height {
+  private func wait(for height: Height, on client: HTTPClient, until deadline: Instant) async -> Height {
     while true {
       let reply: HTTPReply? = try? await client.send(.get("/v1/status"), timeout: .seconds(5))
       let stored: Height = reply.flatMap { JSONText.parse(StatusDocument.self, $0.body) }?.storedHeight ?? 0
@@ -72,7 +72,7 @@ struct ReceiptAudit {
     }
   }
 
-  private func status(of path: RequestPath, on client: UnixHTTPClient) async -> Int? {
+  private func status(of path: RequestPath, on client: HTTPClient) async -> Int? {
     let target: String = path.with("consistency", "local").description
     return (try? await client.send(.get(target), timeout: .seconds(5)))?.status
   }

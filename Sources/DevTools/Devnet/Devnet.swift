@@ -357,7 +357,7 @@ public struct Devnet: Sendable {
   }
 
   public func status(of node: Int) async -> StatusDocument? {
-    let client = UnixHTTPClient(socket: layout.socket(node))
+    let client = HTTPClient(socket: layout.socket(node))
     defer { client.close() }
     guard let reply = try? await client.send(.get("/v1/status"), timeout: .seconds(2)), reply.status == 200 else {
       return nil
@@ -367,7 +367,7 @@ public struct Devnet: Sendable {
 
   /// The first prices are there: whatever is listed can be traded. True too where nothing is listed.
   private func hasMarks() async -> Bool {
-    let client = UnixHTTPClient(socket: layout.socket(0))
+    let client = HTTPClient(socket: layout.socket(0))
     defer { client.close() }
     guard let reply = try? await client.send(.get("/v1/instruments?consistency=local"), timeout: .seconds(2)),
       let document = JSONText.parse(InstrumentsDocument.self, reply.body)

@@ -57,7 +57,7 @@ extension Devnet {
   }
 
   func block(_ height: Height, of node: Int) async -> BlockDocument? {
-    let client = UnixHTTPClient(socket: layout.socket(node))
+    let client = HTTPClient(socket: layout.socket(node))
     defer { client.close() }
     let path = RequestPath("blocks", String(height)).description
     guard let reply = try? await client.send(.get(path), timeout: .seconds(2)), reply.status == 200 else { return nil }

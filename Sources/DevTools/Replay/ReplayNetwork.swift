@@ -17,7 +17,7 @@ struct ReplayAccount: Sendable {
 }
 
 struct ReplayNetwork: Sendable {
-  let clients: [UnixHTTPClient]
+  let clients: [HTTPClient]
   let nodes: [String]
   let genesis: GenesisDocument
   let chain: Digest
@@ -27,7 +27,7 @@ struct ReplayNetwork: Sendable {
 
   /// Reads the genesis from the first node.
   init(_ document: DevnetDocument) async throws(ReplayError) {
-    clients = document.nodes.prefix(document.validatorCount).map { UnixHTTPClient(socket: $0.socket) }
+    clients = document.nodes.prefix(document.validatorCount).map { HTTPClient(socket: $0.socket) }
     nodes = document.nodes.prefix(document.validatorCount).map(\.name)
     guard let first = clients.first else { throw ReplayError("the devnet in \(document.directory) has no nodes") }
     let reply: HTTPReply

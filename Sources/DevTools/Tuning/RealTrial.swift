@@ -173,7 +173,7 @@ struct RealTrial: Sendable {
       struct Guard: Decodable { let remainingSeconds: Int64? }
       let `guard`: Guard?
     }
-    let client: UnixHTTPClient = UnixHTTPClient(socket: devnet.layout.socket(node))
+    let client: HTTPClient = HTTPClient(socket: devnet.layout.socket(node))
     defer { client.close() }
     guard let reply = try? await client.send(.get("/v1/tuning"), timeout: .seconds(2)), reply.status == 200 else {
       return nil

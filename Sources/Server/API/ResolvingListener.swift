@@ -1,12 +1,12 @@
 // Resolves the host of `api.listen` before the HTTP server binds it. Hummingbird would do the lookup on the event loop that
 // also serves the Unix socket.
 
+import HostNames
 import Logging
 import NIOCore
 import Platform
 import Primitives
 import ServiceLifecycle
-import Transport
 
 /// A name that does not exist ends the start. While the name servers fail, the node runs without the listener and retries.
 struct ResolvingListener: Service {

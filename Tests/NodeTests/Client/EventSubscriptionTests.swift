@@ -14,7 +14,7 @@ import Testing
     var subscription: EventSubscription = EventSubscription(target: "/v1/stream")
     var events: [ServerSentEvent] = []
     _ = try await subscription.read(
-      from: UnixHTTPClient(socket: server.socket),
+      from: HTTPClient(socket: server.socket),
       take: { event in
         events.append(event)
         return true

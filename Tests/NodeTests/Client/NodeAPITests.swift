@@ -50,7 +50,7 @@ import Wire
   @Test func whatMayHaveHappenedIsUnknown() async throws {
     let outcomes: [TestAnswer] = [
       .hangUp, .garbage, .reply(status: 500, body: "{}"), .reply(status: 504, body: ""),
-      .reply(status: 200, body: "surprise"),
+      .reply(status: 200, body: "surprise"), .reply(status: 502, body: "<html>"), .reply(status: 503, body: "<html>"),
       .reply(status: 503, body: #"{"error":{"code":"unknown","message":"not final in time","hint":""}}"#),
     ]
     for answer in outcomes {
@@ -74,7 +74,7 @@ import Wire
     let old = try await read(
       .reply(status: 503, body: #"{"error":{"code":"x","message":"no","hint":"Read with consistency=local."}}"#))
     #expect(old?.hint == "Read with --consistency local.")
-    #expect(try await read(.reply(status: 502, body: "<html>"))?.message == "the node answered with status 502")
+    #expect(try await read(.reply(status: 502, body: "<html>"))?.code == .unreachable)
     #expect(try await read(.reply(status: 200, body: "<html>"))?.code == .failed)
     #expect(try await read(.reply(status: 200, body: "{}")) == nil)
   }

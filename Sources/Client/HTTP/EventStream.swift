@@ -36,7 +36,7 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
     if head.status == .ok, MediaType.essence(of: type) == MediaType.eventStream {
       promise.succeed(.events(stream))
     } else {
-      refusal = HTTPReply(status: Int(head.status.code), contentType: type, retryAfter: nil, body: [])
+      refusal = HTTPReply(head)
     }
   }
 

@@ -12,7 +12,7 @@ import Primitives
 /// on it instead; an answer that comes later serves the next caller.
 ///
 /// Every call starts or joins a lookup, so a changed address is picked up at once. The last answer is used only while the
-/// name servers are slow or failing. That is safe because peers are authenticated by their keys.
+/// name servers are slow or failing. That is safe because peers are authenticated by their keys or certificates.
 ///
 /// Confined to `loop`: every method must be called there.
 public final class HostResolver: @unchecked Sendable {

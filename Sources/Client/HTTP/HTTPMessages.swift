@@ -1,4 +1,6 @@
-// One request to a node and its reply.
+// One request and its reply.
+
+import NIOHTTP1
 
 public struct HTTPRequest: Sendable {
   public enum Method: String, Sendable { case get = "GET", post = "POST" }
@@ -20,10 +22,25 @@ public struct HTTPRequest: Sendable {
 
 public struct HTTPReply: Sendable, Equatable {
   public var status: Int
-  public var contentType: String?
-  /// Seconds of a Retry-After header.
-  public var retryAfter: Int?
+  /// By lower-case name. Of a repeated field, the first value.
+  public var headers: [String: String]
   public var body: [UInt8]
+
+  public init(status: Int, headers: [String: String] = [:], body: [UInt8] = []) {
+    self.status = status
+    self.headers = headers
+    self.body = body
+  }
+
+  init(_ head: HTTPResponseHead) {
+    let fields: [(String, String)] = head.headers.map { ($0.name.lowercased(), $0.value) }
+    self.init(status: Int(head.status.code), headers: Dictionary(fields) { first, _ in first })
+  }
+
+  public var contentType: String? { headers["content-type"] }
+
+  /// Seconds of a Retry-After header, at most a day. Nil if it is absent or a date.
+  public var retryAfter: Int? { headers["retry-after"].flatMap { UInt($0) }.map { Int(min($0, 86_400)) } }
 }
 
 /// A path and query from segments that may hold anything.

@@ -46,6 +46,12 @@ final class ReplyHandler: ChannelInboundHandler {
     context.fireChannelInactive()
   }
 
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    guard event is IdleStateHandler.IdleStateEvent else { return context.fireUserInboundEventTriggered(event) }
+    fail(.connectionLost)
+    context.close(promise: nil)
+  }
+
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     fail(error is HTTPParserError ? .malformed("not HTTP: \(error)") : .connectionLost)
     context.close(promise: nil)

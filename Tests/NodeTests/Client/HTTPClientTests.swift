@@ -4,7 +4,7 @@ import Client
 import Primitives
 import Testing
 
-@Suite struct UnixHTTPClientTests {
+@Suite struct HTTPClientTests {
   private func error(_ body: () async throws -> Void) async -> ClientError? {
     do {
       try await body()
@@ -16,7 +16,7 @@ import Testing
 
   @Test func connectionIsUsedAgain() async throws {
     let server = try await TestServer { .reply(status: 200, body: "\($0.connection) \($0.method) \($0.target)") }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     for _ in 0..<3 {
       let reply = try await client.send(.get("/v1/x?y=1"))
       #expect(reply.status == 200)
@@ -28,14 +28,14 @@ import Testing
     let server = try await TestServer { request in
       .reply(status: 202, body: "\(request.method) \(request.contentType ?? "-") \(request.body)")
     }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     let reply = try await client.send(.post("/", contentType: "application/octet-stream", body: [0, 255, 10]))
     #expect(String(decoding: reply.body, as: UTF8.self) == "POST application/octet-stream [0, 255, 10]")
   }
 
   @Test func concurrentRequestsGetTheirOwnAnswers() async throws {
     let server = try await TestServer { .reply(status: 200, body: $0.target) }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     try await withThrowingTaskGroup(of: Bool.self) { group in
       for number in 0..<40 {
         group.addTask {
@@ -51,7 +51,7 @@ import Testing
     let server = try await TestServer { request in
       request.connection == 1 && request.target == "/second" ? .hangUp : .reply(status: 200, body: "fine")
     }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     _ = try await client.send(.get("/first"))
     #expect(try await client.send(.get("/second")).status == 200)
   }
@@ -61,7 +61,7 @@ import Testing
     let server = try await TestServer { request in
       request.target == "/write" ? .hangUp : .reply(status: 200, body: "fine")
     }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     _ = try await client.send(.get("/first"))
     let found = await error { _ = try await client.send(.post("/write", contentType: "text/plain", body: [1])) }
     #expect(found == .connectionLost)
@@ -69,27 +69,27 @@ import Testing
 
   @Test func silenceTimesOut() async throws {
     let server = try await TestServer { _ in .silence }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     let found = await error { _ = try await client.send(.get("/"), timeout: .milliseconds(50)) }
     #expect(found == .timedOut(seconds: 0))
   }
 
   @Test func missingSocketCannotBeConnected() async throws {
-    let client = UnixHTTPClient(socket: "/nonexistent/s")
+    let client = HTTPClient(socket: "/nonexistent/s")
     let found = await error { _ = try await client.send(.get("/")) }
-    #expect(found == .cannotConnect(socket: "/nonexistent/s", reason: "the socket does not exist"))
+    #expect(found == .cannotConnect(Endpoint(socket: "/nonexistent/s"), reason: "the socket does not exist"))
   }
 
   @Test func truncatedAnswerIsALostConnection() async throws {
     let server = try await TestServer { _ in .garbage }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     let found = await error { _ = try await client.send(.get("/")) }
     #expect(found != nil)
   }
 
   @Test func answersAreBounded() async throws {
     let server = try await TestServer { _ in .reply(status: 200, body: String(repeating: "x", count: 1000)) }
-    let client = UnixHTTPClient(socket: server.socket, replyLimit: 999)
+    let client = HTTPClient(socket: server.socket, replyLimit: 999)
     #expect(await error { _ = try await client.send(.get("/")) } == .tooLarge(limit: 999))
   }
 
@@ -98,7 +98,7 @@ import Testing
       .stream(
         ["id: 1\nevent: block\nda", "ta: {\"h\":1}\n\n: ping\n\nid: 2\r\ndata: a\r\ndata: b\r\n\r\n"], ends: true)
     }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     guard case .events(let stream) = try await client.events("/v1/stream") else {
       Issue.record("refused")
       return
@@ -113,7 +113,7 @@ import Testing
 
   @Test func refusedStreamIsAReply() async throws {
     let server = try await TestServer { _ in .reply(status: 400, body: "{}") }
-    let client = UnixHTTPClient(socket: server.socket)
+    let client = HTTPClient(socket: server.socket)
     guard case .refused(let reply) = try await client.events("/v1/stream") else {
       Issue.record("not refused")
       return

@@ -1,28 +1,36 @@
-// HTTP/1.1 to a node over its Unix socket. Connections are kept and used again, one request at a time on each; as many
-// are open as requests run at once.
+// HTTP/1.1 over a Unix socket, TCP or TLS. Connections are kept and used again, one request at a time on each; as many are
+// open as requests run at once. Redirects are not followed, and bodies are not decompressed.
 
 import APIModel
-public import NIOCore
+import NIOCore
 import NIOHTTP1
-public import NIOPosix
-import Platform
 import Synchronization
 
-public final class UnixHTTPClient: Sendable {
-  public let socket: String
+/// A static executable must call `Hardening.apply()` before it connects to a host name.
+public final class HTTPClient: Sendable {
+  public let endpoint: Endpoint
   /// Largest reply that is taken.
   public let replyLimit: Int
-  private let group: any EventLoopGroup
+  private let commonHeaders: HTTPHeaders
+  private let connector: Connector
   private let idle = Mutex<[(connection: Connection, since: NIODeadline)]>([])
   /// No node ends a connection that was idle for so short a time: a write on it would be lost, and nobody knew.
   private static let keptFor = TimeAmount.seconds(5)
 
+  /// `headers` go with every request, and may replace the default `User-Agent`.
   public init(
-    socket: String, replyLimit: Int = 64 << 20, group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
+    _ endpoint: Endpoint, trustRoots: TrustRoots = .system, headers: [String: String] = [:], replyLimit: Int = 64 << 20
   ) {
-    self.socket = socket
+    var common: HTTPHeaders = ["Host": endpoint.hostHeader, "User-Agent": "novation"]
+    for (name, value) in headers.sorted(by: { $0.key < $1.key }) { common.replaceOrAdd(name: name, value: value) }
+    self.endpoint = endpoint
     self.replyLimit = replyLimit
-    self.group = group
+    commonHeaders = common
+    connector = Connector(endpoint: endpoint, trustRoots: trustRoots)
+  }
+
+  public convenience init(socket: String, replyLimit: Int = 64 << 20) {
+    self.init(Endpoint(socket: socket), replyLimit: replyLimit)
   }
 
   deinit { close() }
@@ -50,12 +58,14 @@ public final class UnixHTTPClient: Sendable {
   }
 
   /// Opens a stream of server-sent events. The status of a refusal comes as `.refused`. `after`: the `id` to resume
-  /// from. `withPositions`: see `ServerSentEventParser`.
+  /// from. `withPositions`: see `ServerSentEventParser`. The stream fails after `silenceMax` without a byte; a node sends
+  /// one at least every 15 s.
   public func events(
-    _ target: String, after lastEventID: String? = nil, withPositions: Bool = false, timeout: Duration = .seconds(30)
+    _ target: String, after lastEventID: String? = nil, withPositions: Bool = false, timeout: Duration = .seconds(30),
+    silenceMax: Duration = .seconds(45)
   ) async throws(ClientError) -> EventStreamReply {
     let deadline = NIODeadline.now() + TimeAmount(timeout)
-    let connection = try await connect(deadline: deadline)
+    let connection = try await connect(deadline: deadline, silenceMax: silenceMax)
     let receiver = StreamReceiver(channel: connection.channel, errorLimit: replyLimit, withPositions: withPositions)
     var headers: HTTPHeaders = ["Accept": MediaType.eventStream]
     if let lastEventID { headers.add(name: "Last-Event-ID", value: lastEventID) }
@@ -88,6 +98,7 @@ public final class UnixHTTPClient: Sendable {
       channel.close(promise: nil)
     }
     defer { expiry.cancel() }
+    let head: HTTPRequestHead = head(of: request, headers: headers)
     channel.eventLoop.execute {
       // The expiry above may have closed the connection before anybody waited on it.
       guard NIODeadline.now() < deadline else {
@@ -95,7 +106,7 @@ public final class UnixHTTPClient: Sendable {
       }
       guard channel.isActive else { return receiver.failed(.connectionLost) }
       connection.handler.value.expect(receiver)
-      Self.write(request, headers: headers, to: channel)
+      Self.write(head, body: request.body, to: channel)
     }
     do {
       return try await withTaskCancellationHandler {
@@ -108,17 +119,19 @@ public final class UnixHTTPClient: Sendable {
     }
   }
 
-  private static func write(_ request: HTTPRequest, headers: HTTPHeaders, to channel: any Channel) {
+  private func head(of request: HTTPRequest, headers: HTTPHeaders) -> HTTPRequestHead {
     var head = HTTPRequestHead(
-      version: .http1_1, method: request.method == .get ? .GET : .POST, uri: request.target,
-      headers: ["Host": "novation"])
+      version: .http1_1, method: request.method == .get ? .GET : .POST, uri: endpoint.basePath + request.target,
+      headers: commonHeaders)
     head.headers.add(contentsOf: headers)
     if request.method == .post { head.headers.add(name: "Content-Length", value: String(request.body.count)) }
     if let type = request.contentType { head.headers.add(name: "Content-Type", value: type) }
+    return head
+  }
+
+  private static func write(_ head: HTTPRequestHead, body: [UInt8], to channel: any Channel) {
     channel.write(HTTPClientRequestPart.head(head), promise: nil)
-    if !request.body.isEmpty {
-      channel.write(HTTPClientRequestPart.body(.byteBuffer(ByteBuffer(bytes: request.body))), promise: nil)
-    }
+    if !body.isEmpty { channel.write(HTTPClientRequestPart.body(.byteBuffer(ByteBuffer(bytes: body))), promise: nil) }
     channel.writeAndFlush(HTTPClientRequestPart.end(nil), promise: nil)
   }
 
@@ -132,40 +145,20 @@ public final class UnixHTTPClient: Sendable {
     }
   }
 
-  private func connect(deadline: NIODeadline) async throws(ClientError) -> Connection {
-    let left = deadline - .now()
+  private func connect(deadline: NIODeadline, silenceMax: Duration? = nil) async throws(ClientError) -> Connection {
+    let channel: any Channel = try await connector.connect(deadline: deadline)
     do {
-      return try await ClientBootstrap(group: group)
-        .connectTimeout(left > .zero ? left : .milliseconds(1))
-        .connect(unixDomainSocketPath: socket) { channel in
-          channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHTTPClientHandlers(leftOverBytesStrategy: .dropBytes)
-            let handler = ReplyHandler()
-            try channel.pipeline.syncOperations.addHandler(handler)
-            return Connection(channel: channel, handler: NIOLoopBound(handler, eventLoop: channel.eventLoop))
-          }
-        }
-    } catch let error as IOError {
-      throw .cannotConnect(socket: socket, reason: Self.reason(error.errnoCode, at: socket))
-    } catch SocketAddressError.unixDomainSocketPathTooLong {
-      throw .cannotConnect(socket: socket, reason: Self.reason(36))
+      return try await channel.eventLoop.submit {
+        let pipeline: ChannelPipeline.SynchronousOperations = channel.pipeline.syncOperations
+        if let silenceMax { try pipeline.addHandler(IdleStateHandler(readTimeout: TimeAmount(silenceMax))) }
+        try pipeline.addHTTPClientHandlers(leftOverBytesStrategy: .dropBytes)
+        let handler: ReplyHandler = ReplyHandler()
+        try pipeline.addHandler(handler)
+        return Connection(channel: channel, handler: NIOLoopBound(handler, eventLoop: channel.eventLoop))
+      }.get()
     } catch {
-      throw .cannotConnect(socket: socket, reason: "\(error)")
-    }
-  }
-
-  /// With the directory, link or mode that is at fault, where the error alone does not say.
-  private static func reason(_ code: CInt, at socket: String) -> String {
-    PathProblem.find(connectingTo: socket).map { "\(reason(code)): \($0.text)" } ?? reason(code)
-  }
-
-  private static func reason(_ code: CInt) -> String {
-    switch code {
-    case 2: "the socket does not exist"
-    case 111: "connection refused"
-    case 13: "permission denied"
-    case 91, 36: "the path is too long for a socket, whose limit is \(UnixSocketPath.bytesMax) bytes"
-    default: "system error \(code)"
+      channel.close(promise: nil)
+      throw .cannotConnect(endpoint, reason: "the server closed the connection at once")
     }
   }
 }
@@ -185,7 +178,7 @@ protocol PromisedReceiver: ReplyReceiver {
 private final class WholeReceiver: PromisedReceiver, @unchecked Sendable {
   let promise: EventLoopPromise<(HTTPReply, reusable: Bool)>
   private let limit: Int
-  private var reply = HTTPReply(status: 0, contentType: nil, retryAfter: nil, body: [])
+  private var reply = HTTPReply(status: 0)
 
   init(limit: Int, promise: EventLoopPromise<(HTTPReply, reusable: Bool)>) {
     self.limit = limit
@@ -193,9 +186,7 @@ private final class WholeReceiver: PromisedReceiver, @unchecked Sendable {
   }
 
   func head(_ head: HTTPResponseHead) {
-    reply.status = Int(head.status.code)
-    reply.contentType = head.headers.first(name: "Content-Type")
-    reply.retryAfter = head.headers.first(name: "Retry-After").flatMap { Int($0) }
+    reply = HTTPReply(head)
   }
 
   func body(_ bytes: [UInt8]) -> Bool {
