@@ -130,7 +130,7 @@ public struct ActionDocument: Sendable {
     for (index, leg) in list.enumerated() {
       let fields = try JSONFields(leg, at: "\(place).legs[\(index)]", allowed: ["instrument", "ratio"])
       guard let ratio = Int64(try fields.text("ratio")) else {
-        throw fields.refusal("ratio", "expected a whole number as text, such as \"-1\"")
+        throw fields.refusal("ratio", "expected a whole number such as -1")
       }
       legs.append(ComboLeg(instrument: try terms.instrument(try fields.text("instrument")), ratio: ratio))
     }
@@ -223,7 +223,7 @@ public struct ActionDocument: Sendable {
     guard members["price"] == nil else {
       throw CommandFailure(.failed, "\(place): give price or volatility, not both")
     }
-    guard let text = text.string, let volatility = Decimal.parse(text, scale: Decimal.moneyScale), volatility > 0 else {
+    guard let text = text.decimalText, let volatility = Decimal.parse(text, scale: Decimal.moneyScale), volatility > 0 else {
       throw CommandFailure(.failed, "\(place).volatility: expected a decimal string such as 0.65")
     }
     members["price"] = "0"
@@ -395,13 +395,14 @@ struct JSONFields {
   }
 
   func refusal(_ name: String, _ message: String) -> CommandFailure {
-    let found: String = members[name]?.string.map { ", found \"\(printable(String($0.prefix(80))))\"" } ?? ""
+    let found: String = members[name]?.decimalText.map { ", found \"\(printable(String($0.prefix(80))))\"" } ?? ""
     return CommandFailure(.failed, "\(place).\(name): \(message)\(found)")
   }
 
+  /// A string, or a number as exact decimal text.
   func optionalText(_ name: String) throws(CommandFailure) -> String? {
     guard let value = members[name], value != .null else { return nil }
-    guard let text = value.string else { throw refusal(name, "expected a string") }
+    guard let text = value.decimalText else { throw refusal(name, "expected a string or a number") }
     return text
   }
 
