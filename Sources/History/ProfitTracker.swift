@@ -1,0 +1,149 @@
+// Turns a block's events into fills and into changes of the P&L records. It holds only the records changed since the last save.
+
+import Clearing
+import Ledger
+import Primitives
+import SealQueue
+
+struct ProfitTracker {
+  private(set) var positions: [PositionKey: PositionProfit] = [:]
+  private(set) var accounts: [AccountID: AccountProfit] = [:]
+  private let saved: HistoryReader
+  /// Of the current block.
+  private var fills: [(account: AccountID, fill: Fill)] = []
+  /// Of the current block: for each liquidated account, those that took its positions.
+  private var takers: [AccountID: Set<AccountID>] = [:]
+
+  init(saved: HistoryReader) { self.saved = saved }
+
+  /// `orders` has read the same block.
+  mutating func read(_ events: [Event], orders: OrderTracker) throws(StoreError) -> [(account: AccountID, fill: Fill)] {
+    defer { (fills, takers) = ([], [:]) }
+    let transferred: Set<UInt64> = Self.transferMoves(in: events)
+    for event in events {
+      switch event.kind {
+      case .trade(let trade): try add(trade, .trade, orders)
+      case .comboTrade(let trade): for leg in trade.legs { try add(leg, .trade, orders) }
+      case .negotiatedTrade(let trade): for leg in trade.trades { try add(leg, .negotiated, orders) }
+      case .positionMoved(let from, let to, let instrument, let lots, let price, let entry):
+        let kind: Fill.Kind = transferred.contains(event.sequence) ? .transfer : .liquidation
+        if kind == .liquidation { takers[from, default: []].insert(to) }
+        try move(Fill(kind: kind, instrument: instrument, lots: 0 &- lots, price: price), cost: 0 &- entry, of: from)
+        try move(Fill(kind: kind, instrument: instrument, lots: lots, price: price), cost: entry, of: to)
+      case .settled(let account, let instrument, let lots, let amount):
+        try settle(lots, of: instrument, for: amount, account: account)
+      default: try moveCash(event.kind)
+      }
+    }
+    return fills
+  }
+
+  /// The moves of a position transfer come directly before its event.
+  private static func transferMoves(in events: [Event]) -> Set<UInt64> {
+    var found: Set<UInt64> = []
+    var left: UInt32 = 0
+    for event in events.reversed() {
+      if case .positionsTransferred(let transfer) = event.kind { left = transfer.positions }
+      guard left > 0, case .positionMoved = event.kind else { continue }
+      found.insert(event.sequence)
+      left -= 1
+    }
+    return found
+  }
+
+  // MARK: Positions
+
+  private mutating func add(_ trade: TradeEvent, _ kind: Fill.Kind, _ orders: OrderTracker) throws(StoreError) {
+    for role in [Fill.Role.taker, .maker] {
+      let isTaker: Bool = role == .taker
+      let order: OrderEntry? = orders[isTaker ? trade.takerOrder : trade.makerOrder]
+      var fill: Fill = Fill(
+        kind: kind, instrument: trade.instrument,
+        lots: (isTaker ? trade.takerSide : trade.takerSide.opposite).sign &* trade.quantity, price: trade.price,
+        fee: isTaker ? trade.takerFee : trade.makerFee, role: role, trade: trade.trade, order: order?.id,
+        clientID: order?.clientID)
+      if let order, order.instrument.isCombo { (fill.kind, fill.combo) = (.comboLeg, order.instrument) }
+      if order?.origin == .liquidation { fill.kind = .liquidation }
+      try add(fill, cost: Self.worth(of: fill), to: isTaker ? trade.taker : trade.maker)
+    }
+  }
+
+  /// Between accounts of one owner a position keeps its cost but is paid for at the mark. The difference is a transfer.
+  private mutating func move(_ fill: Fill, cost: Amount, of account: AccountID) throws(StoreError) {
+    try add(fill, cost: cost, to: account)
+    try add(cost &- Self.worth(of: fill), to: \.transfers, of: account)
+  }
+
+  /// A future's `amount` is its gain, and an option's is its payoff.
+  private mutating func settle(
+    _ lots: Quantity, of instrument: InstrumentID, for amount: Amount, account: AccountID
+  ) throws(StoreError) {
+    guard lots != 0 else { return }
+    let cost: Amount = try position(PositionKey(account, instrument)).cost
+    let worth: Amount = instrument.kind == .future ? amount &+ cost : amount
+    let price: Price = Price(clamping: Int128(worth) * Int128(Limits.pricePerLot) / Int128(lots))
+    try add(Fill(kind: .settlement, instrument: instrument, lots: 0 &- lots, price: price), cost: 0 &- worth, to: account)
+  }
+
+  private mutating func add(_ fill: Fill, cost: Amount, to account: AccountID) throws(StoreError) {
+    let key: PositionKey = PositionKey(account, fill.instrument)
+    var position: PositionProfit = try position(key)
+    var fill: Fill = fill
+    fill.realised = position.add(fill.lots, paid: cost)
+    fill.position = position.quantity
+    position.fees &+= fill.fee
+    positions[key] = position
+    try add(fill.realised, to: \.realised, of: account)
+    try add(fill.fee, to: \.fees, of: account)
+    fills.append((account, fill))
+  }
+
+  private func position(_ key: PositionKey) throws(StoreError) -> PositionProfit {
+    if let changed = positions[key] { return changed }
+    return try saved.position(of: key.account, in: key.instrument)
+  }
+
+  private static func worth(of fill: Fill) -> Amount { fill.price / Limits.pricePerLot &* fill.lots }
+
+  // MARK: Cash
+
+  private mutating func moveCash(_ event: EventKind) throws(StoreError) {
+    switch event {
+    case .deposit(let account, let amount, _): try add(amount, to: \.deposits, of: account)
+    case .withdrawalRequested(_, let account, let amount): try add(0 &- amount, to: \.deposits, of: account)
+    case .withdrawalClosed(_, let account, let amount, paid: false): try add(amount, to: \.deposits, of: account)
+    case .transfer(let from, let to, let amount):
+      let insurance: AccountID = SystemAccount.insurance.id
+      let isLiquidation: Bool = from == insurance || to == insurance || takers[from]?.contains(to) == true
+      try move(amount, from: from, to: to, as: isLiquidation ? \.liquidation : \.transfers)
+    case .waterfall(let debtor, _, let payer, let amount): try move(amount, from: payer, to: debtor, as: \.liquidation)
+    case .claimPaid(let account, let amount): try add(amount, to: \.liquidation, of: account)
+    case .fundShare(let account, let change, _), .bond(let account, let change, _):
+      try add(0 &- change, to: \.collateral, of: account)
+    case .positionsTransferred(let transfer):
+      try move(transfer.cash, from: transfer.from, to: transfer.to, as: \.transfers)
+      try add(transfer.fromFee, to: \.fees, of: transfer.from)
+      try add(transfer.toFee, to: \.fees, of: transfer.to)
+    case .sealQueued(_, let account, let fee): try add(fee, to: \.fees, of: account)
+    // Only a refused envelope did not pay when it was queued.
+    case .sealResolved(_, let account, let state, let fee, let refund):
+      try add(state == .refused ? fee : 0 &- refund, to: \.fees, of: account)
+    default: break
+    }
+  }
+
+  private mutating func move(
+    _ amount: Amount, from: AccountID, to: AccountID, as line: WritableKeyPath<AccountProfit, Amount>
+  ) throws(StoreError) {
+    try add(0 &- amount, to: line, of: from)
+    try add(amount, to: line, of: to)
+  }
+
+  private mutating func add(
+    _ amount: Amount, to line: WritableKeyPath<AccountProfit, Amount>, of account: AccountID
+  ) throws(StoreError) {
+    guard amount != 0, !SystemAccount.isReserved(account) else { return }
+    if accounts[account] == nil { accounts[account] = try saved.profit(of: account) }
+    accounts[account]?[keyPath: line] &+= amount
+  }
+}

@@ -1,0 +1,48 @@
+// An ordered map of bytes in an LMDB file of its own, for data that a node derives from its ledger and can derive again.
+
+public import Ledger
+
+/// Values carry the same checksums as the ledger's. Any thread may read; the caller keeps other processes out.
+public final class IndexFile: Sendable {
+  /// The file has one table, which takes the place of the ledger's first.
+  private static let table: Schema = .meta
+
+  private let environment: Environment
+
+  /// Opens the file, or creates it.
+  public init(path: String) throws(StoreError) {
+    environment = try Environment(
+      path: path, tableNames: ["index"], mapSize: 64 << 20, maximumMapSize: 16 << 40, isWhole: true)
+  }
+
+  public static func exists(at path: String) -> Bool { PosixFile.exists(path) }
+
+  /// Deletes a file that is not open.
+  public static func remove(at path: String) {
+    PosixFile.remove(path)
+    PosixFile.remove(path + "-lock")
+  }
+
+  /// Every later call throws `closed`.
+  public func close() { environment.close() }
+
+  public func value(for key: [UInt8]) throws(StoreError) -> [UInt8]? {
+    try environment.read { (transaction) throws(StoreError) in try transaction.get(Self.table, key) }
+  }
+
+  /// The entries from `start` on, ascending, until `body` returns false. `body` must not use the file.
+  public func scan(
+    from start: [UInt8], _ body: (_ key: [UInt8], _ value: [UInt8]) throws(StoreError) -> Bool
+  ) throws(StoreError) {
+    try environment.read { (transaction) throws(StoreError) in try transaction.walk(Self.table, from: start, body) }
+  }
+
+  /// Atomic and durable. A nil value removes its key. No key may occur twice.
+  public func write(_ changes: [(key: [UInt8], value: [UInt8]?)]) throws(StoreError) {
+    let entries: [(key: [UInt8], value: [UInt8])] = changes.compactMap { key, value in value.map { (key, $0) } }
+    try environment.write { (transaction) throws(StoreError) in
+      for change in changes where change.value == nil { try transaction.remove(Self.table, change.key) }
+      try transaction.put(Self.table, entries, .replace)
+    }
+  }
+}
