@@ -79,6 +79,7 @@ let cores: [Target] = [
   module("SealQueue", ["Wire", "Ledger", "Primitives"]),
   module("Clearing", ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger", "Primitives"]),
   module("Reference", ["Clearing", "Governance", "Ledger", "Outage", "Primitives", "SealQueue", "Wire"]),
+  module("History", ["Clearing", "Ledger", "Primitives", "SealQueue", "Wire"]),
   module("Consensus", ["Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
   module(
@@ -148,6 +149,7 @@ let tested: [Target] = [
     settings: unoptimised),
   tests(of: "CommitteeKey", ["Ledger", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),
   tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
+  tests(of: "History", ["Clearing", "Ledger", "Primitives", "Reference", "Wire"], settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
   .testTarget(name: "BarrierModelTests", dependencies: ["Sealing", "TestSupport"], swiftSettings: strict),
   tests(of: "Consensus", ["Sodium", "Wire", "Primitives"]),
@@ -243,7 +245,8 @@ let shell: [Target] = [
   module(
     "Server",
     [
-      "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "HostNames",
+      "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "History",
+      "HostNames",
       "Ledger",
       "Node", "Outage", "Platform", "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync",
       "Storage", "Survival", "Threshold", "Transport", "Tuning", "Wire",

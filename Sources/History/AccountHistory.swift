@@ -35,7 +35,8 @@ public struct AccountHistory {
   }
 
   /// Saves the seed in an empty store. `held`: transactions before the seed that may still wait for a sealed batch.
-  public init(seed: HistorySeed, held: [Digest: [UInt8]], in store: any HistoryStore, chain: Digest) throws(StoreError) {
+  public init(seed: HistorySeed, held: [Digest: [UInt8]], in store: any HistoryStore, chain: Digest) throws(StoreError)
+  {
     let coverage: HistoryCoverage = HistoryCoverage(
       start: seed.height, startTime: seed.time, isFromGenesis: seed.isGenesis, first: seed.height + 1,
       height: seed.height)
@@ -53,7 +54,9 @@ public struct AccountHistory {
   }
 
   /// About how many records the next save would write.
-  public var unsavedCount: Int { changes.count + changedOrders.count + profits.positions.count + profits.accounts.count }
+  public var unsavedCount: Int {
+    changes.count + changedOrders.count + profits.positions.count + profits.accounts.count
+  }
 
   /// Applies the block after `coverage.height`, and returns what it did to each account.
   public mutating func apply(_ block: HistoryBlock) throws(StoreError) -> [AccountID: AccountUpdate] {
@@ -127,7 +130,9 @@ public struct AccountHistory {
     return found
   }
 
-  private static func changes(_ positions: [PositionKey: PositionProfit], _ accounts: [AccountID: AccountProfit]) -> [Change] {
+  private static func changes(_ positions: [PositionKey: PositionProfit], _ accounts: [AccountID: AccountProfit])
+    -> [Change]
+  {
     positions.map { (HistoryKeys.position(of: $0.account, in: $0.instrument), $1.wireBytes) }
       + accounts.map { (HistoryKeys.profit(of: $0), $1.wireBytes) }
   }

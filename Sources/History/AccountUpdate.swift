@@ -101,6 +101,7 @@ extension AccountUpdate: WireCodable {
 
   public init(from reader: inout WireReader) throws(WireError) {
     self.init(
-      fills: try reader.readArray(limit: BlockEvents.countMax), orders: try reader.readArray(limit: BlockEvents.countMax))
+      fills: try reader.readArray(limit: BlockEvents.countMax),
+      orders: try reader.readArray(limit: BlockEvents.countMax))
   }
 }

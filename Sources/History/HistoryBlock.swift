@@ -12,7 +12,9 @@ public struct HistoryBlock: Sendable {
   public var outcomes: [TransactionOutcome]
   public var events: [Event]
 
-  public init(height: Height, time: Timestamp, transactions: [Digest: [UInt8]], outcomes: [TransactionOutcome], events: [Event]) {
+  public init(
+    height: Height, time: Timestamp, transactions: [Digest: [UInt8]], outcomes: [TransactionOutcome], events: [Event]
+  ) {
     self.height = height
     self.time = time
     self.transactions = transactions

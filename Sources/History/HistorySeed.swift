@@ -38,7 +38,9 @@ public struct HistorySeed {
   private mutating func read(
     _ table: TableID, of tables: ClearingTables, key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer
   ) throws(StoreError) {
-    func decode<Record: WireDecodable>(_ type: Record.Type, _ bytes: UnsafeRawBufferPointer) throws(StoreError) -> Record {
+    func decode<Record: WireDecodable>(_ type: Record.Type, _ bytes: UnsafeRawBufferPointer) throws(StoreError)
+      -> Record
+    {
       try HistoryReader.decode(Array(bytes))
     }
     switch table {

@@ -9,7 +9,8 @@ import Wire
 public protocol HistoryStore: Sendable {
   func value(for key: [UInt8]) throws(StoreError) -> [UInt8]?
   /// The entries from `start` on, ascending, until `body` returns false. `body` must not use the store.
-  func scan(from start: [UInt8], _ body: (_ key: [UInt8], _ value: [UInt8]) throws(StoreError) -> Bool) throws(StoreError)
+  func scan(from start: [UInt8], _ body: (_ key: [UInt8], _ value: [UInt8]) throws(StoreError) -> Bool)
+    throws(StoreError)
   /// Atomic and durable. A nil value removes its key. No key occurs twice.
   func write(_ changes: [(key: [UInt8], value: [UInt8]?)]) throws(StoreError)
 }

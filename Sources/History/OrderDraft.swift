@@ -103,7 +103,9 @@ struct OrderDraft {
       order.cancelReason = isPrevented ? .selfTrade : nil
     }
     order.price = lastLimit ?? order.price
-    if !changes.contains(.placed), before.price != nil && order.price != before.price || order.quantity != before.quantity {
+    if !changes.contains(.placed),
+      before.price != nil && order.price != before.price || order.quantity != before.quantity
+    {
       changes.insert(.amended)
     }
     if order.state.isClosed { changes.insert(.closed) }

@@ -105,7 +105,8 @@ struct OrderTracker {
       change(trade.takerOrder) { $0.fill(trade.quantity, at: trade.price, side: trade.takerSide, fee: trade.takerFee) }
       fillMaker(trade)
     case .comboTrade(let trade): read(trade)
-    case .orderCancelled(let id, _, _, let remaining, let reason): change(id) { $0.cancel(reason, remaining: remaining) }
+    case .orderCancelled(let id, _, _, let remaining, let reason):
+      change(id) { $0.cancel(reason, remaining: remaining) }
     case .triggerCancelled(let id, _, _, let reason): change(id) { $0.cancel(reason, remaining: nil) }
     case .triggerFired(let id, _, _, _): change(id) { $0.fire() }
     case .triggerRejected(let id, _, _, let code): change(id) { $0.reject(code) }
@@ -115,7 +116,8 @@ struct OrderTracker {
 
   /// Only the orders of a liquidation trade without having been in a receipt.
   private mutating func addLiquidationOrder(_ trade: TradeEvent, time: Timestamp) {
-    var entry: OrderEntry = OrderEntry(trade.takerOrder, of: trade.taker, in: trade.instrument, .liquidation, placed: time)
+    var entry: OrderEntry = OrderEntry(
+      trade.takerOrder, of: trade.taker, in: trade.instrument, .liquidation, placed: time)
     entry.timeInForce = .ioc
     drafts[entry.id] = OrderDraft(entry, isNew: true)
   }

@@ -1,6 +1,6 @@
 // Profit and loss by position and by account, at average cost. The arithmetic is that of the engine's position records.
 
-public import Clearing
+import Clearing
 public import Primitives
 public import Wire
 
@@ -58,7 +58,8 @@ extension PositionProfit: WireCodable {
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
-    self.init(quantity: try reader.read(), cost: try reader.read(), realised: try reader.read(), fees: try reader.read())
+    self.init(
+      quantity: try reader.read(), cost: try reader.read(), realised: try reader.read(), fees: try reader.read())
   }
 }
 

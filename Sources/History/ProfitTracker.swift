@@ -82,7 +82,8 @@ struct ProfitTracker {
     let cost: Amount = try position(PositionKey(account, instrument)).cost
     let worth: Amount = instrument.kind == .future ? amount &+ cost : amount
     let price: Price = Price(clamping: Int128(worth) * Int128(Limits.pricePerLot) / Int128(lots))
-    try add(Fill(kind: .settlement, instrument: instrument, lots: 0 &- lots, price: price), cost: 0 &- worth, to: account)
+    try add(
+      Fill(kind: .settlement, instrument: instrument, lots: 0 &- lots, price: price), cost: 0 &- worth, to: account)
   }
 
   private mutating func add(_ fill: Fill, cost: Amount, to account: AccountID) throws(StoreError) {

@@ -180,7 +180,8 @@ extension Replica {
       effects.append(
         .finalized(
           FinalizedBlock(
-            hash: hash, header: block.header, executed: executed, certificate: certificate, traffic: traffic)))
+            hash: hash, header: block.header, executed: executed, certificate: certificate, traffic: traffic,
+            batches: block.batches?.map(\.batch.transactions) ?? [])))
     }
   }
 

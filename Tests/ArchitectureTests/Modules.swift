@@ -40,6 +40,7 @@ struct Module {
     Module("SealQueue", layer: 3, ["Wire", "Ledger"]),
     Module("Clearing", layer: 3, ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger"]),
     Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Outage", "SealQueue", "Wire"]),
+    Module("History", layer: 4, ["Clearing", "Ledger", "SealQueue", "Wire"]),
     Module("Consensus", layer: 3, ["Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
     Module("Execution", layer: 4, machines),
@@ -60,7 +61,7 @@ struct Module {
     Module(
       "Client", layer: 7, shell.union(networking).union(["APIModel", "HostNames", "NIOSSL", "NIOTLS", "Verifier"])),
     Module("Node", layer: 7, host),
-    Module("Server", layer: 8, host.union(server).union(["HostNames", "Node"])),
+    Module("Server", layer: 8, host.union(server).union(["History", "HostNames", "Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
     Module(
       "DevTools", layer: 8,

@@ -72,7 +72,7 @@ extension ClearingHouse {
           Deal(
             instrument: leg.number, price: price, lots: lots * Int64(leg.ratio.magnitude),
             takerSide: taker.side.ofLeg(leg.ratio), taker: taker.account, takerOrder: taker.id, maker: maker.account,
-            makerOrder: maker.id, isAuction: false)))
+            makerOrder: maker.id, isAuction: false, combo: record.instrument)))
     }
     finish(&taker, lots, price: record.price, trades, reporting: true)
     if record.quote { countQuoteFill(record, maker.account, instrument: taker.instrument, lots: lots) }
@@ -267,7 +267,8 @@ extension ClearingHouse {
           Deal(
             instrument: pick.number, price: pick.record.price, lots: pick.lots,
             takerSide: taker.side.ofLeg(leg.ratio), taker: taker.account, takerOrder: taker.id,
-            maker: pick.order.account, makerOrder: pick.order.id, isAuction: false)))
+            maker: pick.order.account, makerOrder: pick.order.id, isAuction: false,
+            combo: live.instruments[Int(taker.instrument)].id)))
     }
     finish(&taker, lots, price: price, trades, reporting: reporting)
     for pick in picks where pick.record.quote {

@@ -16,6 +16,8 @@ struct Deal {
   var makerOrder: OrderID
   /// Nobody takes in an auction: both pay the maker's fee.
   var isAuction: Bool
+  /// The combo that it is a leg of.
+  var combo: InstrumentID?
 
   var premium: Amount { price / Limits.pricePerLot * lots }
 }
@@ -109,7 +111,7 @@ extension ClearingHouse {
     let place = Int(deal.instrument)
     let view = TradeView(
       trade: trade, height: block.height, timestamp: block.time, instrument: live.instruments[place].id,
-      price: deal.price, quantity: deal.lots, takerSide: deal.takerSide)
+      price: deal.price, quantity: deal.lots, takerSide: deal.takerSide, combo: deal.combo)
     // Twice the kept number at most, so that dropping old ones costs little for each trade.
     if live.instruments[place].trades.count >= 2 * Limits.maxTradesKept {
       live.instruments[place].trades.removeFirst(Limits.maxTradesKept)

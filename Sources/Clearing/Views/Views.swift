@@ -191,6 +191,8 @@ public struct TradeView: Hashable, Sendable {
   public var price: Price
   public var quantity: Quantity
   public var takerSide: Side
+  /// The combo that it is a leg of.
+  public var combo: InstrumentID?
 }
 
 /// An account in liquidation, at the prices of now.

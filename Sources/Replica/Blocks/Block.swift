@@ -87,6 +87,8 @@ public struct FinalizedBlock: Sendable {
   public var executed: ExecutedBlock
   public var certificate: Certificate
   public var traffic: BlockTraffic
+  /// The entries of each of its lane batches.
+  public var batches: [[[UInt8]]]
 
   /// Bytes of its transactions.
   public var transactionBytes: Int { traffic.transactionBytes }
