@@ -24,16 +24,14 @@ extension ActionDocument {
       return .transferPositions(try transfer(entry, fields, "to", terms))
     case "setMarginMode":
       let fields = try JSONFields(entry, at: place, allowed: ["type", "mode"])
-      switch try fields.text("mode") {
+      switch TypedName.match(try fields.text("mode"), in: [MarginMode.standard, .fullyCollateralised].map(\.rawValue)) {
       case MarginMode.standard.rawValue: return .setMarginMode(collateralised: false)
       case MarginMode.fullyCollateralised.rawValue: return .setMarginMode(collateralised: true)
       default: throw fields.refusal("mode", "expected standard or fullyCollateralised")
       }
     default:
       let fields = try JSONFields(entry, at: place, allowed: ["type", "from", "positions", "cash", "until"])
-      guard let until = ISO8601.parse(try fields.text("until")) else {
-        throw fields.refusal("until", "expected an ISO 8601 time")
-      }
+      let until: Timestamp = try fields.deadline("until")
       return .acceptPositions(Acceptance(transfer: try transfer(entry, fields, "from", terms), until: until))
     }
   }

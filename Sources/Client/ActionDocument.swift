@@ -22,7 +22,7 @@ public struct ActionDocument: Sendable {
   public init(_ document: JSONValue, terms: NetworkTerms) throws(CommandFailure) {
     let fields = try JSONFields(document, at: "document", allowed: ["clientId", "mode", "actions"])
     clientID = try fields.optionalNumber("clientId")
-    switch try fields.optionalText("mode") ?? "allOrNothing" {
+    switch TypedName.match(try fields.optionalText("mode") ?? "allOrNothing", in: ["allOrNothing", "bestEffort"]) {
     case "allOrNothing": mode = .allOrNothing
     case "bestEffort": mode = .bestEffort
     default: throw fields.refusal("mode", "expected allOrNothing or bestEffort")
@@ -32,8 +32,17 @@ public struct ActionDocument: Sendable {
     }
     actions = []
     for (index, entry) in list.enumerated() {
-      actions.append(try Self.action(entry, at: "actions[\(index)]", terms))
+      actions.append(try Self.action(Self.withCanonicalType(entry), at: "actions[\(index)]", terms))
     }
+  }
+
+  private static func withCanonicalType(_ entry: JSONValue) -> JSONValue {
+    let names: [String] = types.split { !$0.isLetter }.map { String($0) }
+    guard var members: [String: JSONValue] = entry.object, let typed: String = members["type"]?.string else {
+      return entry
+    }
+    members["type"] = .string(TypedName.match(typed, in: names) ?? typed)
+    return .object(members)
   }
 
   private static func action(
@@ -168,7 +177,7 @@ public struct ActionDocument: Sendable {
     if isRevoked { return .revoke(key) }
     var scope: DelegationScope = []
     for name in try fields.texts("scope") {
-      guard let one = DelegationScope.names.first(where: { $0.name == name })?.scope else {
+      guard let one = DelegationScope.names.first(where: { $0.name == name.lowercased() })?.scope else {
         throw fields.refusal("scope", "expected \(DelegationScope.names.map(\.name).joined(separator: ", "))")
       }
       scope.formUnion(one)
@@ -223,8 +232,10 @@ public struct ActionDocument: Sendable {
     guard members["price"] == nil else {
       throw CommandFailure(.failed, "\(place): give price or volatility, not both")
     }
-    guard let text = text.decimalText, let volatility = Decimal.parse(text, scale: Decimal.moneyScale), volatility > 0 else {
-      throw CommandFailure(.failed, "\(place).volatility: expected a decimal string such as 0.65")
+    let field: JSONFields = try JSONFields(.object(["volatility": text]), at: place, allowed: ["volatility"])
+    let volatility: Int64 = try field.typed("volatility") { try TypedDecimal.volatility($0) }
+    guard volatility > 0 else {
+      throw field.refusal("volatility", "expected a positive volatility such as 0.65 or 65%")
     }
     members["price"] = "0"
     return .placeInVolatility(
@@ -261,10 +272,10 @@ public struct ActionDocument: Sendable {
   private static func end(of force: TimeInForce, _ fields: JSONFields) throws(CommandFailure) -> Int64 {
     let (text, height) = (try fields.optionalText("goodTill"), try fields.optionalNumber("untilHeight"))
     if text != nil || force == .gtt {
-      guard force == .gtt, let time = ISO8601.parse(text ?? "") else {
+      guard force == .gtt, text != nil else {
         throw fields.refusal("goodTill", "expected an ISO 8601 time, with timeInForce gtt")
       }
-      return time
+      return try fields.deadline("goodTill")
     }
     guard height != nil || force == .gth else { return 0 }
     guard force == .gth, let height = height.flatMap({ Int64(exactly: $0) }) else {
@@ -316,55 +327,37 @@ public struct ActionDocument: Sendable {
 
 extension Side {
   public init?(name: String) {
-    switch name {
-    case "buy": self = .buy
-    case "sell": self = .sell
-    default: return nil
-    }
+    guard let side: Side = TypedName.match(name, cases: [.buy, .sell]) else { return nil }
+    self = side
   }
 }
 
 extension SelfTradePrevention {
   public init?(name: String) {
-    switch name {
-    case "cancelMaker": self = .cancelMaker
-    case "cancelTaker": self = .cancelTaker
-    case "cancelBoth": self = .cancelBoth
-    case "decrement": self = .decrement
-    default: return nil
+    guard let rule: Self = TypedName.match(name, cases: [.cancelMaker, .cancelTaker, .cancelBoth, .decrement]) else {
+      return nil
     }
+    self = rule
   }
 }
 
 extension TimeInForce {
   public init?(name: String) {
-    switch name {
-    case "gtc": self = .gtc
-    case "ioc": self = .ioc
-    case "fok": self = .fok
-    case "gtt": self = .gtt
-    case "gth": self = .gth
-    case "auctionOnly": self = .auctionOnly
-    default: return nil
+    guard let force: TimeInForce = TypedName.match(name, cases: [.gtc, .ioc, .fok, .gtt, .gth, .auctionOnly]) else {
+      return nil
     }
+    self = force
   }
 }
 
 extension InstrumentState {
+  private static let settable: [Self] = [.open, .pending, .auction, .postOnly, .reduceOnly, .cancelOnly, .halted]
   /// The states that the listing authority can set.
-  public static let names = ["open", "pending", "auction", "postOnly", "reduceOnly", "cancelOnly", "halted"]
+  public static let names: [String] = settable.map { "\($0)" }
 
   public init?(name: String) {
-    switch name {
-    case "open": self = .open
-    case "pending": self = .pending
-    case "auction": self = .auction
-    case "postOnly": self = .postOnly
-    case "reduceOnly": self = .reduceOnly
-    case "cancelOnly": self = .cancelOnly
-    case "halted": self = .halted
-    default: return nil
-    }
+    guard let state: InstrumentState = TypedName.match(name, cases: Self.settable) else { return nil }
+    self = state
   }
 }
 
@@ -424,13 +417,9 @@ struct JSONFields {
   /// A whole number, as a number or a string.
   func optionalNumber(_ name: String) throws(CommandFailure) -> UInt64? {
     guard let value = members[name], value != .null else { return nil }
-    let number: UInt64? =
-      switch value {
-      case .integer(let value): UInt64(exactly: value)
-      case .unsigned(let value): value
-      case .string(let text): UInt64(text)
-      default: nil
-      }
+    let number: UInt64? = value.decimalText.flatMap { (text: String) -> UInt64? in
+      UInt64(text) ?? (try? TypedDecimal.setting(text, named: name)).flatMap { UInt64(exactly: $0) }
+    }
     guard let number else { throw refusal(name, "expected a non-negative integer") }
     return number
   }
@@ -448,12 +437,20 @@ struct JSONFields {
     return flag
   }
 
-  func money(_ name: String) throws(CommandFailure) -> Amount {
-    guard let value = Decimal.parse(try text(name), scale: Decimal.moneyScale) else {
-      throw refusal(name, "expected a decimal string with at most 6 decimals")
+  /// The member as one of the typed forms.
+  func typed<Value>(_ name: String, _ parse: (String) throws -> Value) throws(CommandFailure) -> Value {
+    let text: String = try text(name)
+    do {
+      return try parse(text)
+    } catch {
+      throw CommandFailure(.failed, "\(place).\(name): \(error)")
     }
-    return value
   }
+
+  func money(_ name: String) throws(CommandFailure) -> Amount { try typed(name) { try TypedDecimal.money($0) } }
+
+  /// A time, or the end of a day.
+  func deadline(_ name: String) throws(CommandFailure) -> Timestamp { try typed(name) { try TypedTime($0).end } }
 
   /// 0 if it is missing.
   func optionalMoney(_ name: String) throws(CommandFailure) -> Amount {
@@ -473,9 +470,6 @@ struct JSONFields {
   }
 
   func quantity(_ name: String) throws(CommandFailure) -> Quantity {
-    guard let value = Decimal.parse(try text(name), scale: Decimal.quantityScale) else {
-      throw refusal(name, "expected a decimal string with at most 3 decimals")
-    }
-    return value
+    try typed(name) { try TypedDecimal.quantity($0) }
   }
 }

@@ -1,5 +1,6 @@
 // What one needs to know of a network to sign for it, and what a signed command looks like.
 
+import APIModel
 public import Clearing
 import Glibc
 public import Platform
@@ -63,26 +64,19 @@ public struct NetworkTerms: Sendable {
 
   /// The instrument of a name such as BTC-27MAR26-100000-C.
   public func instrument(_ name: String) throws(CommandFailure) -> InstrumentID {
-    guard let id = InstrumentName.parse(anyCase: name, underlyings: underlyings) else {
-      let known = underlyings.map(\.symbol).joined(separator: ", ")
-      throw CommandFailure(
-        .failed, "\"\(printable(name))\" is not an instrument of this network",
-        hint:
-          "write it like BTC-27MAR26-100000-C or BTC-27MAR26; the underlyings are \(known); see `novation query instrument`"
-      )
+    do {
+      return try InstrumentName.resolve(name, underlyings: underlyings)
+    } catch {
+      throw CommandFailure(.failed, error.description, hint: "See `novation query instrument`.")
     }
-    return id
   }
 
   public func underlying(_ symbol: String) throws(CommandFailure) -> UnderlyingID {
-    guard let place = underlyings.firstIndex(where: { $0.symbol == symbol.uppercased() }),
-      let id = UnderlyingID(exactly: place)
-    else {
-      throw CommandFailure(
-        .failed, "\"\(printable(symbol))\" is not an underlying of this network",
-        hint: "choose one of \(underlyings.map(\.symbol).joined(separator: ", "))")
+    do {
+      return try InstrumentName.resolve(underlying: symbol, underlyings: underlyings)
+    } catch {
+      throw CommandFailure(.failed, error.description)
     }
-    return id
   }
 
   /// Signs actions of the key's main account, or of one that has delegated to it. The nonce is drawn by time and chance, so that concurrent commands do not

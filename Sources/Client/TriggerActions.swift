@@ -48,30 +48,21 @@ extension ActionDocument {
 
 extension TriggerSource {
   public init?(name: String) {
-    switch name {
-    case "mark": self = .mark
-    case "index": self = .index
-    default: return nil
-    }
+    guard let word: Self = TypedName.match(name, cases: [.mark, .index]) else { return nil }
+    self = word
   }
 }
 
 extension TriggerCondition {
   public init?(name: String) {
-    switch name {
-    case "atOrAbove": self = .atOrAbove
-    case "atOrBelow": self = .atOrBelow
-    default: return nil
-    }
+    guard let word: Self = TypedName.match(name, cases: [.atOrAbove, .atOrBelow]) else { return nil }
+    self = word
   }
 }
 
 extension LinkKind {
   public init?(name: String) {
-    switch name {
-    case "oneCancelsOther": self = .oneCancelsOther
-    case "oneTriggersOther": self = .oneTriggersOther
-    default: return nil
-    }
+    guard let word: Self = TypedName.match(name, cases: [.oneCancelsOther, .oneTriggersOther]) else { return nil }
+    self = word
   }
 }

@@ -45,9 +45,13 @@ extension GenesisFile {
     guard !accounts.contains(where: { $0.account == account }) else {
       throw GenesisError("account \(account) is already funded")
     }
-    guard let value = Decimal.parse(amount, scale: Decimal.moneyScale), value > 0 else {
-      throw GenesisError("amount \"\(amount)\" must be a positive number with at most 6 decimals")
+    let value: Amount
+    do {
+      value = try TypedDecimal.money(amount)
+    } catch {
+      throw GenesisError("amount \(error)")
     }
+    guard value > 0 else { throw GenesisError("amount \"\(amount)\" must be a positive number") }
     var changed = self
     changed.accounts.append(Funded(account: account, amount: Decimal.format(value, scale: Decimal.moneyScale)))
     try changed.checkUnfinished()

@@ -32,6 +32,7 @@ public enum HumanText {
   /// What is wrong and what to do, in one line: "no answer; ask again", or two sentences where the advice is one.
   public static func advise(_ message: String, _ hint: String?) -> String {
     guard let hint, let first = hint.first else { return message }
+    if message.hasSuffix("?") { return message + " " + hint }
     let said = message.hasSuffix(".") ? String(message.dropLast()) : message
     return said + (first.isUppercase ? ". " : "; ") + hint
   }

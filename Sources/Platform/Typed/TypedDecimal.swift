@@ -39,6 +39,33 @@ public enum TypedDecimal {
     try parse(text, scale: 0, mark: .point)
   }
 
+  /// A whole number of `unit` nanoseconds: a count of them, or a duration such as `1.5s`.
+  public static func duration(_ text: String, in unit: Int64) throws(TypedValueError) -> Int64 {
+    if let count: Int64 = try? parse(text, scale: 0) { return count }
+    guard let span: Int64 = TimeSpan.parse(text), span % unit == 0 else {
+      throw TypedValueError(text, "is not a duration in steps of \(TimeSpan.format(unit))")
+    }
+    return span / unit
+  }
+
+  /// A whole number in the unit that ends `name`, such as `epochSeconds` or `sharePpm`. A value with another unit of the
+  /// same kind is converted.
+  public static func setting(_ text: String, named name: String) throws(TypedValueError) -> Int64 {
+    if name.hasSuffix("Milliseconds") { return try duration(text, in: Duration64.millisecond) }
+    if name.hasSuffix("Seconds") { return try duration(text, in: Duration64.second) }
+    guard try !TypedNumber(text).unit.isEmpty else { return try parse(text, scale: 0) }
+    if name.hasSuffix("Ppm") { return try fraction(text, scale: 6) }
+    if name.hasSuffix("Percent") { return try fraction(text, scale: 2) }
+    return name.hasSuffix("Micros") ? try money(text) : try parse(text, scale: 0)
+  }
+
+  /// Days x 1e9: a number of days, or a duration such as `12h`.
+  public static func days(_ text: String) throws(TypedValueError) -> Int64 {
+    let perDay: Int64 = Duration64.day / 1_000_000_000
+    if let span: Int64 = TimeSpan.parse(text) { return span.saturatingAdding(perDay / 2) / perDay }
+    return try parse(text, scale: 9)
+  }
+
   /// A fraction x 10^`scale`: `0.0065`, `0.65%`, `65bp` and `6500ppm` are the same.
   public static func fraction(
     _ text: some StringProtocol, scale: Int, mark: DecimalMark = .unknown, rounding: TypedNumber.Rounding = .exact
@@ -65,6 +92,11 @@ public enum TypedDecimal {
           + "(or \(number.plain(shiftedBy: 2))% if you mean that)", isAmbiguous: true)
     }
     return try fraction(number, scale: scale, rounding: rounding)
+  }
+
+  /// A relative or absolute change x 1e6: `-0.1` or `-10%`. Beyond 100 % it needs the percent sign.
+  public static func change(_ text: some StringProtocol) throws(TypedValueError) -> Int64 {
+    try fraction(text, scale: 6, bareBelow: Double(1).nextUp)
   }
 
   /// An annual volatility x 10^`scale`: `0.65` or `65%`. From 500 % up it needs the percent sign.

@@ -52,6 +52,11 @@ public enum TypedName {
     return choices.first { $0 == text } ?? choices.first { folded($0) == wanted }
   }
 
+  /// The one of an enumeration's `cases` whose name `text` spells.
+  public static func match<Case>(_ text: String, cases: [Case]) -> Case? {
+    cases.first { folded(String(describing: $0)) == folded(text) }
+  }
+
   /// Like `match`, but throws an error that suggests the closest choice or lists them all.
   /// - Parameter noun: What a choice is, with its article: "an underlying of this network".
   public static func choose(
