@@ -61,9 +61,11 @@ extension APIServer {
     let id: AccountID = try context.accountID()
     let terms = info.genesis.market.underlyings
     let only = try request.uri.queryParameters["instrument"].map { try instrumentID(String($0)) }
+    let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: terms)
     let find: @Sendable (inout Replica) throws -> AccountView = { replica in
       guard var view = replica.account(id) else { throw APIError.noAccount(id.hex) }
       if let only { view.keep(only: only) }
+      view.keep { filter.matches($0, state: replica.clearing.instrument($0)?.state) }
       return view
     }
     return try await answer(
@@ -73,13 +75,14 @@ extension APIServer {
   }
 
   func instruments(_ request: Request) async throws -> Response {
-    let options = try ReadOptions(request)
+    let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: info.genesis.market.underlyings)
+    let (all, point): ([InstrumentView], ReadPoint) = try await read(try ReadOptions(request)) { replica, point in
+      (replica.clearing.instruments(), point)
+    }
     return APIResponse.json(
-      try await read(options) { replica, point in
-        InstrumentsDocument(
-          instruments: replica.clearing.instruments().map { InstrumentDocument($0) }, height: point.height,
-          stateRoot: point.stateRoot, consistency: point.consistency)
-      })
+      InstrumentsDocument(
+        instruments: all.filter { filter.matches($0.id, state: $0.state) }.map { InstrumentDocument($0) },
+        height: point.height, stateRoot: point.stateRoot, consistency: point.consistency))
   }
 
   func combos(_ request: Request) async throws -> Response {
@@ -97,7 +100,7 @@ extension APIServer {
     return try await answer(
       try ReadOptions(request, hasProof: true),
       { replica, point in
-        guard let view = replica.clearing.instrument(id) else { throw APIError.notFound("there is no such instrument") }
+        guard let view = replica.clearing.instrument(id) else { throw self.unlisted(id, in: replica) }
         return InstrumentReadDocument(
           instrument: InstrumentDocument(view), height: point.height, stateRoot: point.stateRoot,
           consistency: point.consistency)
@@ -124,7 +127,6 @@ extension APIServer {
     _ request: Request, _ context: BasicRequestContext, depth: Int
   ) async throws -> (BookView, ReadPoint) {
     let id = try instrumentID(context)
-    let name = context.text("name")
     var depth = depth
     if let text = request.uri.queryParameters["depth"] {
       guard let value = Int(text), (1...1000).contains(value) else {
@@ -134,7 +136,7 @@ extension APIServer {
     }
     return try await read(try ReadOptions(request)) { [depth] replica, point in
       guard let view = replica.clearing.book(id, depth: depth) else {
-        throw APIError.notFound("there is no instrument \(name)")
+        throw self.unlisted(id, in: replica)
       }
       return (view, point)
     }
@@ -145,7 +147,7 @@ extension APIServer {
     let name = name(id)
     let (recent, point): ([TradeView], ReadPoint) = try await read(try ReadOptions(request)) { replica, point in
       guard replica.clearing.instrument(id) != nil else {
-        throw APIError.notFound("there is no instrument \(name)")
+        throw self.unlisted(id, in: replica)
       }
       return (replica.clearing.trades(id), point)
     }
@@ -197,9 +199,26 @@ extension APIServer {
   func instrumentID(_ context: BasicRequestContext) throws -> InstrumentID { try instrumentID(context.text("name")) }
 
   private func instrumentID(_ name: String) throws -> InstrumentID {
-    guard let id = InstrumentName.parse(anyCase: name, underlyings: info.genesis.market.underlyings) else {
-      throw APIError.notFound("there is no instrument \"\(name.prefix(80))\"")
+    do {
+      return try InstrumentName.resolve(name, underlyings: info.genesis.market.underlyings)
+    } catch {
+      throw APIError.notFound("there is no instrument \"\(error.text)\": it \(error.reason)")
     }
-    return id
+  }
+
+  /// Suggests the listed instrument of the same kind that has the nearest expiry, and of those the nearest strike.
+  private func unlisted(_ id: InstrumentID, in replica: borrowing Replica) -> APIError {
+    func distance(_ other: InstrumentID) -> (Int64, Int64) {
+      (abs(other.expiry - id.expiry), abs(other.strike - id.strike))
+    }
+    let similar: [InstrumentID] =
+      id.isCombo
+      ? []
+      : replica.clearing.instruments()
+        .filter { $0.id.underlying == id.underlying && $0.kind == id.kind && $0.state != .settled }.map(\.id)
+    guard let nearest: InstrumentID = similar.min(by: { distance($0) < distance($1) }) else {
+      return .notFound("there is no instrument \(name(id))")
+    }
+    return .notFound("there is no instrument \(name(id))", hint: "The nearest listed one is \(name(nearest)).")
   }
 }

@@ -1,5 +1,6 @@
 // Validates a what-if request and turns faults of the engine into API errors.
 
+import Platform
 import APIModel
 import Clearing
 import Primitives
@@ -12,51 +13,53 @@ extension WhatIf {
     guard items <= Self.itemsMax, (document.moves?.count ?? 0) <= underlyings.count else {
       throw Self.tooMany
     }
-    cash = try Self.decimal(document.cash, "cash", Decimal.moneyScale) ?? 0
+    if let text: String = document.cash { cash = try Self.money("cash", text) }
     for entry in document.positions ?? [] {
+      var price: Price?
+      if let text: String = entry.price { price = try Self.money("price", text) }
       trades.append(
         Trade(
           instrument: try Self.instrument(entry.instrument, underlyings),
-          lots: try Self.decimal(entry.quantity, "quantity", Decimal.quantityScale) ?? 0,
-          price: try Self.decimal(entry.price, "price", Decimal.moneyScale)))
+          lots: try Self.read("quantity") { try TypedDecimal.quantity(entry.quantity) }, price: price))
     }
     for entry in document.orders ?? [] {
-      guard entry.side == "buy" || entry.side == "sell" else {
-        throw .malformed("side \"\(entry.side.prefix(16))\" is neither buy nor sell", hint: Self.hint)
+      let side: String = try Self.read("side") {
+        try TypedName.choose(entry.side, from: ["buy", "sell"], noun: "a side")
       }
       orders.append(
         Order(
-          instrument: try Self.instrument(entry.instrument, underlyings), side: entry.side == "buy" ? .buy : .sell,
-          lots: try Self.decimal(entry.quantity, "quantity", Decimal.quantityScale) ?? 0,
-          price: try Self.decimal(entry.price, "price", Decimal.moneyScale) ?? 0))
+          instrument: try Self.instrument(entry.instrument, underlyings), side: side == "buy" ? .buy : .sell,
+          lots: try Self.read("quantity") { try TypedDecimal.quantity(entry.quantity) },
+          price: try Self.money("price", entry.price)))
     }
     for entry in document.moves ?? [] { moves.append(try Self.move(entry, underlyings)) }
   }
 
   private static func move(_ entry: WhatIfDocument.Move, _ underlyings: [UnderlyingTerms]) throws(APIError) -> Move {
-    guard let place = underlyings.firstIndex(where: { $0.symbol == entry.underlying }) else {
-      throw .malformed("underlying \"\(entry.underlying.prefix(16))\" is not listed", hint: Self.hint)
-    }
-    let days = try decimal(entry.days, "days", 9) ?? 0
+    let days: Int64 = try read("days") { try TypedDecimal.days(entry.days ?? "0") }
     return Move(
-      underlying: UnderlyingID(truncatingIfNeeded: place), spot: try decimal(entry.spot, "spot", 6) ?? 0,
-      volatility: try decimal(entry.volatility, "volatility", 6) ?? 0,
+      underlying: try read("underlying") {
+        try InstrumentName.resolve(underlying: entry.underlying, underlyings: underlyings)
+      },
+      spot: try read("spot") { try TypedDecimal.fraction(entry.spot ?? "0", scale: 6) },
+      volatility: try read("volatility") { try TypedDecimal.fraction(entry.volatility ?? "0", scale: 6) },
       time: days.multiplied(by: Duration64.day / 1_000_000_000) ?? .max)
   }
 
   private static func instrument(_ name: String, _ underlyings: [UnderlyingTerms]) throws(APIError) -> InstrumentID {
-    guard let id = InstrumentName.parse(name, underlyings: underlyings) else {
-      throw .malformed("\"\(name.prefix(80))\" is not a valid instrument name", hint: Self.hint)
-    }
-    return id
+    try read("instrument") { try InstrumentName.resolve(name, underlyings: underlyings) }
   }
 
-  private static func decimal(_ text: String?, _ name: String, _ scale: Int) throws(APIError) -> Int64? {
-    guard let text else { return nil }
-    guard let value = Decimal.parse(text, scale: scale) else {
-      throw .malformed("\(name) \"\(text.prefix(40))\" is not a decimal with at most \(scale) places", hint: Self.hint)
+  private static func money(_ key: String, _ text: String) throws(APIError) -> Int64 {
+    try read(key) { try TypedDecimal.money(text) }
+  }
+
+  private static func read<Value>(_ key: String, _ parse: () throws -> Value) throws(APIError) -> Value {
+    do {
+      return try parse()
+    } catch {
+      throw .malformed("\(key) \(error)", hint: hint)
     }
-    return value
   }
 
   static let hint = "See WhatIf in docs/openapi.yaml."
@@ -87,7 +90,8 @@ extension APIError {
         "cash exceeds \(money(Limits.maxTransfer)) USD or the account's balance limit", hint: WhatIf.hint)
     case .badMove:
       self = .malformed(
-        "a move is out of range: spot from -0.99 to 9, volatility at most 5, days from 0 to 365", hint: WhatIf.hint)
+        "a move is out of range: spot from -99% to 900%, volatility at most 500%, days from 0 to 365 (write 15% as 15% or 0.15)",
+        hint: WhatIf.hint)
     }
   }
 }

@@ -36,6 +36,25 @@ enum DashboardAssets {
     a{color:var(--s0)}code{font-size:12px;overflow-wrap:anywhere}footer{color:var(--soft);font-size:12px}
     .lost #state{display:none}.lost main{filter:grayscale(1)}.lost #live{color:var(--bad);font-weight:600;
     border:1px solid;border-radius:6px;padding:2px 8px;display:inline-block}
+    .iv{background:var(--bg)}.chain th,.chain td{padding:3px 6px}h1,.warnings{overflow-wrap:anywhere}
+    .market{grid-template-columns:minmax(0,1fr)}@media (min-width:1240px){.market{grid-template-columns:minmax(0,2fr) minmax(0,1fr)}}
+    .market svg{max-width:600px}
+    @media (max-width:760px){body{padding:8px}section,.tiles>div{padding:10px}.tiles strong{font-size:20px}
+    table{font-size:12px}th,td,.chain th,.chain td{padding:2px 3px}
+    .chain tr,#validators tr,#trades tr,#liquidations tr{display:grid;padding:2px 0;border-bottom:1px solid var(--rule)}
+    .chain tr>*,#validators tr>*,#trades tr>*,#liquidations tr>*{border:0;min-width:0;white-space:normal;overflow-wrap:anywhere}
+    .chain tr{grid-template-columns:17% 4% 20% 20% 21% 18%}.chain tr>*{font-size:11px;padding:2px 0}
+    .chain tr>:nth-child(5){grid-area:1/1;text-align:left}.chain tr>:nth-child(6){grid-area:2/1;text-align:left}
+    .chain tr::before,.chain tr::after{content:"C";grid-area:1/2;color:var(--soft);font-size:11px;padding:2px 0 2px 3px}
+    .chain tr::after{content:"P";grid-area:2/2}.chain thead tr::before,.chain thead tr::after{content:""}
+    .chain th:nth-child(n+7){display:none}
+    #validators tr{grid-template-columns:8% 42% 26% 24%}#validators tr>:nth-child(6){grid-area:2/2/3/4}
+    #validators tr>:nth-child(5){grid-area:2/4}
+    #trades tr{grid-template-columns:20% 22% 26% 32%}#trades tr>:nth-child(2){grid-area:1/2/2/5}
+    #trades tr>:nth-child(3){grid-area:2/2}#trades tr>:nth-child(4){grid-area:2/3}#trades tr>:nth-child(5){grid-area:2/4}
+    #liquidations tr{grid-template-columns:1fr 1fr}#liquidations tr>:nth-child(5){grid-column:1/3}
+    #liquidations tr>:nth-child(2){text-align:right}#liquidations tr>:nth-child(3){text-align:left}}
+    @media (max-width:480px){#finality svg text,.market svg text{font-size:16px}}
     """
 
   /// Fetches the page when a block became final, once a second at most, and replaces what changed; what the reader has

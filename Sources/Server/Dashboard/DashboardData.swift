@@ -26,6 +26,7 @@ struct DashboardData: Sendable {
   var blocksCounted: Int
   var instruments: [InstrumentView]
   var feeds: [FeedView]
+  var marketTime: Timestamp
   var funds: FundsView
   var inLiquidation: [LiquidationView]
   var recent: RecentEvents
@@ -53,7 +54,8 @@ struct DashboardData: Sendable {
         silence: index < traffic.count ? traffic[index].heardAt.map { now - $0 } : nil, led: led.each[index])
     }
     instruments = replica.clearing.instruments()
-    feeds = replica.clearing.oracle().feeds
+    let oracle: OracleView = replica.clearing.oracle()
+    (feeds, marketTime) = (oracle.feeds, oracle.marketTime)
     funds = replica.clearing.funds(required: host.stressLoss(replica))
     inLiquidation = replica.liquidations()
     recent = host.recent

@@ -11,12 +11,12 @@ struct DashboardPage {
   private let data: DashboardData
   /// Drawn once for all who get this page.
   private let reliability: String
-  /// Rows of instruments that one page shows at most.
-  private static let instrumentsMax = 2000
+  private let markets: String
 
   init(_ data: DashboardData, reliability: ReliabilityDocument) {
     self.data = data
     self.reliability = ReliabilitySections.html(reliability)
+    markets = Self.markets(data)
   }
 
   func render(nonce: String) -> String {
@@ -30,7 +30,7 @@ struct DashboardPage {
       <main>\(warnings)\(tiles)\(reliability)
       <div class=two>\(HTML.section("finality", "Time to finality of blocks", DashboardCharts.histogram(data.finality)))
       \(HTML.section("validators", "Validators", validators))</div>
-      \(underlyings)
+      \(markets)
       <div class=two>\(HTML.section("funds", "Margin and funds", funds))\(HTML.section("trades", "Latest trades", trades))</div>
       \(HTML.section("liquidations", "Liquidations", liquidations))</main>
       <footer id=foot><p>Height \(status.height) of chain <code>\(status.chainId)</code>, state root
@@ -98,7 +98,7 @@ struct DashboardPage {
 
   // MARK: Markets
 
-  private var underlyings: String {
+  private static func markets(_ data: DashboardData) -> String {
     data.underlyings.map { terms in
       let symbol = terms.symbol
       let feeds = data.feeds.filter { $0.underlying == symbol }
@@ -107,55 +107,10 @@ struct DashboardPage {
       let smile = HTML.section(
         "smile-\(escaped(symbol))", "\(symbol) volatility smile", DashboardCharts.smile(surfaces, underlying: symbol))
       let chain = HTML.section(
-        "chain-\(escaped(symbol))", "\(symbol) \(index)", chains(of: symbol, surfaces))
-      return "<div class=two>\(chain)\(smile)</div>"
+        "chain-\(escaped(symbol))", "\(symbol) \(index)",
+        DashboardChains(data: data).html(of: symbol, surfaces: surfaces))
+      return "<div class=\"two market\">\(chain)\(smile)</div>"
     }.joined()
-  }
-
-  private func chains(of symbol: String, _ surfaces: [FeedView]) -> String {
-    let listed = data.instruments.prefix(Self.instrumentsMax).filter { $0.underlying == symbol && $0.state != .settled }
-    guard !listed.isEmpty else { return HTML.nothing("No instruments are listed.") }
-    let expiries = Set(listed.map(\.expiry)).sorted()
-    return expiries.enumerated().map { place, expiry in
-      let series = listed.filter { $0.expiry == expiry }
-      let future = series.first { !$0.kind.isOption }
-      let forward = surfaces.first { $0.expiry == expiry }.map { "forward \(HTML.usd($0.price))" }
-      let mark = future.map { "future \(quote($0))" }
-      let facts = [forward, mark].compactMap { $0 }.joined(separator: ", ")
-      let id = "x-\(escaped(symbol))-\(expiry / Duration64.hour)"
-      return "<details id=\(id)\(place == 0 ? " open" : "")><summary>\(ExpiryName.format(expiry)) <span class=quiet>"
-        + "\(facts)</span></summary>\(options(series, expiry))</details>"
-    }.joined()
-  }
-
-  private func quote(_ view: InstrumentView) -> String {
-    "\(price(view.bestBid)) / \(price(view.bestAsk)), mark \(price(view.markPrice)), open interest \(HTML.contracts(view.openInterest))"
-  }
-
-  private func price(_ value: Price?) -> String { value.map { HTML.usd($0) } ?? "-" }
-
-  private func options(_ series: [InstrumentView], _ expiry: Timestamp) -> String {
-    let strikes = Set(series.filter { $0.kind.isOption }.map(\.strike)).sorted()
-    guard !strikes.isEmpty else { return "" }
-    let rows = strikes.map { strike -> [HTML.Cell] in
-      let call = series.first { $0.kind == .call && $0.strike == strike }
-      let put = series.first { $0.kind == .put && $0.strike == strike }
-      return side(call) + [.init(HumanText.decimal(HTML.usd(strike)), "strike")] + side(put)
-    }
-    let names = ["Bid", "Ask", "Mark", "Open"]
-    let columns =
-      names.map { HTML.Column(title: $0, style: "n") } + [.init(title: "Strike", style: "n")]
-      + names.map { HTML.Column(title: $0, style: "n") }
-    return HTML.table(columns, rows, caption: "Calls on the left, puts on the right; USD")
-  }
-
-  private func side(_ view: InstrumentView?) -> [HTML.Cell] {
-    guard let view else { return Array(repeating: .init(""), count: 4) }
-    return [
-      .init(price(view.bestBid), view.bestBid == nil ? "quiet" : ""),
-      .init(price(view.bestAsk), view.bestAsk == nil ? "quiet" : ""), .init(price(view.markPrice)),
-      .init(view.openInterest == 0 ? "" : HTML.contracts(view.openInterest)),
-    ]
   }
 
   // MARK: Money

@@ -41,8 +41,8 @@ enum HTML {
     }
   }
 
-  static func table(_ columns: [Column], _ rows: [[Cell]], caption: String) -> String {
-    var text = "<div class=scroll><table><caption>\(escaped(caption))</caption><thead><tr>"
+  static func table(_ columns: [Column], _ rows: [[Cell]], caption: String, style: String = "") -> String {
+    var text = "<div class=scroll><table\(attribute(style))><caption>\(escaped(caption))</caption><thead><tr>"
     for column in columns {
       text += "<th scope=col\(attribute(column.style))>\(escaped(column.title))</th>"
     }

@@ -1,5 +1,6 @@
 // The parameters and headers of a request for an event stream.
 
+import APIModel
 import Clearing
 import Consensus
 import HTTPTypes
@@ -30,7 +31,7 @@ struct StreamRequest: Sendable {
     }
     var instruments: [InstrumentID] = []
     for name in (query["instruments"] ?? "").split(separator: ",") {
-      guard let id = InstrumentName.parse(anyCase: String(name), underlyings: underlyings) else {
+      guard let id = try? InstrumentName.resolve(String(name), underlyings: underlyings) else {
         throw .malformed("there is no instrument \"\(name.prefix(80))\"", hint: "See /v1/instruments.")
       }
       if !instruments.contains(id) { instruments.append(id) }
