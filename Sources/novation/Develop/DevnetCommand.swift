@@ -23,7 +23,7 @@ struct DevnetCommand: AsyncParsableCommand {
   }
 
   struct Up: AsyncParsableCommand {
-    enum TuningMode: String, ExpressibleByArgument, CaseIterable { case heuristic, learned }
+    enum TuningMode: String, WordArgument { case heuristic, learned }
 
     static let configuration = CommandConfiguration(
       abstract: "Create and start a network, or start a stopped one.",
@@ -37,8 +37,8 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(help: "Observers of a new network, 0 to 64. (default: 0)") var observers: Int?
     @Flag(help: "Return once every node is serving and blocks are advancing.") var detach = false
     @Flag(help: "Print the network as one JSON document.") var json = false
-    @Option(help: ArgumentHelp("Market time at genesis, ISO 8601. (default: now)", valueName: "time"))
-    var clockStart: String?
+    @Option(help: ArgumentHelp("Market time at genesis, such as 2026-03-25T09:00Z. (default: now)", valueName: "time"))
+    var clockStart: TimeArgument?
     @Option(help: "Market seconds per real second, 1 to 100000. (default: 1)") var clockRate: Int64?
     @Option(
       help: """
@@ -92,9 +92,6 @@ struct DevnetCommand: AsyncParsableCommand {
       if let clockRate, !(1...100_000).contains(clockRate) {
         throw ValidationError("--clock-rate is \(clockRate), but must be from 1 to 100000.")
       }
-      if let clockStart, ISO8601.parse(clockStart) == nil {
-        throw ValidationError("--clock-start is \"\(clockStart)\", but must be a time such as 2026-03-02T08:00:00Z.")
-      }
     }
 
     func run() async throws {
@@ -144,7 +141,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.validators = validators ?? options.validators
       options.observers = observers ?? options.observers
       options.seed = seed ?? options.seed
-      options.clockStart = clockStart.flatMap(ISO8601.parse)
+      options.clockStart = clockStart?.value
       options.clockRate = clockRate ?? options.clockRate
       options.epochBlocks = epochBlocks
       options.heartbeat = heartbeat.flatMap(TimeSpan.parse) ?? options.heartbeat

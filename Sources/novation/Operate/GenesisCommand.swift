@@ -23,8 +23,8 @@ struct GenesisCommand: ParsableCommand {
     @Argument(help: "File to write.") var file: String
     @Option(help: "Name of the network.") var name: String
     @Option(help: "Network type; \"test\" allows a custom market clock.") var network = "main"
-    @Option(help: "Time of the genesis block, ISO 8601. (default: now)") var time: String?
-    @Option(help: "Market time at genesis; test networks only.") var clockStart: String?
+    @Option(help: "Time of the genesis block, such as 2026-03-02T08:00Z. (default: now)") var time: TimeArgument?
+    @Option(help: "Market time at genesis; test networks only.") var clockStart: TimeArgument?
     @Option(help: "Market seconds per real second; test networks only.") var clockRate: Int64?
     @Option(name: .customLong("underlying"), help: "Symbol of an underlying; repeat for more.") var underlyings:
       [String] =
@@ -39,14 +39,7 @@ struct GenesisCommand: ParsableCommand {
     var sealingWindow: String?
     @Flag(help: "Replace an existing file.") var force = false
 
-    func validate() throws {
-      for (option, text) in [("time", time), ("clock-start", clockStart)] {
-        if let text, ISO8601.parse(text) == nil {
-          throw ValidationError("--\(option) is \"\(text)\", but must be a time such as 2026-03-02T08:00:00Z.")
-        }
-      }
-      _ = try sealingTerms()
-    }
+    func validate() throws { _ = try sealingTerms() }
 
     private func sealingTerms() throws -> GenesisFile.Sealing? {
       guard sealing else {
@@ -76,8 +69,8 @@ struct GenesisCommand: ParsableCommand {
       try explained {
         let second = Duration64.second
         var created = try GenesisFile.create(
-          name: name, network: network, time: time.flatMap(ISO8601.parse) ?? Clock.wall / second * second,
-          clockStart: clockStart.flatMap(ISO8601.parse), clockRate: clockRate, underlyings: underlyings,
+          name: name, network: network, time: time?.value ?? Clock.wall / second * second,
+          clockStart: clockStart?.value, clockRate: clockRate, underlyings: underlyings.map { $0.uppercased() },
           custodian: custodian, listingAuthority: listingAuthority)
         created.sealing = try sealingTerms()
         try created.save(to: file, replacing: force)

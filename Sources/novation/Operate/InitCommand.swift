@@ -16,7 +16,7 @@ struct InitCommand: ParsableCommand {
       key in /etc/novation, and the ledger in /var/lib/novation.
       """)
 
-  enum Role: String, ExpressibleByArgument, CaseIterable { case validator, observer }
+  enum Role: String, WordArgument { case validator, observer }
 
   @Option(help: "Home directory to create.", completion: .directory) var home: String?
   @Flag(help: "Set up novation.service instead of a --home directory; requires root.") var service = false

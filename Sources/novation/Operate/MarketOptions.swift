@@ -39,8 +39,9 @@ struct MarketOptions: ParsableArguments {
 
   /// In 1e-6. Other options name parts of one, so a bare number could mean either.
   @Sendable private static func percent(_ text: String) throws -> Int64 {
-    guard text.hasSuffix("%"), let value = Decimal.parse(text.dropLast(), scale: 4), (0..<1_000_000).contains(value)
-    else { throw ValidationError("Expected a percentage below 100 with a % sign, such as 1% or 0.5%.") }
+    guard let value: Int64 = try? TypedDecimal.percentage(text, scale: 6), (0..<1_000_000).contains(value) else {
+      throw ValidationError("Expected a percentage below 100 with a % sign, such as 1% or 0.5%.")
+    }
     return value
   }
 }

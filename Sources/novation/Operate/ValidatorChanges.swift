@@ -292,16 +292,31 @@ extension ValidatorCommand {
           parameters with their values and ranges.
           """)
       @Argument(help: "The parameter's name, such as epochSeconds.") var name: String
-      @Argument(help: "Its new value, a whole number.") var value: Int64
+      @Argument(help: "Its new value: a whole number in its own unit, or a value such as 10m, 2% or 0.01usd.")
+      var value: String
       @OptionGroup var options: ProposalOptions
 
+      func validate() throws { if let parameter { _ = try number(for: parameter) } }
+
+      private var parameter: Governance.Parameter? {
+        TypedName.match(name, in: Governance.Parameter.allCases.map(\.name)).flatMap { Governance.Parameter(name: $0) }
+      }
+
+      private func number(for parameter: Governance.Parameter) throws -> Int64 {
+        do {
+          return try TypedDecimal.setting(value, named: parameter.name)
+        } catch {
+          throw ValidationError("\(parameter.name) \(error).")
+        }
+      }
+
       func run() async throws {
-        guard let parameter = Governance.Parameter(name: name) else {
+        guard let parameter else {
           throw CommandFailure(
             .failed, "\"\(printable(name))\" is not a parameter",
             hint: "use one of " + Governance.Parameter.allCases.map(\.name).joined(separator: ", "))
         }
-        let new = ParameterValue(parameter, value)
+        let new = ParameterValue(parameter, try number(for: parameter))
         if let fault = new.fault { throw CommandFailure(.failed, fault, hint: "nothing was sent") }
         try await options.propose(.parameter(new), try await options.validators())
       }

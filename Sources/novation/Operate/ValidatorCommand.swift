@@ -67,7 +67,7 @@ enum ValidatorView {
   static func list(_ document: JSONValue, _ style: Style) -> String {
     var table = TextTable([
       .init("INDEX", .right), .init("NAME"), .init("STATE"), .init("BOND", .decimal), .init("JAIL"),
-      .init("PROTOCOL", .right), .init("ADDRESS"), .init("KEY"), .init("SHARE"),
+      .init("PROTOCOL", .right), .init("ADDRESS", priority: .low), .init("KEY", priority: .low), .init("SHARE"),
     ])
     for validator in document["validators"]?.array ?? [] {
       table.add(

@@ -1,5 +1,6 @@
 // An option chain from what a node tells of instruments and prices: marks, and what they imply.
 
+import APIModel
 import Platform
 import Pricing
 import Primitives
@@ -20,12 +21,8 @@ struct OptionChain {
     }
     let byExpiry = Dictionary(grouping: options) { $0.text("expiry") }
     var expiries = byExpiry.keys.sorted()
-    if let wanted, wanted != "all" {
-      expiries = expiries.filter { Self.label(byExpiry[$0]?.first) == wanted }
-      if expiries.isEmpty {
-        let known = byExpiry.keys.sorted().compactMap { Self.label(byExpiry[$0]?.first) }.joined(separator: ", ")
-        throw CommandFailure(.failed, "no options expire on \(printable(wanted))", hint: "listed: \(printable(known))")
-      }
+    if let wanted, wanted != "ALL" {
+      expiries = try Self.expiries(of: byExpiry, on: wanted)
     } else if wanted == nil {
       expiries = Array(expiries.prefix(1))
     }
@@ -35,6 +32,24 @@ struct OptionChain {
       "stateRoot": oracle["stateRoot"] ?? .null, "consistency": oracle["consistency"] ?? .null,
       "expiries": .array(expiries.map { slice(of: byExpiry[$0] ?? [], expiry: $0, feed: feed) }),
     ]
+  }
+
+  /// The expiry of that name, or else all that fall on that day.
+  private static func expiries(of options: [String: [JSONValue]], on wanted: String) throws -> [String] {
+    let all: [String] = options.keys.sorted()
+    if let named: String = all.first(where: { label(options[$0]?.first) == wanted }) { return [named] }
+    let listed: String = "listed: " + printable(all.compactMap { label(options[$0]?.first) }.joined(separator: ", "))
+    let day: TypedTime
+    do {
+      day = try TypedTime(wanted)
+    } catch {
+      throw CommandFailure(.failed, "--expiry \(error)", hint: listed)
+    }
+    let found: [String] = all.filter { ISO8601.parse($0).map(day.contains) == true }
+    guard !found.isEmpty else {
+      throw CommandFailure(.failed, "no options expire on \(printable(wanted))", hint: listed)
+    }
+    return found
   }
 
   /// "27MAR26" of BTC-27MAR26-100000-C.
@@ -67,22 +82,19 @@ struct OptionChain {
     ]
   }
 
-  /// What the marks of a strike imply. Call and put have one volatility; that of the one out of the money says it better, since
-  /// its price is nothing else.
   private static func volatility(
     _ options: [JSONValue], _ strike: Price, forward: Price, _ nanoseconds: Int64
   ) -> Int64? {
-    let outside: OptionKind = strike >= forward ? .call : .put
-    func implied(_ kind: OptionKind) -> Int64? {
-      let option = options.first { $0.text("kind") == (kind == .call ? "call" : "put") }
-      return option.flatMap { Decimal.parse($0.text("markPrice"), scale: Decimal.moneyScale) }
-        .flatMap { Black76.impliedTotalVolatility(kind, price: $0, forward: forward, strike: strike) }
-        .flatMap { Black76.volatility(totalVolatility: $0, nanoseconds: nanoseconds) }
+    func mark(_ kind: String) -> Price? {
+      options.first { $0.text("kind") == kind }.flatMap {
+        Decimal.parse($0.text("markPrice"), scale: Decimal.moneyScale)
+      }
     }
-    return implied(outside) ?? implied(outside == .call ? .put : .call)
+    return ImpliedVolatility(forward: forward, strike: strike, nanoseconds: nanoseconds)
+      .ofMarks(call: mark("call"), put: mark("put"))
   }
 
-  /// The mark of one option, and the Greeks at a volatility; null where there is none.
+  /// The prices of one option, and the Greeks at a volatility; null where there is none.
   private static func side(
     _ option: JSONValue, _ strike: Price, forward: Price?, _ nanoseconds: Int64, _ volatility: Int64?
   ) -> JSONValue {
@@ -92,6 +104,14 @@ struct OptionChain {
       "openInterest": .string(option.text("openInterest")),
     ]
     let kind: OptionKind = option.text("kind") == "call" ? .call : .put
+    for (name, key) in [("bid", "bestBid"), ("ask", "bestAsk")] {
+      var implied: Int64?
+      if let forward, let price: Price = Decimal.parse(option.text(key), scale: Decimal.moneyScale) {
+        implied = ImpliedVolatility(forward: forward, strike: strike, nanoseconds: nanoseconds).of(kind, at: price)
+      }
+      members[name] = option[key] ?? .null
+      members[name + "Volatility"] = implied.flatMap { $0 > 0 ? .string(Decimal.format($0, scale: 9)) : nil } ?? .null
+    }
     guard let forward, let volatility else { return .object(members) }
     let value = TheoreticalPrice.evaluate(
       kind, forward: forward, strike: strike, nanoseconds: nanoseconds, volatility: volatility)
@@ -102,54 +122,5 @@ struct OptionChain {
     members["vega"] = .string(Decimal.format(value.vegaPerPoint, scale: TheoreticalPrice.vegaScale))
     members["theta"] = .string(Decimal.format(value.thetaPerDay, scale: TheoreticalPrice.thetaPerDayScale))
     return .object(members)
-  }
-
-  // MARK: For people
-
-  static func render(_ chain: JSONValue, _ style: Style) -> String {
-    var text =
-      style(.bold, printable(chain.text("underlying"))) + "  index \(HumanText.decimal(chain.text("index")))"
-      + style(.dim, "  at height \(chain["height"]?.integer ?? 0), local") + "\n"
-    for expiry in chain["expiries"]?.array ?? [] {
-      text += "\n" + style(.bold, printable(expiry.text("name")))
-      text += "  forward \(HumanText.decimal(expiry.text("forward"))), \(expiry.text("days")) days\n"
-      text += table(expiry, style)
-    }
-    return text
-  }
-
-  private static func table(_ expiry: JSONValue, _ style: Style) -> String {
-    var table = TextTable([
-      .init("CALL MARK", .decimal), .init("IV %", .decimal), .init("DELTA", .decimal), .init("VEGA", .decimal),
-      .init("THETA", .decimal), .init("STRIKE", .right), .init("PUT MARK", .decimal), .init("IV %", .decimal),
-      .init("DELTA", .decimal), .init("VEGA", .decimal), .init("THETA", .decimal),
-    ])
-    let forward = Decimal.parse(expiry.text("forward"), scale: Decimal.moneyScale) ?? 0
-    for row in expiry["rows"]?.array ?? [] {
-      let strike = Decimal.parse(row.text("strike"), scale: Decimal.moneyScale) ?? 0
-      // In the money in green.
-      table.add(
-        cells(row["call"], strike < forward ? .green : nil)
-          + [TextTable.Cell(HumanText.decimal(row.text("strike")), .cyan)]
-          + cells(row["put"], strike > forward ? .green : nil))
-    }
-    return table.rows.isEmpty ? "no options\n" : table.render(style: style)
-  }
-
-  private static func cells(_ side: JSONValue?, _ colour: Style.Colour?) -> [TextTable.Cell] {
-    func rounded(_ key: String, _ places: Int, times factor: Int64 = 1) -> String {
-      guard let text = side?[key]?.string, let value = Decimal.parse(text, scale: 15) ?? Decimal.parse(text, scale: 9)
-      else { return "-" }
-      let scale = Decimal.parse(text, scale: 15) != nil ? 15 : 9
-      var unit: Int64 = 1
-      for _ in 0..<(scale - places) { unit *= 10 }
-      guard let scaled = value.multiplied(by: factor) else { return "-" }
-      let half = scaled < 0 ? -(unit / 2) : unit / 2
-      return Decimal.format(scaled.saturatingAdding(half) / unit, scale: places)
-    }
-    return [
-      TextTable.Cell(rounded("mark", 2), colour), TextTable.Cell(rounded("volatility", 1, times: 100)),
-      TextTable.Cell(rounded("delta", 3)), TextTable.Cell(rounded("vega", 2)), TextTable.Cell(rounded("theta", 2)),
-    ]
   }
 }

@@ -13,33 +13,38 @@ struct PriceCommand: ParsableCommand {
       365-day year; vegaPerPoint (0.01) and thetaPerDay (the price change over one day) are also given.
       """)
 
-  enum Kind: String, ExpressibleByArgument, CaseIterable { case call, put }
+  enum Kind: String, WordArgument { case call, put }
 
   @Option(help: "call or put.") var kind: Kind
   @Option(help: "Forward price in USD.") var forward: MoneyArgument
   @Option(help: "Strike price in USD.") var strike: MoneyArgument
-  @Option(help: "Days to expiry; may have decimals.") var days: NineDecimals
-  @Option(help: "Annual implied volatility as a fraction, at most 20: 0.65 is 65 %.") var volatility: NineDecimals
+  @Option(help: "Days to expiry, such as 30.5, or a duration such as 12h.") var days: Days
+  @Option(help: "Annual implied volatility, such as 65% or 0.65; at most 2000%.") var volatility: Volatility
   @OptionGroup var json: JSONFlag
 
-  /// A decimal of nine places that is not negative.
-  struct NineDecimals: ExpressibleByArgument, CustomStringConvertible {
-    var value: Int64
+  /// In 1e-9.
+  struct Days: TypedArgument {
+    let value: Int64
 
-    var description: String { HumanText.decimal(Decimal.format(value, scale: 9)) }
-    init?(argument: String) {
-      guard let value = Decimal.parse(argument, scale: 9), value >= 0 else { return nil }
-      self.value = value
+    init(typed text: String) throws(TypedValueError) {
+      value = try TypedDecimal.days(text)
+      guard (0...36_500 * 1_000_000_000).contains(value) else { throw TypedValueError(text, "is not from 0 to 36500") }
+    }
+  }
+
+  /// In 1e-9.
+  struct Volatility: TypedArgument {
+    let value: Int64
+
+    init(typed text: String) throws(TypedValueError) {
+      value = try TypedDecimal.volatility(text, scale: 9)
+      guard (0...20 * 1_000_000_000).contains(value) else { throw TypedValueError(text, "is not from 0% to 2000%") }
     }
   }
 
   func validate() throws {
     if forward.value <= 0 { throw ValidationError("--forward is \(forward), but must be above zero.") }
     if strike.value <= 0 { throw ValidationError("--strike is \(strike), but must be above zero.") }
-    if days.value > 36_500 * 1_000_000_000 { throw ValidationError("--days is \(days), but must be at most 36500.") }
-    if volatility.value > 20 * 1_000_000_000 {
-      throw ValidationError("--volatility is \(volatility), but must be at most 20 (2,000 %); write 65 % as 0.65.")
-    }
   }
 
   func run() throws {

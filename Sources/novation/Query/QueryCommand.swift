@@ -1,5 +1,6 @@
 // `novation query ...`: state, from any node.
 
+import Clearing
 import ArgumentParser
 import Client
 import Platform
@@ -30,9 +31,17 @@ struct QueryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Show an account's positions and unrealised P&L.")
     @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
     @Argument(help: "Show only this instrument.") var instrument: String?
+    @Option(name: .customLong("instrument"), help: ArgumentHelp("The same, as an option.", valueName: "instrument"))
+    var only: String?
+    @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
     @OptionGroup var query: QueryOptions
+
+    func validate() throws {
+      if instrument != nil, only != nil { throw ValidationError("Give the instrument once.") }
+    }
+
     func run() async throws {
-      let document = try await query.account(account, instrument: instrument)
+      let document = try await query.account(account, instrument: instrument ?? only, filter: filter)
       query.print(document.keeping(["account", "positions", "height", "stateRoot", "consistency", "proof"])) {
         AccountView.positions($0["positions"]?.array ?? [], $1)
       }
@@ -40,10 +49,26 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Order: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show an open order.")
-    @Argument(help: "Order ID.") var id: UInt64
+    static let configuration = CommandConfiguration(abstract: "Show an open order, or all those of an account.")
+    @Argument(help: "Order ID, key name or account ID.") var subject: String
+    @Option(help: "Of an account's orders, show only those in this instrument.") var instrument: String?
+    @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
     @OptionGroup var query: QueryOptions
+
+    /// An account ID may have only decimal digits too, but it has 64 of them.
+    private var id: UInt64? { subject.count < 64 ? UInt64(subject) : nil }
+
+    func validate() throws {
+      if id != nil, instrument != nil || !filter.isEmpty {
+        throw ValidationError("Filters apply to the orders of an account, not to an order ID.")
+      }
+      if id == nil, (try? KeyLocator(socket: query.socket.socket).account(subject)) == nil {
+        throw ValidationError("\"\(subject)\" is not an order ID, a key name or an account ID.")
+      }
+    }
+
     func run() async throws {
+      guard let id else { return try await query.printOrders(of: subject, instrument: instrument, filter: filter) }
       let document = try await query.read(RequestPath("orders", String(id)))
       query.print(document) { AccountView.orders(document["order"].map { [$0] } ?? [], $0) }
     }
@@ -57,21 +82,29 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Instrument: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show one instrument, or list all.")
-    @Argument(help: "Instrument, such as BTC-27MAR26-100000-C. (default: all)") var instrument: String?
+    static let configuration = CommandConfiguration(
+      abstract: "Show one instrument, or list those that pass the filters.")
+    @Argument(help: "Instrument, such as BTC-27MAR26-100000-C, or an underlying. (default: all)") var instrument:
+      String?
+    @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
     @OptionGroup var query: QueryOptions
+
+    private var symbol: String? { instrument.flatMap { InstrumentName.isSymbol($0.uppercased()) ? $0 : nil } }
+    private var name: String? { symbol == nil ? instrument : nil }
 
     func validate() throws {
       if instrument == "" { throw ValidationError("The instrument name is empty: omit it to list all instruments.") }
-      if instrument == nil, query.proof { throw ValidationError("--proof covers one instrument: give its name.") }
+      if name == nil, query.proof { throw ValidationError("--proof covers one instrument: give its name.") }
+      if name != nil, !filter.isEmpty { throw ValidationError("Give either an instrument or filters.") }
+      if symbol != nil, filter.underlying != nil { throw ValidationError("Give the underlying once.") }
     }
 
     func run() async throws {
-      if let instrument {
-        let document = try await query.read(RequestPath("instruments", instrument))
-        query.print(document) { MarketView.instruments([document["instrument"] ?? document], $0) }
+      if let name {
+        let document = try await query.read(RequestPath("instruments", name))
+        query.print(document) { MarketView.instrument(document["instrument"] ?? document, $0) }
       } else {
-        let document = try await query.read(RequestPath("instruments"))
+        let document = try await query.read(filter.narrow(RequestPath("instruments").with("underlying", symbol)))
         query.print(document) { MarketView.instruments(document["instruments"]?.array ?? [], $0) }
       }
     }
@@ -191,6 +224,7 @@ struct HeightArgument: ExpressibleByArgument, CustomStringConvertible {
   private init(text: String) { self.text = text }
 
   init?(argument: String) {
+    let argument: String = argument.lowercased()
     guard argument == "latest" || UInt64(argument).map({ $0 < ordinalLimit }) == true else { return nil }
     text = argument
   }
@@ -201,7 +235,7 @@ struct HeightArgument: ExpressibleByArgument, CustomStringConvertible {
 
 /// How fresh, and with what proof.
 struct QueryOptions: ParsableArguments {
-  enum Consistency: String, ExpressibleByArgument, CaseIterable { case linearizable, causal, local, speculative }
+  enum Consistency: String, WordArgument { case linearizable, causal, local, speculative }
 
   @OptionGroup var socket: SocketOption
   @Option(
@@ -229,9 +263,21 @@ struct QueryOptions: ParsableArguments {
   }
 
   /// The account of a key's name or of 64 hexadecimal digits, of its positions and orders those in one instrument if given.
-  func account(_ name: String, instrument: String? = nil) async throws -> JSONValue {
+  func account(
+    _ name: String, instrument: String? = nil, filter: InstrumentFilterOptions? = nil
+  ) async throws -> JSONValue {
     let id = try KeyLocator(socket: socket.socket).account(name)
-    return try await read(RequestPath("accounts", id.hex).with("instrument", instrument))
+    let path: RequestPath = RequestPath("accounts", id.hex).with("instrument", instrument)
+    return try await read(filter?.narrow(path) ?? path)
+  }
+
+  func printOrders(of name: String, instrument: String?, filter: InstrumentFilterOptions) async throws {
+    let document: JSONValue = try await account(name, instrument: instrument, filter: filter)
+    print(document.keeping(["account", "orders", "triggers", "height", "stateRoot", "consistency", "proof"])) {
+      let triggers: [JSONValue] = $0["triggers"]?.array ?? []
+      return AccountView.orders($0["orders"]?.array ?? [], $1)
+        + (triggers.isEmpty ? "" : "\n" + AccountView.triggers(triggers, $1))
+    }
   }
 
   /// The document as JSON, or as `render` shows it to people.
@@ -241,7 +287,7 @@ struct QueryOptions: ParsableArguments {
       return
     }
     let style = Terminal.output.style
-    Terminal.output.write(render(document, style))
+    Terminal.output.show(render(document, style))
     if let height = document["height"]?.integer, let consistency = document["consistency"]?.string {
       Terminal.output.line(style(.dim, "at height \(height), \(consistency)"))
     }

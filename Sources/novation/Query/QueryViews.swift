@@ -69,7 +69,7 @@ enum AccountView {
   static func protections(_ protections: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
       .init("MM PROTECTION"), .init("WINDOW"), .init("TRADED"), .init("NET DELTA"), .init("NET VEGA"), .init("FILLS"),
-      .init("STATE"),
+      .init("STATE", priority: .high),
     ])
     for protection in protections {
       func used(_ name: String) -> TextTable.Cell {
@@ -152,8 +152,9 @@ enum AccountView {
     var table = TextTable(
       [
         .init("ORDER"), .init("INSTRUMENT"), .init("SIDE"), .init("PRICE", .decimal), .init("REMAINING", .decimal),
-        .init("FILLED", .decimal), .init("UNTIL"), .init("ONLY"), .init("CLIENT ID"), .init("LABEL"),
-      ] + special.map { TextTable.Column($0.1, .decimal) })
+        .init("FILLED", .decimal), .init("UNTIL"), .init("ONLY", priority: .low),
+        .init("CLIENT ID", priority: .low), .init("LABEL", priority: .low),
+      ] + special.map { TextTable.Column($0.1, .decimal, priority: .low) })
     for order in orders {
       table.add(
         [
@@ -215,29 +216,49 @@ enum MarketView {
   }
 
   static func instruments(_ instruments: [JSONValue], _ style: Style) -> String {
+    guard !instruments.isEmpty else { return "no instruments\n" }
     var table = TextTable([
-      .init("INSTRUMENT"), .init("STATE"), .init("BID", .decimal), .init("ASK", .decimal), .init("LAST", .decimal),
-      .init("MARK", .decimal), .init("INDEX", .decimal), .init("SETTLEMENT PRICE", .decimal), .init("VOLUME", .decimal),
-      .init("OPEN INTEREST", .decimal), .init("TICK", .decimal), .init("LOT", .decimal), .init("EXPIRY"),
+      .init("INSTRUMENT"), .init("STATE"), .init("BID", .decimal), .init("ASK", .decimal),
+      .init("MARK", .decimal), .init("SETTLEMENT PRICE", .decimal, priority: .low), .init("OPEN INTEREST", .decimal),
+      .init("LAST", .decimal, priority: .optional), .init("VOLUME", .decimal, priority: .optional),
+      .init("TICK", .decimal, priority: .optional), .init("LOT", .decimal, priority: .optional),
+      .init("INDEX", .decimal, priority: .optional), .init("EXPIRY", priority: .optional),
     ])
+    let figures: [String] = [
+      "bestBid", "bestAsk", "markPrice", "settlementPrice", "openInterest", "lastPrice", "volume", "tick", "lot",
+      "index",
+    ]
     for instrument in instruments {
-      let state = instrument.text("state")
-      let figures = [
-        "bestBid", "bestAsk", "lastPrice", "markPrice", "index", "settlementPrice", "volume", "openInterest", "tick",
-        "lot",
-      ]
       table.add(
-        [plain(instrument, "name"), TextTable.Cell(state, state == "open" ? .green : .yellow)]
-          + figures.map { money(instrument, $0) } + [plain(instrument, "expiry")])
+        [plain(instrument, "name"), state(of: instrument)] + figures.map { money(instrument, $0) }
+          + [plain(instrument, "expiry")])
     }
     return table.render(style: style)
+  }
+
+  static func instrument(_ instrument: JSONValue, _ style: Style) -> String {
+    var facts: Facts = Facts()
+    facts.add("instrument", plain(instrument, "name"))
+    facts.add("state", state(of: instrument))
+    facts.add("expiry", plain(instrument, "expiry"))
+    for (name, key) in [
+      ("bid", "bestBid"), ("ask", "bestAsk"), ("last", "lastPrice"), ("mark", "markPrice"), ("index", "index"),
+      ("settlement price", "settlementPrice"), ("volume", "volume"), ("open interest", "openInterest"),
+      ("tick size", "tick"), ("lot size", "lot"),
+    ] { facts.add(name, instrument[key]?.string.map(HumanText.decimal)) }
+    return facts.render(style: style)
+  }
+
+  private static func state(of instrument: JSONValue) -> TextTable.Cell {
+    TextTable.Cell(instrument.text("state"), instrument.text("state") == "open" ? .green : .yellow)
   }
 
   static func combos(_ document: JSONValue, _ style: Style) -> String {
     let combos = document["combos"]?.array ?? []
     guard !combos.isEmpty else { return "no combos\n" }
     var table = TextTable([
-      .init("COMBO"), .init("LEGS"), .init("MARK", .decimal), .init("BID", .decimal), .init("ASK", .decimal),
+      .init("COMBO"), .init("LEGS", priority: .low), .init("MARK", .decimal), .init("BID", .decimal),
+      .init("ASK", .decimal),
       .init("IMPLIED BID", .decimal), .init("IMPLIED ASK", .decimal),
     ])
     for combo in combos {
@@ -253,14 +274,17 @@ enum MarketView {
   static func trades(_ document: JSONValue, _ style: Style) -> String {
     let trades = document["trades"]?.array ?? []
     guard !trades.isEmpty else { return "no trades\n" }
-    var table = TextTable([
-      .init("TIME"), .init("TAKER"), .init("PRICE", .decimal), .init("QUANTITY", .decimal), .init("HEIGHT", .right),
-    ])
+    let hasLegs: Bool = trades.contains { !$0.text("combo").isEmpty }
+    var table = TextTable(
+      [
+        .init("TIME"), .init("TAKER"), .init("PRICE", .decimal), .init("QUANTITY", .decimal), .init("HEIGHT", .right),
+      ] + (hasLegs ? [.init("LEG OF")] : []))
     for trade in trades {
-      table.add([
-        time(trade, "time"), sided(trade.text("takerSide")), money(trade, "price"), money(trade, "quantity"),
-        plain(trade, "height"),
-      ])
+      table.add(
+        [
+          time(trade, "time"), sided(trade.text("takerSide")), money(trade, "price"), money(trade, "quantity"),
+          plain(trade, "height"),
+        ] + (hasLegs ? [plain(trade, "combo")] : []))
     }
     return table.render(style: style)
   }
@@ -297,8 +321,8 @@ enum MarketView {
       let confidence = printable(HumanText.decimal(underlying.text("confidence")))
       let (now, next) = (underlying.text("priceRange"), underlying.text("nextPriceRange"))
       let range = printable(now + (next == now ? "" : ", next \(next)"))
-      text +=
-        style(.dim, "  round \(underlying.text("round"))  \(time)  confidence \(confidence)  range \(range)") + "\n"
+      text += style(.dim, "  round \(underlying.text("round"))  \(time)") + "\n"
+      text += style(.dim, "confidence \(confidence)  range \(range)") + "\n"
       text += expiries(underlying["expiries"]?.array ?? [], style) + "\n"
     }
     return text

@@ -16,26 +16,27 @@ struct ReliabilityCommand: AsyncParsableCommand {
       `novation simulate --topology`.
       """)
   @Option(help: "The period of probes to report.") var window: ReliabilityPeriod = .hour
-  @Option(help: "An additional deadline for the opening sentence, in milliseconds from 1 to 60000.") var target: Int?
+  @Option(help: "An additional deadline for the opening sentence, in milliseconds from 1 to 60000.") var target:
+    MillisecondsArgument?
   @OptionGroup var socket: SocketOption
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
-    if let target, !(1...60_000).contains(target) {
+    if let target: Int64 = target?.value, !(1...60_000).contains(target) {
       throw ValidationError("--target is \(target), but must be from 1 to 60000.")
     }
   }
 
   func run() async throws {
     let path: RequestPath = RequestPath("reliability").with("window", window.rawValue)
-      .with("target", target.map { String($0) })
+      .with("target", target.map { String($0.value) })
     let report: JSONValue = try await socket.api.read(path, timeout: timeout.timeout.duration)
     guard !json.json else { return Terminal.output.line(JSONText.render(report)) }
     let view: ReliabilityView = ReliabilityView(
-      report: report, target: target.map(Int64.init), outages: await outages(),
+      report: report, target: target?.value, outages: await outages(),
       tuning: await optional(RequestPath("tuning")))
-    Terminal.output.write(view.render(Terminal.output.style))
+    Terminal.output.show(view.render(Terminal.output.style))
   }
 
   /// The chain's outage record of each underlying.

@@ -20,21 +20,21 @@ extension QueryCommand {
         are advice, and change no margin.
         """)
     @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
-    @Option(
-      parsing: .unconditional,
-      help: ArgumentHelp("Milliseconds from seeing a price to sending a hedge.", valueName: "ms"))
-    var reaction: Int64 = 1_000
+    @Option(help: ArgumentHelp("Milliseconds from seeing a price to sending a hedge. (default: 1000)", valueName: "ms"))
+    var reaction: MillisecondsArgument?
     @OptionGroup var query: QueryOptions
+
+    private var milliseconds: Int64 { reaction?.value ?? 1_000 }
 
     func validate() throws {
       let most: Int64 = SurvivalEstimate.reactionMax / Duration64.millisecond
-      if !(0...most).contains(reaction) { throw ValidationError("--reaction must be 0 to \(most) milliseconds.") }
+      if !(0...most).contains(milliseconds) { throw ValidationError("--reaction must be 0 to \(most) milliseconds.") }
       if query.proof { throw ValidationError("Survival is computed on request and has no proof: omit --proof.") }
     }
 
     func run() async throws {
       let id: AccountID = try KeyLocator(socket: query.socket.socket).account(account)
-      let path: RequestPath = RequestPath("accounts", id.hex, "survival").with("reaction", String(reaction))
+      let path: RequestPath = RequestPath("accounts", id.hex, "survival").with("reaction", String(milliseconds))
       query.print(try await query.read(path), SurvivalScreen.render)
     }
   }

@@ -22,7 +22,7 @@ struct TopCommand: AsyncParsableCommand {
       try await Task.sleep(for: interval.duration)
       view.add(try await look(api))
       if json.json { return Terminal.output.line(JSONText.render(view.document)) }
-      Terminal.output.write(view.render(LiveScreen.size(), style: Terminal.output.style))
+      Terminal.output.show(view.render(LiveScreen.size(), style: Terminal.output.style))
       return
     }
     let screen = LiveScreen()

@@ -70,19 +70,20 @@ struct TopView {
   }
 
   private func rates(_ style: Style) -> String {
-    var table = TextTable([.init(""), .init("per second", .right), .init("total", .right), .init("last minute")])
+    var table = TextTable([.init(""), .init("per second", .right), .init("total", .right), .init("trend")])
+    let bars: Int = max(10, style.width - 46)
     for (name, _, path) in Self.counters {
       let rates = rates(path)
       table.add([
         .init(name), .init(rates.last.map(tenths) ?? "-"), .init(count(value(path))),
-        .init(Self.spark(rates), .cyan),
+        .init(Self.spark(rates.suffix(bars)), .cyan),
       ])
     }
     let finality = looks.compactMap { number($0.status["finality"]?["p50Milliseconds"]) }
     let last = looks.last?.status["finality"]
     let p50 = number(last?["p50Milliseconds"]).map { tenths($0) + " ms" } ?? "-"
     let p99 = number(last?["p99Milliseconds"]).map { "p99 " + tenths($0) + " ms" } ?? ""
-    table.add([.init("finality p50"), .init(p50), .init(p99), .init(Self.spark(finality), .cyan)])
+    table.add([.init("finality p50"), .init(p50), .init(p99), .init(Self.spark(finality.suffix(bars)), .cyan)])
     return table.render(style: style)
   }
 
@@ -120,7 +121,7 @@ struct TopView {
     return "\(count(open?["accounts"])) accounts, \(count(open?["openOrders"])) open orders, "
       + "\(count(open?["marginCalls"])) margin calls, "
       + (inLiquidation > 0 ? style(.yellow, liquidations) : liquidations)
-      + "; insurance \(usd("insurance")), default fund \(usd("defaultFund")) USD\n"
+      + "\ninsurance \(usd("insurance")), default fund \(usd("defaultFund")) USD\n"
   }
 
   // MARK: Numbers

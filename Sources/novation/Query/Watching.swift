@@ -49,7 +49,7 @@ struct WatchOptions: ParsableArguments {
     if json {
       Terminal.output.line(JSONText.render(document, pretty: pretty))
     } else {
-      Terminal.output.write(render(document, Terminal.output.style))
+      Terminal.output.show(render(document, Terminal.output.style))
     }
   }
 
@@ -92,22 +92,24 @@ struct BookCommand: AsyncParsableCommand {
 
 struct ChainCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "chain", abstract: "Show the option chain with marks, implied volatility and Greeks.",
+    commandName: "chain",
+    abstract: "Show the option chain: bids, asks, marks, implied volatility, open interest and Greeks.",
     discussion: """
       Implied volatility (IV) and Greeks are derived from mark prices with the model of `novation price`. Greeks \
-      are per contract, with vega per volatility point and theta per day.
+      are per contract, with vega per volatility point and theta per day. Open interest (OI) is in contracts. Calls and \
+      puts are side by side if the terminal is wide enough.
       """)
   @Argument(help: "Underlying, such as BTC.") var underlying: String
-  @Option(help: "An expiry such as 27MAR26, or all. (default: the nearest)")
+  @Option(help: "An expiry such as 27MAR26 or 2026-03-27, or all. (default: the nearest)")
   var expiry: String?
   @OptionGroup var options: WatchOptions
 
   func run() async throws {
     try await options.run({
-      let instruments = try await options.read(RequestPath("instruments"))
+      let instruments = try await options.read(RequestPath("instruments").with("underlying", underlying))
       let oracle = try await options.read(RequestPath("oracle"))
       return try OptionChain(instruments: instruments, oracle: oracle).document(
-        underlying.uppercased(), expiry: expiry.map { $0 == "all" ? $0 : $0.uppercased() })
-    }) { OptionChain.render($0, $1) }
+        underlying.uppercased(), expiry: expiry?.uppercased())
+    }) { OptionChainView.render($0, $1) }
   }
 }

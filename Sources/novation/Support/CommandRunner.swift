@@ -16,7 +16,8 @@ enum CommandRunner {
 
   private static func result(of root: any AsyncParsableCommand.Type) async -> Int32 {
     do {
-      var command = try root.parseAsRoot(PathArguments.expanded(Array(CommandLine.arguments.dropFirst())))
+      let typed: [String] = PathArguments.expanded(Array(CommandLine.arguments.dropFirst()))
+      var command = try root.parseAsRoot(TypedCommandLine.normalised(typed, root: root))
       if var asynchronous = command as? any AsyncParsableCommand {
         try await asynchronous.run()
       } else {
@@ -41,15 +42,24 @@ enum CommandRunner {
     if let code = error as? ExitCode { return code.rawValue }
     let code = root.exitCode(for: error)
     if code == .success {
-      Terminal.output.line(root.fullMessage(for: error))
+      Terminal.output.line(wrappingUsage(root.fullMessage(for: error), for: .output))
       return 0
     }
     if code == .validationFailure {
-      Terminal.error.line(printableLines(root.fullMessage(for: error)).joined(separator: "\n"))
+      let message: String = printableLines(root.fullMessage(for: error)).joined(separator: "\n")
+      Terminal.error.line(wrappingUsage(message, for: .error))
       return CommandFailure.Code.usage.rawValue
     }
     say(String(describing: error))
     return CommandFailure.Code.failed.rawValue
+  }
+
+  /// ArgumentParser wraps all of its help but the usage line.
+  private static func wrappingUsage(_ message: String, for terminal: Terminal) -> String {
+    let width: Int = terminal.style.width
+    return message.split(separator: "\n", omittingEmptySubsequences: false)
+      .flatMap { $0.lowercased().hasPrefix("usage: ") ? TextLayout.wrap($0, width: width, indent: 9) : [String($0)] }
+      .joined(separator: "\n")
   }
 
   private static func say(_ message: String) {

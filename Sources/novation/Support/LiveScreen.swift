@@ -23,7 +23,8 @@ final class LiveScreen {
 
   /// Line by line over what was there, so that nothing flickers.
   func draw(_ text: String) {
-    var lines = text.split(separator: "\n", omittingEmptySubsequences: false)
+    var lines = TextLayout.fit(text, width: Terminal.output.style.width).split(
+      separator: "\n", omittingEmptySubsequences: false)
     if lines.last?.isEmpty == true { lines.removeLast() }
     lines = Array(lines.prefix(Self.size().rows))
     Terminal.output.write("\u{1b}[H" + lines.map { $0 + "\u{1b}[K" }.joined(separator: "\r\n") + "\u{1b}[J")

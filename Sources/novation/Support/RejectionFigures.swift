@@ -22,11 +22,13 @@ struct RejectionFigures {
         return nil
       }
       return "The price is \(Self.money(order.price)), and the tick size is \(HumanText.decimal(tick))."
+        + Self.coinRemark(order, instrument)
     case .outsideBand:
       guard let (order, instrument) = await orderWithInstrument(), let mark = instrument["markPrice"]?.string else {
         return nil
       }
       return "The price is \(Self.money(order.price)), and the mark is \(HumanText.decimal(mark))."
+        + Self.coinRemark(order, instrument)
     case .badQuantity:
       guard let (order, instrument) = await orderWithInstrument(), let lot = instrument["lot"]?.string else {
         return nil
@@ -109,6 +111,10 @@ struct RejectionFigures {
 
   private func read(_ collection: String, _ name: String) async -> JSONValue? {
     try? await api.read(RequestPath(collection, name).with("consistency", "local"), timeout: .seconds(2))
+  }
+
+  private static func coinRemark(_ order: PlaceOrder, _ instrument: JSONValue) -> String {
+    CoinPriceCheck.remark(on: order.price, instrument).map { " Note that \($0)." } ?? ""
   }
 
   private static func money(_ amount: Amount) -> String {

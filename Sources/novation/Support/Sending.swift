@@ -14,6 +14,8 @@ struct SubmitOptions: ParsableArguments {
   @OptionGroup var json: JSONFlag
   @Flag(help: "Return once the node accepts the transaction, without waiting for finality.") var noWait = false
   @Flag(help: "Also wait for the block's certificate, and include it in the receipt.") var proven = false
+  @Flag(help: ArgumentHelp("Send an option price that looks as if it were in coin.", visibility: .hidden))
+  var allowLowPrice: Bool = false
 
   func validate() throws {
     if noWait && proven { throw ValidationError("--no-wait and --proven cannot be used together.") }
@@ -35,6 +37,11 @@ struct SubmitOptions: ParsableArguments {
       return try await seal.submit(
         actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)
     }
+    // Not for sealed actions: the node would learn of them from the questions.
+    if !allowLowPrice {
+      try await CoinPriceCheck(api: socket.api, terms: terms, account: account ?? AccountID(key.publicKey))
+        .check(actions)
+    }
     let lifetime: Int64 = timeout.timeout.value * Duration64.second
     return await submit(
       terms.sign(actions, key: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime))
@@ -53,7 +60,7 @@ struct SubmitOptions: ParsableArguments {
     if json.json {
       Terminal.output.line(JSONText.render(result.receipt))
     } else {
-      Terminal.output.write(ReceiptView.render(result.receipt, style: Terminal.output.style))
+      Terminal.output.show(ReceiptView.render(result.receipt, style: Terminal.output.style))
     }
     if var failure = result.failure ?? ReceiptView.refusal(result.receipt) {
       if let sentence = await figures?.sentence(for: result.receipt) {

@@ -7,17 +7,21 @@ import Platform
 import Primitives
 
 /// Contracts of one instrument: BTC-27MAR26-100000-C:0.5, with a minus for a short position.
-struct PositionArgument: ExpressibleByArgument {
+struct PositionArgument: TypedArgument {
   var instrument: String
   var quantity: Quantity
 
-  init?(argument: String) {
-    guard let colon = argument.lastIndex(of: ":"),
-      let quantity = Decimal.parse(String(argument[argument.index(after: colon)...]), scale: Decimal.quantityScale),
-      quantity != 0
-    else { return nil }
-    instrument = String(argument[..<colon])
-    self.quantity = quantity
+  init(typed text: String) throws(TypedValueError) {
+    guard let colon: String.Index = text.lastIndex(of: ":") else {
+      throw TypedValueError(text, "is not INSTRUMENT:CONTRACTS, such as BTC-27MAR26-100000-C:-0.5")
+    }
+    instrument = String(text[..<colon])
+    do {
+      quantity = try TypedDecimal.quantity(text[colon...].dropFirst())
+    } catch {
+      throw TypedValueError(text, "has a quantity that \(error.reason)")
+    }
+    guard quantity != 0 else { throw TypedValueError(text, "has a quantity of zero") }
   }
 
   static func transfer(
@@ -128,7 +132,7 @@ struct AccountCommand: AsyncParsableCommand {
 
           novation account mode fullyCollateralised --subaccount 1 --key alice
         """)
-    enum Choice: String, ExpressibleByArgument, CaseIterable { case standard, fullyCollateralised }
+    enum Choice: String, WordArgument { case standard, fullyCollateralised }
     @Argument(help: "standard (portfolio margin) or fullyCollateralised.") var mode: Choice
     @OptionGroup var signing: SigningOptions
 
@@ -148,7 +152,9 @@ struct AccountCommand: AsyncParsableCommand {
           novation account accept --from alice --position BTC-27MAR26-100000-C:-0.5 --amount 200 --key bob
         """)
     @Option(help: "Sender: a key name, a sub-account such as alice/1, or an account ID.") var from: String
-    @Option(help: "Position to receive, as INSTRUMENT:CONTRACTS, negative for a short; repeatable.")
+    @Option(
+      help: "Position to receive, as INSTRUMENT:CONTRACTS, negative for a short; repeatable.",
+      transform: PositionArgument.read)
     var position: [PositionArgument] = []
     @Option(help: "USD received with the positions; negative if you pay: --amount=-200") var amount: MoneyArgument?
     @Option(help: "How long the authorisation is valid, such as 60s or 2h, at most 24h.") var within: String = "10m"

@@ -6,7 +6,7 @@ import Client
 import Platform
 import Primitives
 
-enum ScopeArgument: String, ExpressibleByArgument, CaseIterable {
+enum ScopeArgument: String, WordArgument {
   case cancel, trade, transfer, withdraw
 
   var scope: DelegationScope {

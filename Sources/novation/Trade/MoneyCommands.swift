@@ -19,7 +19,7 @@ struct TransferCommand: AsyncParsableCommand {
   @Option(help: "Recipient: a key name, a sub-account such as alice/1, or an account ID.") var to: String
   @Option(help: "USD, at most 6 decimals. With positions, negative if the recipient pays: --amount=-200")
   var amount: MoneyArgument?
-  @Option(help: "Position as INSTRUMENT:CONTRACTS, negative for a short; repeatable.")
+  @Option(help: "Position as INSTRUMENT:CONTRACTS, negative for a short; repeatable.", transform: PositionArgument.read)
   var position: [PositionArgument] = []
   @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
   @OptionGroup var signing: SigningOptions

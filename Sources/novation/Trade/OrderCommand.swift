@@ -29,13 +29,15 @@ struct OrderCommand: AsyncParsableCommand {
     @Option(help: "buy or sell.") var side: SideArgument
     @Option(help: "Instrument, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instrument: String
     @Option(help: "Contracts, at most 3 decimals.") var quantity: QuantityArgument
-    @Option(help: "Limit price in USD per contract, such as 2000.5. Write a negative combo price as --price=-5.")
+    @Option(help: "Limit price in USD per contract, such as 2000.5. A combo's may be negative.")
     var price: MoneyArgument?
     @Option(
-      help: "Price an option in annual implied volatility instead of USD: 0.65 is 65 %. The price is pegged to it.")
+      help:
+        "Price an option in annual implied volatility instead of USD, such as 65% or 0.65. The price is pegged to it.")
     var volatility: VolatilityArgument?
     @Option(help: "gtc, ioc, fok, auctionOnly, or gtt with --good-till.") var timeInForce = TimeInForceArgument.gtc
-    @Option(help: "Expiry of a gtt order: an ISO 8601 time, or a duration from now such as 15m.") var goodTill: String?
+    @Option(help: "End of a gtt order: a time, a last day (UTC), or a duration from now such as 15m.")
+    var goodTill: String?
     @Option(help: "Last block height at which the order may trade; replaces --time-in-force.")
     var untilHeight: UInt64?
     @Flag(help: "Reject the order if it would take liquidity.") var postOnly = false
@@ -74,7 +76,7 @@ struct OrderCommand: AsyncParsableCommand {
         throw ValidationError(
           "--post-only needs an order that can rest in the book, which \(timeInForce.rawValue) cannot.")
       }
-      if let price, price.value < 0, !instrument.contains("-COMBO-") {
+      if let price, price.value < 0, !instrument.uppercased().contains("COMBO") {
         throw ValidationError("--price is \(price), but only a combo's price may be negative.")
       }
       _ = try end()
@@ -85,9 +87,21 @@ struct OrderCommand: AsyncParsableCommand {
     private func end() throws -> Int64 {
       if let untilHeight { return Int64(clamping: untilHeight) }
       guard let goodTill else { return 0 }
-      if let time = ISO8601.parse(goodTill) { return time }
-      if let span = TimeSpan.parse(goodTill) { return Clock.wall.saturatingAdding(span) }
-      throw ValidationError("--good-till is \"\(goodTill)\", but must be an ISO 8601 time or a duration such as 15m.")
+      let now: Timestamp = Clock.wall
+      if let span: Int64 = TimeSpan.parse(goodTill) { return now.saturatingAdding(span) }
+      let time: TypedTime
+      do {
+        time = try TypedTime(goodTill)
+      } catch {
+        throw ValidationError("--good-till \(error). It may also be a duration such as 15m.")
+      }
+      guard time.hasTimeOfDay || time.end > now else {
+        throw ValidationError(
+          "--good-till \(goodTill) is a day that has ended. Orders expire in real time, which is now "
+            + "\(ISO8601.format(now - now % Duration64.second)): give a later date and time of day, or a duration such as 15m."
+        )
+      }
+      return time.end
     }
 
     func run() async throws {
@@ -168,6 +182,7 @@ struct OrderCommand: AsyncParsableCommand {
     @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String?
     @Option(help: "Use this key's account instead; no password is needed.", completion: .file()) var key: String?
     @Option(help: "Show only this instrument.") var instrument: String?
+    @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
@@ -177,12 +192,7 @@ struct OrderCommand: AsyncParsableCommand {
     func run() async throws {
       var name = account ?? ""
       if let key { name = try KeyLocator(socket: query.socket.socket).load(key).file.publicKey.hex }
-      let document = try await query.account(name, instrument: instrument)
-      query.print(document.keeping(["account", "orders", "triggers", "height", "stateRoot", "consistency", "proof"])) {
-        let triggers = $0["triggers"]?.array ?? []
-        return AccountView.orders($0["orders"]?.array ?? [], $1)
-          + (triggers.isEmpty ? "" : "\n" + AccountView.triggers(triggers, $1))
-      }
+      try await query.printOrders(of: name, instrument: instrument, filter: filter)
     }
   }
 }
@@ -194,16 +204,21 @@ struct CancelSelection: ParsableArguments {
   @Option(help: "Cancel all orders with this label.") var label: UInt32?
   @Option(help: "Cancel all orders in this instrument.") var instrument: String?
   @Option(help: "Cancel all orders on this underlying, such as BTC.") var underlying: String?
-  @Option(help: "Cancel all orders of one expiry, named by its future, such as BTC-27MAR26.") var expiry: String?
+  @Option(help: "Cancel all orders of one expiry, such as BTC-27MAR26, or 27MAR26 with --underlying.")
+  var expiry: String?
   @Option(help: "Cancel all orders on one side: buy or sell.") var side: OrderCommand.SideArgument?
   @Flag(help: "Cancel all quotes.") var quotes = false
   @Flag(help: "Cancel all stop and take-profit orders that have not triggered.") var triggers = false
   @Flag(help: "Cancel all of the account's orders.") var all = false
 
   func validate() throws {
+    let isDate: Bool = expiry.map { (try? TypedTime($0)) != nil } ?? false
+    if let expiry, isDate, underlying == nil {
+      throw ValidationError("--expiry \(expiry) needs --underlying, such as --underlying BTC.")
+    }
     let given = [
-      id != nil, clientId != nil, label != nil, instrument != nil, underlying != nil, expiry != nil, side != nil,
-      quotes, triggers, all,
+      id != nil, clientId != nil, label != nil, instrument != nil, underlying != nil && !isDate, expiry != nil,
+      side != nil, quotes, triggers, all,
     ].count { $0 }
     if given != 1 {
       throw ValidationError(
@@ -228,11 +243,11 @@ struct CancelSelection: ParsableArguments {
     if let clientId { return .client(clientId) }
     if let label { return .label(label) }
     if let instrument { return .instrument(try terms.instrument(instrument)) }
-    if let underlying { return .underlying(try terms.underlying(underlying)) }
     if let expiry {
-      let future = try terms.instrument(expiry)
+      let future = try terms.instrument(underlying.map { "\($0)-\(expiry)" } ?? expiry)
       return .expiry(future.underlying, future.expiry)
     }
+    if let underlying { return .underlying(try terms.underlying(underlying)) }
     if let side { return .side(side == .buy ? .buy : .sell) }
     return quotes ? .quotes : triggers ? .triggers : .all
   }

@@ -19,19 +19,32 @@ struct LiquidationCommand: AsyncParsableCommand {
         positions.
         """)
     @Option(help: "Account in liquidation: a key name or account ID.") var account: String
-    @Option(help: "Percentage of each position to take over.") var percent = 100
+    @Option(help: "Percentage of each position to take over, such as 50 or 12.5%. (default: 100)") var percent: Share?
     @Option(help: "Reject the bid if the reward for your share is below this amount in USD.") var leastReward:
       MoneyArgument?
     @OptionGroup var signing: SigningOptions
 
-    func validate() throws {
-      if !(1...100).contains(percent) { throw ValidationError("--percent is \(percent), but must be from 1 to 100.") }
+    /// In 1e-6.
+    struct Share: TypedArgument {
+      let value: Int64
+
+      /// A bare number is a percentage, unless it is below 1 and so may be a fraction.
+      init(typed text: String) throws(TypedValueError) {
+        let number: TypedNumber = try TypedNumber(text)
+        value =
+          number.unit.isEmpty && number.double >= 1
+          ? try number.scaled(by: 4) : try TypedDecimal.percentage(text, scale: 6)
+        guard (1...1_000_000).contains(value) else { throw TypedValueError(text, "must be above 0% and at most 100%") }
+      }
     }
 
     func run() async throws {
       let debtor = try KeyLocator(socket: signing.submit.socket.socket).account(account)
       try await signing.send { _ in
-        [.bid(LiquidationBid(account: debtor, share: Int64(percent) * 10_000, leastReward: leastReward?.value ?? 0))]
+        [
+          .bid(
+            LiquidationBid(account: debtor, share: percent?.value ?? 1_000_000, leastReward: leastReward?.value ?? 0))
+        ]
       }
     }
   }

@@ -75,7 +75,7 @@ struct QuoteCommand: AsyncParsableCommand {
       for (name, limit) in [("quantity", quantity?.value), ("delta", delta?.value), ("vega", vega?.value)] {
         if let limit, limit < 0 { throw ValidationError("--\(name) must not be negative; use 0 for no limit.") }
       }
-      if let freeze, TimeSpan.parse(freeze).map({ $0 <= Limits.maxProtectionTime }) != true {
+      if let freeze, freeze != "0", TimeSpan.parse(freeze).map({ $0 <= Limits.maxProtectionTime }) != true {
         throw ValidationError("--freeze is \"\(freeze)\", but must be a duration of at most 1h, such as 10s.")
       }
     }

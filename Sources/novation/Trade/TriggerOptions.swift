@@ -5,7 +5,7 @@ import Clearing
 import Primitives
 
 struct TriggerOptions: ParsableArguments {
-  enum SourceArgument: String, ExpressibleByArgument, CaseIterable { case mark, index }
+  enum SourceArgument: String, WordArgument { case mark, index }
 
   @Option(help: "Stop price in USD: place the order when the price falls to it (sell) or rises to it (buy).")
   var stop: MoneyArgument?
