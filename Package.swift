@@ -99,6 +99,7 @@ let cores: [Target] = [
       "Sealing", "Sodium", "StateSync", "Threshold", "Tuning", "Wire",
     ]),
   module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
+  module("SmileFit", []),
   module("Survival", ["Clearing", "Primitives"]),
   module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
@@ -140,6 +141,7 @@ let tested: [Target] = [
   tests(of: "Channel", ["Sodium", "Primitives"]),
   tests(of: "Ledger", ["Sodium", "Wire", "Primitives"]),
   tests(of: "Reliability", ["Governance", "Primitives"]),
+  tests(of: "SmileFit", ["Primitives"], settings: unoptimised),
   tests(of: "Survival", ["Clearing", "Ledger", "Primitives"]),
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),
   .target(name: "AllocationCounter", path: "Tests/AllocationCounter"),
@@ -268,7 +270,8 @@ let shell: [Target] = [
     "DevTools",
     [
       "APIModel", "CLinux", "CPoll", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance",
-      "Ledger", "LinkProxy", "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "Sodium", "StateSync",
+      "Ledger", "LinkProxy", "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "SmileFit", "Sodium",
+      "StateSync",
       "Storage",
       "Training", "Transport", "Tuning", "Wire",
     ],

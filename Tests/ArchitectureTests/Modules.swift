@@ -49,6 +49,7 @@ struct Module {
     Module("Reliability", layer: 5, ["Consensus", "Governance", "Sodium", "Wire"]),
     // It takes only mathematical functions from the C library.
     Module("Survival", layer: 5, ["Clearing", "Glibc"]),
+    Module("SmileFit", layer: 5, ["Glibc"]),
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
     Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
     Module("Platform", layer: 5, system.union(networking).union(["Sodium", "SystemPackage"])),
@@ -97,7 +98,7 @@ struct Module {
     "CLinux", "Glibc", "Dispatch", "Foundation", "FoundationEssentials", "Synchronization",
   ]
 
-  private static let shell: Set = system.union(cores).union(["Platform", "Reliability", "Survival"])
+  private static let shell: Set = system.union(cores).union(["Platform", "Reliability", "SmileFit", "Survival"])
 
   private static let networking: Set = ["Logging", "NIOConcurrencyHelpers", "NIOCore", "NIOHTTP1", "NIOPosix"]
 
