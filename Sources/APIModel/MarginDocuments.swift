@@ -27,7 +27,11 @@ public struct WhatIfDocument: Codable, Sendable {
     public var days: String?
   }
 
-  public var account: String
+  /// The largest what-if file.
+  public static let bytesMax: Int = 1 << 20
+
+  /// The API requires it; the command takes it from its argument.
+  public var account: String?
   /// Paid in, or with a minus out.
   public var cash: String?
   public var positions: [Trade]?

@@ -38,11 +38,15 @@ public struct FirmQuoteDocument: Codable, Hashable, Sendable {
   public static func quote(
     in text: [UInt8], from file: String, terms: NetworkTerms
   ) throws(CommandFailure) -> FirmQuote {
-    guard let document = JSONText.parse(Self.self, text),
-      let bytes = Hex.decode(document.bytes), let quote = try? WireReader.decode(FirmQuote.self, from: bytes)
-    else {
-      throw CommandFailure(
-        .failed, "\(file) is not a firm quote", hint: "a maker creates one with `novation rfq quote`")
+    let hint: String = "a maker creates one with `novation rfq quote`"
+    let document: FirmQuoteDocument
+    do {
+      document = try JSONText.read(Self.self, text)
+    } catch {
+      throw CommandFailure(.failed, "\(file) is not a firm quote: \(error)", hint: hint)
+    }
+    guard let bytes = Hex.decode(document.bytes), let quote = try? WireReader.decode(FirmQuote.self, from: bytes) else {
+      throw CommandFailure(.failed, "\(file) is not a firm quote: its bytes are damaged", hint: hint)
     }
     guard quote.chain == terms.chain else {
       throw CommandFailure(.failed, "the quote in \(file) was signed for another network")

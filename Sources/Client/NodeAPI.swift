@@ -52,10 +52,12 @@ public struct NodeAPI: Sendable {
     } catch {
       throw Self.failure(error)
     }
-    let document = JSONText.parse(JSONValue.self, reply.body)
     guard reply.status == 200 else { throw Self.refusal(reply).failure }
-    guard let document else { throw Self.failure(.malformed("not JSON")) }
-    return document
+    do {
+      return try JSONText.read(JSONValue.self, reply.body)
+    } catch {
+      throw Self.failure(.malformed("not JSON: \(error)"))
+    }
   }
 
   /// Sends canonical bytes of a signed transaction and waits. Never throws what happened away: where the outcome is not

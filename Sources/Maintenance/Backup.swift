@@ -129,7 +129,7 @@ public enum Backup {
     let path = directory + "/" + manifestName
     let bytes = try FileAccess.read(path, limit: manifestLimit)
     do {
-      return try JSONDecoder().decode(BackupManifest.self, from: Data(TextEncoding.utf8(bytes)))
+      return try JSONText.read(BackupManifest.self, bytes)
     } catch {
       throw NodeError("\(path) is not a backup manifest: \(error)")
     }

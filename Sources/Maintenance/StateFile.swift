@@ -61,7 +61,7 @@ public enum StateFile {
   }
 
   public static func load(_ path: String) throws -> ExportedState {
-    try decode(FileAccess.read(path, limit: bytesMax), path)
+    try decode(FileAccess.read(path, limit: bytesMax, ifStartingWith: ExportedState.magic), path)
   }
 
   static func decode(_ bytes: [UInt8], _ path: String) throws -> ExportedState {

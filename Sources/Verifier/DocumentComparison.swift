@@ -43,10 +43,3 @@ struct DocumentComparison {
     String(printable(JSONText.render(value, pretty: false)).prefix(120))
   }
 }
-
-extension JSONValue {
-  /// The members of a document as it is printed.
-  static func members(of document: some Encodable) -> [String: JSONValue] {
-    JSONText.parse(JSONValue.self, Array(JSONText.render(document).utf8))?.object ?? [:]
-  }
-}

@@ -78,8 +78,11 @@ public struct TrustFile: Sendable {
 
   /// Follows the successions in what `novation query keys --json` printed. Those accepted before a fault stay accepted.
   public mutating func follow(_ bytes: [UInt8], now: Timestamp) throws(ProofFault) {
-    guard let document = JSONText.parse(KeysDocument.self, bytes) else {
-      throw ProofFault("the --successions file is not the output of `novation query keys --json`")
+    let document: KeysDocument
+    do throws(JSONFault) {
+      document = try JSONText.read(KeysDocument.self, bytes)
+    } catch {
+      throw ProofFault("the --successions file is not the output of `novation query keys --json`: \(error)")
     }
     guard Digest(hex: document.chainId) == pin.chain else {
       throw ProofFault("the --successions file is not for the trusted chain \(pin.chain.hex)")

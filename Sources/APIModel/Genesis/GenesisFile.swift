@@ -315,7 +315,7 @@ public struct GenesisFile: Codable, Sendable {
         "listingAuthority", "expected a public key of 64 hex digits; `novation key show` prints it",
         at: listingAuthority)
     }
-    let terms = underlyings.map { UnderlyingTerms(symbol: $0) }
+    let terms = underlyings.map { UnderlyingTerms(symbol: $0.uppercased()) }
     var market = MarketGenesis(
       network: network, time: time, clockStart: start, clockRate: clockRate ?? 1, underlyings: terms,
       custodian: custodian, listingAuthority: authority, validators: nodes.map(\.key))
@@ -448,7 +448,7 @@ public struct GenesisFile: Codable, Sendable {
   private func listings(_ terms: [UnderlyingTerms]) throws(GenesisError) -> [Listing] {
     var result: [Listing] = []
     for entry in instruments {
-      guard let id = InstrumentName.parse(entry.name, underlyings: terms) else {
+      guard let id = try? InstrumentName.resolve(entry.name, underlyings: terms) else {
         throw fault(
           "instrument \(entry.name)", "not a name such as BTC-27MAR26-100000-C of a listed underlying", at: entry.name)
       }

@@ -1,6 +1,7 @@
 // One line of a price feeder: `{"underlying","price","time"}`, or `{"underlying","expiry","forward","volatilities","time"}`
 // for the surface of an expiry.
 
+import APIModel
 public import Clearing
 import Platform
 public import Primitives
@@ -55,71 +56,114 @@ public enum ObservationLine {
 
   public static func parse(_ bytes: [UInt8], underlyings: [UnderlyingTerms]) throws(ObservationRefusal) -> TimedQuote {
     guard bytes.count <= bytesMax else { throw malformed("the line is longer than \(bytesMax) bytes") }
-    guard let line = JSONText.parse(JSONValue.self, bytes), line.object != nil else {
-      throw malformed("not a JSON object")
-    }
-    guard let symbol = line["underlying"]?.string else { throw malformed("underlying is missing") }
-    guard let place = underlyings.firstIndex(where: { $0.symbol == symbol }) else {
+    let line: Fields = try Fields(bytes)
+    guard let symbol = line["underlying"]?.string else { throw malformed("underlying is missing or not a string") }
+    guard let underlying = try? InstrumentName.resolve(underlying: symbol, underlyings: underlyings) else {
       throw .init(.unlisted, "underlying \"\(printable(String(symbol.prefix(16))))\" is not listed")
     }
-    let underlying = UnderlyingID(truncatingIfNeeded: place)
     guard let time = line["time"].flatMap(instant) else {
       throw malformed("time is missing, or neither ISO 8601 nor a number of seconds or milliseconds since 1970")
     }
-    guard line["expiry"] != nil || line["forward"] != nil || line["volatilities"] != nil else {
-      return TimedQuote(
-        feed: FeedKey(underlying), price: try decimal(line["price"], "price"), volatilities: [], time: time)
+    guard surfaceKeys.allSatisfy({ line[$0] == nil }) else { return try surface(line, underlying, time) }
+    // Other keys are the feeder's own, but a forward must not pass for the index because of a misspelling.
+    for key in line.members.keys.sorted() where line[key] != nil {
+      let isList: Bool = line[key]?.array != nil
+      if let meant = isList ? TypedName.closest(to: key, in: surfaceKeys) : TypedName.match(key, in: surfaceKeys) {
+        throw malformed("unknown key \"\(printable(String(key.prefix(40))))\"; did you mean \(meant)?")
+      }
     }
-    return try surface(line, underlying, time)
+    return TimedQuote(feed: FeedKey(underlying), price: try price(line, "price"), volatilities: [], time: time)
+  }
+
+  private static let surfaceKeys: [String] = ["expiry", "forward", "volatilities"]
+
+  /// The members of a line. Null counts as absent.
+  private struct Fields {
+    let members: [String: JSONValue]
+
+    init(_ bytes: [UInt8]) throws(ObservationRefusal) {
+      let value: JSONValue
+      do {
+        value = try JSONText.read(JSONValue.self, bytes)
+      } catch {
+        let place: String = error.position.map { "column \($0.column): " } ?? ""
+        throw malformed("not a JSON object on one line: \(place)\(error.reason)")
+      }
+      guard let members = value.object else { throw malformed("not a JSON object") }
+      self.members = members
+    }
+
+    subscript(name: String) -> JSONValue? { members[name] == .null ? nil : members[name] }
   }
 
   private static func surface(
-    _ line: JSONValue, _ underlying: UnderlyingID, _ time: Timestamp
+    _ line: Fields, _ underlying: UnderlyingID, _ time: Timestamp
   ) throws(ObservationRefusal) -> TimedQuote {
-    guard let text = line["expiry"]?.string, let expiry = ISO8601.parse(text), expiry > 0 else {
+    guard let expiry = line["expiry"].flatMap(expiry), expiry > 0 else {
       throw malformed("expiry is missing or not ISO 8601")
     }
     guard let list = line["volatilities"]?.array, list.count == SurfaceQuote.pillars.count else {
       throw malformed("volatilities must be a list of \(SurfaceQuote.pillars.count) numbers")
     }
-    var volatilities: [Int64] = []
-    for entry in list { volatilities.append(try decimal(entry, "volatility")) }
     return TimedQuote(
-      feed: FeedKey(underlying, expiry), price: try decimal(line["forward"], "forward"), volatilities: volatilities,
+      feed: FeedKey(underlying, expiry), price: try price(line, "forward"), volatilities: try volatilities(list),
       time: time)
   }
 
   private static func malformed(_ message: String) -> ObservationRefusal { .init(.malformed, message) }
 
-  /// A decimal string, or a JSON number whose shortest text is one.
-  private static func decimal(_ value: JSONValue?, _ name: String) throws(ObservationRefusal) -> Int64 {
-    guard let text = number(value) else { throw malformed("\(name) is missing or not a decimal number") }
-    guard let parsed = Decimal.parse(text, scale: Decimal.moneyScale), parsed > 0 else {
-      throw malformed(
-        "\(name) \"\(printable(String(text.prefix(40))))\" is not a positive decimal with at most 6 places")
+  private static func price(_ line: Fields, _ name: String) throws(ObservationRefusal) -> Price {
+    try positive(line[name], name) { (text) throws(TypedValueError) in try TypedDecimal.money(text, rounding: .nearest)
     }
+  }
+
+  /// Fractions, or strings with a percent sign. One wing may well exceed 500 %, but if most of a surface does, its feeder
+  /// has left the sign out.
+  private static func volatilities(_ list: [JSONValue]) throws(ObservationRefusal) -> [Int64] {
+    var values: [Int64] = []
+    for entry in list {
+      values.append(
+        try positive(entry, "volatility") { (text) throws(TypedValueError) in
+          try TypedDecimal.fraction(text, scale: 6, rounding: .nearest)
+        })
+    }
+    let suspects: [JSONValue] = zip(list, values).filter { $1 >= 5_000_000 && $0.string?.contains("%") != true }.map(
+      \.0)
+    guard suspects.count <= list.count / 2 else {
+      let example: String = printable(String((suspects[0].decimalText ?? "").prefix(40)))
+      throw .init(.wild, "volatilities such as \(example) look like percentages; write 0.65 or \"65%\" for 65 %")
+    }
+    return values
+  }
+
+  /// Feeders compute with floating point, so `parse` rounds to six places.
+  private static func positive(
+    _ value: JSONValue?, _ name: String, parse: (String) throws(TypedValueError) -> Int64
+  ) throws(ObservationRefusal) -> Int64 {
+    guard let text = value?.decimalText else { throw malformed("\(name) is missing or not a decimal number") }
+    let parsed: Int64
+    do {
+      parsed = try parse(text)
+    } catch {
+      throw malformed("\(name) \(error)")
+    }
+    guard parsed > 0 else { throw malformed("\(name) \"\(printable(String(text.prefix(40))))\" is not positive") }
     return parsed
   }
 
-  private static func number(_ value: JSONValue?) -> String? {
-    switch value {
-    case .string, .integer, .unsigned, .number: value?.scalarText
-    default: nil
-    }
+  /// A date alone means 08:00 UTC, as in an instrument's name.
+  private static func expiry(_ value: JSONValue) -> Timestamp? {
+    guard let typed = value.decimalText.flatMap({ try? TypedTime($0) }) else { return nil }
+    return typed.hasTimeOfDay ? typed.time : typed.time.adding(8 * Duration64.hour)
   }
 
-  /// ISO 8601, or the time since 1970, whose size says the unit: below 1e11 seconds, below 1e14 milliseconds, else
-  /// microseconds.
+  /// A date with a time of day, or the time since 1970, whose size gives the unit: below 1e11 seconds, below 1e14
+  /// milliseconds, below 1e17 microseconds, else nanoseconds.
   private static func instant(_ value: JSONValue) -> Timestamp? {
-    if let text = value.string, let time = ISO8601.parse(text) { return time }
-    guard let text = number(value), let whole = Int64(text.prefix { $0 != "." }), whole > 0 else { return nil }
-    let (unit, places) =
-      whole < 100_000_000_000
-      ? (Duration64.second, 9) : whole < 100_000_000_000_000 ? (Duration64.millisecond, 6) : (Duration64.microsecond, 3)
-    // What is finer than a nanosecond is dropped.
-    guard let point = text.firstIndex(of: ".") else { return whole.multiplied(by: unit) }
-    let fraction = text[text.index(after: point)...].prefix(places)
-    guard let time = Decimal.parse("\(whole).\(fraction)", scale: places), unit > 0 else { return nil }
-    return time
+    guard let number = value.number else {
+      return value.string.flatMap { try? TypedTime($0) }.flatMap { $0.hasTimeOfDay ? $0.time : nil }
+    }
+    guard number.double >= 1 else { return nil }
+    return number.rounded(scale: 3 * [1e11, 1e14, 1e17].count { number.double < $0 })
   }
 }

@@ -177,14 +177,14 @@ public final class PricePublisher: @unchecked Sendable {
   }
 
   private func underlying(_ symbol: String) throws -> UnderlyingID {
-    guard let place = genesis.market.underlyings.firstIndex(where: { $0.symbol == symbol }) else {
+    guard let id = try? InstrumentName.resolve(underlying: symbol, underlyings: genesis.market.underlyings) else {
       throw ObservationFault(description: "underlying \"\(symbol.prefix(16))\" is not listed")
     }
-    return UnderlyingID(truncatingIfNeeded: place)
+    return id
   }
 
   private func decimal(_ text: String, _ what: String) throws -> Int64 {
-    guard let value = Decimal.parse(text, scale: Decimal.moneyScale), value > 0 else {
+    guard let value = try? TypedDecimal.parse(text, scale: Decimal.moneyScale, rounding: .nearest), value > 0 else {
       throw ObservationFault(description: "\(what) \"\(text.prefix(40))\" is not a positive decimal number")
     }
     return value

@@ -26,20 +26,21 @@ public struct FileError: Error, Equatable, CustomStringConvertible {
 }
 
 public enum FileAccess {
-  /// The whole file. Refused if it is no regular file (a pipe is fine) or longer than `limit`.
-  public static func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
-    try read(path, limit: limit, flags: O_NONBLOCK)
+  /// The whole file or pipe. Refused if it is longer than `limit`. If it does not start with `magic`, only its first
+  /// bytes are read and returned.
+  public static func read(_ path: String, limit: Int, ifStartingWith magic: [UInt8] = []) throws(FileError) -> [UInt8] {
+    try read(path, limit: limit, flags: O_NONBLOCK, magic: magic)
   }
 
   /// The same, but waits as long as it takes for a pipe's writer, who may be a person typing a password.
   static func readWaiting(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
-    try read(path, limit: limit, flags: 0)
+    try read(path, limit: limit, flags: 0, magic: [])
   }
 
-  private static func read(_ path: String, limit: Int, flags: Int32) throws(FileError) -> [UInt8] {
+  private static func read(_ path: String, limit: Int, flags: Int32, magic: [UInt8]) throws(FileError) -> [UInt8] {
     let (descriptor, first): (Int32, [UInt8]) = try openToRead(path, flags: flags)
     defer { close(descriptor) }
-    return try read(descriptor: descriptor, name: path, limit: limit, after: first)
+    return try read(descriptor: descriptor, name: path, limit: limit, after: first, magic: magic)
   }
 
   /// Opens a file or pipe that is too large to read at once. The caller closes the descriptor. `first` holds the bytes
@@ -96,12 +97,19 @@ public enum FileAccess {
 
   /// Everything up to the end of an open descriptor; for standard input too.
   public static func read(descriptor: Int32, name: String, limit: Int) throws(FileError) -> [UInt8] {
-    try read(descriptor: descriptor, name: name, limit: limit, after: [])
+    try read(descriptor: descriptor, name: name, limit: limit, after: [], magic: [])
   }
 
-  private static func read(descriptor: Int32, name: String, limit: Int, after first: [UInt8]) throws(FileError)
-    -> [UInt8]
-  {
+  /// A device such as /dev/zero has no end, so it gets no more than this whatever the reader's limit.
+  private static let deviceLimit: Int = 64 << 20
+
+  private static func read(
+    descriptor: Int32, name: String, limit: Int, after first: [UInt8], magic: [UInt8]
+  ) throws(FileError) -> [UInt8] {
+    var status: stat = stat()
+    fstat(descriptor, &status)
+    let limit: Int = status.st_mode & S_IFMT == S_IFCHR ? min(limit, deviceLimit) : limit
+    let size: Int = status.st_mode & S_IFMT == S_IFREG ? status.st_size - lseek(descriptor, 0, SEEK_CUR) : 0
     var bytes: [UInt8] = first
     var buffer = [UInt8](repeating: 0, count: 64 << 10)
     while true {
@@ -111,10 +119,12 @@ public enum FileAccess {
         throw .system(name, "read")
       }
       if count == 0 { return bytes }
-      guard bytes.count + count <= limit else {
+      guard max(size, bytes.count + count) <= limit else {
         throw FileError(path: name, reason: "\(name) is longer than the limit of \(ByteSize.format(Int64(limit)))")
       }
       bytes += buffer[..<count]
+      guard bytes.starts(with: magic.prefix(bytes.count)) else { return bytes }
+      bytes.reserveCapacity(size)
     }
   }
 

@@ -48,3 +48,10 @@ public enum JSONText {
     return value
   }
 }
+
+extension JSONValue {
+  /// The members of a document as it is printed.
+  public static func members(of document: some Encodable) -> [String: JSONValue] {
+    JSONText.parse(JSONValue.self, Array(JSONText.render(document, pretty: false).utf8))?.object ?? [:]
+  }
+}

@@ -21,9 +21,12 @@ extension APIServer {
     } catch {
       throw APIError.malformed("invalid what-if request: \(error)", hint: WhatIf.hint)
     }
-    guard let account = AccountID(hex: document.account) else {
+    guard let name = document.account else {
+      throw APIError.malformed("invalid what-if request: account is missing", hint: WhatIf.hint)
+    }
+    guard let account = AccountID(hex: name) else {
       throw APIError.malformed(
-        "account \"\(document.account.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
+        "account \"\(name.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
     }
     let terms = info.genesis.market.underlyings
     let question = try WhatIf(document, underlyings: terms)

@@ -229,11 +229,15 @@ extension APIServer {
     let buffer: ByteBuffer = try await request.readBody(limit: Int(limits.requestBody))
     if type == MediaType.bytes { return Array(buffer.readableBytesView) }
     struct Body: Decodable { var transaction: String }
-    guard let body = try? JSONDecoder().decode(Body.self, from: Data(buffer.readableBytesView)),
-      let bytes = Hex.decode(body.transaction)
-    else {
-      throw APIError.malformed(
-        "the body is not {\"transaction\": \"hexadecimal bytes\"}", hint: "See docs/openapi.yaml.")
+    let expected: String = "the body is not {\"transaction\": \"hexadecimal bytes\"}"
+    let body: Body
+    do {
+      body = try JSONText.read(Body.self, Array(buffer.readableBytesView))
+    } catch {
+      throw APIError.malformed("\(expected): \(error)", hint: "See docs/openapi.yaml.")
+    }
+    guard let bytes = Hex.decode(body.transaction) else {
+      throw APIError.malformed(expected, hint: "See docs/openapi.yaml.")
     }
     return bytes
   }

@@ -10,6 +10,8 @@ final class CampaignFile: @unchecked Sendable {
   /// How a file begins: with the first key of a run in alphabetical order, which is `command` in older files.
   private static let openings: [[UInt8]] = ["accepted", "command"].map { Array("{\"\($0)\":".utf8) }
 
+  private static let bytesMax: Int = 1 << 30
+
   private let path: String
   private let descriptor: Int32
   /// The last result of each run.
@@ -21,13 +23,10 @@ final class CampaignFile: @unchecked Sendable {
     guard descriptor >= 0 else {
       throw CommandFailure(.failed, "cannot open \(path): \(String(cString: strerror(errno)))")
     }
-    var text: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 1 << 16)
-    while true {
-      let count = read(descriptor, &buffer, buffer.count)
-      if count <= 0 { break }
-      text += buffer[..<count]
+    guard lseek(descriptor, 0, SEEK_SET) == 0 else {
+      throw CommandFailure(.failed, "\(path) is a pipe or a terminal: a campaign needs a regular file")
     }
+    let text: [UInt8] = try FileAccess.read(descriptor: descriptor, name: path, limit: Self.bytesMax)
     guard Self.openings.contains(where: { text.starts(with: $0) || $0.starts(with: text) }) else {
       throw CommandFailure(
         .failed, "\(path) is not a campaign file: give an existing campaign file or a new path")

@@ -101,7 +101,12 @@ struct LineInput {
   private var rest: [UInt8] = []
   private var count = 0
   private var isAtEnd = false
-  private static let batch = 256
+  /// Bytes dropped from the line that is being read.
+  private var dropped: Int = 0
+  /// So many of the longest lines fit the default limit of a request body.
+  private static let batch = 255
+  /// Input with a longer line is not JSON lines at all.
+  private static let endlessLine: Int = 64 << 20
   /// A longer line is handed over cut, and refused for its length.
   private static let lineMax = ObservationLine.bytesMax + 1
 
@@ -126,6 +131,11 @@ struct LineInput {
       rest += buffer[..<got]
     }
     lines = take()
+    guard dropped <= Self.endlessLine else {
+      throw CommandFailure(
+        .failed, "line \(count + 1) of standard input has no end after \(ByteSize.format(Int64(Self.endlessLine)))",
+        hint: "write one JSON object of at most \(ObservationLine.bytesMax) bytes on each line")
+    }
     return lines.isEmpty && isAtEnd ? nil : lines
   }
 
@@ -135,6 +145,7 @@ struct LineInput {
     var start = 0
     while lines.count < Self.batch, let end = rest[start...].firstIndex(of: 0x0a) {
       count += 1
+      dropped = 0
       let bytes = rest[start..<end]
       if bytes.contains(where: { $0 > 0x20 }) {
         lines.append(Line(number: count, bytes: Array(bytes.prefix(Self.lineMax))))
@@ -143,7 +154,10 @@ struct LineInput {
     }
     rest.removeFirst(start)
     // Of a line without end only so much is kept as shows that it is too long.
-    if rest.count > 2 * Self.lineMax, !rest.contains(0x0a) { rest.removeSubrange(Self.lineMax..<rest.count) }
+    if rest.count > 2 * Self.lineMax, !rest.contains(0x0a) {
+      dropped += rest.count - Self.lineMax
+      rest.removeSubrange(Self.lineMax..<rest.count)
+    }
     return lines
   }
 }

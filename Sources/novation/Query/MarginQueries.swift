@@ -1,9 +1,9 @@
 // `novation query margin` and `novation query greeks`.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
-import Glibc
 import Platform
 import Primitives
 
@@ -36,17 +36,14 @@ extension QueryCommand {
       query.print(answer) { MarginReport.render($0, isSupposed: whatIf != nil, $1) }
     }
 
+    /// Checked here, where errors can name the file's lines. Numbers go to the node as exact decimal strings.
     private static func read(_ file: String) throws -> [String: JSONValue] {
-      let name = file == "-" ? "standard input" : file
-      let limit = 1 << 20
-      let bytes =
-        file == "-"
-        ? try FileAccess.read(descriptor: STDIN_FILENO, name: name, limit: limit)
-        : try FileAccess.read(file, limit: limit)
-      guard let members = JSONText.parse(JSONValue.self, TextEncoding.utf8(bytes))?.object else {
-        throw CommandFailure(.failed, "\(name) is not a JSON object", hint: "see `novation query margin --help`")
+      let input: InputFile = try InputFile(file, limit: WhatIfDocument.bytesMax)
+      do {
+        return JSONValue.members(of: try JSONText.read(WhatIfDocument.self, strictly: input.bytes))
+      } catch {
+        throw CommandFailure(.failed, "\(input.name): \(error)", hint: "see `novation query margin --help`")
       }
-      return members
     }
   }
 

@@ -147,17 +147,13 @@ struct KeyCommand: AsyncParsableCommand {
     func validate() throws { try KeyCommand.check(name: name) }
 
     func run() throws {
-      let label = file == "-" ? "standard input" : file
-      let bytes =
-        file == "-"
-        ? try FileAccess.read(descriptor: STDIN_FILENO, name: label, limit: 16 << 10)
-        : try FileAccess.read(file, limit: 16 << 10)
-      let text = String(decoding: TextEncoding.utf8(bytes), as: UTF8.self).filter { !$0.isWhitespace }
+      let input: InputFile = try InputFile(file, limit: 16 << 10)
+      let text = String(decoding: TextEncoding.utf8(input.bytes), as: UTF8.self).filter { !$0.isWhitespace }
       let key: SigningKey
       if let seed = Hex.decode(text), let made = SigningKey(seed: seed) {
         key = made
       } else {
-        let parsed = try KeyFile.read(bytes, path: label)
+        let parsed = try KeyFile.read(input.bytes, path: input.name)
         var old = PasswordOption()
         old.passwordFile = fromPasswordFile
         key = try parsed.open(password: try old.existing(for: parsed.name))

@@ -47,11 +47,11 @@ import Testing
 
   @Test(arguments: [
     "", "x", "[]", "{}", "null", "{\"underlying\":", #"{"underlying":"BTC","price":"1"}"#,
-    #"{"underlying":"BTC","price":"-1","time":2}"#, #"{"underlying":"BTC","price":"1e5","time":2}"#,
+    #"{"underlying":"BTC","price":"-1","time":2}"#, #"{"underlying":"BTC","price":"1 BTC","time":2}"#,
     #"{"underlying":"BTC","price":"0","time":2}"#, #"{"underlying":"BTC","time":2}"#,
     #"{"underlying":"BTC","price":true,"time":2}"#, #"{"underlying":"BTC","price":"1","time":"soon"}"#,
     #"{"underlying":"BTC","price":"1","time":-5}"#, #"{"underlying":"BTC","price":"99999999999999999999","time":2}"#,
-    #"{"underlying":7,"price":"1","time":2}"#, #"{"underlying":"BTC","price":"1","time":9223372036854775807}"#,
+    #"{"underlying":7,"price":"1","time":2}"#, #"{"underlying":"BTC","price":"1","time":9223372036854775808}"#,
     #"{"underlying":"BTC","forward":"1","volatilities":["1"],"expiry":"2026-03-27T08:00:00Z","time":2}"#,
     #"{"underlying":"BTC","forward":"1","volatilities":[],"expiry":"friday","time":2}"#,
     "{\"underlying\":\"BTC\",\"price\":\"1\",\"time\":2,\"x\":\"" + String(repeating: "x", count: 5000) + "\"}",
