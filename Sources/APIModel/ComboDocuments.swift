@@ -73,11 +73,14 @@ extension ComboDocument {
 }
 
 extension TradeDocument {
-  public init(_ trade: TradeEvent, height: Height, time: Timestamp, underlyings: [UnderlyingTerms]) {
+  public init(
+    _ trade: TradeEvent, of combo: InstrumentID? = nil, height: Height, time: Timestamp, underlyings: [UnderlyingTerms]
+  ) {
     self.init(
       sequence: trade.trade, instrument: InstrumentName.format(trade.instrument, underlyings: underlyings),
       price: money(trade.price), quantity: lots(trade.quantity), takerSide: trade.takerSide == .buy ? "buy" : "sell",
-      height: height, time: ISO8601.format(time))
+      height: height, time: ISO8601.format(time),
+      combo: combo.map { InstrumentName.format($0, underlyings: underlyings) })
   }
 }
 
@@ -107,6 +110,8 @@ extension ComboTradeDocument {
     self.init(
       combo: InstrumentName.format(trade.combo, underlyings: underlyings), price: money(trade.price),
       quantity: lots(trade.quantity), takerSide: trade.takerSide == .buy ? "buy" : "sell",
-      legs: trade.legs.map { TradeDocument($0, height: block.height, time: block.timestamp, underlyings: underlyings) })
+      legs: trade.legs.map {
+        TradeDocument($0, of: trade.combo, height: block.height, time: block.timestamp, underlyings: underlyings)
+      })
   }
 }

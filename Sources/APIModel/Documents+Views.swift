@@ -23,6 +23,10 @@ extension InstrumentKind {
   }
 }
 
+extension Side {
+  public var name: String { self == .buy ? "buy" : "sell" }
+}
+
 extension OrderDocument {
   public init(_ view: OrderView, underlyings: [UnderlyingTerms]) {
     self.init(
@@ -185,10 +189,12 @@ extension OrderBookDocument {
 }
 
 extension TradeDocument {
-  public init(_ view: TradeView, name: String) {
+  public init(_ view: TradeView, underlyings: [UnderlyingTerms]) {
     self.init(
-      sequence: view.trade, instrument: name, price: money(view.price), quantity: lots(view.quantity),
-      takerSide: view.takerSide == .buy ? "buy" : "sell", height: view.height, time: ISO8601.format(view.timestamp))
+      sequence: view.trade, instrument: InstrumentName.format(view.instrument, underlyings: underlyings),
+      price: money(view.price), quantity: lots(view.quantity),
+      takerSide: view.takerSide == .buy ? "buy" : "sell", height: view.height, time: ISO8601.format(view.timestamp),
+      combo: view.combo.map { InstrumentName.format($0, underlyings: underlyings) })
   }
 }
 
@@ -261,6 +267,7 @@ extension ErrorDocument.Detail {
 extension TransactionOutcome {
   /// The `error` of its receipt.
   var reportedError: RejectionCode? { rejection ?? (status == .rejected ? errors.first?.code : nil) }
+  var tradingFee: Amount { fills.reduce(0) { $0.saturatingAdding($1.fee) } }
 }
 
 extension ReceiptDocument {
@@ -270,22 +277,27 @@ extension ReceiptDocument {
       proof: nil, error: nil)
   }
 
-  public init(_ receipt: Receipt, underlyings: [UnderlyingTerms]) {
+  /// The transaction gives the sides of orders that did not trade.
+  public init(_ receipt: Receipt, of transaction: Transaction?, underlyings: [UnderlyingTerms]) {
     let outcome = receipt.outcome
+    var requests: RequestedOrders = RequestedOrders(transaction)
     self.init(
       transaction: receipt.transaction.hex, height: receipt.height, index: receipt.index,
       stateRoot: receipt.stateRoot.hex, status: outcome.status == .executed ? "final" : "rejected",
       orders: outcome.orders.map {
         ReceiptOrderDocument(
           id: String($0.id), instrument: InstrumentName.format($0.instrument, underlyings: underlyings),
-          price: $0.price.map(money), filled: lots($0.filled), remaining: lots($0.remaining),
+          side: requests.side(of: $0, fills: outcome.fills)?.name, price: $0.price.map(money), filled: lots($0.filled),
+          remaining: lots($0.remaining),
           state: String(describing: $0.state), error: $0.error?.name)
       },
       fills: outcome.fills.map {
         FillDocument(
           instrument: InstrumentName.format($0.instrument, underlyings: underlyings), price: money($0.price),
-          quantity: lots($0.quantity), maker: $0.maker.hex)
+          quantity: lots($0.quantity), maker: $0.maker.hex, side: $0.side.name, fee: money($0.fee), trade: $0.trade,
+          order: $0.order == 0 ? nil : String($0.order))
       },
+      fee: money(outcome.tradingFee),
       withdrawals: outcome.withdrawals.isEmpty ? nil : outcome.withdrawals,
       combos: outcome.combos.isEmpty
         ? nil : outcome.combos.map { InstrumentName.format($0, underlyings: underlyings) },

@@ -523,6 +523,8 @@ public struct TradeDocument: Codable, Sendable {
   public var takerSide: String
   public var height: UInt64
   public var time: String
+  /// The combo that it is a leg of; left out otherwise.
+  public var combo: String?
 }
 
 public struct TradesDocument: Codable, Sendable {
@@ -681,8 +683,11 @@ public struct ReceiptInclusionDocument: Codable, Sendable {
   public var recordPath: String
   /// Siblings from the receipt to that root, lowest first.
   public var path: [String]
+  /// The transaction's canonical bytes, which prove the sides of its orders. Left out if it has none, or is sealed.
+  public var signed: String?
 
-  public init(outcome: String, record: String, recordPath: String, path: [String]) {
+  public init(outcome: String, record: String, recordPath: String, path: [String], signed: String? = nil) {
+    self.signed = signed
     self.outcome = outcome
     self.record = record
     self.recordPath = recordPath
@@ -768,11 +773,19 @@ public struct FillDocument: Codable, Sendable {
   public var quantity: String
   /// Account of the resting order that was met.
   public var maker: String
+  /// The sender's side and fee. Like `trade`, absent only in the answers of a version 1 release.
+  public var side: String?
+  public var fee: String?
+  public var trade: UInt64?
+  /// The sender's order; left out for a negotiated trade.
+  public var order: String?
 }
 
 public struct ReceiptOrderDocument: Codable, Sendable {
   public var id: String
   public var instrument: String
+  /// Left out for a cancel, and for an amendment or a sealed order that did not trade.
+  public var side: String?
   /// Where what is left of it rests.
   @Nullable public var price: String?
   public var filled: String
@@ -792,6 +805,8 @@ public struct ReceiptDocument: Codable, Sendable {
   public var status: String
   public var orders: [ReceiptOrderDocument]
   public var fills: [FillDocument]
+  /// The sum of the fills' fees. Left out until the transaction has executed.
+  public var fee: String?
   /// What it made: numbers of withdrawals, and names of combos. Left out if nothing.
   public var withdrawals: [UInt64]?
   public var combos: [String]?

@@ -45,10 +45,20 @@ enum ProvenReceipt {
     let receipt = Receipt(
       transaction: outcome.hash, height: record.height, index: UInt32(truncatingIfNeeded: index),
       stateRoot: certified.stateRoot, outcome: outcome)
-    var members = JSONValue.members(of: ReceiptDocument(receipt, underlyings: record.underlyings))
+    let signed: Transaction? = try transaction(in: inclusion, hash: outcome.hash)
+    var members = JSONValue.members(of: ReceiptDocument(receipt, of: signed, underlyings: record.underlyings))
     var proof = certified.expected.object ?? [:]
     proof["receipt"] = inclusion
     members["proof"] = .object(proof)
     return .object(members)
+  }
+
+  /// Nil if the proof does not carry the transaction. The side of an order without fills is then not proven.
+  private static func transaction(in inclusion: JSONValue, hash: Digest) throws(ProofFault) -> Transaction? {
+    guard let text = inclusion["signed"] else { return nil }
+    guard let bytes = text.string.flatMap({ Hex.decode($0) }), TransactionCheck.hash(of: bytes) == hash else {
+      throw ProofFault("proof.receipt.signed is not the transaction of this receipt")
+    }
+    return try? WireReader.decode(Transaction.self, from: bytes)
   }
 }

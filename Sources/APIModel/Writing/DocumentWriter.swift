@@ -44,7 +44,7 @@ public struct DocumentWriter: ~Copyable {
   // MARK: Receipts
 
   /// A `ReceiptDocument` without a proof.
-  public mutating func write(_ receipt: Receipt) {
+  public mutating func write(_ receipt: Receipt, of transaction: Transaction?) {
     let outcome: TransactionOutcome = receipt.outcome
     json.removeAll()
     json.open("{")
@@ -55,12 +55,15 @@ public struct DocumentWriter: ~Copyable {
     }
     json.key("error")
     if let code = outcome.reportedError { detail(code) } else { json.literal("null") }
+    json.key("fee")
+    json.money(outcome.tradingFee)
     list("fills", outcome.fills) { $0.append($1) }
     json.key("height")
     json.number(receipt.height)
     json.key("index")
     json.number(UInt64(receipt.index))
-    list("orders", outcome.orders) { $0.append($1) }
+    var requests: RequestedOrders = RequestedOrders(transaction)
+    list("orders", outcome.orders) { $0.append($1, side: requests.side(of: $1, fills: outcome.fills)) }
     json.key("proof")
     json.literal("null")
     if outcome.status == .executed, !outcome.errors.isEmpty { list("refused", outcome.errors) { $0.append($1) } }
@@ -93,7 +96,7 @@ public struct DocumentWriter: ~Copyable {
     json.close("}")
   }
 
-  private mutating func append(_ order: OrderOutcome) {
+  private mutating func append(_ order: OrderOutcome, side: Side?) {
     json.open("{")
     json.key("error")
     json.string(order.error?.name)
@@ -107,6 +110,10 @@ public struct DocumentWriter: ~Copyable {
     json.money(order.price)
     json.key("remaining")
     json.lots(order.remaining)
+    if let side {
+      json.key("side")
+      json.word(side == .buy ? "buy" : "sell")
+    }
     json.key("state")
     json.word(order.state.word)
     json.close("}")
@@ -114,14 +121,24 @@ public struct DocumentWriter: ~Copyable {
 
   private mutating func append(_ fill: FillOutcome) {
     json.open("{")
+    json.key("fee")
+    json.money(fill.fee)
     json.key("instrument")
     name(fill.instrument)
     json.key("maker")
     json.hex(fill.maker)
+    if fill.order != 0 {
+      json.key("order")
+      json.identifier(fill.order)
+    }
     json.key("price")
     json.money(fill.price)
     json.key("quantity")
     json.lots(fill.quantity)
+    json.key("side")
+    json.word(fill.side == .buy ? "buy" : "sell")
+    json.key("trade")
+    json.number(fill.trade)
     json.close("}")
   }
 

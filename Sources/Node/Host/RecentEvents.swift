@@ -11,6 +11,8 @@ public struct RecentEvents: Sendable {
   public struct Trade: Sendable {
     public var event: TradeEvent
     public var time: Timestamp
+    /// The combo that it is a leg of.
+    public var combo: InstrumentID?
   }
 
   private static let kept = 20
@@ -32,6 +34,9 @@ public struct RecentEvents: Sendable {
     for event in block.executed.result.events {
       switch event.kind {
       case .trade(let trade): trades.append(Trade(event: trade, time: block.header.timestamp))
+      case .comboTrade(let trade):
+        trades += trade.legs.map { Trade(event: $0, time: block.header.timestamp, combo: trade.combo) }
+      case .negotiatedTrade(let trade): trades += trade.trades.map { Trade(event: $0, time: block.header.timestamp) }
       case .liquidation(let liquidation): liquidations.append(liquidation)
       default: break
       }

@@ -123,21 +123,34 @@ extension APIServer {
     else { return nil }
     let receipt = Receipt(
       transaction: hash, height: place.height, index: place.index, stateRoot: block.stateRoot, outcome: outcome)
-    return ReceiptDocument(receipt, underlyings: info.genesis.market.underlyings)
+    let transaction: Transaction? = try orderEntry(of: outcome, in: block).flatMap {
+      try? WireReader.decode(Transaction.self, from: $0)
+    }
+    return ReceiptDocument(receipt, of: transaction, underlyings: info.genesis.market.underlyings)
   }
 
-  /// The transaction itself, from the batches of its receipt's block or, if it was held (SEAL-8), of an earlier one. Nil if that
-  /// block is not in the ledger.
+  /// Nil if its block is not in the ledger.
   func storedTransaction(_ hash: Digest) throws -> Transaction? {
-    var height: Height? = try host.store.place(of: hash)?.height
-    while let block = try height.flatMap({ try host.store.block(at: $0) }) {
+    guard let place = try host.store.place(of: hash), let block = try host.store.block(at: place.height) else {
+      return nil
+    }
+    return try bytes(of: hash, in: block).flatMap { try? WireReader.decode(Transaction.self, from: $0) }
+  }
+
+  /// The bytes of a transaction that can tell the sides of its receipt's orders.
+  private func orderEntry(of outcome: TransactionOutcome, in block: StoredBlock) throws -> [UInt8]? {
+    outcome.orders.isEmpty || outcome.sealed != nil ? nil : try bytes(of: outcome.hash, in: block)
+  }
+
+  /// A transaction, from the batches of its receipt's block or, if it was held (SEAL-8), of an earlier one.
+  private func bytes(of hash: Digest, in last: StoredBlock) throws -> [UInt8]? {
+    var next: StoredBlock? = last
+    while let block = next {
       for batch in block.batches {
         let transactions = (try? WireReader.decode(LaneBatch.self, from: batch))?.transactions ?? []
-        for bytes in transactions where TransactionCheck.hash(of: bytes) == hash {
-          return try? WireReader.decode(Transaction.self, from: bytes)
-        }
+        if let found = transactions.first(where: { TransactionCheck.hash(of: $0) == hash }) { return found }
       }
-      height = block.height.subtracting(1)
+      next = try block.height.subtracting(1).flatMap { try host.store.block(at: $0) }
     }
     return nil
   }
@@ -200,6 +213,8 @@ extension APIServer {
     guard document.height == height, let block = try host.store.block(at: height),
       let events = try host.store.events(at: height)
     else { return document }
+    let outcome: TransactionOutcome? = try? WireReader.decode(TransactionOutcome.self, from: block.receipts[index])
+    let signed: [UInt8]? = try outcome.flatMap { try orderEntry(of: $0, in: block) }
     document.receipt = ReceiptInclusionDocument(
       outcome: Hex.encode(block.receipts[index]),
       record: Hex.encode(
@@ -209,7 +224,7 @@ extension APIServer {
           underlyings: info.genesis.market.underlyings
         ).wireBytes),
       recordPath: Hex.encode(block.receiptsProof),
-      path: ReceiptTree.path(to: index, of: block.receipts).map(\.hex))
+      path: ReceiptTree.path(to: index, of: block.receipts).map(\.hex), signed: signed.map { Hex.encode($0) })
     return document
   }
 

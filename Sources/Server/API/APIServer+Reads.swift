@@ -151,7 +151,7 @@ extension APIServer {
       }
       return (replica.clearing.trades(id), point)
     }
-    var trades = recent.map { TradeDocument($0, name: name) }
+    var trades = recent.map { TradeDocument($0, underlyings: info.genesis.market.underlyings) }
     if trades.count < Limits.maxTradesKept {
       trades += await past.trades(of: id, limit: Limits.maxTradesKept - trades.count)
     }

@@ -91,7 +91,8 @@ extension APIServer {
       if let first = receipt.outcome.duplicateOf, let document = try await firstReceipt(first, repeatedBy: input) {
         return try await respond(document, wait: wait)
       }
-      return try await respond(ReceiptDocument(receipt, underlyings: info.genesis.market.underlyings), wait: wait)
+      return try await respond(
+        ReceiptDocument(receipt, of: input.transaction, underlyings: info.genesis.market.underlyings), wait: wait)
     case .queued(let pending): return JSONReply(ReceiptDocument(pending), status: .accepted)
     case .refused(let refusal): throw APIError(refusal)
     case .unknown:

@@ -44,10 +44,11 @@ final class PastTrades: Sendable {
       left -= bytes.count + 1
       guard let block = try? WireReader.decode(BlockEvents.self, from: bytes) else { break }
       for event in block.events.reversed() {
-        for trade in Self.trades(of: event).reversed()
+        let (found, combo): ([TradeEvent], InstrumentID?) = Self.trades(of: event)
+        for trade in found.reversed()
         where trades[trade.instrument, default: []].count < Limits.maxTradesKept {
           trades[trade.instrument, default: []].append(
-            TradeDocument(trade, height: height, time: block.timestamp, underlyings: underlyings))
+            TradeDocument(trade, of: combo, height: height, time: block.timestamp, underlyings: underlyings))
         }
       }
       guard height > 0 else { break }
@@ -56,12 +57,12 @@ final class PastTrades: Sendable {
     return trades
   }
 
-  private static func trades(of event: Event) -> [TradeEvent] {
+  private static func trades(of event: Event) -> (trades: [TradeEvent], combo: InstrumentID?) {
     switch event.kind {
-    case .trade(let trade): [trade]
-    case .comboTrade(let trade): trade.legs
-    case .negotiatedTrade(let trade): trade.trades
-    default: []
+    case .trade(let trade): ([trade], nil)
+    case .comboTrade(let trade): (trade.legs, trade.combo)
+    case .negotiatedTrade(let trade): (trade.trades, nil)
+    default: ([], nil)
     }
   }
 }

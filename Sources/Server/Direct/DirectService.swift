@@ -108,7 +108,7 @@ final class DirectService: @unchecked Sendable {
     guard exchange.handler != nil else { return }
     switch outcome {
     case .final(let receipt) where !receipt.mayBeRepetition:
-      documents.write(receipt)
+      documents.write(receipt, of: input.transaction)
       respondWithDocument(to: exchange, receipt.outcome.status == .executed ? .ok : .unprocessableContent)
     case .refused(let refusal): respond(to: exchange, APIError(refusal))
     case .final, .queued, .unknown: finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final) }

@@ -182,8 +182,12 @@ struct StreamEvents {
       add(
         "trade", id,
         TradeDocument(trade, height: height, time: block.header.timestamp, underlyings: underlyings), to: &list)
-    case .comboTrade(let trade) where wanted.has("trades") && wanted.concerns(trade.combo):
-      add("comboTrade", id, ComboTradeDocument(trade, block: block.header, underlyings: underlyings), to: &list)
+    case .comboTrade(let trade) where wanted.has("trades"):
+      let document: ComboTradeDocument = ComboTradeDocument(trade, block: block.header, underlyings: underlyings)
+      if wanted.concerns(trade.combo) { add("comboTrade", id, document, to: &list) }
+      for (place, leg) in trade.legs.enumerated() where wanted.concerns(leg.instrument) {
+        add("trade", "\(id).\(place)", document.legs[place], to: &list)
+      }
     case .negotiatedTrade(let trade)
     where wanted.has("trades") && trade.legs.contains(where: { wanted.concerns($0.instrument) }):
       add(

@@ -16,6 +16,9 @@ enum ReceiptView {
       facts.add("sealed", progress(of: sealed))
       facts.add("sealing fee", fee(of: sealed))
     }
+    if receipt["fills"]?.array?.isEmpty == false, let fee = receipt["fee"]?.string {
+      facts.add("trading fee", printable(HumanText.decimal(fee)) + " USD")
+    }
     if let height = receipt["height"]?.integer {
       facts.add("height", "\(height), index \(receipt["index"]?.integer ?? 0)")
     }
@@ -76,9 +79,14 @@ enum ReceiptView {
   private static func orders(_ receipt: JSONValue, _ style: Style) -> String {
     guard let orders = receipt["orders"]?.array, !orders.isEmpty else { return "" }
     var columns: [TextTable.Column] = [
-      .init("ORDER"), .init("INSTRUMENT"), .init("FILLED", .decimal), .init("REMAINING", .decimal), .init("STATE"),
+      .init("ORDER"), .init("INSTRUMENT", priority: .high), .init("FILLED", .decimal),
+      .init("REMAINING", .decimal), .init("STATE", priority: .high),
     ]
     var fields = ["id", "instrument", "filled", "remaining", "state"]
+    if orders.contains(where: { !$0.text("side").isEmpty }) {
+      columns.insert(.init("SIDE"), at: 2)
+      fields.insert("side", at: 2)
+    }
     if orders.contains(where: { !$0.text("price").isEmpty }) {
       columns.append(.init("RESTING PRICE", .decimal))
       fields.append("price")
@@ -106,12 +114,14 @@ enum ReceiptView {
   private static func fills(_ receipt: JSONValue, _ style: Style) -> String {
     guard let fills = receipt["fills"]?.array, !fills.isEmpty else { return "" }
     var table = TextTable([
-      .init("FILL"), .init("PRICE", .decimal), .init("QUANTITY", .decimal), .init("MAKER"),
+      .init("FILL", priority: .high), .init("SIDE"), .init("PRICE", .decimal), .init("QUANTITY", .decimal),
+      .init("FEE", .decimal), .init("MAKER", priority: .low),
     ])
     for fill in fills {
       table.add([
-        TextTable.Cell(fill.text("instrument")), TextTable.Cell(HumanText.decimal(fill.text("price"))),
-        TextTable.Cell(HumanText.decimal(fill.text("quantity"))), TextTable.Cell(HumanText.short(fill.text("maker"))),
+        TextTable.Cell(fill.text("instrument")), TextTable.Cell(fill.text("side")),
+        TextTable.Cell(HumanText.decimal(fill.text("price"))), TextTable.Cell(HumanText.decimal(fill.text("quantity"))),
+        TextTable.Cell(HumanText.decimal(fill.text("fee"))), TextTable.Cell(HumanText.short(fill.text("maker"))),
       ])
     }
     return "\n" + table.render(style: style)

@@ -25,10 +25,14 @@ import Testing
     receipts[50] = values.receipt(entriesMax: 200)
     receipts[50].outcome.status = .executed
     receipts[50].outcome.errors = RejectionCode.allCases.map { ActionError(action: .max, code: $0) }
-    for receipt in receipts {
-      writer.write(receipt)
+    for (place, receipt) in receipts.enumerated() {
+      let order = PlaceOrder(
+        instrument: InstrumentID(raw: 0), side: place % 2 == 0 ? .buy : .sell, quantity: 1, price: 1)
+      let sent =
+        place % 3 == 0 ? nil : Transaction(chain: .zero, signer: .zero, nonce: 0, expiry: 0, actions: [.place(order)])
+      writer.write(receipt, of: sent)
       let written: String = text(writer)
-      try #require(written == JSONText.render(ReceiptDocument(receipt, underlyings: terms), pretty: false))
+      try #require(written == JSONText.render(ReceiptDocument(receipt, of: sent, underlyings: terms), pretty: false))
     }
   }
 
@@ -114,7 +118,8 @@ private struct Values {
     for _ in 0..<random.below(entriesMax) {
       outcome.fills.append(
         FillOutcome(
-          order: 0, trade: 0, instrument: instrument(), side: .buy, price: signed(), quantity: signed(), fee: 0,
+          order: flag() ? unsigned() : 0, trade: unsigned(), instrument: instrument(), side: flag() ? .buy : .sell,
+          price: signed(), quantity: signed(), fee: signed(),
           makerOrder: 0, maker: bytes()))
     }
     for _ in 0..<random.below(3) { outcome.withdrawals.append(unsigned()) }
