@@ -85,9 +85,16 @@ paths:
         - name: instrument
           in: query
           required: false
-          description: "Return only the positions, orders and triggers in this instrument."
+          description: "Return only the positions, orders and triggers in this instrument. The filters below narrow the same lists."
           schema:
             type: string
+        - $ref: "#/components/parameters/FilterUnderlying"
+        - $ref: "#/components/parameters/FilterExpiry"
+        - $ref: "#/components/parameters/FilterKind"
+        - $ref: "#/components/parameters/FilterStrike"
+        - $ref: "#/components/parameters/FilterMinStrike"
+        - $ref: "#/components/parameters/FilterMaxStrike"
+        - $ref: "#/components/parameters/FilterState"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
@@ -176,8 +183,15 @@ paths:
     get:
       operationId: listInstruments
       tags: [reads]
-      summary: "All instruments"
+      summary: "The instruments that pass every filter given"
       parameters:
+        - $ref: "#/components/parameters/FilterUnderlying"
+        - $ref: "#/components/parameters/FilterExpiry"
+        - $ref: "#/components/parameters/FilterKind"
+        - $ref: "#/components/parameters/FilterStrike"
+        - $ref: "#/components/parameters/FilterMinStrike"
+        - $ref: "#/components/parameters/FilterMaxStrike"
+        - $ref: "#/components/parameters/FilterState"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
@@ -1122,6 +1136,55 @@ components:
       in: path
       required: true
       description: "Such as BTC-27MAR26-100000-C, or BTC-27MAR26 for a future."
+      schema:
+        type: string
+    FilterUnderlying:
+      name: underlying
+      in: query
+      required: false
+      description: "Only these underlyings, separated by commas, such as BTC."
+      schema:
+        type: string
+    FilterExpiry:
+      name: expiry
+      in: query
+      required: false
+      description: "Only instruments that expire on this UTC day or at this time, such as 27MAR26 or 2026-03-27."
+      schema:
+        type: string
+    FilterKind:
+      name: kind
+      in: query
+      required: false
+      description: "Only these kinds, separated by commas: call, put, option, future or combo."
+      schema:
+        type: string
+    FilterStrike:
+      name: strike
+      in: query
+      required: false
+      description: "Only options with this strike, in USD."
+      schema:
+        type: string
+    FilterMinStrike:
+      name: minStrike
+      in: query
+      required: false
+      description: "Only options with at least this strike, in USD."
+      schema:
+        type: string
+    FilterMaxStrike:
+      name: maxStrike
+      in: query
+      required: false
+      description: "Only options with at most this strike, in USD."
+      schema:
+        type: string
+    FilterState:
+      name: state
+      in: query
+      required: false
+      description: "Only instruments in these states, separated by commas, such as open."
       schema:
         type: string
     OrderId:
