@@ -128,14 +128,14 @@ struct BenchCommand: AsyncParsableCommand {
         progress.finish()
         return json
           ? Terminal.output.line(JSONText.render(load))
-          : Terminal.output.write(BenchReport.Load.render([load], style: Terminal.output.style))
+          : Terminal.output.show(BenchReport.Load.render([load], style: Terminal.output.style))
       }
       if siege {
         let report = try await Bench.besiege(options) { progress.update($0) }
         progress.finish()
         return json
           ? Terminal.output.line(JSONText.render(report))
-          : Terminal.output.write(report.render(style: Terminal.output.style))
+          : Terminal.output.show(report.render(style: Terminal.output.style))
       }
       report = try await Bench.measure(options) { progress.update($0) }
     } catch {
@@ -146,7 +146,7 @@ struct BenchCommand: AsyncParsableCommand {
     if json {
       Terminal.output.line(JSONText.render(report))
     } else {
-      Terminal.output.write(report.render(style: Terminal.output.style))
+      Terminal.output.show(report.render(style: Terminal.output.style))
     }
     if !report.isSound {
       throw CommandFailure(.failed, "acknowledged transactions were lost or the nodes' states differ; see the report")

@@ -19,7 +19,7 @@ extension SimulateCommand {
     if json.json {
       Terminal.output.line(JSONText.render(ForecastDocument(forecast)))
     } else {
-      Terminal.output.write(forecast.tables.map(Self.render).joined(separator: "\n"))
+      Terminal.output.show(forecast.tables.map(Self.render).joined(separator: "\n"))
     }
     if let broken = forecast.scenarios.first(where: { !$0.report.violations.isEmpty }) {
       throw CommandFailure(.failed, "\(broken.report.violations[0])")

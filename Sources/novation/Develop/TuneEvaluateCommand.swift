@@ -63,7 +63,7 @@ struct TuneEvaluateCommand: AsyncParsableCommand {
     if json.json {
       Terminal.output.line(JSONText.render(evaluation))
     } else {
-      Terminal.output.write(EvaluationScreen(evaluation: evaluation, isReal: real).render(style: Terminal.output.style))
+      Terminal.output.show(EvaluationScreen(evaluation: evaluation, isReal: real).render(style: Terminal.output.style))
     }
   }
 

@@ -31,7 +31,7 @@ struct DoctorCommand: AsyncParsableCommand {
     if json.json {
       Terminal.output.line(JSONText.render(diagnosis))
     } else {
-      Terminal.output.write(Self.render(diagnosis, style: Terminal.output.style))
+      Terminal.output.show(Self.render(diagnosis, style: Terminal.output.style))
     }
     if !diagnosis.healthy { throw ExitCode(CommandFailure.Code.failed.rawValue) }
   }

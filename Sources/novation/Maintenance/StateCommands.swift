@@ -23,7 +23,7 @@ struct ExportStateCommand: ParsableCommand {
   func run() throws {
     let report = try stated { try StateFile.export(configurationPath: config, to: out) }
     if json.json { return Terminal.output.line(JSONText.render(report)) }
-    Terminal.output.write(report.render(style: Terminal.output.style))
+    Terminal.output.show(report.render(style: Terminal.output.style))
   }
 }
 

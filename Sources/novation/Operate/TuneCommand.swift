@@ -23,8 +23,8 @@ struct TuneCommand: AsyncParsableCommand {
 
     func run() async throws {
       let report: JSONValue = try await socket.api.read(RequestPath("tuning"), timeout: timeout.timeout.duration)
-      Terminal.output.write(
-        json.json ? JSONText.render(report) + "\n" : TuningView(report: report).render(Terminal.output.style))
+      if json.json { return Terminal.output.line(JSONText.render(report)) }
+      Terminal.output.show(TuningView(report: report).render(Terminal.output.style))
     }
   }
 }

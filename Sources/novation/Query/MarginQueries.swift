@@ -14,9 +14,13 @@ extension QueryCommand {
       discussion: """
         The --what-if file describes a scenario in JSON. Every part is optional, and they apply in this order: a \
         cash deposit, immediate trades (at the mark price if none is given), new resting orders, and market moves:
-          {"cash": "1000", "positions": [{"instrument": "BTC-27MAR26", "quantity": "-0.5", "price": "97000"}],
-           "orders": [{"instrument": "BTC-27MAR26-100000-C", "side": "sell", "quantity": "1", "price": "2500"}],
-           "moves": [{"underlying": "BTC", "spot": "-0.1", "volatility": "0.05", "days": "1"}]}
+          {"cash": "1000",
+           "positions": [{"instrument": "BTC-27MAR26", "quantity": "-0.5",
+                          "price": "97000"}],
+           "orders": [{"instrument": "BTC-27MAR26-100000-C", "side": "sell",
+                       "quantity": "1", "price": "2500"}],
+           "moves": [{"underlying": "BTC", "spot": "-10%", "volatility": "5%",
+                      "days": "1"}]}
         The node evaluates it on final state with the same code that checks orders, and changes nothing.
         """)
     @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
@@ -30,10 +34,29 @@ extension QueryCommand {
     func run() async throws {
       var question: [String: JSONValue] = [:]
       if let whatIf { question = try Self.read(whatIf) }
+      let moves: [String] = try (question["moves"]?.array ?? []).enumerated().map { try Self.describe($1, at: $0) }
       let account = try KeyLocator(socket: query.socket.socket).account(self.account).hex
       question["account"] = .string(account)
       let answer = try await query.ask(RequestPath("margin", "what-if"), .object(question))
-      query.print(answer) { MarginReport.render($0, isSupposed: whatIf != nil, $1) }
+      query.print(answer) { MarginReport.render($0, isSupposed: whatIf != nil, moves: moves, $1) }
+    }
+
+    /// A move as it will be read. Refuses what looks like a percentage without its sign, which the node would accept.
+    private static func describe(_ move: JSONValue, at place: Int) throws(CommandFailure) -> String {
+      var parts: [String] = []
+      for (key, unit) in [("spot", "%"), ("volatility", " points")] {
+        guard let text: String = move[key]?.string else { continue }
+        do {
+          let change: Int64 = try TypedDecimal.change(text)
+          parts.append("\(key) \(change > 0 ? "+" : "")\(HumanText.decimal(Decimal.format(change, scale: 4)))\(unit)")
+        } catch {
+          throw CommandFailure(.failed, "moves[\(place)].\(key): \(error)")
+        }
+      }
+      if let days: Int64 = try? TypedDecimal.days(move.text("days")) {
+        parts.append("days " + HumanText.decimal(Decimal.format(days, scale: 9)))
+      }
+      return move.text("underlying").uppercased() + " " + parts.joined(separator: ", ")
     }
 
     /// Checked here, where errors can name the file's lines. Numbers go to the node as exact decimal strings.
@@ -75,7 +98,7 @@ extension QueryCommand {
 }
 
 enum MarginReport {
-  static func render(_ answer: JSONValue, isSupposed: Bool, _ style: Style) -> String {
+  static func render(_ answer: JSONValue, isSupposed: Bool, moves: [String], _ style: Style) -> String {
     var facts = Facts()
     facts.add("account", answer["account"]?.string)
     guard isSupposed else {
@@ -86,6 +109,7 @@ enum MarginReport {
       OutageAddOnView.add(answer["before"], to: &facts)
       return facts.render(style: style)
     }
+    for move in moves { facts.add("move", TextTable.Cell(move)) }
     let covered = answer["covered"]?.bool == true
     facts.add(
       "covered", TextTable.Cell(covered ? "yes" : "no: equity is below the initial margin", covered ? .green : .red))
@@ -133,8 +157,10 @@ enum GreeksView {
 
   static func table(_ list: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
-      .init("INSTRUMENT"), .init("QUANTITY", .decimal), .init("PRICE", .decimal), .init("VOLATILITY", .decimal),
-      .init("DAYS", .decimal), .init("DELTA", .decimal), .init("GAMMA", .decimal), .init("VEGA/POINT", .decimal),
+      .init("INSTRUMENT"), .init("QUANTITY", .decimal, priority: .low), .init("PRICE", .decimal, priority: .low),
+      .init("VOLATILITY", .decimal, priority: .low),
+      .init("DAYS", .decimal, priority: .low), .init("DELTA", .decimal), .init("GAMMA", .decimal),
+      .init("VEGA/POINT", .decimal),
       .init("THETA/DAY", .decimal),
     ])
     for greeks in list {

@@ -16,8 +16,8 @@ struct StatusCommand: AsyncParsableCommand {
 
   func run() async throws {
     let status = try await socket.api.read(RequestPath("status"), timeout: timeout.timeout.duration)
-    let text = json.json ? JSONText.render(status) + "\n" : StatusView.render(status, style: Terminal.output.style)
-    Terminal.output.write(text)
+    if json.json { return Terminal.output.line(JSONText.render(status)) }
+    Terminal.output.show(StatusView.render(status, style: Terminal.output.style))
   }
 }
 

@@ -80,7 +80,7 @@ struct VerifyCommand: ParsableCommand {
     if json {
       Terminal.output.line(JSONText.render(report))
     } else {
-      Terminal.output.write(report.render(style: Terminal.output.style))
+      Terminal.output.show(report.render(style: Terminal.output.style))
     }
   }
 
@@ -91,6 +91,6 @@ struct VerifyCommand: ParsableCommand {
         configurationPath: config)
     }
     if json { return Terminal.output.line(JSONText.render(report)) }
-    Terminal.output.write(report.render(style: Terminal.output.style))
+    Terminal.output.show(report.render(style: Terminal.output.style))
   }
 }
