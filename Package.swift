@@ -189,8 +189,7 @@ let shell: [Target] = [
   module(
     "Platform", ["CLinux", "Primitives", "Sodium"],
     [
-      .product(name: "Logging", package: "swift-log"), .product(name: "NIOConcurrencyHelpers", package: nio),
-      .product(name: "NIOCore", package: nio),
+      .product(name: "Logging", package: "swift-log"), .product(name: "DequeModule", package: "swift-collections"),
     ]),
   module(
     "HostNames", ["Platform", "Primitives"],
@@ -202,13 +201,13 @@ let shell: [Target] = [
     "APIModel",
     [
       "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Pricing",
-      "Primitives", "Replica", "SealQueue", "Threshold", "Tuning", "Wire",
+      "Primitives", "SealQueue", "Threshold", "Wire",
     ]),
   module(
     "Verifier",
     [
       "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform",
-      "Primitives", "Replica", "SealQueue", "Sodium", "Threshold", "Wire",
+      "Primitives", "SealQueue", "Sodium", "Threshold", "Wire",
     ]),
   module(
     "Client",
@@ -222,6 +221,13 @@ let shell: [Target] = [
       .product(name: "NIOTLS", package: nio), .product(name: "NIOConcurrencyHelpers", package: nio),
       .product(name: "Logging", package: "swift-log"),
     ]),
+
+  // The library products: see docs/client-libraries.md.
+  module("NovationTypes", ["Platform", "Primitives"]),
+  module("NovationVerifier", ["NovationTypes", "Platform", "Primitives", "Verifier"]),
+  module(
+    "NovationClient", ["Clearing", "Client", "Execution", "NovationTypes", "Platform", "Primitives", "Sodium", "Wire"]),
+
   module(
     "Transport",
     [
@@ -315,12 +321,19 @@ let shell: [Target] = [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
       .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),
+  .testTarget(
+    name: "LibraryTests",
+    dependencies: [
+      "Clearing", "Client", "Execution", "NovationClient", "NovationTypes", "Platform", "Primitives",
+      "Sodium", "Wire",
+    ], swiftSettings: unoptimised),
   .testTarget(name: "ArchitectureTests", swiftSettings: unoptimised),
   // Drives the real executable as a black box. The modules sign what no executable of ours would.
   .testTarget(
     name: "NetworkTests",
     dependencies: [
-      "Clearing", "Consensus", "Execution", "Governance", "Ledger", "LinkProxy", "Primitives", "Reliability",
+      "Clearing", "Consensus", "Execution", "Governance", "Ledger", "LinkProxy", "NovationClient", "NovationVerifier",
+      "Primitives", "Reliability",
       "Simulator", "Sodium", "Storage", "TestSupport", "Wire",
     ],
     swiftSettings: unoptimised),
@@ -341,6 +354,7 @@ let fetched: [Package.Dependency] = [
 
 let package = Package(
   name: "novation",
+  products: coresOnly ? [] : ["NovationClient", "NovationVerifier"].map { .library(name: $0, targets: [$0]) },
   dependencies: [.package(url: "https://github.com/apple/swift-collections", from: "1.6.0")]
     + (coresOnly ? [] : fetched),
   targets: cores + (mutated ? [mutants] : tested) + (coresOnly ? [] : shell) + (fuzzing ? [fuzzer] : [])

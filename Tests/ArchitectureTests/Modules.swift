@@ -52,7 +52,7 @@ struct Module {
     Module("SmileFit", layer: 5, ["Glibc"]),
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
     Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
-    Module("Platform", layer: 5, system.union(networking).union(["Sodium", "SystemPackage"])),
+    Module("Platform", layer: 5, system.union(["DequeModule", "Logging", "Sodium"])),
     Module("LinkProxy", layer: 5, system.union(["CPoll"])),
     Module("Training", layer: 6, system.union(["Simulator", "Sodium", "Tuning"])),
     Module("APIModel", layer: 6, shell),
@@ -62,6 +62,9 @@ struct Module {
     Module(
       "Client", layer: 7, shell.union(networking).union(["APIModel", "HostNames", "NIOSSL", "NIOTLS", "Verifier"])),
     Module("Node", layer: 7, host),
+    Module("NovationTypes", layer: 8, ["FoundationEssentials", "Platform"]),
+    Module("NovationVerifier", layer: 8, ["FoundationEssentials", "NovationTypes", "Platform", "Verifier"]),
+    Module("NovationClient", layer: 8, shell.union(["Client", "NovationTypes"])),
     Module("Server", layer: 8, host.union(server).union(["History", "HostNames", "Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
     Module(

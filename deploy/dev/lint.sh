@@ -4,7 +4,7 @@
 # With --fix it rewrites the Swift sources instead.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-swift_paths=(Package.swift Sources Tests)
+swift_paths=(Package.swift Sources Tests docs/examples/taker/Package.swift docs/examples/taker/Sources)
 if [ "${1:-}" = --fix ]; then
   exec swift format format --in-place --parallel --recursive "${swift_paths[@]}"
 fi

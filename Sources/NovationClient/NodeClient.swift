@@ -1,0 +1,149 @@
+import Client
+public import NovationTypes
+import Platform
+import Primitives
+
+/// A connection to one node.
+///
+///     let node = try await NodeClient(.url("https://node.example.org"), chainID: chainID)
+///     let trader = try Trader(node, key: TradingKey(file: "bot.key"))
+///     try await trader.submit([.place(.buy, "0.5", of: "BTC-27MAR26", at: 95_000)])
+///
+/// Any number of tasks can share it. Its sockets close when the last copy is released. Reads reflect every transaction that
+/// was final before they began. They are the node's word, unless you ask for a proof and check it with `OfflineVerifier`.
+public struct NodeClient: Sendable {
+  /// Where a node is.
+  public struct Address: Sendable {
+    fileprivate let text: String
+    fileprivate let isSocket: Bool
+    fileprivate let caFile: String?
+
+    /// The Unix socket of a node on this machine.
+    public static func socket(_ path: String) -> Address { Address(text: path, isSocket: true, caFile: nil) }
+
+    /// An `https://` or `http://` URL. `caFile` holds PEM certificates to trust instead of the system's.
+    public static func url(_ url: String, caFile: String? = nil) -> Address {
+      Address(text: url, isSocket: false, caFile: caFile)
+    }
+  }
+
+  private static let timeouts: ClosedRange<Duration> = .seconds(1)...(.seconds(300))
+
+  let api: NodeAPI
+  let terms: NetworkTerms
+  let groupKey: PublicKey?
+  let timeout: Duration
+
+  /// Connects and reads the network's terms.
+  ///
+  /// - Parameters:
+  ///   - address: Where the node is.
+  ///   - chainID: The network that the node must belong to. Give it for a node that you do not run, which could otherwise
+  ///     have you sign for another network or underlying.
+  ///   - groupKey: The validators' key, from a source that you trust. Only sealed orders use it.
+  ///   - timeout: How long a call may take, with its retries: 1 to 300 seconds.
+  public init(_ address: Address, chainID: String? = nil, groupKey: String? = nil, timeout: Duration = .seconds(30))
+    async throws(NovationError)
+  {
+    guard Self.timeouts.contains(timeout) else { throw .invalid("the timeout must be from 1 to 300 seconds") }
+    let chain: Digest? = try Self.bytes32(chainID, "chain id")
+    self.groupKey = try Self.bytes32(groupKey, "group key")
+    self.timeout = timeout
+    api = NodeAPI(client: try Self.client(address))
+    do throws(CommandFailure) {
+      terms = try await NetworkTerms.load(from: api, timeout: timeout)
+    } catch {
+      throw error.code == .unreachable ? .unreachable(error.message) : .badResponse(error.message)
+    }
+    guard chain == nil || chain == terms.chain else { throw .badResponse("the node is on chain \(terms.chain.hex)") }
+  }
+
+  /// The network's chain id, in hexadecimal.
+  public var chainID: String { terms.chain.hex }
+
+  /// All listed options and futures.
+  public func instruments() async throws(NovationError) -> [Instrument] {
+    try await read(RequestPath("instruments")) { fields, _ throws(MalformedField) in
+      try fields.list("instruments", Instrument.init)
+    }
+  }
+
+  /// The option or future with a name such as `BTC-27MAR26-100000-C`.
+  public func instrument(_ name: String) async throws(NovationError) -> Instrument {
+    try await read(RequestPath("instruments", name)) { fields, _ throws(MalformedField) in
+      try Instrument(fields.object("instrument"))
+    }
+  }
+
+  /// The best `depth` prices on each side of an instrument's or a combo's book.
+  public func book(_ name: String, depth: Int = 10) async throws(NovationError) -> Book {
+    try await read(RequestPath("books", name).with("depth", String(depth))) { fields, _ throws(MalformedField) in
+      try Book(fields)
+    }
+  }
+
+  /// The account with this id.
+  public func account(_ id: String, withProof: Bool = false) async throws(NovationError) -> Account {
+    try await read(RequestPath("accounts", id).with("proof", withProof ? "true" : nil), Account.init)
+  }
+
+  /// The receipt of a transaction, whether it executed or was rejected. Nil if the node has no final one.
+  public func receipt(of transaction: String, withProof: Bool = false) async throws(NovationError) -> Receipt? {
+    do throws(NovationError) {
+      return try await read(RequestPath("transactions", transaction).with("proof", withProof ? "true" : nil)) {
+        fields, document throws(MalformedField) in
+        fields.has("height") ? try Receipt(fields, document: document) : nil
+      }
+    } catch {
+      guard case .refused("notFound", _) = error else { throw error }
+      return nil
+    }
+  }
+
+  /// The node's latest final block.
+  func height() async throws(NovationError) -> UInt64 {
+    try await read(RequestPath("status")) { fields, _ throws(MalformedField) in try fields.number("height") }
+  }
+
+  private func read<Value>(_ path: RequestPath, _ make: (DocumentFields, [UInt8]) throws(MalformedField) -> Value)
+    async throws(NovationError) -> Value
+  {
+    let target: String = path.with("timeout", String(timeout.components.seconds)).description
+    let reply: HTTPReply
+    do throws(ClientError) {
+      // The extra second lets the node say what it was waiting for.
+      reply = try await api.client.send(.get(target), timeout: timeout + .seconds(1))
+    } catch {
+      throw NovationError(reading: error)
+    }
+    guard reply.status == 200 else { throw NovationError(refusal: reply) }
+    guard let document: JSONValue = JSONText.parse(JSONValue.self, reply.body) else {
+      throw .badResponse("the response is not JSON")
+    }
+    do throws(MalformedField) {
+      return try make(DocumentFields(document), reply.body)
+    } catch {
+      throw NovationError(error)
+    }
+  }
+
+  private static func client(_ address: Address) throws(NovationError) -> HTTPClient {
+    guard !address.isSocket else { return HTTPClient(socket: address.text) }
+    let endpoint: Endpoint
+    let roots: TrustRoots
+    do {
+      endpoint = try Endpoint(url: address.text)
+      roots = try address.caFile.map { try TrustRoots(file: $0) } ?? .system
+    } catch {
+      throw .invalid("\(error)")
+    }
+    guard endpoint.usesTLS || address.caFile == nil else { throw .invalid("a CA file needs an https:// URL") }
+    return HTTPClient(endpoint, trustRoots: roots)
+  }
+
+  private static func bytes32<Tag>(_ text: String?, _ name: String) throws(NovationError) -> Bytes32<Tag>? {
+    guard let text else { return nil }
+    guard let value: Bytes32<Tag> = Bytes32(hex: text) else { throw .invalid("a \(name) has 64 hexadecimal digits") }
+    return value
+  }
+}

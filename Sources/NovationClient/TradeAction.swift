@@ -1,0 +1,113 @@
+// Actions are kept in the form that `novation submit` reads, so that one encoder checks and encodes both.
+
+public import FoundationEssentials
+public import NovationTypes
+import Platform
+import Primitives
+
+/// How long an order stays in the book.
+public struct TimeInForce: Sendable {
+  let name: String
+  var end: Date?
+
+  /// Until it is filled or cancelled.
+  public static let goodTillCancelled: TimeInForce = TimeInForce(name: "gtc")
+  /// Trades what it can at once, and cancels the rest.
+  public static let immediateOrCancel: TimeInForce = TimeInForce(name: "ioc")
+  /// Trades completely at once, or not at all.
+  public static let fillOrKill: TimeInForce = TimeInForce(name: "fok")
+
+  /// Until a time.
+  public static func goodTill(_ time: Date) -> TimeInForce { TimeInForce(name: "gtt", end: time) }
+}
+
+/// A market maker's bid and ask in one instrument.
+public struct Quote: Sendable {
+  let document: JSONValue
+
+  /// A side that is nil is withdrawn.
+  public init(
+    _ instrument: String, bid: (price: FixedDecimal, quantity: FixedDecimal)?,
+    ask: (price: FixedDecimal, quantity: FixedDecimal)?
+  ) {
+    let members: [String: String?] = [
+      "instrument": instrument, "bidPrice": bid?.price.description, "bidQuantity": bid?.quantity.description,
+      "askPrice": ask?.price.description, "askQuantity": ask?.quantity.description,
+    ]
+    document = .object(members.compactMapValues { $0.map(JSONValue.string) })
+  }
+}
+
+/// One step of a transaction. Prices are dollars per contract and multiples of the tick; quantities are contracts and
+/// multiples of the lot. Nothing is rounded.
+public struct TradeAction: Sendable {
+  let document: JSONValue
+
+  private init(_ type: String, _ members: [String: JSONValue?]) {
+    document = .object(members.compactMapValues { $0 }.merging(["type": .string(type)]) { $1 })
+  }
+
+  /// Any action that `novation submit` reads, such as `{"type": "transfer", "to": "...", "amount": "100"}`.
+  public init(json: String) throws(NovationError) {
+    do throws(JSONFault) {
+      document = try JSONText.read(JSONValue.self, strictly: Array(json.utf8))
+    } catch {
+      throw .invalid("the action is not valid JSON: \(error)")
+    }
+  }
+
+  /// A limit order for an instrument or a combo. `clientID` is your own id for cancelling or amending it.
+  public static func place(
+    _ side: Side, _ quantity: FixedDecimal, of instrument: String, at price: FixedDecimal,
+    timeInForce: TimeInForce = .goodTillCancelled, postOnly: Bool = false, reduceOnly: Bool = false,
+    clientID: UInt64? = nil
+  ) -> TradeAction {
+    TradeAction(
+      "place",
+      [
+        "instrument": .string(instrument), "side": .string(side.rawValue), "quantity": text(quantity),
+        "price": text(price), "timeInForce": .string(timeInForce.name), "goodTill": timeInForce.end.map(time),
+        "postOnly": .bool(postOnly), "reduceOnly": .bool(reduceOnly), "clientId": clientID.map(text),
+      ])
+  }
+
+  /// Gives an order a new price and remaining quantity. Only a smaller quantity at the same price keeps its priority.
+  public static func amend(order: UInt64, quantity: FixedDecimal, price: FixedDecimal) -> TradeAction {
+    TradeAction("amend", ["order": text(order), "quantity": text(quantity), "price": text(price)])
+  }
+
+  /// Amends the order that was placed with this client id.
+  public static func amend(clientID: UInt64, quantity: FixedDecimal, price: FixedDecimal) -> TradeAction {
+    TradeAction("amend", ["clientId": text(clientID), "quantity": text(quantity), "price": text(price)])
+  }
+
+  /// Cancels one order. It is rejected with `unknownOrder` if the order is gone.
+  public static func cancel(order: UInt64) -> TradeAction { TradeAction("cancel", ["order": text(order)]) }
+
+  /// Cancels the order that was placed with this client id.
+  public static func cancel(clientID: UInt64) -> TradeAction { TradeAction("cancel", ["clientId": text(clientID)]) }
+
+  /// Cancels the account's orders, quotes and triggers: in one instrument, or all of them.
+  public static func cancelAll(in instrument: String? = nil) -> TradeAction {
+    TradeAction("cancel", instrument.map { ["instrument": .string($0)] } ?? ["all": .bool(true)])
+  }
+
+  /// Replaces the account's quotes in up to 512 instruments. A side that would trade is rejected alone: see
+  /// `Receipt.orders`.
+  public static func quote(_ quotes: [Quote]) -> TradeAction {
+    TradeAction("quote", ["quotes": .array(quotes.map(\.document))])
+  }
+
+  /// A dead man's switch: all orders are cancelled if the account sends nothing for this long. 0 turns it off.
+  public static func lease(seconds: Int) -> TradeAction {
+    TradeAction("lease", ["span": .string(seconds == 0 ? "0" : "\(seconds)s")])
+  }
+
+  private static func text(_ value: some CustomStringConvertible) -> JSONValue { .string(value.description) }
+
+  /// To the millisecond. A date that the chain cannot represent is refused when the action is signed.
+  private static func time(_ date: Date) -> JSONValue {
+    let milliseconds: Int64? = Int64(exactly: (date.timeIntervalSince1970 * 1_000).rounded())
+    return milliseconds?.multiplied(by: Duration64.millisecond).map { .string(ISO8601.format($0)) } ?? .null
+  }
+}

@@ -1,0 +1,90 @@
+/// The direction of an order or a fill.
+public enum Side: String, Sendable, Codable {
+  case buy
+  case sell
+}
+
+/// Where an order stands. Later versions may add states.
+public struct OrderState: RawRepresentable, Sendable, Hashable {
+  /// The state's name in the HTTP API.
+  public let rawValue: String
+
+  /// The state with this name.
+  public init(rawValue: String) { self.rawValue = rawValue }
+
+  /// A trigger that has not fired.
+  public static let waiting: OrderState = OrderState(rawValue: "waiting")
+  /// In the book, perhaps partly filled.
+  public static let open: OrderState = OrderState(rawValue: "open")
+  /// Completely filled.
+  public static let filled: OrderState = OrderState(rawValue: "filled")
+  /// Removed before it was completely filled.
+  public static let cancelled: OrderState = OrderState(rawValue: "cancelled")
+  /// Removed because its time or its instrument ran out.
+  public static let expired: OrderState = OrderState(rawValue: "expired")
+  /// Never accepted.
+  public static let rejected: OrderState = OrderState(rawValue: "rejected")
+}
+
+/// An order of an account.
+public struct Order: Sendable, Hashable {
+  /// The id that the network gave it.
+  public let id: UInt64
+  /// The id that its sender gave it.
+  public let clientID: UInt64?
+  /// A name such as `BTC-27MAR26-100000-C`.
+  public let instrument: String
+  /// Buy or sell.
+  public let side: Side
+  /// The limit, in dollars per contract.
+  public let price: FixedDecimal
+  /// Contracts traded so far.
+  public let filled: FixedDecimal
+  /// Contracts not traded.
+  public let remaining: FixedDecimal
+  /// Where it stands.
+  public let state: OrderState
+
+  package init(_ fields: DocumentFields) throws(MalformedField) {
+    id = try fields.number("id")
+    clientID = fields.has("clientId") ? try fields.number("clientId") : nil
+    instrument = try fields.text("instrument")
+    side = try fields.name("side")
+    price = try fields.decimal("price")
+    filled = try fields.decimal("filled")
+    remaining = try fields.decimal("remaining")
+    state = try fields.name("state")
+  }
+}
+
+/// What an account holds of one instrument.
+public struct Position: Sendable, Hashable {
+  /// The instrument's name.
+  public let instrument: String
+  /// Contracts; negative for a short position.
+  public let quantity: FixedDecimal
+  /// The average entry price.
+  public let averagePrice: FixedDecimal
+
+  package init(_ fields: DocumentFields) throws(MalformedField) {
+    instrument = try fields.text("instrument")
+    quantity = try fields.decimal("quantity")
+    averagePrice = try fields.decimal("averagePrice")
+  }
+}
+
+/// An account's cash, positions and open orders.
+public struct Holdings: Sendable, Hashable {
+  /// Dollars.
+  public let cash: FixedDecimal
+  /// One for each instrument held.
+  public let positions: [Position]
+  /// Open orders and quotes.
+  public let orders: [Order]
+
+  package init(_ fields: DocumentFields) throws(MalformedField) {
+    cash = try fields.object("balances").decimal("USD")
+    positions = try fields.list("positions", Position.init)
+    orders = try fields.list("orders", Order.init)
+  }
+}

@@ -1,0 +1,85 @@
+/// One trade of an account.
+public struct Fill: Sendable, Hashable {
+  /// The instrument's name.
+  public let instrument: String
+  /// The account's side. Nil in a receipt from a node that does not give it.
+  public let side: Side?
+  /// Dollars per contract.
+  public let price: FixedDecimal
+  /// Contracts.
+  public let quantity: FixedDecimal
+  /// Dollars paid; negative for a rebate. Nil in a receipt from a node that does not give it.
+  public let fee: FixedDecimal?
+  /// The account's order, if one made the trade.
+  public let order: UInt64?
+  /// The account of the resting order. Only receipts have it.
+  public let maker: String?
+
+  package init(_ fields: DocumentFields) throws(MalformedField) {
+    instrument = try fields.text("instrument")
+    side = fields.has("side") ? try fields.name("side") as Side : nil
+    price = try fields.decimal("price")
+    quantity = try fields.decimal("quantity")
+    fee = fields.has("fee") ? try fields.decimal("fee") : nil
+    order = fields.has("order") ? try fields.number("order") : nil
+    maker = fields.has("maker") ? try fields.text("maker") : nil
+  }
+}
+
+/// What a final transaction did.
+public struct Receipt: Sendable, Hashable {
+  /// What became of one order, or one side of a quote, that the transaction placed, amended or cancelled.
+  public struct OrderResult: Sendable, Hashable {
+    /// The order's id; 0 if it never got one.
+    public let id: UInt64
+    /// The instrument's name.
+    public let instrument: String
+    /// Contracts traded.
+    public let filled: FixedDecimal
+    /// Contracts not traded.
+    public let remaining: FixedDecimal
+    /// Where the order stands after the transaction.
+    public let state: OrderState
+    /// A rejection code, if the order was rejected or its remainder could not rest.
+    public let reason: String?
+
+    init(_ fields: DocumentFields) throws(MalformedField) {
+      id = try fields.number("id")
+      instrument = try fields.text("instrument")
+      filled = try fields.decimal("filled")
+      remaining = try fields.decimal("remaining")
+      state = try fields.name("state")
+      reason = fields.has("error") ? try fields.text("error") : nil
+    }
+  }
+
+  /// The transaction's hash, in hexadecimal.
+  public let transaction: String
+  /// The block that executed it.
+  public let height: UInt64
+  /// Nil if the transaction executed. Otherwise a stable code, such as `insufficientMargin`.
+  public let rejection: String?
+  /// In the order of the actions.
+  public let orders: [OrderResult]
+  /// The trades that it made as a taker.
+  public let fills: [Fill]
+  /// In best-effort mode: the rejection codes of actions that failed while others executed, by index.
+  public let rejectedActions: [Int: String]
+  /// The JSON that this was read from. Store it, or give it to `OfflineVerifier`, if it has a proof.
+  public let document: [UInt8]
+
+  package init(_ fields: DocumentFields, document: [UInt8]) throws(MalformedField) {
+    transaction = try fields.text("transaction")
+    height = try fields.number("height")
+    rejection = try fields.text("status") == "final" ? nil : try fields.object("error").text("code")
+    orders = try fields.list("orders", OrderResult.init)
+    fills = try fields.list("fills", Fill.init)
+    let refused: [(Int, String)] = fields.has("refused") ? try fields.list("refused", Self.rejectedAction) : []
+    rejectedActions = Dictionary(refused) { first, _ in first }
+    self.document = document
+  }
+
+  private static func rejectedAction(_ fields: DocumentFields) throws(MalformedField) -> (Int, String) {
+    (Int(clamping: try fields.number("action")), try fields.object("error").text("code"))
+  }
+}
