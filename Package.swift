@@ -101,6 +101,7 @@ let cores: [Target] = [
   module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
   module("SmileFit", []),
   module("Survival", ["Clearing", "Primitives"]),
+  module("Throttle", ["Primitives"]),
   module("Storage", ["CLMDB", "CZlib", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
     "Simulator",
@@ -143,6 +144,7 @@ let tested: [Target] = [
   tests(of: "Reliability", ["Governance", "Primitives"]),
   tests(of: "SmileFit", ["Primitives"], settings: unoptimised),
   tests(of: "Survival", ["Clearing", "Ledger", "Primitives"]),
+  tests(of: "Throttle", ["Primitives"], settings: unoptimised),
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),
   .target(name: "AllocationCounter", path: "Tests/AllocationCounter"),
   tests(
@@ -242,7 +244,8 @@ let shell: [Target] = [
     "Node",
     [
       "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform",
-      "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync", "Storage", "Threshold", "Transport",
+      "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync", "Storage", "Threshold", "Throttle",
+      "Transport",
       "Tuning", "Wire",
     ],
     [
@@ -257,7 +260,7 @@ let shell: [Target] = [
       "HostNames",
       "Ledger",
       "Node", "Outage", "Platform", "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync",
-      "Storage", "Survival", "Threshold", "Transport", "Tuning", "Wire",
+      "Storage", "Survival", "Threshold", "Throttle", "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),

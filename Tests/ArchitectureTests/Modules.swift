@@ -50,6 +50,7 @@ struct Module {
     // It takes only mathematical functions from the C library.
     Module("Survival", layer: 5, ["Clearing", "Glibc"]),
     Module("SmileFit", layer: 5, ["Glibc"]),
+    Module("Throttle", layer: 5, ["Glibc"]),
     Module("Storage", layer: 5, system.union(["Ledger", "CLMDB", "CZlib", "Wire", "Sodium"])),
     Module("Simulator", layer: 5, cores.union(["HeapModule", "Reference", "Storage", "Synchronization"])),
     Module("Platform", layer: 5, system.union(["DequeModule", "Logging", "Sodium"])),
@@ -106,7 +107,7 @@ struct Module {
   private static let networking: Set = ["Logging", "NIOConcurrencyHelpers", "NIOCore", "NIOHTTP1", "NIOPosix"]
 
   private static let host: Set = shell.union(networking).union([
-    "APIModel", "CoreMetrics", "Storage", "TOMLKit", "Transport",
+    "APIModel", "CoreMetrics", "Storage", "Throttle", "TOMLKit", "Transport",
   ])
 
   private static let server: Set = ["HTTPTypes", "Hummingbird", "HummingbirdCore", "ServiceLifecycle", "UnixSignals"]

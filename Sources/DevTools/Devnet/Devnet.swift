@@ -44,6 +44,8 @@ public struct DevnetOptions: Sendable {
   public var isProtected = false
   /// Each node serves its reads and the dashboard on a free port of the loopback interface.
   public var hasDashboard = false
+  /// Each node has a trading listener on a free port of the loopback interface.
+  public var hasTradingListener: Bool = false
   public var logLevel = LogLevel.info
   /// Ports that the caller has reserved, and the entries of `network.peers`, for the first nodes.
   var ports: [UInt16] = []
@@ -156,6 +158,7 @@ public struct Devnet: Sendable {
     let genesis = try file.genesis()
     try FileAccess.write(Array(file.render().utf8), to: layout.genesis, mode: 0o600, isNew: true)
     var listeners: [String?] = []
+    let trading: [String?] = try nodes.map { _ in options.hasTradingListener ? "127.0.0.1:\(try reservePort())" : nil }
     for node in nodes {
       var listener: String?
       if options.hasDashboard {
@@ -166,14 +169,17 @@ public struct Devnet: Sendable {
       // Observers follow one another in a row.
       let followed = node > options.validators ? "\(identities[node - 1].hex)@127.0.0.1:\(ports[node - 1])" : nil
       try writeConfiguration(
-        of: node, layout, options, port: ports[node], followed: followed.flatMap { Peer($0) }, listener: listener)
+        of: node, layout, options, port: ports[node], followed: followed.flatMap { Peer($0) }, listener: listener,
+        trading: trading[node])
       try NodeHome.initialize(ledger: layout.ledger(node), identity: identities[node])
     }
     if options.accounts > 0 { try crowd(layout, nodes, genesis, accounts: options.accounts) }
     let document = DevnetDocument(
       directory: layout.directory, chainId: genesis.chain.hex,
       nodes: nodes.map {
-        .init(name: layout.name($0), socket: layout.socket($0), pid: 0, home: layout.home($0), listener: listeners[$0])
+        .init(
+          name: layout.name($0), socket: layout.socket($0), pid: 0, home: layout.home($0), listener: listeners[$0],
+          url: trading[$0].map { "http://\($0)" })
       },
       keys: names.map { .init(name: $0, path: layout.keys.path(of: $0), account: keys[$0]?.hex ?? "") },
       seed: options.seed)
@@ -209,7 +215,7 @@ public struct Devnet: Sendable {
 
   private static func writeConfiguration(
     of node: Int, _ layout: DevnetLayout, _ options: DevnetOptions, port: UInt16, followed: Peer?,
-    listener: String?
+    listener: String?, trading: String?
   ) throws {
     var configuration = NodeConfiguration()
     configuration.node.home = layout.home(node)
@@ -221,6 +227,7 @@ public struct Devnet: Sendable {
     if let followed { configuration.network.peers = [followed] }
     configuration.api.socket = layout.socket(node)
     configuration.api.listen = listener ?? ""
+    if let trading { (configuration.trading.listen, configuration.trading.trustedProxies) = (trading, ["127.0.0.1"]) }
     // Block 0 of a crowded network does not follow from its genesis: whoever joins has to begin with a state.
     if options.accounts > 0 { (configuration.ledger.history, configuration.ledger.keepBlocks) = (.pruned, 100) }
     // The default would cap the reads that `novation bench` measures.

@@ -44,6 +44,8 @@ public struct DevnetDocument: Codable, Sendable {
     public var home: String
     /// "host:port" of its read-only listener; left out where it has none.
     public var listener: String?
+    /// Of its trading listener, for `--node`; left out where it has none.
+    public var url: String?
     /// The version of the protocol that it claims to run; left out where it tells the truth.
     public var protocolVersion: UInt32?
   }

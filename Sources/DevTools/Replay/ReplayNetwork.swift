@@ -41,7 +41,7 @@ struct ReplayNetwork: Sendable {
     guard reply.status == 200, let genesis = JSONText.parse(GenesisDocument.self, reply.body),
       let chain = Digest(hex: genesis.chainId), let time = ISO8601.parse(genesis.time),
       let start = ISO8601.parse(genesis.clockStart)
-    else { throw ReplayError("the node at \(first.socket) did not return its genesis (status \(reply.status))") }
+    else { throw ReplayError("the node at \(first.endpoint) did not return its genesis (status \(reply.status))") }
     self.genesis = genesis
     self.chain = chain
     clock = MarketClock(genesis: time, start: start, rate: genesis.clockRate)

@@ -14,8 +14,9 @@ extension NodeConfiguration {
 
       """
     for section in Setting.sections {
-      text += "\n# \(section.documentation)\n[\(section.name)]\n"
-      for setting in Setting.all where setting.section == section.name {
+      let settings: [Setting<NodeConfiguration>] = Setting.all.filter { $0.section == section.name }
+      text += "\n# \(section.documentation)\n\(settings.allSatisfy(isUnset) ? "# " : "")[\(section.name)]\n"
+      for setting in settings {
         text += "\n"
         for line in setting.documentation { text += "# \(line)\n" }
         let mark: String = isUnset(setting) ? "# " : ""
@@ -44,7 +45,8 @@ extension NodeConfiguration {
     case .text(let place, _, _), .path(let place), .optionalPath(let place), .secret(let place, _):
       quoted(self[keyPath: place])
     case .choice(_, let get, _): quoted(get(self))
-    case .subset(let place, _): "[" + self[keyPath: place].map(quoted).joined(separator: ", ") + "]"
+    case .subset(let place, _), .list(let place, _, _):
+      "[" + self[keyPath: place].map(quoted).joined(separator: ", ") + "]"
     case .integer(let place, _): String(self[keyPath: place])
     case .size(let place, _): quoted(ByteSize.format(self[keyPath: place]))
     case .duration(let place, _): quoted(TimeSpan.format(self[keyPath: place]))

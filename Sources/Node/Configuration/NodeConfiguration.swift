@@ -87,6 +87,21 @@ public struct NodeConfiguration: Sendable, Equatable {
     public var format = LogFormat.text
   }
 
+  /// The TCP listener for remote traders.
+  public struct Trading: Sendable, Equatable {
+    /// Empty for none.
+    public var listen: String = ""
+    /// Addresses and CIDR ranges whose X-Forwarded-For is believed.
+    public var trustedProxies: [String] = []
+    public var transactionsPerSecond: Int64 = 2_000
+    public var clientTransactionsPerSecond: Int64 = 100
+    public var clientRequestsPerSecond: Int64 = 200
+    public var clientPendingRequests: Int64 = 32
+    public var clientConnections: Int64 = 32
+    public var clientStreams: Int64 = 8
+    public var requestTimeout: Int64 = 10 * Duration64.second
+  }
+
   public var node = Node()
   public var identity = Identity()
   public var network = Network()
@@ -95,6 +110,7 @@ public struct NodeConfiguration: Sendable, Equatable {
   public var ledger = Ledger()
   public var limits = Limits()
   public var log = Log()
+  public var trading: Trading = Trading()
 
   public init() {}
 }

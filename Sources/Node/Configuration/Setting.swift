@@ -30,6 +30,8 @@ public struct Setting<Configuration> {
     case choice(choices: [String], get: (Configuration) -> String, set: (inout Configuration, String) -> Void)
     /// One or more of the choices, each at most once.
     case subset(Place<[String]>, choices: [String])
+    /// Possibly empty.
+    case list(Place<[String]>, accepted: String, isAccepted: (String) -> Bool)
     case integer(Place<Int64>, ClosedRange<Int64>)
     case size(Place<Int64>, ClosedRange<Int64>)
     case duration(Place<Int64>, ClosedRange<Int64>)
@@ -57,7 +59,7 @@ extension Setting.Kind {
   /// What the key accepts, for documentation and refusals.
   var accepted: String {
     switch self {
-    case .text(_, let accepted, _): accepted
+    case .text(_, let accepted, _), .list(_, let accepted, _): accepted
     case .path: "a path of 1 to 4095 bytes"
     case .optionalPath: "a path of at most 4095 bytes, or \"\" for none"
     case .secret(_, let optional): "a path or \"credential:NAME\"" + (optional ? ", or \"\"" : "")

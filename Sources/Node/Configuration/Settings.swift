@@ -3,6 +3,7 @@
 
 import Platform
 import Primitives
+import Throttle
 
 extension Setting<NodeConfiguration> {
   private var commentedByDefault: Setting {
@@ -21,9 +22,12 @@ extension Setting<NodeConfiguration> {
     ("ledger", "Storage and retention."),
     ("limits", "Resource limits for clients and peers. Requests over a limit are refused, not queued."),
     ("log", "Logging to standard error."),
+    ("trading", "The listener for remote traders. Uncomment the next line too when you set one of its keys."),
   ]
 
-  static var all: [Setting] { nodeSettings + networkSettings + coreSettings + limitSettings + logSettings }
+  static var all: [Setting] {
+    nodeSettings + networkSettings + coreSettings + limitSettings + logSettings + tradingSettings
+  }
 
   private static var nodeSettings: [Setting] {
     [
@@ -156,6 +160,43 @@ extension Setting<NodeConfiguration> {
       setting("log", "level", .choice(\.log.level), "Minimum severity to log."),
       setting("log", "format", .choice(\.log.format), "Plain text, or one JSON object per line."),
     ]
+  }
+
+  private static var tradingSettings: [Setting] {
+    let settings: [Setting] = [
+      setting(
+        "trading", "listen", .listener(\.trading.listen, optional: true),
+        "TCP listener for public reads, streams and signed transactions; never for prices or operator calls.",
+        "It speaks plain HTTP: keep it on loopback, behind a proxy with TLS. It gets a quarter of [limits]."),
+      setting(
+        "trading", "trusted_proxies",
+        .list(\.trading.trustedProxies, accepted: "a list of IP addresses or ranges, such as \"10.0.0.0/24\"") {
+          IPNetwork($0) != nil
+        }, "Proxies whose X-Forwarded-For names the client. The clients of any other proxy share one set of limits."),
+      setting(
+        "trading", "transactions_per_second", .integer(\.trading.transactionsPerSecond, 1...10_000_000),
+        "Maximum transaction rate of all remote clients together. An observer takes at most 100."),
+      setting(
+        "trading", "client_transactions_per_second", .integer(\.trading.clientTransactionsPerSecond, 1...10_000_000),
+        "Maximum transaction rate of one client: an IPv4 address, or an IPv6 /64. Each full KiB counts as one more.",
+        "No client gets more than half of a limit for all clients."),
+      setting(
+        "trading", "client_requests_per_second", .integer(\.trading.clientRequestsPerSecond, 1...10_000_000),
+        "Maximum rate of one client's other requests. Each full 16 KiB of a response counts as one more."),
+      setting(
+        "trading", "client_pending_requests", .integer(\.trading.clientPendingRequests, 1...1_000_000),
+        "Maximum number of one client's transactions in progress, and of its reads."),
+      setting(
+        "trading", "client_connections", .integer(\.trading.clientConnections, 1...1_000_000),
+        "Maximum open connections of one client that does not come through a trusted proxy."),
+      setting(
+        "trading", "client_streams", .integer(\.trading.clientStreams, 0...100_000),
+        "Maximum open event streams of one client."),
+      setting(
+        "trading", "request_timeout", .duration(\.trading.requestTimeout, Duration64.second...5 * Duration64.minute),
+        "Close a connection that takes longer than this to send one request."),
+    ]
+    return settings.map(\.commentedByDefault)
   }
 
   private static func isSocketMode(_ text: String) -> Bool {

@@ -96,6 +96,10 @@ public struct SettingsReader<Configuration> {
       let chosen: [String] = list.compactMap(\.string).filter(choices.contains)
       configuration[keyPath: place] = chosen
       return !chosen.isEmpty && Set(chosen).count == list.count
+    case .list(let place, _, let isAccepted):
+      guard let list = value.array else { return false }
+      configuration[keyPath: place] = list.compactMap(\.string).filter(isAccepted)
+      return configuration[keyPath: place].count == list.count
     case .text(let place, _, let isAccepted):
       guard let text = value.string, isAccepted(text) else { return false }
       configuration[keyPath: place] = text
@@ -137,6 +141,9 @@ public struct SettingsReader<Configuration> {
   {
     if case .subset(_, let choices) = kind, let list = value.array {
       return list.first { !choices.contains($0.string ?? "") } ?? value
+    }
+    if case .list(_, _, let isAccepted) = kind, let list = value.array {
+      return list.first { $0.string.map(isAccepted) != true } ?? value
     }
     guard case .peers(_, let limit) = kind, let list = value.array, list.count <= limit else { return value }
     return list.first { $0.string.flatMap(Peer.init) == nil } ?? value

@@ -30,7 +30,8 @@ extension ReplicaHost {
   public func readLinearizable<R: Sendable>(
     timeout: Int64, _ body: @escaping @Sendable (inout Replica) throws -> R
   ) async throws -> R {
-    try await loop.waitUnlessCancelled { [self] in
+    let body: @Sendable (inout Replica) throws -> R = ReadBudget.metered(body)
+    return try await loop.waitUnlessCancelled { [self] in
       let promise: EventLoopPromise<R> = loop.makePromise()
       whenLinearizable(timeout: timeout) { [self] failure in
         if let failure { promise.fail(failure) } else { promise.completeWith(Result { try withReplica(body) }) }
@@ -41,7 +42,8 @@ extension ReplicaHost {
 
   /// Runs `body` on this node's own final state.
   public func readLocal<R: Sendable>(_ body: @escaping @Sendable (inout Replica) throws -> R) async throws -> R {
-    try await withUnsafeThrowingContinuation { caller in
+    let body: @Sendable (inout Replica) throws -> R = ReadBudget.metered(body)
+    return try await withUnsafeThrowingContinuation { caller in
       loop.execute { [self] in whenFinal { [self] in caller.resume(with: Result { try withReplica(body) }) } }
     }
   }
@@ -49,7 +51,8 @@ extension ReplicaHost {
   /// Runs `body` on what is executed, final or not: it may be undone. What a replica says of itself, its height and how far
   /// behind it is, is that of the last final block here as well.
   public func readSpeculative<R: Sendable>(_ body: @escaping @Sendable (inout Replica) throws -> R) async throws -> R {
-    try await withUnsafeThrowingContinuation { caller in
+    let body: @Sendable (inout Replica) throws -> R = ReadBudget.metered(body)
+    return try await withUnsafeThrowingContinuation { caller in
       loop.execute { [self] in caller.resume(with: Result { try withReplica(body) }) }
     }
   }

@@ -9,6 +9,8 @@ public enum Clock {
   public static var monotonic: Instant { read(CLOCK_MONOTONIC) }
   /// As `monotonic`, but it also runs while the machine is suspended.
   public static var sinceBoot: Instant { read(CLOCK_BOOTTIME) }
+  /// Nanoseconds of processor time that the calling thread has used.
+  public static var threadTime: Int64 { read(CLOCK_THREAD_CPUTIME_ID) }
   /// Nanoseconds since 1970 by the system clock.
   public static var wall: Timestamp { read(CLOCK_REALTIME) &+ error.load(ordering: .relaxed) }
   private static let error = Atomic<Int64>(0)

@@ -132,7 +132,8 @@ enum APIResponse {
 /// more costs every request.
 struct FrontMiddleware: RouterMiddleware {
   typealias Context = BasicRequestContext
-  let gate: RequestGate
+  /// Nil where another middleware has the limits.
+  let gate: RequestGate?
   let metrics: NodeMetrics
   let log: Logger
 
@@ -140,7 +141,7 @@ struct FrontMiddleware: RouterMiddleware {
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
     let began = Clock.monotonic
-    let response = gate.enter(at: began) ? await answer(request, context, next) : APIResponse.error(.busy)
+    let response = gate?.enter(at: began) != false ? await answer(request, context, next) : APIResponse.error(.busy)
     // What no route takes is one route together.
     metrics.answered(
       context.endpointPath ?? "NotFound", status: Int(response.status.code), nanoseconds: Clock.monotonic - began)
@@ -152,7 +153,7 @@ struct FrontMiddleware: RouterMiddleware {
   private func answer(
     _ request: Request, _ context: Context, _ next: (Request, Context) async throws -> Response
   ) async -> Response {
-    defer { gate.leave() }
+    defer { gate?.leave() }
     do {
       try request.checkExpectation()
       return try await next(request, context)

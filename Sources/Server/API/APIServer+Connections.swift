@@ -15,26 +15,33 @@ extension APIServer {
   private static let descriptorsKept = 512
 
   /// A stream is an answer under way: its client need not say anything, but must take what it is told.
-  func connectionRules(direct: DirectService?) -> HTTPServerBuilder {
+  func connectionRules(direct: DirectService?, prepare: @escaping @Sendable (any Channel) throws -> Void = { _ in })
+    -> HTTPServerBuilder
+  {
     let patience = TimeAmount.nanoseconds(limits.idleTimeout)
     let configuration: HTTP1Channel.Configuration = .init(
       additionalChannelHandlers: [DeafClientHandler(patience: patience)], idleTimeout: nil,
       httpDecoderConfiguration: Self.heads)
     return HTTPServerBuilder {
-      HTTPConnectionChannel(responder: $0, configuration: configuration, idleTimeout: patience, direct: direct)
+      HTTPConnectionChannel(
+        responder: $0, configuration: configuration, idleTimeout: patience, direct: direct, prepare: prepare)
     }
+  }
+
+  func connectionsMax(share: Int) -> any AvailableConnectionsDelegate {
+    MaximumAvailableConnections(Self.connectionCount(share: share, info.configuration), logger: log)
   }
 
   /// Connections at once where one `share`-th of `limits.connections` may be open. There are fewer where the system lets this
   /// process have few descriptors.
-  func connectionsMax(share: Int) -> any AvailableConnectionsDelegate {
-    var count = Int(limits.connections) / share
+  static func connectionCount(share: Int, _ configuration: NodeConfiguration) -> Int {
+    var count = Int(configuration.limits.connections) / share
     if let descriptors = Hardening.descriptors {
-      // Of what is left the socket gets four fifths, and the listener the fifth.
-      let left = descriptors - Self.descriptorsKept - Int(info.configuration.network.maxPeers)
-      count = min(count, left / 5 * 4 / share)
+      // Of what is left the socket gets four parts, and each listener one.
+      let left = descriptors - descriptorsKept - Int(configuration.network.maxPeers)
+      count = min(count, left / (configuration.trading.listen.isEmpty ? 5 : 6) * 4 / share)
     }
-    return MaximumAvailableConnections(max(4, count), logger: log)
+    return max(4, count)
   }
 }
 

@@ -144,7 +144,6 @@ extension APIServer {
 
   func trades(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id = try instrumentID(context)
-    let name = name(id)
     let (recent, point): ([TradeView], ReadPoint) = try await read(try ReadOptions(request)) { replica, point in
       guard replica.clearing.instrument(id) != nil else {
         throw self.unlisted(id, in: replica)

@@ -13,10 +13,22 @@ import Primitives
 import Replica
 import StateSync
 import Threshold
+import Wire
 
 extension APIServer {
   func status() async throws -> StatusDocument {
-    let outlook: LedgerOutlook? = try? LedgerOutlook(of: host.store, settings: info.configuration.ledger)
+    var status: StatusDocument = try await operatorStatus()
+    if isPublic {
+      // These name the node's files, and tell an attacker when it is weakest.
+      (status.shares, status.safeToStop, status.ledger, status.warnings) = (nil, nil, nil, [])
+      status.sealing?.ownShare = nil
+    }
+    return status
+  }
+
+  private func operatorStatus() async throws -> StatusDocument {
+    let outlook: LedgerOutlook? =
+      isPublic ? nil : try? LedgerOutlook(of: host.store, settings: info.configuration.ledger)
     return try await host.readSpeculative { [host, info] replica in
       let totals = replica.clearing.statistics
       let sizes = replica.clearing.sizes
@@ -59,11 +71,14 @@ extension APIServer {
     }
   }
 
-  func genesis() async throws -> GenesisDocument {
+  func genesis(_ request: Request) async throws -> Response {
+    let wantsProof: Bool = try request.uri.queryParameters.flag("proof")
     let point = try await host.readSpeculative {
       ReadPoint(height: $0.finalHeight, stateRoot: $0.finalRoot.hex, consistency: "local")
     }
-    return GenesisDocument(genesis: info.genesis, at: point)
+    let document: GenesisDocument = GenesisDocument(genesis: info.genesis, at: point)
+    guard wantsProof else { return APIResponse.json(document) }
+    return APIResponse.json(ProvenGenesis(document: document, bytes: Hex.encode(info.genesis.wireBytes)))
   }
 
   /// Nil for what never ends: what is missing is a peer's word.
@@ -86,5 +101,19 @@ extension APIServer {
     return .init(
       target: replica.networkHeight, blocksPerSecond: rate.map { ($0 * 10).rounded() / 10 }, secondsLeft: left,
       stateHeight: nil, statePercent: nil)
+  }
+}
+
+/// The genesis document with the canonical bytes whose hash is the chain ID.
+private struct ProvenGenesis: Encodable {
+  private enum Key: CodingKey { case bytes }
+
+  let document: GenesisDocument
+  let bytes: String
+
+  func encode(to encoder: any Encoder) throws {
+    try document.encode(to: encoder)
+    var container: KeyedEncodingContainer<Key> = encoder.container(keyedBy: Key.self)
+    try container.encode(bytes, forKey: .bytes)
   }
 }

@@ -20,13 +20,16 @@ import Wire
 extension APIServer {
   enum Wait: String { case final, accepted, queued, proven }
 
-  /// Canonical bytes, or `{"transaction": "hex of them"}`.
-  func submit(_ request: Request) async throws -> Response {
+  /// Canonical bytes, or `{"transaction": "hex of them"}`. `screen` may refuse the transaction, given its length.
+  func submit(_ request: Request, screen: (TransactionInput, Int) async throws -> Void = { _, _ in }) async throws
+    -> Response
+  {
     let wait = try wait(request)
     let timeout = try request.uri.queryParameters.timeout ?? Self.submitTimeout
     let bytes = try await transactionBytes(request)
     try Self.checkSize(bytes.count)
     let input = TransactionCheck.run(bytes, chain: info.chain, scheme: .ed25519, rules: host.rules)
+    try await screen(input, bytes.count)
     return APIResponse.response(try await submit(bytes, input, wait: wait, timeout: timeout))
   }
 

@@ -29,7 +29,7 @@ extension APIServer {
   func validators(_ request: Request) async throws -> Response {
     let measured = await host.roundTrips()
     return APIResponse.json(
-      try await read(try ReadOptions(request)) { [host] replica, point in
+      try await read(try ReadOptions(request)) { [host, isPublic] replica, point in
         let now = Clock.monotonic
         let own = replica.index.map(Int.init)
         let members = replica.members
@@ -37,10 +37,10 @@ extension APIServer {
         let led = host.recent.led(by: count)
         let votes = host.recent.voted(by: count)
         let traffic = host.traffic
-        let roundTrips = measured.numbering == replica.committee.epoch ? measured.times : []
+        let roundTrips = !isPublic && measured.numbering == replica.committee.epoch ? measured.times : []
         let leader = replica.committee.leader(of: replica.consensus.view)
         let keys = replica.keySchedule
-        let shares: [ShareState]? = replica.readiness(at: now).active?.states
+        let shares: [ShareState]? = isPublic ? nil : replica.readiness(at: now).active?.states
         return ValidatorsDocument(
           validators: members.enumerated().map { index, validator in
             let standing = replica.clearing.standing(of: validator.key)
@@ -55,9 +55,9 @@ extension APIServer {
               country: validator.data.country, version: validator.data.version,
               protocolVersion: host.newestVersion(of: index, own: replica.index), state: "active",
               connected: index == own || host.isConnected(index), health: health.rawValue,
-              silentMilliseconds: heard.map(milliseconds),
+              silentMilliseconds: isPublic ? nil : heard.map(milliseconds),
               roundTripMilliseconds: roundTrips.indices.contains(index) ? roundTrips[index].map(milliseconds) : nil,
-              pathsMilliseconds: replica.roundTrips(of: index).map { $0.map(milliseconds) },
+              pathsMilliseconds: replica.roundTrips(of: index).map { isPublic ? nil : $0.map(milliseconds) },
               leader: Int(leader) == index, proposed: led.each[index], votes: votes[index],
               share: share == .unknown ? wasDealt : share == .held, shareState: share.rawValue,
               record: .init(of: validator.key, in: replica.clearing),

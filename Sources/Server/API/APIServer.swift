@@ -1,4 +1,4 @@
-// The HTTP API on the Unix socket, and its reads on the TCP listener: routes, their limits and where they go. What a
+// The HTTP API on the Unix socket, and its reads on the read-only listener: routes, their limits and where they go. What a
 // route answers stands in the files beside this one.
 
 import APIModel
@@ -26,6 +26,10 @@ struct APIServer: Sendable {
   let past: PastTrades
   let log: Logger
   let reporter: ReliabilityReporter = ReliabilityReporter()
+  /// Nil without a trading listener.
+  let remoteClients: RemoteClients?
+  /// Set in the trading listener's copy, whose responses leave out what concerns only operators.
+  var isPublic: Bool = false
 
   /// The `Server` field of responses.
   static let name: String = "novation"
@@ -36,7 +40,11 @@ struct APIServer: Sendable {
   /// Longest wait of a linearizable read.
   static let readTimeout: Int64 = 5 * Duration64.second
 
-  var limits: NodeConfiguration.Limits { info.configuration.limits }
+  var limits: NodeConfiguration.Limits {
+    var limits: NodeConfiguration.Limits = info.configuration.limits
+    if isPublic { limits.requestBody = min(limits.requestBody, Int64(TradingListener.bodyBytesMax)) }
+    return limits
+  }
 
   /// The whole interface, on the Unix socket. `serving` is told when it answers. Its connections live on the
   /// replica's loop, where `DirectService` serves the common requests with the help of `worker`.
@@ -61,28 +69,32 @@ struct APIServer: Sendable {
   /// The reads alone, on TCP; nil where the configuration asks for none.
   func listener(group: MultiThreadedEventLoopGroup, serving: ServingSignal) -> (any Service)? {
     guard let address = SocketAddressText(info.configuration.api.listen) else { return nil }
-    return ResolvingListener(address: address, loop: group.next(), serving: serving, log: log) { numericHost, serving in
-      listener(for: address, on: numericHost, group: group, serving: serving)
-    }
+    return tcpListener(
+      "read-only listener", setting: "api.listen", at: address, group: group, serving: serving,
+      router: { listenerRouter() })
   }
 
-  private func listener(
-    for address: SocketAddressText, on numericHost: String, group: MultiThreadedEventLoopGroup, serving: ServingSignal
+  /// A server with a quarter of `limits.connections`. `prepare` adds handlers to each connection.
+  func tcpListener(
+    _ name: String, setting: String, at address: SocketAddressText, group: any EventLoopGroup, serving: ServingSignal,
+    router: @escaping @Sendable () -> Router<BasicRequestContext>,
+    prepare: @escaping @Sendable (any Channel) throws -> Void = { _ in }
   ) -> any Service {
-    Application(
-      router: listenerRouter(), server: connectionRules(direct: nil),
-      configuration: ApplicationConfiguration(
-        address: .hostname(numericHost, port: Int(address.port)), serverName: Self.name,
-        availableConnectionsDelegate: connectionsMax(share: 4)),
-      onServerRunning: { [log] channel in
-        let port = channel.localAddress?.port.flatMap(UInt16.init(exactly:)) ?? address.port
-        log.info(
-          "read-only listener",
-          metadata: ["address": "\(SocketAddressText(host: address.host, port: port))"])
-        serving.note()
-      },
-      eventLoopGroupProvider: .shared(group),
-      logger: quiet)
+    ResolvingListener(name: name, setting: setting, address: address, loop: group.next(), serving: serving, log: log) {
+      numericHost, serving in
+      Application(
+        router: router(), server: connectionRules(direct: nil, prepare: prepare),
+        configuration: ApplicationConfiguration(
+          address: .hostname(numericHost, port: Int(address.port)), serverName: Self.name,
+          availableConnectionsDelegate: connectionsMax(share: 4)),
+        onServerRunning: { [log] channel in
+          let port = channel.localAddress?.port.flatMap(UInt16.init(exactly:)) ?? address.port
+          log.info("\(name)", metadata: ["address": "\(SocketAddressText(host: address.host, port: port))"])
+          serving.note()
+        },
+        eventLoopGroupProvider: .shared(group),
+        logger: quiet)
+    }
   }
 
   private var quiet: Logger {
@@ -128,13 +140,13 @@ struct APIServer: Sendable {
       concurrentMax: max(1, limits.concurrentRequests / share), perSecond: max(1, limits.requestsPerSecond / share))
   }
 
-  private func gatedRouter(_ gate: RequestGate) -> Router<BasicRequestContext> {
+  func gatedRouter(_ gate: RequestGate?) -> Router<BasicRequestContext> {
     let router = Router(options: .autoGenerateHeadEndpoints)
     router.middlewares.add(FrontMiddleware(gate: gate, metrics: metrics, log: log))
     return router
   }
 
-  private func addReads(to router: Router<BasicRequestContext>, streams: Int, survival: SurvivalRoute) {
+  func addReads(to router: Router<BasicRequestContext>, streams: Int, survival: SurvivalRoute) {
     router.get("/healthz") { _, _ in APIResponse.text("{\"healthy\":true}\n") }
     router.get("/readyz") { _, _ in try await ready() }
     router.get("/metrics") { _, _ in try await metrics() }
@@ -168,11 +180,11 @@ struct APIServer: Sendable {
     router.get("/v1/certificates/{height}") { request, context in try await certificate(request, context) }
     router.get("/v1/events") { request, _ in try await offLoop { try await events(request) } }
     router.get("/v1/stream") { request, _ in try await stream(request, max: streams) }
-    router.get("/v1/genesis") { _, _ in APIResponse.json(try await genesis()) }
+    router.get("/v1/genesis") { request, _ in try await genesis(request) }
   }
 
   /// Known paths answer 405 with the methods they do have, not 404 (RFC 9110, section 15.5.6).
-  private func refuseOtherMethods(on router: Router<BasicRequestContext>) {
+  func refuseOtherMethods(on router: Router<BasicRequestContext>) {
     let methods: [HTTPTypes.HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete]
     let paths = Dictionary(grouping: router.routes, by: { "\($0.path)" })
     for known in paths.values {
@@ -208,7 +220,8 @@ struct APIServer: Sendable {
       return NodeWarnings.standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat)
     }
     if let obstacle {
-      throw APIError(.serviceUnavailable, "notReady", obstacle, hint: "See /v1/status.")
+      throw APIError(
+        .serviceUnavailable, "notReady", isPublic ? "this node is not ready" : obstacle, hint: "See /v1/status.")
     }
     return APIResponse.text("{\"ready\":true}\n")
   }

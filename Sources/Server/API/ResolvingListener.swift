@@ -1,4 +1,4 @@
-// Resolves the host of `api.listen` before the HTTP server binds it. Hummingbird would do the lookup on the event loop that
+// Resolves the host of a TCP listener before the HTTP server binds it. Hummingbird would do the lookup on the event loop that
 // also serves the Unix socket.
 
 import HostNames
@@ -10,6 +10,9 @@ import ServiceLifecycle
 
 /// A name that does not exist ends the start. While the name servers fail, the node runs without the listener and retries.
 struct ResolvingListener: Service {
+  /// For messages: what the listener is, and the key of its address.
+  let name: String
+  let setting: String
   let address: SocketAddressText
   let loop: any EventLoop
   let serving: ServingSignal
@@ -42,12 +45,12 @@ struct ResolvingListener: Service {
         return makeServer(try await numericHost(resolver), isFirstAttempt ? serving : ServingSignal(servers: 1))
       } catch let error as HostLookupError {
         if isFirstAttempt {
-          guard error.isTemporary else { throw NodeError("api.listen: \(error)") }
+          guard error.isTemporary else { throw NodeError("\(setting): \(error)") }
           serving.note()
         }
         if loggedAt.map({ Clock.monotonic - $0 >= Duration64.minute }) ?? true {
           loggedAt = Clock.monotonic
-          log.warning("the read-only listener is waiting for its address", metadata: ["reason": "\(error)"])
+          log.warning("the \(name) is waiting for its address", metadata: ["reason": "\(error)"])
         }
       }
       try await Task.sleep(for: .milliseconds(500))

@@ -7,17 +7,20 @@ import Logging
 import NIOCore
 import NIOHTTP1
 import Synchronization
+import Throttle
 
 struct HTTPConnectionChannel: ServerChildChannel {
   private let inner: HTTP1Channel
   private let idleTimeout: TimeAmount
   private let direct: DirectService?
+  private let prepare: @Sendable (any Channel) throws -> Void
 
   /// - Parameter direct: only for connections on the replica's loop.
   init(
     responder: @escaping HTTPChannelHandler.Responder, configuration: HTTP1Channel.Configuration,
-    idleTimeout: TimeAmount, direct: DirectService?
+    idleTimeout: TimeAmount, direct: DirectService?, prepare: @escaping @Sendable (any Channel) throws -> Void
   ) {
+    self.prepare = prepare
     self.idleTimeout = idleTimeout
     self.direct = direct
     inner = HTTP1Channel(
@@ -44,6 +47,7 @@ struct HTTPConnectionChannel: ServerChildChannel {
       if let direct {
         try pipeline.addHandler(DirectHandler(service: direct, connection: rules), position: .after(rules))
       }
+      try prepare(channel)
       return value
     }
   }
@@ -77,6 +81,8 @@ final class HTTPConnection: Sendable {
     self.cancel = cancel
     channel.closeFuture.whenComplete { [self] _ in update { $0.isClosed = true } }
   }
+
+  var peer: IPAddress { channel.peer }
 
   /// Whether the request's task is cancelled when the connection closes, or has closed already.
   func setCancellable(_ isCancellable: Bool) { update { $0.isCancellable = isCancellable } }

@@ -85,6 +85,8 @@ public struct NodeProcess: Sendable {
     let works = try setup.open(ledger, identity: identity, life: life, metrics, log)
     let (host, loop) = (works.host, works.host.loop)
     let apiGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let tradingGroup: MultiThreadedEventLoopGroup? =
+      configuration.trading.listen.isEmpty ? nil : MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let network = PeerNetwork(
       configuration: try setup.networkConfiguration(identity: identity, works.known, life: life),
       members: host.replica.members, index: host.replica.index.map(Int.init), loop: loop, log: log)
@@ -110,15 +112,18 @@ public struct NodeProcess: Sendable {
     do {
       let api = APIServer(
         host: host, info: info, publisher: publisher, metrics: metrics,
-        past: PastTrades(host.store, through: works.height, underlyings: genesis.market.underlyings), log: log)
+        past: PastTrades(host.store, through: works.height, underlyings: genesis.market.underlyings), log: log,
+        remoteClients: tradingGroup.map { _ in
+          RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))
+        })
       try await serve(
-        api, on: socket, group: apiGroup, halted: halted, notifier: notifier,
+        api, on: socket, group: apiGroup, tradingLoop: tradingGroup?.next(), halted: halted, notifier: notifier,
         reloader: Reloader(path: setup.configurationPath, running: configuration, level: level, log: log))
     } catch {
-      await stop(works, network, apiGroup)
+      await stop(works, network, [apiGroup, tradingGroup])
       throw socket.failure ?? error
     }
-    await stop(works, network, apiGroup)
+    await stop(works, network, [apiGroup, tradingGroup])
     log.info("node stopped")
     if let reason = halted.reason { throw NodeError("stopped to protect the ledger: \(reason)") }
     if halted.isForRestart { try startAgain(ledger: ledger, socket, notifier) }
@@ -138,13 +143,16 @@ public struct NodeProcess: Sendable {
   }
 
   private func serve(
-    _ api: APIServer, on socket: APISocket, group: MultiThreadedEventLoopGroup, halted: HaltSignal,
+    _ api: APIServer, on socket: APISocket, group: MultiThreadedEventLoopGroup, tradingLoop: (any EventLoop)?,
+    halted: HaltSignal,
     notifier: SystemdNotifier, reloader: Reloader
   ) async throws {
     let log = api.log
-    let serving = ServingSignal(servers: configuration.api.listen.isEmpty ? 1 : 2)
+    let serving = ServingSignal(
+      servers: 1 + [configuration.api.listen, configuration.trading.listen].count { !$0.isEmpty })
     let servers = [
       api.service(on: socket, worker: group.next(), serving: serving), api.listener(group: group, serving: serving),
+      tradingLoop.flatMap { TradingListener(api)?.service(on: $0, serving: serving) },
     ]
     let executor = LoopExecutor(group.next())
     let heartbeat = Heartbeat(host: api.host, notifier: notifier, serving: serving, halted: halted, log: log)
@@ -170,7 +178,8 @@ public struct NodeProcess: Sendable {
     }
   }
 
-  private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ apiGroup: MultiThreadedEventLoopGroup) async {
+  private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ apiGroups: [MultiThreadedEventLoopGroup?]) async
+  {
     await works.host.flushLedger()
     try? await works.host.loop.submit {
       network.stop()
@@ -178,7 +187,7 @@ public struct NodeProcess: Sendable {
     }.get()
     try? await works.host.loop.flatSubmit { works.host.probes.saveAll() }.get()
     await works.states.stop()
-    try? await apiGroup.shutdownGracefully()
+    for group in apiGroups { try? await group?.shutdownGracefully() }
     // Each ends after the write that is under way.
     await works.journal.stop()
     for pool in works.pools { try? await pool.shutdownGracefully() }

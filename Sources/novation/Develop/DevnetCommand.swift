@@ -65,6 +65,8 @@ struct DevnetCommand: AsyncParsableCommand {
     @Flag(help: "Enable production safeguards: price bands, fitted volatility surfaces and an insurance fund.")
     var protected = false
     @Flag(help: "Give each node of a new network a dashboard on a free port.") var dashboard = false
+    @Flag(help: "Give each node of a new network a trading listener on a free port, for --node.")
+    var trading: Bool = false
 
     func validate() throws {
       if let validators, !(1...31).contains(validators) {
@@ -105,6 +107,7 @@ struct DevnetCommand: AsyncParsableCommand {
       if json { Terminal.output.line(JSONText.render(devnet.document)) }
       for node in devnet.document.nodes where !json {
         if let listener = node.listener { Terminal.output.line("\(node.name): http://\(listener)/") }
+        if let url = node.url { Terminal.output.line("\(node.name): --node \(url)") }
       }
       guard !detach else {
         if !json { Terminal.output.write(await devnet.statusDocument().render(style: Terminal.output.style)) }
@@ -122,6 +125,7 @@ struct DevnetCommand: AsyncParsableCommand {
         || protocolVersion != nil || heartbeat != nil || tuning != nil || tuningModel != nil
         || protected || noSealing
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
+        || (trading && devnet.document.nodes.allSatisfy { $0.url == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
       {
         throw CommandFailure(
@@ -153,6 +157,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.allowsSealing = !noSealing
       options.isProtected = protected
       options.hasDashboard = dashboard
+      options.hasTradingListener = trading
       return try Devnet.create(at: directory.dir, options: options)
     }
 

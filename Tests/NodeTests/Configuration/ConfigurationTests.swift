@@ -35,7 +35,7 @@ import Testing
   @Test func theSampleShowsTheDefaults() throws {
     let sample = FilePaths.resolve("../../../../deploy/examples/novation.toml", in: #filePath)
     let text = String(decoding: try FileAccess.read(sample, limit: 1 << 16), as: UTF8.self)
-    let shown = text.replacing(/# ([a-z_]+ = )/) { $0.1 }
+    let shown = text.replacing(/# ([a-z_]+ = |\[)/) { $0.1 }
     #expect(shown.contains("\nidle_timeout = ") && !text.contains("\nidle_timeout = "))
     #expect(try parse(text) == parse("") && parse(shown) == parse(""))
   }

@@ -1,0 +1,18 @@
+// Which actions belong to those who run the network. The trading listener refuses them.
+
+public import Clearing
+
+extension ActionTag {
+  /// True for prices, and for the actions of validators, the custodian and the listing authority.
+  public var isForOperators: Bool {
+    switch self {
+    case .observe, .deposit, .closeWithdrawal, .attest, .list, .setState, .setListingRule, .proposeChange,
+      .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence:
+      true
+    case .place, .placeInVolatility, .cancel, .amend, .quote, .trigger, .linked, .sealed, .protect, .lease,
+      .createCombo, .negotiate, .bid, .backstop, .fund, .transfer, .withdraw, .withdrawFromSource, .cancelWithdrawal,
+      .delegate, .revoke, .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode:
+      false
+    }
+  }
+}
