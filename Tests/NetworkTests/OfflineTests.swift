@@ -44,7 +44,7 @@ extension NetworkTests {
       for arguments in [
         ["nonsense"], ["price"], ["price", "--kind", "swap"], ["order", "place", "--side", "hold"], ["devnet", "up"],
         ["query", "weather"], ["start"], ["query", "block", "x"], ["genesis", "check"], ["key", "new"],
-        ["price", "--kind", "call", "--forward", "1e5", "--strike", "1", "--days", "1", "--volatility", "1"],
+        ["price", "--kind", "call", "--forward", "100,000", "--strike", "1", "--days", "1", "--volatility", "1"],
         ["devnet", "up", "--dir", "/tmp/x", "--validators", "0"], ["status", "--surprise"],
         ["query", "account", "alice", "--consistency", "sometimes"],
       ] {

@@ -19,10 +19,11 @@ public struct Facts: Sendable {
       var parts: [String] = Self.lines(of: value.text, width: style.width - margin)
       var indent: Int = margin
       let widest: Int = parts.map { TextLayout.width(of: $0) }.max() ?? 0
-      // A hash or a path that has no room beside its name goes below it.
+      // A hash or a path that is too wide for the column starts further left, or else below its name.
       if margin + widest > style.width, widest + 2 <= style.width {
-        indent = 2
-        parts = [""] + Self.lines(of: value.text, width: style.width - indent)
+        let fitsBeside: Bool = TextLayout.width(of: name) + 2 + widest <= style.width
+        indent = fitsBeside ? style.width - widest : 2
+        parts = (fitsBeside ? [] : [""]) + Self.lines(of: value.text, width: style.width - indent)
       }
       for (place, part) in parts.enumerated() {
         let gap: String = part.isEmpty ? "" : TextLayout.spaces(indent - (place == 0 ? TextLayout.width(of: name) : 0))

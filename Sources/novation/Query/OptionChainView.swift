@@ -24,8 +24,8 @@ enum OptionChainView {
       titles.map { TextTable.Column($0 == "BID" ? prefix + $0 : $0, .decimal) }
     }
     var both: TextTable = TextTable(columns("CALL ") + [.init("STRIKE", .decimal)] + columns("PUT "))
-    var calls: TextTable = TextTable([.init("CALLS", .decimal)] + columns(""))
-    var puts: TextTable = TextTable([.init("PUTS", .decimal)] + columns(""))
+    var calls: TextTable = TextTable([.init("CALL STRIKE", .decimal)] + columns(""))
+    var puts: TextTable = TextTable([.init("PUT STRIKE", .decimal)] + columns(""))
     let forward: Price = Decimal.parse(expiry.text("forward"), scale: Decimal.moneyScale) ?? 0
     // Options on a cheap underlying are worth fractions of a cent.
     let places: Int = forward < 100_000_000 ? 3 : 2

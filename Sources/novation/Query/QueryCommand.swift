@@ -102,7 +102,7 @@ struct QueryCommand: AsyncParsableCommand {
     func run() async throws {
       if let name {
         let document = try await query.read(RequestPath("instruments", name))
-        query.print(document) { MarketView.instrument(document["instrument"] ?? document, $0) }
+        query.print(document) { MarketView.instruments([document["instrument"] ?? document], $0) }
       } else {
         let document = try await query.read(filter.narrow(RequestPath("instruments").with("underlying", symbol)))
         query.print(document) { MarketView.instruments(document["instruments"]?.array ?? [], $0) }

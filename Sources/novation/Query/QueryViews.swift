@@ -217,12 +217,14 @@ enum MarketView {
 
   static func instruments(_ instruments: [JSONValue], _ style: Style) -> String {
     guard !instruments.isEmpty else { return "no instruments\n" }
+    // A list stays at one line for each instrument; a single instrument shows everything.
+    let detail: TextTable.Priority = instruments.count > 1 ? .optional : .low
     var table = TextTable([
       .init("INSTRUMENT"), .init("STATE"), .init("BID", .decimal), .init("ASK", .decimal),
       .init("MARK", .decimal), .init("SETTLEMENT PRICE", .decimal, priority: .low), .init("OPEN INTEREST", .decimal),
-      .init("LAST", .decimal, priority: .optional), .init("VOLUME", .decimal, priority: .optional),
-      .init("TICK", .decimal, priority: .optional), .init("LOT", .decimal, priority: .optional),
-      .init("INDEX", .decimal, priority: .optional), .init("EXPIRY", priority: .optional),
+      .init("LAST", .decimal, priority: detail), .init("VOLUME", .decimal, priority: detail),
+      .init("TICK", .decimal, priority: detail), .init("LOT", .decimal, priority: detail),
+      .init("INDEX", .decimal, priority: detail), .init("EXPIRY", priority: detail),
     ])
     let figures: [String] = [
       "bestBid", "bestAsk", "markPrice", "settlementPrice", "openInterest", "lastPrice", "volume", "tick", "lot",
@@ -234,19 +236,6 @@ enum MarketView {
           + [plain(instrument, "expiry")])
     }
     return table.render(style: style)
-  }
-
-  static func instrument(_ instrument: JSONValue, _ style: Style) -> String {
-    var facts: Facts = Facts()
-    facts.add("instrument", plain(instrument, "name"))
-    facts.add("state", state(of: instrument))
-    facts.add("expiry", plain(instrument, "expiry"))
-    for (name, key) in [
-      ("bid", "bestBid"), ("ask", "bestAsk"), ("last", "lastPrice"), ("mark", "markPrice"), ("index", "index"),
-      ("settlement price", "settlementPrice"), ("volume", "volume"), ("open interest", "openInterest"),
-      ("tick size", "tick"), ("lot size", "lot"),
-    ] { facts.add(name, instrument[key]?.string.map(HumanText.decimal)) }
-    return facts.render(style: style)
   }
 
   private static func state(of instrument: JSONValue) -> TextTable.Cell {

@@ -261,7 +261,7 @@ import Wire
     (#"{"type":"withdraw","amount":true,"destination":"x"}"#, "actions[0].amount: expected a string"),
     (
       #"{"type":"withdraw","amount":"1.0000001","destination":"x"}"#,
-      "actions[0].amount: expected a decimal string with at most 6 decimals, found \"1.0000001\""
+      "actions[0].amount: \"1.0000001\" has more than 6 decimals"
     ),
     (
       #"{"type":"withdraw","amount":"1","destination":""}"#,
@@ -274,7 +274,7 @@ import Wire
     ),
     (
       #"{"type":"place","instrument":"BTC-1","side":"buy","quantity":"1","price":"1"}"#,
-      "\"BTC-1\" is not an instrument of this network"
+      "\"BTC-1\" is not an instrument name such as BTC-27MAR26-100000-C or BTC-27MAR26"
     ),
   ])
   func refusalsSayWhere(entry: String, message: String) throws {

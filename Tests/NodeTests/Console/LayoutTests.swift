@@ -48,11 +48,13 @@ import Testing
     var facts = Facts()
     facts.add("dead man's switch", String(repeating: "word ", count: 13) + "end")
     facts.add("account", hash)
+    facts.add("delegated trader", hash)
     #expect(
       facts.render() == """
         dead man's switch  word word word word word word word word word word word word
                            word end
-        account
+        account         \(hash)
+        delegated trader
           \(hash)
 
         """)
