@@ -9,7 +9,7 @@ public struct SettingsReader<Configuration> {
   public var configuration: Configuration
   public private(set) var problems: [ConfigurationError.Problem] = []
   private let lines: SourceLines
-  private let table: TOMLTable
+  private let table: [String: SettingValue]
 
   /// Reads `text`, the contents of `file`. Throws only if it is not TOML; `result()` reports everything else.
   public init(
@@ -17,7 +17,7 @@ public struct SettingsReader<Configuration> {
   ) throws(ConfigurationError) {
     self.file = file
     configuration = defaults
-    table = try TOMLSource.table(of: text, file: file)
+    table = SettingValue.members(of: try TOMLSource.table(of: text, file: file))
     lines = SourceLines(text)
     read(settings)
   }
@@ -45,7 +45,7 @@ public struct SettingsReader<Configuration> {
     for name in table.keys.sorted() {
       guard sections.contains(name) else {
         let known: String = sections.map { "[\($0)]" }.joined(separator: " ")
-        refuse([name], "unknown \(table[name]?.type == .table ? "section" : "key"); expected one of \(known)")
+        refuse([name], "unknown \(table[name]?.table != nil ? "section" : "key"); expected one of \(known)")
         continue
       }
       guard let section = table[name]?.table else {
@@ -56,7 +56,7 @@ public struct SettingsReader<Configuration> {
     }
   }
 
-  private mutating func readSection(_ name: String, _ table: TOMLTable, _ all: [Setting<Configuration>]) {
+  private mutating func readSection(_ name: String, _ table: [String: SettingValue], _ all: [Setting<Configuration>]) {
     let settings = all.filter { $0.section == name }
     for key in table.keys.sorted() {
       guard let setting = settings.first(where: { $0.name == key }) else {
@@ -64,13 +64,13 @@ public struct SettingsReader<Configuration> {
         continue
       }
       if let value = table[key], !assign(value, to: setting.kind) {
-        refuse([name, key], "expected \(setting.kind.accepted), found \(describe(culprit(in: value, setting.kind)))")
+        refuse([name, key], "expected \(setting.kind.accepted), found \(culprit(in: value, setting.kind))")
       }
     }
   }
 
   /// False if the value is not accepted.
-  private mutating func assign(_ value: any TOMLValueConvertible, to kind: Setting<Configuration>.Kind) -> Bool {
+  private mutating func assign(_ value: SettingValue, to kind: Setting<Configuration>.Kind) -> Bool {
     switch kind {
     case .integer(let place, let range):
       return set(place, value.int.map(Int64.init), range)
@@ -136,8 +136,8 @@ public struct SettingsReader<Configuration> {
   }
 
   /// The entry of a list that is wrong, or the value itself.
-  private func culprit(in value: any TOMLValueConvertible, _ kind: Setting<Configuration>.Kind)
-    -> any TOMLValueConvertible
+  private func culprit(in value: SettingValue, _ kind: Setting<Configuration>.Kind)
+    -> SettingValue
   {
     if case .subset(_, let choices) = kind, let list = value.array {
       return list.first { !choices.contains($0.string ?? "") } ?? value
@@ -148,15 +148,36 @@ public struct SettingsReader<Configuration> {
     guard case .peers(_, let limit) = kind, let list = value.array, list.count <= limit else { return value }
     return list.first { $0.string.flatMap(Peer.init) == nil } ?? value
   }
+}
 
-  private func describe(_ value: any TOMLValueConvertible) -> String {
-    switch value.type {
-    case .table: "a table"
-    case .array: "a list\(value.array.map { " of \($0.count)" } ?? "")"
-    case .string: "\"\(value.string.map { String($0.prefix(60)) } ?? "")\""
-    case .int: value.int.map { String($0) } ?? "an integer"
-    case .bool: value.bool.map { String($0) } ?? "a boolean"
-    default: "a \(value.type)"
-    }
+/// A TOML value without the library's existentials, on which Swift 6.3 crashes in a generic type.
+private struct SettingValue: CustomStringConvertible {
+  let string: String?
+  let int: Int?
+  let array: [SettingValue]?
+  let table: [String: SettingValue]?
+  /// For "found ..." in a message.
+  let description: String
+
+  init(_ value: any TOMLValueConvertible) {
+    string = value.string
+    int = value.int
+    array = value.array.map { $0.map(SettingValue.init) }
+    table = value.table.map(Self.members)
+    description =
+      switch value.type {
+      case .table: "a table"
+      case .array: "a list of \(value.array?.count ?? 0)"
+      case .string: "\"\(value.string?.prefix(60) ?? "")\""
+      case .int: value.int.map { String($0) } ?? "an integer"
+      case .bool: value.bool.map { String($0) } ?? "a boolean"
+      default: "a \(value.type)"
+      }
+  }
+
+  static func members(of table: TOMLTable) -> [String: SettingValue] {
+    var members: [String: SettingValue] = [:]
+    for key in table.keys { members[key] = table[key].map(SettingValue.init) }
+    return members
   }
 }
