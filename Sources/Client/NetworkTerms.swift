@@ -2,6 +2,7 @@
 
 import APIModel
 public import Clearing
+import Execution
 import Glibc
 public import Platform
 public import Primitives
@@ -22,7 +23,14 @@ public struct NetworkTerms: Sendable {
     self.sources = sources
   }
 
+  /// Proven if `api` has a pin. Otherwise the node's word, with which it could exchange one underlying for another.
   public static func load(from api: NodeAPI, timeout: Duration) async throws(CommandFailure) -> NetworkTerms {
+    if let pin: NetworkPin = api.pin {
+      let genesis: Genesis = try await api.genesis(under: pin, timeout: timeout)
+      return NetworkTerms(
+        chain: genesis.chain, underlyings: genesis.market.underlyings.map { UnderlyingTerms(symbol: $0.symbol) },
+        sources: genesis.market.custody?.sources ?? [])
+    }
     let document = try await api.read(RequestPath("genesis"), timeout: timeout)
     guard let chain = document["chainId"]?.string.flatMap({ Digest(hex: $0) }),
       let symbols = document["underlyings"]?.array?.map({ $0.string ?? "" }),

@@ -15,9 +15,15 @@ public struct NodeAPI: Sendable {
   }
 
   public let client: HTTPClient
+  /// What terms and proven receipts are checked against; nil where the node is trusted.
+  public let pin: NetworkPin?
 
-  public init(socket: String) { client = HTTPClient(socket: socket) }
-  public init(client: HTTPClient) { self.client = client }
+  public init(socket: String) { self.init(client: HTTPClient(socket: socket)) }
+
+  public init(client: HTTPClient, pin: NetworkPin? = nil) {
+    self.client = client
+    self.pin = pin
+  }
 
   /// The document at `path`.
   public func read(_ path: RequestPath, timeout: Duration) async throws(CommandFailure) -> JSONValue {
@@ -47,8 +53,7 @@ public struct NodeAPI: Sendable {
   private func document(_ request: HTTPRequest, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
     let reply: HTTPReply
     do {
-      // As in `submit`, the node should be the one to say that time is up, and what it waited for.
-      reply = try await client.send(request, timeout: timeout + .seconds(1))
+      reply = try await sendPatiently(request, timeout)
     } catch {
       throw Self.failure(error)
     }
@@ -60,6 +65,20 @@ public struct NodeAPI: Sendable {
     }
   }
 
+  /// Repeats a request that was refused with a Retry-After, for as long as `timeout` allows.
+  private func sendPatiently(_ request: HTTPRequest, _ timeout: Duration) async throws(ClientError) -> HTTPReply {
+    let deadline: ContinuousClock.Instant = .now + timeout
+    var left: Duration = timeout
+    while true {
+      // As in `submit`, the node should be the one to say that time is up, and what it waited for.
+      let reply: HTTPReply = try await client.send(request, timeout: left + .seconds(1))
+      guard reply.status == 429, let pause = reply.retryAfter.map({ Duration.seconds(max(1, $0)) }),
+        .now + pause < deadline, (try? await Task.sleep(for: pause)) != nil
+      else { return reply }
+      left = max(.zero, deadline - .now)
+    }
+  }
+
   /// Sends canonical bytes of a signed transaction and waits. Never throws what happened away: where the outcome is not
   /// known, the receipt says "unknown" and the failure has exit code 4.
   public func submit(_ bytes: [UInt8], hash: Digest, wait: Wait, timeoutSeconds: Int64) async -> Submission {
@@ -68,7 +87,11 @@ public struct NodeAPI: Sendable {
     do {
       // The node should be the one to say that time is up: it knows more than a closed connection does.
       let reply = try await client.send(request, timeout: .seconds(timeoutSeconds + 2))
-      return Self.judge(reply, hash: hash)
+      let result: Submission = Self.judge(reply, hash: hash)
+      guard wait == .proven, [200, 202, 422].contains(reply.status) || result.failure == nil,
+        let doubt: String = pin?.doubt(about: result.receipt, of: bytes)
+      else { return result }
+      return Self.unknown(hash, "the receipt is not proven: \(doubt)")
     } catch {
       guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
       let failure = Self.failure(error)

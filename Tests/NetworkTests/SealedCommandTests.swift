@@ -90,7 +90,8 @@ extension NetworkTests {
       #expect(devnet.place("sell", future.name, "1", at: String(future.mark), by: "maker1").code == 0)
       #expect(devnet.place("sell", combo, "1", at: "500", by: "maker1").code == 0)
 
-      let common = ["/v1/genesis", "/v1/sealing", "/v1/sealing", "/v1/transactions"]
+      let terms = ["/v1/genesis", "/v1/certificates/latest"]
+      let common = terms + ["/v1/sealing", "/v1/sealing", "/v1/transactions"]
       let lists = ["/v1/genesis", "/v1/instruments", "/v1/combos"]
       let cases: [(arguments: [String], before: [String], fills: Bool)] = [
         (order("buy", future.name, "--price", String(future.mark)), [], true),
@@ -101,7 +102,8 @@ extension NetworkTests {
         (order("sell", future.name, "--price", future.low, "--stop", future.low), [], false),
         (resting + ["--client-id", "77"], [], false),
         (
-          ["order", "amend", "--client-id", "77", "--quantity", "0.002"], ["/v1/accounts/" + devnet.account("alice")],
+          ["order", "amend", "--client-id", "77", "--quantity", "0.002"],
+          terms + ["/v1/accounts/" + devnet.account("alice")],
           false
         ),
         (["order", "cancel", "--client-id", "77"], [], false),

@@ -34,6 +34,7 @@ struct OracleCommand: AsyncParsableCommand {
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
+      try socket.requireSocket()
       // Refusals that nobody reads must not hold up prices.
       ProcessLog.start()
       var input = LineInput(descriptor: STDIN_FILENO)

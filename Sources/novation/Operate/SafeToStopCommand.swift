@@ -22,6 +22,7 @@ extension ValidatorCommand {
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
+      try socket.requireSocket()
       let verdict: JSONValue = try await lastVerdict()
       let reason: String = printable(verdict.text("reason"))
       if json.json { Terminal.output.line(JSONText.render(verdict)) }

@@ -22,6 +22,7 @@ struct TuneCommand: AsyncParsableCommand {
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
+      try socket.requireSocket()
       let report: JSONValue = try await socket.api.read(RequestPath("tuning"), timeout: timeout.timeout.duration)
       if json.json { return Terminal.output.line(JSONText.render(report)) }
       Terminal.output.show(TuningView(report: report).render(Terminal.output.style))

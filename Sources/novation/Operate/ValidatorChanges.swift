@@ -42,6 +42,7 @@ struct StepRefusal {
 
 extension SigningOptions {
   func refusal(of action: Action) async throws -> StepRefusal? {
+    try submit.socket.requireSocket()
     let signer = try KeyLocator(socket: submit.socket.socket).load(key.key).file.publicKey
     let path = RequestPath("validators", "refusal").with("action", Hex.encode(action.wireBytes)).with(
       "signer", signer.hex)
@@ -67,7 +68,8 @@ struct ProposalOptions: ParsableArguments {
   var latency: LatencyArgument?
 
   func validators() async throws -> JSONValue {
-    try await signing.submit.socket.api.read(RequestPath("validators"), timeout: signing.duration)
+    try signing.submit.socket.requireSocket()
+    return try await signing.submit.socket.api.read(RequestPath("validators"), timeout: signing.duration)
   }
 
   /// The key of the validator that `choice` names.

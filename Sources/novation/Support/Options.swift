@@ -2,21 +2,9 @@
 
 import ArgumentParser
 import Client
-import Glibc
 import Platform
 import Primitives
 import Sodium
-
-struct SocketOption: ParsableArguments {
-  @Option(help: "Unix socket of the node; NOVATION_SOCKET sets the default.", completion: .file())
-  var socket = SocketOption.standard
-
-  var api: NodeAPI { NodeAPI(socket: socket) }
-
-  /// What the environment says.
-  static var named: String? { getenv("NOVATION_SOCKET").map { TypedPath.expandingHome(String(cString: $0)) } }
-  private static var standard: String { named ?? "/run/novation/novation.sock" }
-}
 
 struct JSONFlag: ParsableArguments {
   @Flag(help: "Print one JSON document.") var json = false

@@ -4,7 +4,8 @@ import Platform
 
 enum PathArguments {
   private static let options: Set<String> = [
-    "--campaign", "--config", "--custodian", "--dir", "--former", "--from", "--from-password-file", "--genesis",
+    "--ca-file", "--campaign", "--config", "--custodian", "--dir", "--former", "--from", "--from-password-file",
+    "--genesis",
     "--home", "--html", "--into", "--key", "--keystore", "--model", "--out", "--password-file", "--socket", "--sockets",
     "--state",
     "--successions", "--to", "--topology", "--trust", "--tuning-model", "--what-if",

@@ -1,5 +1,6 @@
 // What every command does that signs and submits: terms of the network, signature, wait, receipt, exit code.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -10,6 +11,7 @@ import Sodium
 /// Where to send, and how long to wait for what.
 struct SubmitOptions: ParsableArguments {
   @OptionGroup var socket: SocketOption
+  @OptionGroup var pin: PinOptions
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
   @Flag(help: "Return once the node accepts the transaction, without waiting for finality.") var noWait = false
@@ -23,8 +25,15 @@ struct SubmitOptions: ParsableArguments {
 
   var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
 
-  func submit(_ transaction: SignedTransaction) async -> NodeAPI.Submission {
-    await socket.api.submit(
+  /// The node's API, with the pinned group key if there is one.
+  func api(isSealed: Bool = false) throws(CommandFailure) -> NodeAPI { try pin.api(socket, isSealed: isSealed) }
+
+  func terms(isSealed: Bool = false) async throws(CommandFailure) -> NetworkTerms {
+    try await NetworkTerms.load(from: api(isSealed: isSealed), timeout: timeout.timeout.duration)
+  }
+
+  func submit(_ transaction: SignedTransaction) async throws(CommandFailure) -> NodeAPI.Submission {
+    try await api().submit(
       transaction.bytes, hash: transaction.hash, wait: wait, timeoutSeconds: timeout.timeout.value)
   }
 
@@ -33,6 +42,12 @@ struct SubmitOptions: ParsableArguments {
     _ actions: [Action], key: SigningKey, account: AccountID?, mode: TransactionMode, clientID: UInt64?,
     terms: NetworkTerms, seal: SealOptions?
   ) async throws -> NodeAPI.Submission {
+    if actions.contains(where: \.tag.isForOperators) { try socket.requireSocket() }
+    let endpoint: Endpoint = socket.api.client.endpoint
+    if !endpoint.usesTLS, !endpoint.isLoopback {
+      Terminal.error.line(
+        Terminal.error.style(.yellow, "warning:") + " without https://, others can read and change the node's answers")
+    }
     if let seal, seal.sealed {
       return try await seal.submit(
         actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)
@@ -43,7 +58,7 @@ struct SubmitOptions: ParsableArguments {
         .check(actions)
     }
     let lifetime: Int64 = timeout.timeout.value * Duration64.second
-    return await submit(
+    return try await submit(
       terms.sign(actions, key: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime))
   }
 
@@ -111,9 +126,7 @@ struct SigningOptions: ParsableArguments {
     return try principal.account(socket: socket, key: key) ?? AccountID(key)
   }
 
-  func terms() async throws -> NetworkTerms {
-    try await NetworkTerms.load(from: submit.socket.api, timeout: duration)
-  }
+  func terms() async throws -> NetworkTerms { try await submit.terms() }
 
   /// Signs what `actions` makes of the network's terms, and submits it.
   func send(
@@ -121,7 +134,7 @@ struct SigningOptions: ParsableArguments {
     adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) throws -> [Action]
   ) async throws {
     let opened = try key.open(socket: submit.socket.socket)
-    let terms = try await terms()
+    let terms = try await submit.terms(isSealed: seal?.sealed == true)
     let actions: [Action] = try actions(terms)
     let account: AccountID? = try principal.account(socket: submit.socket.socket, key: opened.publicKey)
     try await submit.report(

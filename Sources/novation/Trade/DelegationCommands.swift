@@ -62,9 +62,7 @@ extension KeyCommand {
 
     private func end() async throws -> Height {
       guard let blocks else { return untilHeight ?? 0 }
-      let status = try await signing.submit.socket.api.read(RequestPath("status"), timeout: signing.duration)
-      let height = status["height"]?.integer.flatMap { Height(exactly: $0) } ?? 0
-      return height.saturatingAdding(blocks)
+      return try await signing.submit.api().height(timeout: signing.duration).saturatingAdding(blocks)
     }
   }
 

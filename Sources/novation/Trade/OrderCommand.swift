@@ -164,9 +164,9 @@ struct OrderCommand: AsyncParsableCommand {
     }
 
     private func presentPrice() async throws -> Price {
-      let path = RequestPath("accounts", try signing.account().hex)
-      let document = try await signing.submit.socket.api.read(path, timeout: signing.duration)
-      let order = document["orders"]?.array?.first {
+      let orders: [JSONValue] = try await signing.submit.api(isSealed: seal.sealed)
+        .openOrders(of: try signing.account(), timeout: signing.duration)
+      let order = orders.first {
         id.map { String($0) } == $0.text("id") || clientId != nil && clientId.map { String($0) } == $0.text("clientId")
       }
       guard let price = order.flatMap({ Decimal.parse($0.text("price"), scale: Decimal.moneyScale) }) else {

@@ -37,6 +37,7 @@ struct RFQCommand: AsyncParsableCommand {
     @OptionGroup var key: KeyOption
     @OptionGroup var principal: PrincipalOption
     @OptionGroup var socket: SocketOption
+    @OptionGroup var pin: PinOptions
     @OptionGroup var timeout: TimeoutOption
 
     func validate() throws {
@@ -53,7 +54,7 @@ struct RFQCommand: AsyncParsableCommand {
     func run() async throws {
       let opened = try key.open(socket: socket.socket)
       let account = try KeyLocator(socket: socket.socket).account(taker)
-      let terms = try await NetworkTerms.load(from: socket.api, timeout: timeout.timeout.duration)
+      let terms = try await NetworkTerms.load(from: pin.api(socket), timeout: timeout.timeout.duration)
       let now = Clock.wall
       var quote = FirmQuote(
         chain: terms.chain, maker: try principal.account(socket: socket.socket, key: opened.publicKey),
@@ -78,11 +79,12 @@ struct RFQCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Verify firm quotes and list them, best price first.")
     @Argument(help: "Firm quote files, or - for standard input.", completion: .file()) var file: [String]
     @OptionGroup var socket: SocketOption
+    @OptionGroup var pin: PinOptions
     @OptionGroup var timeout: TimeoutOption
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
-      let terms = try await NetworkTerms.load(from: socket.api, timeout: timeout.timeout.duration)
+      let terms = try await NetworkTerms.load(from: pin.api(socket), timeout: timeout.timeout.duration)
       let documents = try RFQCommand.read(file, terms).map { FirmQuoteDocument($0, underlyings: terms.underlyings) }
       if json.json { return Terminal.output.line(JSONText.render(["quotes": documents])) }
       var table = TextTable([

@@ -1,34 +1,20 @@
-// `--sealed` and its options: which group key to trust, and what to show while waiting.
+// `--sealed` and its options, and what to show while waiting.
 
 import ArgumentParser
 import Clearing
 import Client
 import Execution
-import Glibc
 import Platform
 import Primitives
 import Sodium
 import Synchronization
-import Verifier
 
 struct SealOptions: ParsableArguments {
   static let title: String = "Sealed orders"
-  private static let variable: String = "NOVATION_GROUP_KEY"
 
   @Flag(
     help: "Encrypt locally, so that nobody can read the request until its place in the ledger is final. Costs a fee.")
   var sealed: Bool = false
-  @Option(
-    help: ArgumentHelp(
-      """
-      Group key that you trust to prove the sealing key; \(variable) sets the default. Optional on the socket \
-      of a node on this machine.
-      """, valueName: "key"))
-  var groupKey: String?
-  @Option(
-    help: ArgumentHelp("Take the chain ID and group key from a file of `novation verify --trust`.", valueName: "file"),
-    completion: .file())
-  var trust: String?
   @Option(
     help: ArgumentHelp(
       "Time within which the envelope must join a batch, from 1s to 3m. (default: 5s)", valueName: "time")
@@ -38,16 +24,12 @@ struct SealOptions: ParsableArguments {
 
   func validate() throws {
     let given: [(name: String, isGiven: Bool)] = [
-      ("--group-key", groupKey != nil), ("--trust", trust != nil), ("--seal-expiry", sealExpiry != nil),
+      ("--seal-expiry", sealExpiry != nil),
       ("--queued", queued),
     ]
     // Whoever gives one of these means to seal, and must not send plain text by forgetting a flag.
     if !sealed, let name: String = given.first(where: \.isGiven)?.name {
       throw ValidationError("\(name) needs --sealed.")
-    }
-    if groupKey != nil, trust != nil { throw ValidationError("Give either --group-key or --trust.") }
-    if let groupKey, PublicKey(hex: groupKey) == nil {
-      throw ValidationError("--group-key must be 64 hexadecimal digits, as `novation status` prints it.")
     }
     if let sealExpiry, sealExpiry.value > 180 {
       throw ValidationError("--seal-expiry is \(sealExpiry), but must be from 1s to 3m.")
@@ -55,6 +37,10 @@ struct SealOptions: ParsableArguments {
   }
 
   func validate(with options: SubmitOptions) throws {
+    // On a socket the pin serves only sealing. With --node it also protects plain orders.
+    if !sealed, options.socket.socket != nil, let name: String = options.pin.given {
+      throw ValidationError("\(name) needs --sealed or --node.")
+    }
     if queued, options.noWait || options.proven {
       throw ValidationError("--queued cannot be used with --no-wait or --proven.")
     }
@@ -95,7 +81,7 @@ struct SealOptions: ParsableArguments {
       }
       guard sealExpiry == nil else { throw CommandFailure(.usage, "--seal-expiry cannot change a signed envelope") }
       let timeout: Duration = options.timeout.timeout.duration
-      let chain: Digest = try await NetworkTerms.load(from: options.socket.api, timeout: timeout).chain
+      let chain: Digest = try await options.terms(isSealed: true).chain
       guard try await source(chain, options).current(timeout: timeout) == sealedTo else {
         throw CommandFailure(
           .failed, "\(name) is not sealed to the network's present key",
@@ -106,42 +92,25 @@ struct SealOptions: ParsableArguments {
       throw Self.unsent(error)
     }
     progress.enter(.receipt)
-    return await options.socket.api.submit(
+    return try await options.api(isSealed: true).submit(
       signed.bytes, hash: signed.hash, wait: queued ? .queued : options.wait,
       timeoutSeconds: options.timeout.timeout.value)
   }
 
   private func source(_ chain: Digest, _ options: SubmitOptions) throws(CommandFailure) -> SealingKeySource {
-    let pinned: PublicKey? = try pinnedKey(chain)
-    guard pinned != nil || SocketListener.isLocalNode(at: options.socket.socket) else {
+    let api: NodeAPI = try options.api(isSealed: true)
+    guard api.pin != nil || options.socket.socket.map(SocketListener.isLocalNode) == true else {
+      let reason: String =
+        options.socket.socket == nil
+        ? "a remote node could substitute a sealing key of its own" : "the socket may lead to a node on another machine"
       throw CommandFailure(
-        .usage, "--sealed needs a group key, because the socket may lead to a node on another machine",
+        .usage, "--sealed needs a group key, because \(reason)",
         hint: """
           ask validators whom you trust for the key that `novation status` shows them, and give it as --group-key or \
-          \(Self.variable)
+          \(PinOptions.variable)
           """)
     }
-    return SealingKeySource(api: options.socket.api, chain: chain, groupKey: pinned)
-  }
-
-  private func pinnedKey(_ chain: Digest) throws(CommandFailure) -> PublicKey? {
-    if let trust {
-      let pin: TrustFile
-      do {
-        pin = try TrustFile(try FileAccess.read(trust, limit: TrustFile.bytesMax))
-      } catch {
-        throw CommandFailure(.failed, "\(error)", hint: "`novation verify --trust` creates a trust file")
-      }
-      guard pin.chain == chain else {
-        throw CommandFailure(.failed, "\(trust) pins the chain \(pin.chain.hex), but the node serves \(chain.hex)")
-      }
-      return pin.groupKey
-    }
-    guard let text: String = groupKey ?? getenv(Self.variable).map({ String(cString: $0) }) else { return nil }
-    guard let key: PublicKey = PublicKey(hex: text) else {
-      throw CommandFailure(.usage, "\(Self.variable) must be 64 hexadecimal digits, as `novation status` prints it")
-    }
-    return key
+    return SealingKeySource(api: api, chain: chain, groupKey: api.pin?.groupKey)
   }
 
   /// For rejections that concern the envelope, but whose usual hint is about an order.

@@ -39,7 +39,8 @@ struct SubmitCommand: AsyncParsableCommand {
       let signed: SignedTransaction = SignedTransaction(bytes: bytes)
       try await options.report(
         seal.sealed
-          ? try await seal.submit(signed, decoded: decoded, from: input.name, options) : await options.submit(signed))
+          ? try await seal.submit(signed, decoded: decoded, from: input.name, options)
+          : try await options.submit(signed))
     }
   }
 
@@ -51,7 +52,7 @@ struct SubmitCommand: AsyncParsableCommand {
     access.key = key
     access.password = password
     let opened = try access.open(socket: options.socket.socket)
-    let terms = try await NetworkTerms.load(from: options.socket.api, timeout: options.timeout.timeout.duration)
+    let terms = try await options.terms(isSealed: seal.sealed)
     let actions = try ActionDocument(document, terms: terms)
     try await options.report(
       try await options.submit(

@@ -1,0 +1,120 @@
+// What a client knows of a network from elsewhere, and the checks that this allows on a node that it does not trust.
+
+import Clearing
+import Execution
+public import Platform
+public import Primitives
+import Sodium
+import Verifier
+import Wire
+
+public struct NetworkPin: Sendable {
+  public let chain: Digest?
+  public let groupKey: PublicKey?
+
+  /// Nil if neither is known.
+  public init?(chain: Digest?, groupKey: PublicKey?) {
+    guard chain != nil || groupKey != nil else { return nil }
+    self.chain = chain
+    self.groupKey = groupKey
+  }
+
+  /// Nil without a group key.
+  fileprivate func verify(_ document: JSONValue, chain: Digest) throws(ProofFault) -> ProofReport? {
+    guard let groupKey else { return nil }
+    return try ProofVerifier(chain: chain, groupKey: groupKey)
+      .verify(Array(JSONText.render(document, pretty: false).utf8))
+  }
+
+  /// Why `receipt` does not prove what became of the transaction `sent`; nil if it does, or if no group key is pinned.
+  func doubt(about receipt: JSONValue, of sent: [UInt8]) -> String? {
+    guard let transaction = try? WireReader.decode(Transaction.self, from: sent) else { return nil }
+    do throws(ProofFault) {
+      guard let report: ProofReport = try verify(receipt, chain: transaction.chain) else { return nil }
+      if report.values["transaction"]?.string == TransactionCheck.hash(of: sent).hex { return nil }
+      // A repeated client ID is answered with the receipt of the first transaction.
+      let first: Transaction? = report.values["proof"]?["receipt"]?["signed"]?.string.flatMap { Hex.decode($0) }
+        .flatMap { try? WireReader.decode(Transaction.self, from: $0) }
+      guard let first, transaction.clientID != nil, first.clientID == transaction.clientID,
+        first.account == transaction.account, first.mode == transaction.mode, first.actions == transaction.actions
+      else { return "it is the receipt of another transaction" }
+      return nil
+    } catch {
+      return printable(error.description)
+    }
+  }
+}
+
+extension NodeAPI {
+  /// How old a proof may be when something is signed on the strength of it.
+  private static let proofAgeMax: Int64 = ProvenSealingTerms.ageMax
+
+  /// The genesis of the pinned network. The chain ID is its hash, and a certificate ties that to the group key.
+  func genesis(under pin: NetworkPin, timeout: Duration) async throws(CommandFailure) -> Genesis {
+    let document: JSONValue = try await read(RequestPath("genesis").with("proof", "true"), timeout: timeout)
+    guard let bytes = document["bytes"]?.string.flatMap({ Hex.decode($0) }),
+      let genesis = try? WireReader.decode(Genesis.self, from: bytes)
+    else {
+      throw CommandFailure(.failed, "the node does not prove its genesis", hint: "use another node, or a newer one")
+    }
+    let chain: Digest = genesis.chain
+    guard let pinned: Digest = pin.chain else {
+      _ = try await proven(RequestPath("certificates", "latest"), .certificate, chain: chain, timeout: timeout)
+      return genesis
+    }
+    guard chain == pinned else {
+      throw CommandFailure(.failed, "this client pins the chain \(pinned.hex), but the node serves \(chain.hex)")
+    }
+    return genesis
+  }
+
+  /// A recent height. With a pinned group key it is one that the network has reached.
+  public func height(timeout: Duration) async throws(CommandFailure) -> Height {
+    guard pin?.groupKey != nil else {
+      return try await read(RequestPath("status"), timeout: timeout)["height"]?.integer.flatMap { Height(exactly: $0) }
+        ?? 0
+    }
+    let chain: Digest = try await NetworkTerms.load(from: self, timeout: timeout).chain
+    return try await recent(RequestPath("certificates", "latest"), .certificate, chain: chain, timeout: timeout).height
+  }
+
+  /// An account's open orders. With a pinned group key each of them is proven, but the list may be incomplete.
+  public func openOrders(of account: AccountID, timeout: Duration) async throws(CommandFailure) -> [JSONValue] {
+    let path: RequestPath = RequestPath("accounts", account.hex)
+    guard pin?.groupKey != nil else { return try await read(path, timeout: timeout)["orders"]?.array ?? [] }
+    let chain: Digest = try await NetworkTerms.load(from: self, timeout: timeout).chain
+    let report: ProofReport = try await recent(path.with("proof", "true"), .account, chain: chain, timeout: timeout)
+    guard report.values["account"]?.string == account.hex else { throw Self.unproven("it concerns another account") }
+    return report.values["orders"]?.array ?? []
+  }
+
+  private func recent(
+    _ path: RequestPath, _ kind: ProofReport.Kind, chain: Digest, timeout: Duration
+  ) async throws(CommandFailure) -> ProofReport {
+    let report: ProofReport = try await proven(path, kind, chain: chain, timeout: timeout)
+    guard let time = ISO8601.parse(report.timestamp), time >= Clock.wall - Self.proofAgeMax else {
+      throw Self.unproven("its proof dates from \(report.timestamp)")
+    }
+    return report
+  }
+
+  private func proven(
+    _ path: RequestPath, _ kind: ProofReport.Kind, chain: Digest, timeout: Duration
+  ) async throws(CommandFailure) -> ProofReport {
+    let document: JSONValue = try await read(path, timeout: timeout)
+    let report: ProofReport?
+    do throws(ProofFault) {
+      report = try pin?.verify(document, chain: chain)
+    } catch {
+      throw Self.unproven(printable(error.description))
+    }
+    guard let report, report.kind == kind else { throw Self.unproven("it is not a \(kind)") }
+    return report
+  }
+
+  private static func unproven(_ reason: String) -> CommandFailure {
+    CommandFailure(
+      .failed, "nothing was sent: the node's answer is not proven: \(reason)",
+      hint: "check the pinned group key and this machine's clock, or use another node")
+  }
+}

@@ -1,0 +1,81 @@
+// Which node a command talks to: a Unix socket, or the URL of a trading listener.
+
+import ArgumentParser
+import Client
+import Glibc
+import Platform
+import Synchronization
+
+struct SocketOption: ParsableArguments {
+  private static let standardSocket: String = "/run/novation/novation.sock"
+  /// Made once, by `validate`, so that a command's requests share a connection and its handshake.
+  private static let remoteClient: Mutex<HTTPClient?> = Mutex(nil)
+
+  @Option(
+    name: .customLong("socket"),
+    help: ArgumentHelp(
+      "Unix socket of the node; NOVATION_SOCKET sets the default. (default: \(standardSocket))", valueName: "socket"),
+    completion: .file())
+  var socketPath: String?
+  @Option(
+    help: ArgumentHelp(
+      "URL of a remote node, such as https://node.example.org; NOVATION_NODE sets the default.", valueName: "url"))
+  var node: String?
+  @Option(
+    help: ArgumentHelp(
+      "With --node: PEM certificates to trust instead of the system's; NOVATION_CA_FILE sets the default.",
+      valueName: "file"), completion: .file())
+  var caFile: String?
+
+  /// What the environment says.
+  static var named: String? { getenv("NOVATION_SOCKET").map { TypedPath.expandingHome(String(cString: $0)) } }
+
+  /// Nil for a remote node, so that its keys and accounts are never looked up in a local devnet.
+  var socket: String? { url == nil ? socketPath ?? Self.named ?? Self.standardSocket : nil }
+
+  var api: NodeAPI {
+    if let socket { return NodeAPI(socket: socket) }
+    guard let client = Self.remoteClient.withLock({ $0 }) else { preconditionFailure("options are validated first") }
+    return NodeAPI(client: client)
+  }
+
+  /// An option goes before the environment, and there NOVATION_NODE goes before NOVATION_SOCKET.
+  private var url: String? { node ?? (socketPath == nil ? Self.variable("NOVATION_NODE") : nil) }
+
+  func validate() throws {
+    if node != nil, socketPath != nil { throw ValidationError("Give either --node or --socket.") }
+    if let socketPath, socketPath.hasPrefix("https://") || socketPath.hasPrefix("http://") {
+      throw ValidationError("--socket takes a path; give a URL as --node.")
+    }
+    let endpoint: Endpoint?
+    do throws(Endpoint.InvalidURL) {
+      endpoint = try url.map(Endpoint.init(url:))
+    } catch {
+      throw ValidationError("\(node == nil ? "NOVATION_NODE" : "--node"): \(error).")
+    }
+    if caFile != nil, endpoint?.usesTLS != true {
+      throw ValidationError("--ca-file needs --node with an https:// URL.")
+    }
+    guard let endpoint else { return }
+    let file: String? =
+      endpoint.usesTLS ? caFile ?? Self.variable("NOVATION_CA_FILE").map { TypedPath.expandingHome($0) } : nil
+    do throws(TrustRoots.InvalidFile) {
+      let roots: TrustRoots = if let file { try TrustRoots(file: file) } else { .system }
+      Self.remoteClient.withLock { $0 = HTTPClient(endpoint, trustRoots: roots) }
+    } catch {
+      throw ValidationError("\(caFile == nil ? "NOVATION_CA_FILE" : "--ca-file"): \(error).")
+    }
+  }
+
+  /// For operators' commands, which a trading listener would refuse.
+  func requireSocket() throws(CommandFailure) {
+    guard url != nil else { return }
+    throw CommandFailure(
+      .usage, "this command is for operators, and does not work with \(node == nil ? "NOVATION_NODE" : "--node")",
+      hint: "run it on the node's machine, with --socket")
+  }
+
+  private static func variable(_ name: String) -> String? {
+    getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+  }
+}
