@@ -1,6 +1,10 @@
 // What NovationClient refuses before it connects.
 
+import Foundation
 import NovationClient
+import Platform
+import Primitives
+import Sodium
 import Testing
 
 @Suite struct ArgumentTests {
@@ -12,6 +16,22 @@ import Testing
     var shown = "\(key)"
     dump(key, to: &shown)
     #expect(!shown.contains("000102") && !shown.contains("bytes"))
+  }
+
+  @Test func anEncryptedKeyNeedsItsPassword() throws {
+    let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let key = SigningKey.generate()
+    let password = SecretBytes(copying: Array("correct horse".utf8))
+    try Keystore(directory: folder).add(
+      .sealed(key, name: "bot", password: password, cost: .init(operations: 1, memory: 8192)))
+    for (name, text) in [("right", "correct horse\n"), ("wrong", "battery\n")] {
+      try text.write(toFile: "\(folder)/\(name)", atomically: false, encoding: .utf8)
+    }
+    let file = folder + "/bot.key"
+    #expect(try TradingKey(file: file, passwordFile: folder + "/right").publicKey == key.publicKey.hex)
+    #expect(throws: NovationError.self) { try TradingKey(file: file, passwordFile: folder + "/wrong") }
+    #expect(throws: NovationError.self) { try TradingKey(file: file) }
   }
 
   @Test func badKeysActionsAndBytesAreRefused() {

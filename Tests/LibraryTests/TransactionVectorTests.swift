@@ -1,5 +1,6 @@
 // Holds docs/spec/transactions.md and its vectors, which a second encoder wrote, against the node's encoder and decoder.
 
+import APIModel
 import Clearing
 import Client
 import Execution
@@ -11,12 +12,6 @@ import Testing
 import Wire
 
 @Suite struct TransactionVectorTests {
-  /// Sent by validators, the custodian and the listing authority. Every other action needs a vector and a row in the page.
-  private static let operatorActions: Set<ActionTag> = [
-    .deposit, .closeWithdrawal, .observe, .list, .setState, .proposeChange, .approveChange, .withdrawChange, .postBond,
-    .releaseBond, .reportEvidence, .standby, .report, .attest, .setListingRule,
-  ]
-
   private let file: JSONValue
   private let page: String
   private let vectors: [JSONValue]
@@ -78,7 +73,7 @@ import Wire
 
   @Test func everyTraderActionHasAVectorAndARow() throws {
     let covered = Set(try actions().map(\.tag))
-    for tag in ActionTag.allCases where !Self.operatorActions.contains(tag) {
+    for tag in ActionTag.allCases where !tag.isForOperators {
       #expect(covered.contains(tag), "\(tag) has no vector")
       #expect(page.contains("\n| \(tag.rawValue) | `\(tag)` |"), "\(tag) is not in the table of actions")
     }

@@ -37,6 +37,7 @@ extension NetworkTests {
       let proven = try verifier().receipt(of: signed.hash, in: answer.document)
       let fill = try #require(proven.value.fills.first)
       #expect(fill.price == mark + 100 && fill.quantity == "0.2" && fill.maker == maker.account)
+      #expect(fill.side == .buy && fill.fee ?? 0 > 0 && fill.order == answer.orders.first?.id)
       #expect(proven.value == answer && proven.block.height == answer.height)
       #expect(abs(proven.block.time.timeIntervalSinceNow) < 600)
 
@@ -180,14 +181,30 @@ extension NetworkTests {
       else { throw Unexpected() }
     }
 
-    @Test func anEncryptedKeyNeedsItsPassword() throws {
-      devnet.folder.write("password", "correct horse battery\n")
-      let (password, file) = (devnet.folder.path("password"), devnet.folder.path("store/bot.key"))
-      let made = devnet.run([
-        "key", "new", "bot", "--password-file", password, "--keystore", devnet.folder.path("store"), "--json",
-      ])
-      #expect(made.output.contains(try TradingKey(file: file, passwordFile: password).publicKey), made.summary)
-      #expect(throws: NovationError.self) { try TradingKey(file: file) }
+    @Test(.timeLimit(.minutes(2))) func ownOrdersAndFillsAreStreamedAndResumed() async throws {
+      let (node, maker, taker) = try await (connect(2), trader("maker2"), trader("bob"))
+      var events = try await node.events(of: maker.account).makeAsyncIterator()
+      let placed = try await maker.submit([.place(.sell, "0.3", of: future, at: mark + 50, clientID: 5)])
+      let opened = try #require(try await events.next())
+      guard case .order(let order) = opened.change else { throw Unexpected() }
+      #expect(order.id == placed.orders.first?.id && order.clientID == 5 && opened.height == placed.height)
+
+      // The fill happens while the stream's node is down.
+      try #require(devnet.signal(SIGTERM, 2))
+      try await taker.submit([.place(.buy, "0.3", of: future, at: mark + 50, timeInForce: .fillOrKill)])
+      try #require(devnet.restart(2).code == 0)
+      let (first, second) = (try #require(try await events.next()), try #require(try await events.next()))
+      guard case .fill(let fill) = first.change, case .order(let filled) = second.change else { throw Unexpected() }
+      #expect(fill.side == .sell && fill.quantity == "0.3" && fill.order == order.id && fill.fee != nil)
+      #expect(filled.state == .filled && filled.remaining == 0)
+
+      var resumed = try await connect(1).events(of: maker.account, after: first.cursor).makeAsyncIterator()
+      #expect(try await resumed.next() == second)
+
+      let endless = try await node.events(of: maker.account)
+      let reader = Task { for try await _ in endless {} }
+      reader.cancel()
+      try await reader.value
     }
 
     private struct Unexpected: Error {}
