@@ -31,7 +31,6 @@ public struct NodeClient: Sendable {
 
   let api: NodeAPI
   let terms: NetworkTerms
-  let groupKey: PublicKey?
   let timeout: Duration
 
   /// Connects and reads the network's terms.
@@ -40,22 +39,22 @@ public struct NodeClient: Sendable {
   ///   - address: Where the node is.
   ///   - chainID: The network that the node must belong to. Give it for a node that you do not run, which could otherwise
   ///     have you sign for another network or underlying.
-  ///   - groupKey: The validators' key, from a source that you trust. Only sealed orders use it.
+  ///   - groupKey: The validators' key, from a source that you trust. It checks the sealing key, and the receipts of
+  ///     transactions that are sent `withProof`.
   ///   - timeout: How long a call may take, with its retries: 1 to 300 seconds.
   public init(_ address: Address, chainID: String? = nil, groupKey: String? = nil, timeout: Duration = .seconds(30))
     async throws(NovationError)
   {
     guard Self.timeouts.contains(timeout) else { throw .invalid("the timeout must be from 1 to 300 seconds") }
     let chain: Digest? = try Self.bytes32(chainID, "chain id")
-    self.groupKey = try Self.bytes32(groupKey, "group key")
+    let key: PublicKey? = try Self.bytes32(groupKey, "group key")
     self.timeout = timeout
-    api = NodeAPI(client: try Self.client(address))
+    api = NodeAPI(client: try Self.client(address), pin: NetworkPin(chain: chain, groupKey: key))
     do throws(CommandFailure) {
       terms = try await NetworkTerms.load(from: api, timeout: timeout)
     } catch {
       throw error.code == .unreachable ? .unreachable(error.message) : .badResponse(error.message)
     }
-    guard chain == nil || chain == terms.chain else { throw .badResponse("the node is on chain \(terms.chain.hex)") }
   }
 
   /// The network's chain id, in hexadecimal.

@@ -56,15 +56,16 @@ public struct Trader: Sendable {
   }
 
   /// Sends up to 64 orders, amendments and cancels in a sealed envelope, which nobody can read until its place in the
-  /// chain is fixed. It costs a fee. Over a URL it needs the connection's `groupKey`, to check the sealing key.
+  /// chain is fixed. It costs a fee. It needs the connection's `groupKey`, unless the node runs on this machine.
   ///
   /// It is not resent after a failure. To retry after `outcomeUnknown`, pass the same `clientID` both times.
   @discardableResult
   public func submitSealed(
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
   ) async throws(NovationError) -> Receipt {
-    guard node.groupKey != nil || node.api.client.endpoint.socketPath != nil else {
-      throw .invalid("sealing over a URL needs a group key: without one, the node could read the orders")
+    guard node.api.pin?.groupKey != nil || node.api.client.endpoint.socketPath.map(SocketListener.isLocalNode) == true
+    else {
+      throw .invalid("sealing needs a group key: without one, a node on another machine could read the orders")
     }
     let parsed: ActionDocument = try parse(actions, mode)
     let request: SealedRequest
@@ -76,7 +77,8 @@ public struct Trader: Sendable {
     let submission: NodeAPI.Submission
     do throws(CommandFailure) {
       submission = try await request.submit(
-        through: SealingKeySource(api: node.api, chain: node.terms.chain, groupKey: node.groupKey), signedBy: key.key,
+        through: SealingKeySource(api: node.api, chain: node.terms.chain, groupKey: node.api.pin?.groupKey),
+        signedBy: key.key,
         wait: withProof ? .proven : .final, timeoutSeconds: node.timeout.components.seconds)
     } catch {
       throw error.code == .unreachable

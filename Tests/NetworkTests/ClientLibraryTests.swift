@@ -165,6 +165,20 @@ extension NetworkTests {
       }
     }
 
+    @Test func aRemoteNodeCannotRenumberUnderlyingsOrChooseTheSealingKey() async throws {
+      let proxy = try RecordingProxy(to: devnet.api(0)) { _, forward in
+        let answer = forward()
+        return Self.bare(answer.status, answer.body.replacing(#"["BTC","ETH"]"#, with: #"["ETH","BTC"]"#))
+      }
+      defer { proxy.stop() }
+      try #require(API(socket: proxy.socket).get("/v1/genesis").json["underlyings"][0].text == "ETH")
+      let node = try await NodeClient(.socket(proxy.socket), chainID: devnet.chain)
+      let bob = try Trader(node, key: TradingKey(file: devnet.keyPath("bob")))
+      let order: TradeAction = .place(.buy, 1, of: future, at: low, timeInForce: .immediateOrCancel)
+      #expect(try await bob.submit([order]).orders.map(\.instrument) == [future])
+      guard case .invalid = await failure({ try await bob.submitSealed([order]) }) else { throw Unexpected() }
+    }
+
     @Test func mistakesHaveTheirOwnErrors() async throws {
       let (node, bob) = try await (connect(), trader("bob"))
       let wrong: [TradeAction] = [
