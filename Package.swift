@@ -270,6 +270,14 @@ let shell: [Target] = [
       .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
     ]),
   module(
+    "Feeder", ["APIModel", "Clearing", "Client", "Node", "Platform", "Primitives", "SmileFit"],
+    [
+      .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
+      .product(name: "HummingbirdCore", package: "hummingbird"), .product(name: "Logging", package: "swift-log"),
+      .product(name: "NIOConcurrencyHelpers", package: nio), .product(name: "NIOCore", package: nio),
+    ]),
+  tests(of: "Feeder", ["Clearing", "Client", "Node", "Platform", "Primitives", "SmileFit"], settings: unoptimised),
+  module(
     "Maintenance",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "Execution", "Ledger", "Node", "Platform",
@@ -292,7 +300,8 @@ let shell: [Target] = [
   .executableTarget(
     name: "novation",
     dependencies: [
-      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Governance", "Maintenance", "Node",
+      "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Feeder", "Governance", "Maintenance",
+      "Node",
       "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival", "Verifier", "Training",
       "Tuning", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),

@@ -67,6 +67,7 @@ struct Module {
     Module("NovationVerifier", layer: 8, ["FoundationEssentials", "NovationTypes", "Platform", "Verifier"]),
     Module("NovationClient", layer: 8, shell.union(["Client", "NovationTypes"])),
     Module("Server", layer: 8, host.union(server).union(["History", "HostNames", "Node"])),
+    Module("Feeder", layer: 8, host.union(server).union(["Client", "Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
     Module(
       "DevTools", layer: 8,
@@ -74,7 +75,8 @@ struct Module {
     Module(
       "novation", layer: 9,
       host.union([
-        "ArgumentParser", "Client", "DevTools", "Maintenance", "Node", "Server", "Simulator", "Training", "Verifier",
+        "ArgumentParser", "Client", "DevTools", "Feeder", "Maintenance", "Node", "Server", "Simulator", "Training",
+        "Verifier",
       ])),
   ]
 

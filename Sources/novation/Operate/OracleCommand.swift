@@ -1,4 +1,4 @@
-// `novation oracle publish`: how real prices come in.
+// `novation oracle`: how real prices come in. `publish` takes them from a feeder of the operator's own.
 
 import ArgumentParser
 import Client
@@ -8,7 +8,8 @@ import Platform
 
 struct OracleCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "oracle", abstract: "Feed external prices to a validator.", subcommands: [Publish.self])
+    commandName: "oracle", abstract: "Feed external prices to a validator.",
+    subcommands: [FeedCommand.self, Publish.self])
 
   struct Publish: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,0 +1,71 @@
+// The feeder's state after a pass, as Prometheus text and as one line for the service manager.
+
+import Node
+import Platform
+
+struct FeederStatus: Sendable {
+  var reports: [UnderlyingReport] = []
+  /// Why the validator did not answer in the last pass.
+  var nodeProblem: String?
+  /// Lines since the start, by the validator's verdict.
+  var verdicts: [ObservationVerdict: Int] = [:]
+
+  var summary: String {
+    let parts: [String] = reports.map { report in
+      let down: [String] = report.sources.filter { $0.fault != nil }.map(\.name)
+      return "\(report.symbol) \(report.index.map { "\(Int64($0))" } ?? "has no index")"
+        + (down.isEmpty ? "" : " without \(down.joined(separator: ", "))")
+    }
+    return printable((nodeProblem.map { [$0] } ?? parts).joined(separator: "; "))
+  }
+
+  var metrics: String {
+    var text: PrometheusText = PrometheusText()
+    addSources(to: &text)
+    text.add(
+      .gauge("novation_feeder_index_up", "1 while the sources decide an index."),
+      perUnderlying { $0.index == nil ? 0 : 1 })
+    text.add(.gauge("novation_feeder_index_usd", "The index."), perUnderlying(\.index))
+    text.add(
+      .gauge("novation_feeder_unpriced_expiries", "Listed expiries for which no forward and volatilities are sent."),
+      perUnderlying { Double($0.unpriced) })
+    text.add(.gauge("novation_feeder_node_up", "1 while the validator answers."), nodeProblem == nil ? 1 : 0)
+    text.add(
+      .counter("novation_feeder_lines_total", "Lines sent to the validator, by its verdict."),
+      ObservationVerdict.allCases.map { ([("verdict", $0.rawValue)], Double(verdicts[$0] ?? 0)) })
+    return text.text
+  }
+
+  private typealias Sample = (labels: [(String, String)], value: Double)
+
+  private func addSources(to text: inout PrometheusText) {
+    text.add(
+      .gauge("novation_feeder_source_up", "1 while the source is in use."), perSource { $0.fault == nil ? 1 : 0 })
+    text.add(
+      .gauge("novation_feeder_source_age_seconds", "Time since the request for the source's latest usable reply."),
+      perSource(\.ageSeconds))
+    text.add(
+      .gauge("novation_feeder_source_deviation_ratio", "The source's price over the index, minus one."),
+      perSource(\.deviation))
+    text.add(
+      .counter("novation_feeder_source_dropped_total", "Requests whose result was not used."),
+      SourceFault.Reason.allCases.flatMap { (reason: SourceFault.Reason) -> [Sample] in
+        perSource { Double($0.dropped[reason] ?? 0) }.map { ($0.labels + [("reason", reason.rawValue)], $0.value) }
+      })
+  }
+
+  private func perUnderlying(_ value: (UnderlyingReport) -> Double?) -> [Sample] {
+    reports.compactMap { report in value(report).map { ([("underlying", report.symbol)], $0) } }
+  }
+
+  private func perSource(_ value: (SourceReport) -> Double?) -> [Sample] {
+    var samples: [Sample] = []
+    for report in reports {
+      for source in report.sources {
+        guard let found = value(source) else { continue }
+        samples.append(([("source", source.name), ("underlying", report.symbol)], found))
+      }
+    }
+    return samples
+  }
+}

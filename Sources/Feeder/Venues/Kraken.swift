@@ -1,0 +1,37 @@
+// Kraken's spot API: `GET /0/public/Ticker`. Errors come with status 200, as texts in the `error` array.
+
+import Platform
+import Primitives
+
+enum Kraken {
+  /// One request for all pairs, because Kraken allows about one a second.
+  static func tickerTarget(_ symbols: [String]) -> String {
+    "/0/public/Ticker?pair=" + symbols.map { asset($0) + "USD" }.joined(separator: ",")
+  }
+
+  /// An entry that starts with W is only a warning.
+  static func error(in document: JSONValue, now: Timestamp) -> SourceFault? {
+    guard let text = document["error"]?.array?.compactMap(\.string).first(where: { !$0.hasPrefix("W") }) else {
+      return nil
+    }
+    let limits: [String] = ["too many requests", "rate limit exceeded", "throttled", "temporary lockout"]
+    guard limits.contains(where: { text.lowercased().contains($0) }) else { return SourceFault(.refused, text) }
+    // "EService: Throttled: 1774598400" ends in the time at which to try again.
+    let until: Timestamp? = text.split { $0 == ":" || $0 == " " }.last.flatMap { Int64($0) }?
+      .multiplied(by: Duration64.second)
+    return SourceFault(.limited, text, retryAfter: until?.subtracting(now))
+  }
+
+  /// The ticker has no timestamp. Its best bid and ask with their sizes, last trade, volume and trade count show activity.
+  static func quote(_ symbol: String, in document: JSONValue) throws(SourceFault) -> Quote {
+    guard let result = document["result"] else { throw SourceFault(.malformed, "the reply has no result") }
+    // Older pairs are answered under another name than the one that was asked for: XBTUSD as XXBTZUSD.
+    guard let ticker = result["X\(asset(symbol))ZUSD"] ?? result["\(asset(symbol))USD"] else {
+      throw SourceFault(.empty, "the reply has no ticker for \(symbol)")
+    }
+    let price: Double = try Quote.mid(bid: ticker["b"]?.array?.first, ask: ticker["a"]?.array?.first)
+    return Quote(price: price, time: nil, activity: ["a", "b", "c", "v", "t"].compactMap { ticker[$0] })
+  }
+
+  private static func asset(_ symbol: String) -> String { symbol == "BTC" ? "XBT" : symbol }
+}

@@ -1,0 +1,120 @@
+import Client
+import Platform
+import Primitives
+import SmileFit
+import Testing
+import Feeder
+
+@Suite struct VenueTests {
+  /// 2026-03-25T09:00:00Z.
+  private static let now: Timestamp = 1_774_429_200 * Duration64.second
+
+  private func document(
+    _ venue: Venue, _ body: String, status: Int = 200, headers: [String: String] = [:]
+  ) throws(SourceFault) -> JSONValue {
+    try venue.document(in: HTTPReply(status: status, headers: headers, body: Array(body.utf8)), now: Self.now)
+  }
+
+  private func fault(_ venue: Venue, _ body: String, status: Int = 200, headers: [String: String] = [:]) -> SourceFault?
+  {
+    do {
+      _ = try venue.quote("BTC", in: document(venue, body, status: status, headers: headers))
+      return nil
+    } catch {
+      return error
+    }
+  }
+
+  @Test func tickersGiveTheirPrices() throws {
+    let coinbase = #"{"ask":"70001.5","bid":"70000.5","price":"69000","time":"2026-03-25T09:00:00.000000001Z"}"#
+    let ticker = try Venue.coinbase.quote("BTC", in: document(.coinbase, coinbase))
+    #expect(ticker.price == 70_001 && ticker.time == Self.now + 1)
+
+    let kraken = try document(
+      .kraken,
+      """
+      {"error":["WGeneral:Deprecated"],"result":{"XXBTZUSD":{"a":["70002.00000","1","1.000"],"b":["70000.00000","3","3.000"]},
+       "ETHUSD":{"a":["2000.5","1","1.0"],"b":["1999.5","1","1.0"]}}}
+      """)
+    #expect(
+      try Venue.kraken.quote("BTC", in: kraken).price == 70_001 && Venue.kraken.quote("ETH", in: kraken).price == 2_000)
+
+    let deribit = #"{"jsonrpc":"2.0","result":{"index_price":7.0001e4},"usOut":1774429200000000,"testnet":false}"#
+    let index = try Venue.deribit.quote("BTC", in: document(.deribit, deribit))
+    #expect(index.price == 70_001 && index.time == Self.now)
+  }
+
+  @Test func errorsAreClassified() {
+    let cases: [(Venue, Int, String, SourceFault.Reason)] = [
+      (.coinbase, 429, #"{"message":"Public rate limit exceeded"}"#, .limited),
+      (.coinbase, 404, #"{"message":"NotFound"}"#, .refused), (.coinbase, 301, "", .refused),
+      (.coinbase, 200, "{}", .empty), (.coinbase, 200, "", .empty), (.coinbase, 200, "<html>", .malformed),
+      (.coinbase, 200, #"{"bid":"1","ask":"1"}"#, .malformed), (.coinbase, 200, #"{"bid":"1","bid":"2"}"#, .malformed),
+      (.kraken, 200, #"{"error":["EGeneral:Too many requests"]}"#, .limited),
+      (.kraken, 200, #"{"error":["EAPI:Rate limit exceeded"]}"#, .limited),
+      (.kraken, 200, #"{"error":["EService:Unavailable"]}"#, .refused), (.kraken, 520, "error code: 520", .refused),
+      (.kraken, 200, #"{"error":[],"result":{}}"#, .empty), (.kraken, 200, "[]", .malformed),
+      (.deribit, 400, #"{"error":{"code":10028,"message":"too_many_requests"}}"#, .limited),
+      (.deribit, 503, #"{"error":{"code":11051,"message":"system_maintenance"}}"#, .refused),
+      (.deribit, 200, #"{"result":{"index_price":70000},"testnet":true}"#, .refused),
+      (.deribit, 200, #"{"result":{"index_price":null}}"#, .empty), (.deribit, 429, "slow down", .limited),
+    ]
+    for (venue, status, body, reason) in cases {
+      #expect(fault(venue, body, status: status)?.reason == reason, "\(venue) \(body)")
+    }
+  }
+
+  @Test(arguments: ["0", "-5", "NaN", "inf", "1e300", "0x10", "", "60000"]) func aBadBidGivesNoPrice(_ bid: String) {
+    #expect(fault(.coinbase, #"{"bid":"\#(bid)","ask":"70000","time":"2026-03-25T09:00:00Z"}"#)?.reason == .empty)
+  }
+
+  @Test func aVenuesTextIsShortAndPrintable() throws {
+    let body = #"{"message":"\u001b[2J\nerror: \#(String(repeating: "x", count: 9_000))"}"#
+    let detail = try #require(fault(.coinbase, body, status: 400)).detail
+    #expect(detail.count < 400 && detail.unicodeScalars.allSatisfy { $0.value >= 0x20 })
+  }
+
+  @Test func waitsDoubleAndHonourTheVenue() throws {
+    var backoff = Backoff()
+    func waits(_ fault: SourceFault, _ count: Int) -> [Int64] {
+      backoff.reset()
+      return (0..<count).map { _ in backoff.wait(after: fault) / Duration64.second }
+    }
+    #expect(waits(SourceFault(.timeout, ""), 100).prefix(5) == [1, 2, 4, 8, 8])
+    #expect(waits(SourceFault(.limited, ""), 6) == [5, 10, 20, 40, 60, 60])
+    #expect(waits(try #require(fault(.coinbase, "", status: 429, headers: ["retry-after": "90"])), 1) == [90])
+    #expect(waits(try #require(fault(.deribit, "", status: 503, headers: ["retry-after": "99999999"])), 1) == [3600])
+    for (until, wait) in [("1774429230", Int64(30)), ("1", 5), ("9223372036854775807", 5)] {
+      #expect(waits(try #require(fault(.kraken, #"{"error":["EService: Throttled: \#(until)"]}"#)), 1) == [wait])
+    }
+  }
+
+  @Test(arguments: [(Int64(-11), true), (-9, false), (9, false), (11, true)])
+  func anOldOrFutureTimestampIsStale(seconds: Int64, isStale: Bool) {
+    var board = QuoteBoard(staleAfter: 10 * Duration64.second)
+    let quote = Quote(price: 1, time: Self.now + seconds * Duration64.second, activity: [])
+    #expect(
+      board.take(.success(quote), from: .coinbase, askedAt: 0, wall: Self.now)?.reason == (isStale ? .stale : nil))
+    #expect((board.reading(of: .coinbase, now: 0) == .fresh(price: 1)) == !isStale)
+  }
+
+  @Test func aChainSkipsRowsThatSayNothing() throws {
+    func row(_ name: String, _ volatility: String, forward: String = "70100", index: String = "70000") -> String {
+      """
+      {"instrument_name":"\(name)","mark_iv":\(volatility),"underlying_price":\(forward),"mark_price":0.01,
+       "estimated_delivery_price":\(index),"creation_timestamp":1774429200000,"bid_price":null}
+      """
+    }
+    let rows = [
+      row("BTC-3APR26-70000-C", "55.5"), row("BTC-27MAR26-65000-P", "60", index: #""expired""#),
+      row("BTC-27MAR26-66000-P", "null"), row("BTC-27MAR26-67000-P", "0"),
+      row("BTC-27MAR26-68000-P", "60", forward: "null"),
+      row("BTC-PERPETUAL", "60"), row("ETH-27MAR26-2000-C", "60"), row("BTC-31FEB26-70000-C", "60"), "7",
+    ]
+    let chain = try Deribit.chain("BTC", in: document(.deribit, #"{"result":[\#(rows.joined(separator: ","))]}"#))
+    #expect(chain.time == Self.now && chain.index == 70_000)
+    #expect(chain.expiries.map { ExpiryName.format($0.time) } == ["27MAR26", "3APR26"])
+    #expect(chain.expiries.first?.options == [ChainQuote(strike: 65_000, isCall: false, volatility: 0.6, mark: 701)])
+    #expect(throws: SourceFault.self) { try Deribit.chain("BTC", in: ["result": []]) }
+  }
+}
