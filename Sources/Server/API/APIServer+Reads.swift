@@ -64,8 +64,7 @@ extension APIServer {
     let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: terms)
     let find: @Sendable (inout Replica) throws -> AccountView = { replica in
       guard var view = replica.account(id) else { throw APIError.noAccount(id.hex) }
-      if let only { view.keep(only: only) }
-      view.keep { filter.matches($0, state: replica.clearing.instrument($0)?.state) }
+      view.keep { (only == nil || $0 == only) && filter.matches($0, state: replica.clearing.instrument($0)?.state) }
       return view
     }
     return try await answer(
