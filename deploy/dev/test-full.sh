@@ -10,6 +10,9 @@ NOVATION_MUTANTS=1 nice swift build --scratch-path .build/mutants "${swift_flags
 building=$!
 trap 'kill "$building" 2>/dev/null || true' EXIT
 
+NOVATION_TAKER=$(deploy/dev/example-package.sh)
+export NOVATION_TAKER
+
 say "testing at full volume"
 mapfile -t files < <(grep -rlE 'TestVolume\.|= cover\(' Tests/*Tests --include '*Tests.swift')
 suites=$(for file in "${files[@]}"; do

@@ -18,6 +18,7 @@ import threading
 import time
 import urllib.error
 import urllib.request
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 from decimal import Decimal, InvalidOperation
@@ -138,6 +139,7 @@ class Node:
         """Return the reply's document, which may be the receipt of a rejection."""
         headers: dict[str, str] = {"Content-Type": "application/octet-stream"}
         request: urllib.request.Request = urllib.request.Request(self.url + path, body, headers if body else {})
+        reply: http.client.HTTPResponse | urllib.error.HTTPError
         try:
             try:
                 reply = urllib.request.urlopen(request, timeout=15, context=self.tls)
@@ -303,7 +305,7 @@ def hex32(text: str) -> bytes:
 
 def main() -> None:
     parser: argparse.ArgumentParser = argparse.ArgumentParser(description=__doc__)
-    add = parser.add_argument
+    add: Callable[..., object] = parser.add_argument
     add("--node", required=True, help="URL of a trading listener")
     add("--ca-file", type=Path, help="certificates to trust instead of the system's")
     add("--chain", type=hex32, required=True, help="chain id")
