@@ -199,6 +199,9 @@ let shell: [Target] = [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOConcurrencyHelpers", package: nio),
       .product(name: "NIOCore", package: nio), .product(name: "NIOPosix", package: nio),
     ]),
+  module("CSV", ["CZlib", "Platform", "Primitives"]),
+  module("OptionChains", ["CSV", "Platform", "Pricing", "Primitives"]),
+  tests(of: "OptionChains", ["CSV", "CZlib", "Platform", "Pricing", "Primitives"], settings: unoptimised),
   module(
     "APIModel",
     [
@@ -286,8 +289,9 @@ let shell: [Target] = [
   module(
     "DevTools",
     [
-      "APIModel", "CLinux", "CPoll", "CZlib", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance",
-      "Ledger", "LinkProxy", "Node", "Platform", "Pricing", "Primitives", "Replica", "Simulator", "SmileFit", "Sodium",
+      "APIModel", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance",
+      "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica", "Simulator",
+      "SmileFit", "Sodium",
       "StateSync",
       "Storage",
       "Training", "Transport", "Tuning", "Wire",
@@ -302,7 +306,8 @@ let shell: [Target] = [
     dependencies: [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Feeder", "Governance", "Maintenance",
       "Node",
-      "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival", "Verifier", "Training",
+      "OptionChains", "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival", "Verifier",
+      "Training",
       "Tuning", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
@@ -319,7 +324,8 @@ let shell: [Target] = [
     name: "TextFuzzTargets",
     dependencies: [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets",
-      "Governance", "Ledger", "Maintenance", "Node", "Outage", "Platform", "Primitives", "Replica", "SealQueue",
+      "Governance", "Ledger", "Maintenance", "Node", "Outage", "CSV", "OptionChains", "Platform", "Primitives",
+      "Replica", "SealQueue",
       "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
     ],
     path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
@@ -327,7 +333,8 @@ let shell: [Target] = [
     of: "Node",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip",
-      "Governance", "Ledger", "Platform", "Pricing", "Primitives", "Reference", "Reliability", "Replica", "SealQueue",
+      "Governance", "Ledger", "OptionChains", "Platform", "Pricing", "Primitives", "Reference", "Reliability",
+      "Replica", "SealQueue",
       "Server", "Simulator", "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Training",
       "Transport", "Tuning", "Verifier", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),

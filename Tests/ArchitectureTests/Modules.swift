@@ -59,6 +59,8 @@ struct Module {
     Module("APIModel", layer: 6, shell),
     Module("HostNames", layer: 6, system.union(networking).union(["Platform"])),
     Module("Transport", layer: 6, shell.union(networking).union(["HostNames"])),
+    Module("CSV", layer: 6, ["CZlib", "Glibc", "Platform"]),
+    Module("OptionChains", layer: 7, ["CSV", "Glibc", "Platform", "Pricing"]),
     Module("Verifier", layer: 7, shell.union(["APIModel"])),
     Module(
       "Client", layer: 7, shell.union(networking).union(["APIModel", "HostNames", "NIOSSL", "NIOTLS", "Verifier"])),
@@ -71,11 +73,14 @@ struct Module {
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
     Module(
       "DevTools", layer: 8,
-      host.union(["Client", "CPoll", "CZlib", "LinkProxy", "Node", "Simulator", "Training", "UnixSignals"])),
+      host.union([
+        "Client", "CPoll", "CSV", "LinkProxy", "Node", "OptionChains", "Simulator", "Training", "UnixSignals",
+      ])),
     Module(
       "novation", layer: 9,
       host.union([
-        "ArgumentParser", "Client", "DevTools", "Feeder", "Maintenance", "Node", "Server", "Simulator", "Training",
+        "ArgumentParser", "Client", "DevTools", "Feeder", "Maintenance", "Node", "OptionChains", "Server", "Simulator",
+        "Training",
         "Verifier",
       ])),
   ]

@@ -45,6 +45,8 @@ public struct ReplayFit: Sendable {
   public var snapshots: Int
   /// Real seconds that the whole shall take.
   public var seconds: Int64
+  /// Real seconds that reading the files took. The next run reads them again while the network's clock runs.
+  public var readSeconds: Int64 = 0
 
   /// Real time between the network's start and the first snapshot: for starting nodes, listing and funding.
   static let leadSeconds: Int64 = 25
@@ -69,11 +71,15 @@ public struct ReplayFit: Sendable {
 
   private var span: Int64 { max(0, last - first) }
 
+  /// In steps of five seconds, which `leadSeconds` absorbs.
+  private var readingLead: Int64 { min(readSeconds, 7_200) / 5 * 5 }
+
   /// The clock that suits: the span within the wanted seconds, with at least two a snapshot.
   public var suggestion: (start: Timestamp, rate: Int64) {
     let wanted = max(1, seconds, 2 * Int64(snapshots - 1))
-    let rate = min(100_000, max(1, span / (wanted * Duration64.second)))
-    let start = first - Self.leadSeconds * Duration64.second * rate
+    let slowest: Int64 = span / ((Self.realSecondsMax + 1) * Duration64.second) + 1
+    let rate: Int64 = min(100_000, max(slowest, span / (wanted * Duration64.second)))
+    let start: Timestamp = max(0, first - (Self.leadSeconds + 2 * readingLead) * Duration64.second * rate)
     return (start / Duration64.second * Duration64.second, rate)
   }
 
@@ -85,7 +91,7 @@ public struct ReplayFit: Sendable {
       return "its market time is \(Self.text(market)), after the first snapshot at \(Self.text(first))"
     }
     let wait = (clock.real(at: first) - now) / Duration64.second
-    if wait > Self.waitSecondsMax {
+    if wait > Self.waitSecondsMax + 4 * readingLead {
       return "its market time is \(Self.text(market)): the first snapshot at \(Self.text(first)) is "
         + "\(HumanText.duration(wait * Duration64.second)) away"
     }

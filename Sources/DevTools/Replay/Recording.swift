@@ -47,6 +47,8 @@ public struct Recording: Sendable {
   /// Ascending in time.
   public var snapshots: [MarketSnapshot]
   public var skipped: [Skipped] = []
+  /// What the reader inferred or left out.
+  public var notes: [String] = []
 
   public init(symbols: [String], snapshots: [MarketSnapshot]) {
     self.symbols = symbols

@@ -2,6 +2,8 @@
 // and reports what cleared.
 
 import APIModel
+import Node
+public import OptionChains
 import Platform
 import Primitives
 
@@ -18,6 +20,7 @@ public struct ReplayOptions: Sendable {
   public var seed: UInt64
   /// Real seconds for the clock that is suggested where the network's does not fit.
   public var seconds: Int64 = 90
+  public var format: ChainFormat = ChainFormat()
   /// Accounts made besides the devnet's own.
   public var takers = 8
 
@@ -34,10 +37,14 @@ public struct ReplayVoice: Sendable {
   public var progress: @Sendable (String) -> Void
   /// One line of what happened on the market.
   public var narrate: @Sendable (String) -> Void
+  /// Something that was inferred, left out or could be done better.
+  public var note: @Sendable (String) -> Void
 
   public init(
-    progress: @escaping @Sendable (String) -> Void = { _ in }, narrate: @escaping @Sendable (String) -> Void = { _ in }
+    progress: @escaping @Sendable (String) -> Void = { _ in }, narrate: @escaping @Sendable (String) -> Void = { _ in },
+    note: @escaping @Sendable (String) -> Void = { _ in }
   ) {
+    self.note = note
     self.progress = progress
     self.narrate = narrate
   }
@@ -49,8 +56,7 @@ public enum Replay {
     switch options.source {
     case .paths(let paths):
       // What the data need is known before any network is.
-      let recording = try OptionChainReader.read(paths) { voice.progress("reading \($0)") }
-      let fit = ReplayFit(recording, seconds: options.seconds)
+      let (recording, fit): (Recording, ReplayFit) = try read(paths, options, voice)
       let document = try devnet(options) { advice(options, fit.suggestion, isNew: true) }
       let network = try await connect(document)
       defer { network.close() }
@@ -72,6 +78,38 @@ public enum Replay {
       var session = try ReplaySession(network, document, tape, options, source: "tape \(seed)", voice)
       return try await session.run()
     }
+  }
+
+  /// Reads the files as `run` would, without a network.
+  public static func check(
+    _ paths: [String], _ options: ReplayOptions, voice: ReplayVoice
+  ) throws(ReplayError) -> ReplayCheck {
+    let (recording, fit): (Recording, ReplayFit) = try read(paths, options, voice)
+    let isNew: Bool = !FileAccess.exists(DevnetLayout(directory: options.directory).document)
+    return ReplayCheck(recording, devnet: advice(options, fit.suggestion, isNew: isNew))
+  }
+
+  private static func read(
+    _ paths: [String], _ options: ReplayOptions, _ voice: ReplayVoice
+  ) throws(ReplayError) -> (Recording, ReplayFit) {
+    var format: ChainFormat = options.format
+    // Two seconds for each snapshot leave time to compare its marks.
+    format.sampledSnapshots = Int(options.seconds / 2) + 1
+    if format.underlyings.isEmpty { format.underlyings = cleared(in: options.directory) }
+    let started: Int64 = Clock.monotonic
+    let recording: Recording = try OptionChainReader.read(paths, format: format) { voice.progress("reading \($0)") }
+    for skipped in recording.skipped { voice.note("skipped \(skipped.path): \(skipped.reason)") }
+    for note in recording.notes { voice.note(note) }
+    var fit: ReplayFit = ReplayFit(recording, seconds: options.seconds)
+    fit.readSeconds = (Clock.monotonic - started) / Duration64.second
+    return (recording, fit)
+  }
+
+  /// The underlyings of the devnet in `directory`, or those that a new one will have.
+  private static func cleared(in directory: String) -> [String] {
+    struct Genesis: Decodable { var underlyings: [String] }
+    let bytes: [UInt8]? = try? FileAccess.read(DevnetLayout(directory: directory).genesis, limit: 16 << 20)
+    return bytes.flatMap { JSONText.parse(Genesis.self, $0) }?.underlyings ?? SyntheticUnderlying.standard.map(\.symbol)
   }
 
   private static func connect(_ document: DevnetDocument) async throws(ReplayError) -> ReplayNetwork {
@@ -118,6 +156,6 @@ public enum Replay {
     var directory = options.directory
     while directory.count > 1, directory.hasSuffix("/") { directory.removeLast() }
     if !isNew { directory += "-replay" }
-    return "novation devnet up --dir \(directory) --detach --clock-start \(start) --clock-rate \(rate)"
+    return "novation devnet up --dir \(directory) --detach --no-instruments --clock-start \(start) --clock-rate \(rate)"
   }
 }

@@ -6,6 +6,4 @@ public struct ReplayError: Error, Equatable, CustomStringConvertible {
   public var isUnreachable = false
 
   public init(_ text: String) { description = text }
-
-  static func file(_ path: String, line: Int, _ text: String) -> ReplayError { .init("\(path):\(line): \(text)") }
 }

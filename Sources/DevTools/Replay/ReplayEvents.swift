@@ -1,4 +1,4 @@
-// Settlements and margin calls as the network tells them while the replay runs.
+// Settlements, margin calls and liquidations as the network tells them while the replay runs.
 
 import Clearing
 import Client
@@ -23,23 +23,34 @@ final class ReplayEvents: Sendable {
     var height: UInt64
   }
 
+  private struct Block: Decodable {
+    var height: UInt64
+  }
+
   struct Heard: Sendable {
+    var liquidations: LiquidationLog
+    /// All events up to this block have arrived.
+    var height: UInt64 = 0
     var settlements: [Settlement] = []
     var marginCalls: [(call: MarginCall, marketTime: Timestamp)] = []
     /// Times that the stream could not be resumed: something may have been missed.
     var interruptions = 0
   }
 
-  private let state = Mutex(Heard())
+  private let state: Mutex<Heard>
   private let clock: MarketClock
   private let onSettlement: @Sendable (Settlement) -> Void
   private let onMarginCall: @Sendable (MarginCall) -> Void
+  private let narrate: @Sendable (String) -> Void
 
+  /// `names` are those of the replay's accounts, by ID.
   init(
-    clock: MarketClock, onSettlement: @escaping @Sendable (Settlement) -> Void,
-    onMarginCall: @escaping @Sendable (MarginCall) -> Void
+    clock: MarketClock, names: [String: String], narrate: @escaping @Sendable (String) -> Void,
+    onSettlement: @escaping @Sendable (Settlement) -> Void, onMarginCall: @escaping @Sendable (MarginCall) -> Void
   ) {
+    state = Mutex(Heard(liquidations: LiquidationLog(names: names)))
     self.clock = clock
+    self.narrate = narrate
     self.onSettlement = onSettlement
     self.onMarginCall = onMarginCall
   }
@@ -48,7 +59,7 @@ final class ReplayEvents: Sendable {
 
   /// Follows a node's stream until the task is cancelled. Where one ends, the next node resumes it.
   func follow(_ network: ReplayNetwork) async {
-    let fresh: EventSubscription = EventSubscription(target: "/v1/stream?topics=settlements,margin")
+    let fresh: EventSubscription = EventSubscription(target: "/v1/stream?topics=settlements,margin,liquidations,blocks")
     var subscription: EventSubscription = fresh
     var node: Int = 0
     // Nodes that have pruned the blocks to resume from.
@@ -80,6 +91,12 @@ final class ReplayEvents: Sendable {
       let time = clock.market(at: Clock.wall)
       state.withLock { $0.marginCalls.append((call, time)) }
       onMarginCall(call)
+    } else if event.event == "block", let block: Block = JSONText.parse(Block.self, data) {
+      state.withLock { $0.height = block.height }
+    } else {
+      let time: Timestamp = clock.market(at: Clock.wall)
+      let line: String? = state.withLock { $0.liquidations.add(event: event.event, data, at: time) }
+      if let line { narrate("  " + line) }
     }
   }
 }

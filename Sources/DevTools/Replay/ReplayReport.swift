@@ -40,6 +40,28 @@ public struct ReplayReport: Codable, Sendable {
     public var time: String
   }
 
+  /// One account from the house's first action until it is cured or its debt is paid.
+  public struct Liquidation: Codable, Sendable {
+    public var account: String
+    /// Left out for accounts that are not the replay's own.
+    public var name: String?
+    /// Market time, equity and maintenance margin when it began.
+    public var time: String
+    public var equity: String
+    public var maintenance: String
+    public var lowestEquity: String
+    /// The furthest stage reached (LIQ-3).
+    public var stage: String
+    public var ended: Bool
+  }
+
+  /// What one layer of the default waterfall paid (LIQ-9).
+  public struct Layer: Codable, Sendable {
+    public var layer: Int
+    public var name: String
+    public var amount: String
+  }
+
   public struct Finality: Codable, Sendable {
     public var p50Milliseconds: Double?
     public var p99Milliseconds: Double?
@@ -62,6 +84,8 @@ public struct ReplayReport: Codable, Sendable {
   public var realSeconds: Int64
   public var snapshots: Int
   public var skipped: [Recording.Skipped]
+  /// What the reader inferred or left out.
+  public var notes: [String]
   public var instrumentsListed: Int
   public var transactions: Int
   public var actions: Int
@@ -81,6 +105,12 @@ public struct ReplayReport: Codable, Sendable {
   public var cashMoved: String?
   public var marks: Marks?
   public var marginCalls: [MarginCall]
+  public var liquidations: [Liquidation]
+  /// Losses beyond the defaulters' own equity: `badDebtPaid` plus `badDebtOutstanding`.
+  public var badDebt: String
+  public var badDebtPaid: [Layer]
+  /// Negative equity at the end, which the waterfall has not yet covered.
+  public var badDebtOutstanding: String
   public var finality: Finality
   public var certificateHeight: UInt64?
   public var finalHeight: UInt64?
@@ -96,6 +126,7 @@ extension ReplayReport {
   public func render(style: Style) -> String {
     var text = facts(style)
     if !settlements.isEmpty { text += "\n" + settlementTable.render(style: style) }
+    if !liquidations.isEmpty { text += "\n" + liquidationTable.render(style: style) }
     if let marks {
       text += "\n" + table(marks).render(style: style)
       text += style(.dim, "worst: \(marks.worst)") + "\n"
@@ -125,6 +156,12 @@ extension ReplayReport {
       "\(settlements.count) expiries, \(positionsSettled) positions"
         + (cashMoved.map { ", \(amount($0)) USD paid" } ?? ""))
     facts.add("margin calls", "\(marginCalls.count)")
+    let open: Int = liquidations.count { !$0.ended }
+    facts.add("liquidations", "\(liquidations.count)" + (open > 0 ? ", \(open) still under way" : ""))
+    let parts: [String] =
+      badDebtPaid.map { "\($0.name) \(amount($0.amount))" }
+      + (amount(badDebtOutstanding) == "0" ? [] : ["outstanding \(amount(badDebtOutstanding))"])
+    facts.add("bad debt", "\(amount(badDebt)) USD" + (parts.isEmpty ? "" : ": " + parts.joined(separator: ", ")))
     facts.add(
       "finality", "p50 \(milliseconds(finality.p50Milliseconds)), p99 \(milliseconds(finality.p99Milliseconds))")
     facts.add("certificate", certificateHeight.map { "covers height \($0)" } ?? "none")
@@ -132,7 +169,7 @@ extension ReplayReport {
     facts.add(
       "state root",
       rootsEqual
-        ? .init("\(root), equal on all \(nodes.count) nodes", .green) : .init("NOT equal on all nodes", .red))
+        ? .init("\(root) equal on all \(nodes.count) nodes", .green) : .init("NOT equal on all nodes", .red))
     return facts.render(style: style)
   }
 
@@ -154,6 +191,21 @@ extension ReplayReport {
       table.add([
         .init(item.expiry), .init(item.underlying), .init(HumanText.decimal(item.price)), "\(item.positions)",
         .init(item.paid.map(HumanText.decimal) ?? ""),
+      ])
+    }
+    return table
+  }
+
+  private var liquidationTable: TextTable {
+    var table: TextTable = TextTable([
+      .init("liquidated"), .init("from"), .init("equity", .right), .init("maintenance", .right),
+      .init("lowest", .right), .init("stage"), .init("ended"),
+    ])
+    for item in liquidations {
+      table.add([
+        .init(item.name ?? HumanText.short(item.account)),
+        .init(String(item.time.prefix(16).map { $0 == "T" ? " " : $0 })), .init(amount(item.equity)),
+        .init(amount(item.maintenance)), .init(amount(item.lowestEquity)), .init(item.stage), item.ended ? "yes" : "no",
       ])
     }
     return table

@@ -5,7 +5,7 @@ import Clearing
 import Primitives
 
 extension ReplaySession {
-  mutating func report(realSeconds: Int64) async -> ReplayReport {
+  mutating func report(realSeconds: Int64, inLiquidation: LiquidationsDocument?) async -> ReplayReport {
     voice.progress("comparing the nodes")
     if let document = await network.read(InstrumentsDocument.self, "/v1/instruments?consistency=local", node: 0) {
       count(document)
@@ -17,16 +17,19 @@ extension ReplaySession {
     let heard = events.heard
     if heard.interruptions > 0 {
       warnings.append(
-        "the event stream was interrupted \(heard.interruptions) times: settlements or margin calls may be missing")
+        "the event stream was interrupted \(heard.interruptions) times: some events may be missing")
     }
     if counts.unknown > 0 { warnings.append("no final receipt for \(counts.unknown) transactions") }
     if !isEqual { warnings.append("the nodes' state roots differ") }
     let certificate = await network.read(CertificateDocument.self, "/v1/certificates/latest", node: 0)
     let settlements = settlements(heard)
+    let debt: (total: String, paid: [ReplayReport.Layer], outstanding: String) =
+      heard.liquidations.badDebt(inLiquidation)
     return ReplayReport(
       source: source, chainId: network.chain.hex, marketFrom: Self.text(recording.snapshots.first?.time ?? 0),
       marketTo: Self.text(recording.snapshots.last?.time ?? 0), realSeconds: realSeconds,
-      snapshots: recording.snapshots.count, skipped: recording.skipped, instrumentsListed: listed,
+      snapshots: recording.snapshots.count, skipped: recording.skipped, notes: recording.notes,
+      instrumentsListed: listed,
       transactions: counts.transactions, actions: counts.actions, rejected: counts.rejected, unknown: counts.unknown,
       retried: counts.retried, trades: counts.trades,
       volume: ["options": lots(counts.optionLots), "futures": lots(counts.futureLots)],
@@ -34,7 +37,9 @@ extension ReplaySession {
       futuresNotional: money(Int64(clamping: counts.futuresNotional)), openInterest: openInterest.document,
       openInterestMost: openInterestMost.document, settlements: settlements,
       positionsSettled: settlements.reduce(0) { $0 + UInt64($1.positions) }, cashMoved: Self.sum(settlements),
-      marks: comparison.report, marginCalls: marginCalls(heard), finality: Self.finality(counts.latencies),
+      marks: comparison.report, marginCalls: marginCalls(heard), liquidations: heard.liquidations.liquidations,
+      badDebt: debt.total, badDebtPaid: debt.paid, badDebtOutstanding: debt.outstanding,
+      finality: Self.finality(counts.latencies),
       certificateHeight: certificate?.height, finalHeight: nodes.compactMap(\.height).max(),
       stateRoot: isEqual ? nodes.first?.stateRoot : nil, nodes: nodes, rootsEqual: isEqual, warnings: warnings)
   }

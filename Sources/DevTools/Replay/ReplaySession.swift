@@ -66,20 +66,18 @@ struct ReplaySession {
     let names = Dictionary(
       (takers.map(\.account) + makers).map { ($0.account.hex, $0.name) }, uniquingKeysWith: { first, _ in first })
     events = ReplayEvents(
-      clock: network.clock,
+      clock: network.clock, names: names, narrate: voice.narrate,
       onSettlement: { event in
         guard event.positions > 0 else { return }
         voice.narrate(
-          "  \(event.underlying) expiry \(event.expiry) settles at \(HumanText.decimal(event.price)): "
-            + "\(event.positions) positions" + (event.paid.map { ", \(HumanText.decimal($0)) USD paid" } ?? ""))
+          "  \(event.underlying) settles at \(LiquidationLog.dollars(event.price)): \(event.positions) positions"
+            + (event.paid.map { ", \(LiquidationLog.dollars($0)) paid" } ?? "")
+            + (ISO8601.parse(event.expiry).map { " (\(ExpiryName.format($0)))" } ?? ""))
       },
       onMarginCall: { event in
         voice.narrate(
-          """
-            margin call: \(names[event.account] ?? HumanText.short(event.account)) has equity \
-          \(HumanText.decimal(event.equity)) against maintenance margin of \
-          \(HumanText.decimal(event.maintenance)) USD
-          """)
+          "  \(names[event.account] ?? HumanText.short(event.account)): margin call, equity "
+            + "\(LiquidationLog.dollars(event.equity)), maintenance \(LiquidationLog.dollars(event.maintenance))")
       })
   }
 
@@ -98,8 +96,11 @@ struct ReplaySession {
       if place + 1 < recording.snapshots.count { await list(recording.snapshots[place + 1]) }
     }
     await waitForSettlements()
+    // A liquidation starts up to two rounds after the prices that cause it.
+    if let last = timeline.stops.last { await Self.sleep(until: clock.realTime(of: last.round + 3)) }
+    let inLiquidation: LiquidationsDocument? = await finalLiquidations()
     feeder.cancel()
-    return await report(realSeconds: (Clock.monotonic - started) / Duration64.second)
+    return await report(realSeconds: (Clock.monotonic - started) / Duration64.second, inLiquidation: inLiquidation)
   }
 
   // MARK: Beginning
@@ -109,6 +110,11 @@ struct ReplaySession {
       throw ReplayError("\(network.nodes[0]) did not return its instruments")
     }
     instruments.note(known)
+    if !known.instruments.isEmpty {
+      voice.note(
+        "the network already lists \(HumanText.count(Int64(known.instruments.count))) instruments, and those that the "
+          + "data lack get no prices; for a clean replay, create the devnet with --no-instruments")
+    }
     let deposits = takers.dropFirst(2).map { taker in
       Action.deposit(
         Deposit(
@@ -258,6 +264,20 @@ struct ReplaySession {
   }
 
   // MARK: End
+
+  /// The accounts that are still in liquidation, once the events up to the same height have arrived.
+  private mutating func finalLiquidations() async -> LiquidationsDocument? {
+    let path: String = "/v1/liquidations?consistency=local"
+    let document: LiquidationsDocument? = await network.read(LiquidationsDocument.self, path, node: 0)
+    if let document {
+      for _ in 0..<200 {
+        if events.heard.height >= document.height { return document }
+        try? await Task.sleep(for: .milliseconds(50))
+      }
+    }
+    warnings.append("\(network.nodes[0]) did not report its last liquidations: bad debt may be understated")
+    return document
+  }
 
   /// Everything that expired by the last snapshot is settled, or five seconds have passed.
   private mutating func waitForSettlements() async {

@@ -25,6 +25,22 @@ import Testing
     #expect(fit.fault(clock, now: 40 * Duration64.second)?.contains("after the first snapshot") == true)
   }
 
+  @Test func theSuggestionLeavesTimeToReadTheFilesAgain() {
+    var slow = fit
+    slow.readSeconds = 300
+    let clock = MarketClock(genesis: 0, start: slow.suggestion.start, rate: slow.suggestion.rate)
+    for seconds: Int64 in [200, 300, 600] {
+      slow.readSeconds = seconds
+      #expect(slow.fault(clock, now: (seconds + 10) * Duration64.second) == nil)
+    }
+  }
+
+  @Test func theSuggestionFitsManySnapshots() {
+    let many = ReplayFit(first: first, last: last, snapshots: 1_400)
+    #expect(
+      many.fault(MarketClock(genesis: 0, start: many.suggestion.start, rate: many.suggestion.rate), now: 0) == nil)
+  }
+
   @Test func refusesClocksThatDoNotFit() {
     let slow = MarketClock(genesis: 0, start: first - Duration64.minute, rate: 1)
     #expect(fit.fault(slow, now: 0)?.contains("the recording takes 5 d") == true)

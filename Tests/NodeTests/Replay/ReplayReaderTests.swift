@@ -59,16 +59,16 @@ import Testing
     let directory = try ScratchDirectory()
     let header = Chain.columns.map { $0 == "ask_price" ? "offer" : $0 }
     let path = try directory.write("chain.csv", Chain.file([Chain.row()], header: header))
-    #expect(refusal([path]) == "\(path):1: the header has no column ask_price")
+    #expect(refusal([path]).hasPrefix("\(path):1: the header has no column ask_price;"))
   }
 
   @Test(arguments: [
     (Chain.row(strike: "abc"), "strike"), (Chain.row(bid: "nan"), "bid_price"), (Chain.row(mark: "-1"), "mark_price"),
     (Chain.row(time: "yesterday"), "timestamp"), (Chain.row(type: "straddle"), "option_type"),
     (Chain.row(strike: "90000"), "contradicts"), (Chain.row(name: "BTC-31FEB26-1-C"), "instrument_name"),
-    (Chain.row(currency: "btc"), "currency"), (Chain.row(future: "0"), "futures_price"),
+    (Chain.row(currency: "b c"), "currency"), (Chain.row(future: "0"), "futures_price"),
     ("1,2,3", "13 comma-separated fields"),
-    (Chain.row(comment: "\"open"), "13 comma-separated fields"),
+    (Chain.row(comment: "\"open"), "never closed"),
     (Chain.row(time: "1678-01-01T00:00:00Z"), "before 1970"),
   ])
   func namesFileAndLineOfABadRow(row: String, reason: String) throws {
