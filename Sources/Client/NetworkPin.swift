@@ -26,22 +26,32 @@ public struct NetworkPin: Sendable {
       .verify(Array(JSONText.render(document, pretty: false).utf8))
   }
 
-  /// Why `receipt` does not prove what became of the transaction `sent`; nil if it does, or if no group key is pinned.
-  func doubt(about receipt: JSONValue, of sent: [UInt8]) -> String? {
-    guard let transaction = try? WireReader.decode(Transaction.self, from: sent) else { return nil }
-    do throws(ProofFault) {
-      guard let report: ProofReport = try verify(receipt, chain: transaction.chain) else { return nil }
-      if report.values["transaction"]?.string == TransactionCheck.hash(of: sent).hex { return nil }
-      // A repeated client ID is answered with the receipt of the first transaction.
-      let first: Transaction? = report.values["proof"]?["receipt"]?["signed"]?.string.flatMap { Hex.decode($0) }
-        .flatMap { try? WireReader.decode(Transaction.self, from: $0) }
-      guard let first, transaction.clientID != nil, first.clientID == transaction.clientID,
-        first.account == transaction.account, first.mode == transaction.mode, first.actions == transaction.actions
-      else { return "it is the receipt of another transaction" }
-      return nil
-    } catch {
-      return printable(error.description)
+  /// What `receipt` proves about the transaction `sent`, with the fields that the node left out. Nil without a group key.
+  func provenReceipt(_ receipt: JSONValue, of sent: [UInt8]) throws -> JSONValue? {
+    guard let transaction = try? WireReader.decode(Transaction.self, from: sent),
+      let proven: JSONValue = try verify(receipt, chain: transaction.chain)?.values
+    else { return nil }
+    guard proven["transaction"]?.string == TransactionCheck.hash(of: sent).hex || Self.repeats(transaction, proven)
+    else {
+      throw NodeError("it is the receipt of another transaction")
     }
+    // Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected.
+    let ofCopies: [RejectionCode] = [.nonceUsed, .nonceOutOfWindow, .expired]
+    if let code: String = proven["error"]?["code"]?.string, ofCopies.map(\.name).contains(code),
+      proven["sealed"]?.object == nil
+    {
+      throw NodeError("a copy was rejected as \(code), but the transaction may have executed before")
+    }
+    return proven
+  }
+
+  /// A repeated client ID is answered with the receipt of the first transaction.
+  private static func repeats(_ transaction: Transaction, _ receipt: JSONValue) -> Bool {
+    guard transaction.clientID != nil, let text = receipt["proof"]?["receipt"]?["signed"]?.string,
+      let bytes = Hex.decode(text), let first = try? WireReader.decode(Transaction.self, from: bytes)
+    else { return false }
+    return first.clientID == transaction.clientID && first.account == transaction.account
+      && first.mode == transaction.mode && first.actions == transaction.actions
   }
 }
 

@@ -88,10 +88,8 @@ public struct NodeAPI: Sendable {
       // The node should be the one to say that time is up: it knows more than a closed connection does.
       let reply = try await client.send(request, timeout: .seconds(timeoutSeconds + 2))
       let result: Submission = Self.judge(reply, hash: hash)
-      guard wait == .proven, [200, 202, 422].contains(reply.status) || result.failure == nil,
-        let doubt: String = pin?.doubt(about: result.receipt, of: bytes)
-      else { return result }
-      return Self.unknown(hash, "the receipt is not proven: \(doubt)")
+      let hasReceipt: Bool = result.failure == nil || [200, 202, 422].contains(reply.status)
+      return wait == .proven && hasReceipt ? verified(result, of: bytes, hash: hash) : result
     } catch {
       guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
       let failure = Self.failure(error)
@@ -99,14 +97,24 @@ public struct NodeAPI: Sendable {
     }
   }
 
-  private static func judge(_ reply: HTTPReply, hash: Digest) -> Submission {
-    let document = JSONText.parse(JSONValue.self, reply.body)
-    if let receipt = document?.completedReceipt, let status = receipt["status"]?.string {
-      guard status == "rejected" else { return Submission(receipt: receipt, failure: nil) }
-      let reason = receipt["error"]?["message"]?.string ?? receipt["error"]?["code"]?.string ?? "no reason given"
-      return Submission(
-        receipt: receipt, failure: CommandFailure(.failed, "rejected: \(printable(reason))", hint: hint(receipt)))
+  /// With a pinned group key, what the receipt's proof says in place of what the node says.
+  private func verified(_ result: Submission, of bytes: [UInt8], hash: Digest) -> Submission {
+    do {
+      return try pin?.provenReceipt(result.receipt, of: bytes)?.completedReceipt.map(Self.judge) ?? result
+    } catch {
+      return Self.unknown(hash, "the receipt is not proven: \(printable(String(describing: error)))")
     }
+  }
+
+  private static func judge(_ receipt: JSONValue) -> Submission {
+    guard receipt["status"] == "rejected" else { return Submission(receipt: receipt, failure: nil) }
+    let reason = receipt["error"]?["message"]?.string ?? receipt["error"]?["code"]?.string ?? "no reason given"
+    return Submission(
+      receipt: receipt, failure: CommandFailure(.failed, "rejected: \(printable(reason))", hint: hint(receipt)))
+  }
+
+  private static func judge(_ reply: HTTPReply, hash: Digest) -> Submission {
+    if let receipt = JSONText.parse(JSONValue.self, reply.body)?.completedReceipt { return judge(receipt) }
     let refusal = refusal(reply)
     // Anything but a clear refusal may have been passed on to the validators. A proxy also answers 502 when it loses the
     // node's reply.

@@ -13,6 +13,7 @@ import Platform
 import Primitives
 import Replica
 import ServiceLifecycle
+import Storage
 import Throttle
 
 struct TradingListener: Sendable {
@@ -65,16 +66,23 @@ struct TradingListener: Sendable {
     if let action = transaction.actions.first(where: \.tag.isForOperators) {
       throw APIError.operatorOnly("the action \(action.tag)")
     }
-    let account: AccountID = transaction.account
-    let (isUnknown, isObserver): (Bool, Bool) = try await api.host.readSpeculative { replica in
-      (!replica.isBehind && !replica.clearing.tables.accounts.contains(AccountKey(account)), replica.index == nil)
+    let (account, signer, hash): (AccountID, PublicKey, Digest) = (transaction.account, transaction.signer, input.hash)
+    let (refusal, isObserver): (RejectionCode?, Bool) = try await api.host.readSpeculative { replica in
+      let refusal: RejectionCode? = replica.isBehind ? nil : Self.refusal(of: signer, for: account, in: replica)
+      return (refusal == nil || replica.mayExecute(hash) ? nil : refusal, replica.index == nil)
     }
-    // As in OBS-5: a key that has never been funded cannot fill the ledger with rejections.
-    guard !isUnknown else {
-      throw APIError(
-        .conflict, RejectionCode.unknownAccount.name, "there is no account \(account.hex)",
-        hint: RejectionCode.unknownAccount.hint)
+    // A key without any rights must not fill the ledger with rejections. What it sent while it had them keeps its receipt.
+    if let refusal, try api.host.store.place(of: hash) == nil {
+      throw APIError(.conflict, refusal.name, refusal.message, hint: refusal.hint)
     }
     if isObserver { try clients.admit(.forwarded, units: 1 + extra, for: client) }
+  }
+
+  private static func refusal(of signer: PublicKey, for account: AccountID, in replica: Replica) -> RejectionCode? {
+    let key: AccountKey = AccountKey(account)
+    guard replica.clearing.tables.accounts.contains(key) else { return .unknownAccount }
+    guard replica.clearing.tables.subAccounts[key]?.owner ?? account != AccountID(signer) else { return nil }
+    let delegations: [Delegation] = replica.clearing.tables.delegations[key]?.delegations ?? []
+    return delegations.contains { $0.key == signer && $0.until >= replica.finalHeight } ? nil : .notAuthorized
   }
 }
