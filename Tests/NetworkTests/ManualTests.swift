@@ -48,6 +48,12 @@ extension NetworkTests {
       try expect(printed, "Pin the group key", /BTC-22APR26 +2 +3 +cancelled/)
     }
 
+    @Test func theRemoteTradingPageTradesThroughAURL() throws {
+      let printed: [String: String] = try follow("docs/remote-trading.md")
+      try expect(printed, "Trade through a URL", /BTC-22APR26 .*90000/)
+      try expect(printed, "Pin the group key", /BTC-22APR26 .*cancelled/)
+    }
+
     private func expect(_ printed: [String: String], _ heading: String, _ pattern: Regex<Substring>) throws {
       let output: String = try #require(printed[heading], "the page has no section \(heading)")
       #expect(output.contains(pattern), "\(heading):\n\(output)")

@@ -93,6 +93,12 @@ extension NetworkTests {
       #expect(Moment.wait(20) { network.queries(for: "missing.test") > asked + 6 })
       for node in 0..<3 { #expect(network.libraries(of: node) == [], devnet.logs()) }
 
+      // The command line resolves the same way: it gets as far as a port on which nobody listens.
+      for (host, reason) in [("one.test", "connection refused"), ("missing.test", "cannot resolve")] {
+        let status: Program.Result = try network.run(["status", "--node", "https://\(host):9"])
+        #expect(status.code == 3 && status.error.contains(reason), status.summary)
+      }
+
       let start: [String] = ["start", "--config", devnet.home(3) + "/novation.toml"]
       try devnet.configure(3, "\nlisten = \"127.0.0.1:", "\nlisten = \"missing.test:")
       let unknownHost: Program.Result = try network.run(start)

@@ -24,13 +24,22 @@ final class Socket {
     guard connected == 0 else { return nil }
   }
 
-  init?(loopbackPort port: UInt16) {
+  convenience init?(loopbackPort port: UInt16) { self.init(loopbackPort: port, from: 1) }
+
+  /// Connects from the address 127.0.0.`source`.
+  init?(loopbackPort port: UInt16, from source: UInt8) {
     descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
+    address.sin_addr.s_addr = (0x7f00_0000 | UInt32(source)).bigEndian
+    let bound = withUnsafePointer(to: &address) { pointer in
+      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        source == 1 ? 0 : bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
+      }
+    }
     address.sin_port = port.bigEndian
     address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    guard descriptor >= 0 else { return nil }
+    guard descriptor >= 0, bound == 0 else { return nil }
     let connected = withUnsafePointer(to: &address) { pointer in
       pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
         connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))

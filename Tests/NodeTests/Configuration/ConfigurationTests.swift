@@ -60,7 +60,14 @@ import Testing
     configuration.consensus.minimumDelay = 1_500_000
     configuration.ledger.mapSize = 3 << 29
     configuration.log.format = .json
+    configuration.trading.trustedProxies = ["127.0.0.1", "fd00::/8"]
     #expect(try parse(configuration.documentedText()) == configuration)
+  }
+
+  @Test func theTradingListenerIsOffAndUnknownToEarlierReleases() throws {
+    #expect(try parse("").trading.listen.isEmpty)
+    #expect(NodeConfiguration.template().contains("\n# [trading]\n"))
+    #expect(problems("[trading]\ntrusted_proxies = [\"::1\", \"nginx\"]").first?.hasSuffix("found \"nginx\"") == true)
   }
 
   @Test func relativePathsStartAtTheFile() throws {
@@ -156,7 +163,7 @@ import Testing
     #expect(
       problems("[nod]\nhome = \"x\"") == [
         "/etc/novation/novation.toml:1: nod: unknown section; expected one of "
-          + "[node] [identity] [network] [api] [consensus] [ledger] [limits] [log]"
+          + "[node] [identity] [network] [api] [consensus] [ledger] [limits] [log] [trading]"
       ])
   }
 
