@@ -116,6 +116,110 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/accounts/{id}/orders:
+    get:
+      operationId: getOrderHistory
+      tags: [reads]
+      summary: "An account's past and present orders"
+      description: "From the node's own index of final blocks. It answers 503 indexing while the index catches up, and 404 historyOff if it keeps none."
+      parameters:
+        - $ref: "#/components/parameters/AccountId"
+        - name: instrument
+          in: query
+          required: false
+          description: "Only this instrument."
+          schema:
+            type: string
+        - $ref: "#/components/parameters/FilterUnderlying"
+        - $ref: "#/components/parameters/FilterExpiry"
+        - $ref: "#/components/parameters/FilterKind"
+        - $ref: "#/components/parameters/FilterStrike"
+        - $ref: "#/components/parameters/FilterMinStrike"
+        - $ref: "#/components/parameters/FilterMaxStrike"
+        - name: state
+          in: query
+          required: false
+          description: "Only orders in these states: a comma-separated list of waiting, open, filled, cancelled, expired and rejected."
+          schema:
+            type: string
+        - name: since
+          in: query
+          required: false
+          description: "Only orders placed on or after this date or time."
+          schema:
+            type: string
+        - name: until
+          in: query
+          required: false
+          description: "Only orders placed up to this time, or through this date."
+          schema:
+            type: string
+        - name: limit
+          in: query
+          required: false
+          description: "From 1 to 1000; 100 by default."
+          schema:
+            type: integer
+        - name: cursor
+          in: query
+          required: false
+          description: "The value of next from the previous page."
+          schema:
+            type: string
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "One page."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/OrderHistory"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/accounts/{id}/pnl:
+    get:
+      operationId: getProfit
+      tags: [reads]
+      summary: "An account's realised and unrealised P&L"
+      description: "From the node's own index of final blocks. It answers 503 indexing while the index catches up, and 404 historyOff if it keeps none."
+      parameters:
+        - $ref: "#/components/parameters/AccountId"
+        - name: cursor
+          in: query
+          required: false
+          description: "The value of next from the previous page."
+          schema:
+            type: string
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "P&L by position, with totals."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Profit"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/accounts/{id}/greeks:
     get:
       operationId: getAccountGreeks
@@ -849,6 +953,34 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/heights:
+    get:
+      operationId: findHeight
+      tags: [reads]
+      summary: "The first block at or after a time"
+      description: "A binary search of this node's ledger, by block time."
+      parameters:
+        - name: time
+          in: query
+          required: true
+          description: "A date or time, such as 2026-03-25T09:00:00Z."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: "The block, if there is one."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/HeightSearch"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/stream:
     get:
       operationId: stream
@@ -857,10 +989,16 @@ paths:
       description: "Every node sends the same bytes for the same block. A stream starts now, at the height in from, or after the event in Last-Event-ID. It has no gaps, and can start as far back as the node retains blocks. Without from, the books topic starts with a bookSnapshot of each book that has orders, or of those listed in instruments. Each later book event replaces the levels that it lists, and quantity 0 removes a level. The orders topic is the market-by-order equivalent: an orderSnapshot of each book, then one orders event per block, with consecutive heights. Each order in it replaces the one with the same number, and quantity 0 removes it."
       parameters:
         - $ref: "#/components/parameters/Topics"
+        - name: account
+          in: query
+          required: false
+          description: "The account of the topic account, which sends its fills and then its changed orders for each final block."
+          schema:
+            type: string
         - name: instruments
           in: query
           required: false
-          description: "Limit trades, books, orders and greeks to these instruments: a comma-separated list of at most 64."
+          description: "Limit trades, books, orders, greeks and account to these instruments: a comma-separated list of at most 64."
           schema:
             type: string
         - name: from
@@ -885,13 +1023,15 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); trade (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for each leg of a combo trade (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
                 type: string
         "400":
           $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
         "410":
           description: "This node no longer has events that old (gone)."
           content:
@@ -1347,7 +1487,7 @@ components:
       name: topics
       in: query
       required: false
-      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, sealing, certificates and greeks. greeks covers the instruments listed in instruments."
+      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, certificates and greeks. greeks covers the instruments listed in instruments."
       schema:
         type: string
         default: "blocks,trades"
@@ -2780,6 +2920,250 @@ components:
           type: integer
         time:
           $ref: "#/components/schemas/Time"
+        combo:
+          description: "The combo that it is a leg of; absent otherwise."
+          type: string
+    AccountOrder:
+      type: object
+      description: "An order over its whole life. docs/spec/history.md says when a field is null."
+      required: [account, id, clientId, instrument, side, price, quantity, filled, remaining, averagePrice, fee, state, reason, timeInForce, origin, placed, height, time]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        id:
+          type: string
+        clientId:
+          type: [string, "null"]
+        instrument:
+          type: string
+        side:
+          description: "buy or sell"
+          type: [string, "null"]
+        price:
+          description: "The latest limit."
+          type: [string, "null"]
+        quantity:
+          description: "Filled plus remaining."
+          $ref: "#/components/schemas/Decimal"
+        filled:
+          description: "Over all amendments."
+          $ref: "#/components/schemas/Decimal"
+        remaining:
+          description: "For a closed order, what was left unfilled."
+          $ref: "#/components/schemas/Decimal"
+        averagePrice:
+          type: [string, "null"]
+        fee:
+          type: [string, "null"]
+        state:
+          description: "waiting, open, filled, cancelled, expired or rejected"
+          type: string
+        reason:
+          description: "For a cancelled or expired order: requested, timeInForce, selfTrade, margin, expiry, reduceOnly, limit, liquidation, protection, lease, band, bookFull or linked. For a rejected trigger: the rejection code."
+          type: [string, "null"]
+        timeInForce:
+          type: [string, "null"]
+        origin:
+          description: "order, quote, trigger, sealed or liquidation"
+          type: string
+        placed:
+          $ref: "#/components/schemas/Time"
+        height:
+          description: "The block of its latest change."
+          type: integer
+        time:
+          $ref: "#/components/schemas/Time"
+        changes:
+          description: "Only in a stream: one or more of placed, triggered, amended, filled and closed."
+          type: array
+          items:
+            type: string
+    AccountFill:
+      type: object
+      description: "A change of one position."
+      required: [account, kind, instrument, side, price, quantity, fee, role, order, clientId, trade, combo, position, realised, height, time]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        kind:
+          description: "trade, comboLeg, negotiated, liquidation, transfer or settlement"
+          type: string
+        instrument:
+          type: string
+        side:
+          description: "buy or sell"
+          type: string
+        price:
+          description: "For a settlement, the payoff of an option or the final price of a future."
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        fee:
+          $ref: "#/components/schemas/Decimal"
+        role:
+          description: "maker or taker; null without a trade."
+          type: [string, "null"]
+        order:
+          type: [string, "null"]
+        clientId:
+          type: [string, "null"]
+        trade:
+          type: [integer, "null"]
+        combo:
+          description: "The combo that the order was for."
+          type: [string, "null"]
+        position:
+          description: "After the fill; negative if short."
+          $ref: "#/components/schemas/Decimal"
+        realised:
+          description: "Before fees."
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+        time:
+          $ref: "#/components/schemas/Time"
+    Coverage:
+      type: object
+      description: "The blocks that an answer is made from."
+      required: [complete, fromHeight, fromTime]
+      properties:
+        complete:
+          description: "False if this node lacks earlier blocks."
+          type: boolean
+        fromHeight:
+          type: integer
+        fromTime:
+          $ref: "#/components/schemas/Time"
+    OrderHistory:
+      type: object
+      description: "One page of orders, newest first. It includes every block up to height, and may include later ones."
+      required: [account, orders, next, coverage, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        orders:
+          type: array
+          items:
+            $ref: "#/components/schemas/AccountOrder"
+        next:
+          description: "The cursor of the next page; null on the last. A page can be empty and still have one."
+          type: [string, "null"]
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    PositionProfit:
+      type: object
+      description: "P&L in one instrument."
+      required: [instrument, quantity, averagePrice, markPrice, realised, unrealised, fees, net]
+      properties:
+        instrument:
+          type: string
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        averagePrice:
+          type: [string, "null"]
+        markPrice:
+          type: [string, "null"]
+        realised:
+          description: "Before fees."
+          $ref: "#/components/schemas/Decimal"
+        unrealised:
+          $ref: "#/components/schemas/Decimal"
+        fees:
+          $ref: "#/components/schemas/Decimal"
+        net:
+          description: "Realised plus unrealised, less fees."
+          $ref: "#/components/schemas/Decimal"
+    ProfitTotals:
+      type: object
+      description: "Over all positions, on every page. The fees include those of position transfers and sealed orders."
+      required: [realised, unrealised, fees, net]
+      properties:
+        realised:
+          description: "Before fees."
+          $ref: "#/components/schemas/Decimal"
+        unrealised:
+          $ref: "#/components/schemas/Decimal"
+        fees:
+          $ref: "#/components/schemas/Decimal"
+        net:
+          description: "Realised plus unrealised, less fees."
+          $ref: "#/components/schemas/Decimal"
+    Reconciliation:
+      type: object
+      description: "Opening, deposits, transfers, liquidation, collateral and the net P&L add up to equity."
+      required: [opening, deposits, transfers, liquidation, collateral, equity, cash]
+      properties:
+        opening:
+          $ref: "#/components/schemas/Decimal"
+        deposits:
+          $ref: "#/components/schemas/Decimal"
+        transfers:
+          $ref: "#/components/schemas/Decimal"
+        liquidation:
+          $ref: "#/components/schemas/Decimal"
+        collateral:
+          $ref: "#/components/schemas/Decimal"
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        cash:
+          $ref: "#/components/schemas/Decimal"
+    Profit:
+      type: object
+      description: "P&L at exactly this height."
+      required: [account, positions, next, totals, reconciliation, coverage, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        positions:
+          description: "The open positions, on the first page, and then closed ones."
+          type: array
+          items:
+            $ref: "#/components/schemas/PositionProfit"
+        next:
+          description: "The cursor of the next page; null on the last."
+          type: [string, "null"]
+        totals:
+          $ref: "#/components/schemas/ProfitTotals"
+        reconciliation:
+          $ref: "#/components/schemas/Reconciliation"
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    HeightSearch:
+      type: object
+      description: "Where a time lies in the ledger."
+      required: [time, found, first, firstTime, mayBePruned, height, stateRoot, consistency]
+      properties:
+        time:
+          $ref: "#/components/schemas/Time"
+        found:
+          description: "The first block at or after the time; null if there is none yet."
+          type: [integer, "null"]
+        first:
+          description: "The oldest block with events."
+          type: integer
+        firstTime:
+          type: [string, "null"]
+        mayBePruned:
+          description: "An earlier block at or after the time may have been pruned."
+          type: boolean
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
     Trades:
       type: object
       required: [trades, height, stateRoot, consistency]
@@ -4245,6 +4629,9 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Fill"
+        fee:
+          description: "The sum of the fees of the fills; absent until the transaction has executed."
+          $ref: "#/components/schemas/Decimal"
         withdrawals:
           type: array
           description: "Numbers of the withdrawals that it requested, if any."
@@ -4304,6 +4691,9 @@ components:
         error:
           type: ["string", "null"]
           description: "Why the order was rejected, or why its remainder was cancelled, unless its time in force explains that. selfTrade also marks the account's resting orders that self-trade prevention cancelled."
+        side:
+          description: "buy or sell. Absent for a cancel, and for an amendment or a sealed order that did not trade."
+          type: string
     Fill:
       type: object
       required: [instrument, price, quantity, maker]
@@ -4317,6 +4707,17 @@ components:
         maker:
           type: string
           description: "The account of the resting order."
+        side:
+          description: "The sender's side: buy or sell."
+          type: string
+        fee:
+          description: "The sender's fee."
+          $ref: "#/components/schemas/Decimal"
+        trade:
+          type: integer
+        order:
+          description: "The sender's order; absent for a negotiated trade."
+          type: string
     Certificate:
       type: object
       description: "A group certificate. docs/spec/proofs.md explains how to verify it."
@@ -4374,6 +4775,9 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Hash"
+        signed:
+          description: "The transaction's canonical bytes, which prove the sides of its orders; absent if it has none or is sealed."
+          $ref: "#/components/schemas/Hex"
     Vote:
       type: object
       required: [validator, publicKey, message, signature]

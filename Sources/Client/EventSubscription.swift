@@ -14,7 +14,9 @@ public struct EventSubscription: Sendable {
   /// Nil until a node has sent an `id`.
   public private(set) var lastEventID: String?
 
-  public init(target: String) { self.target = target }
+  public init(target: String, after lastEventID: String? = nil) {
+    (self.target, self.lastEventID) = (target, lastEventID)
+  }
 
   /// Reads one connection to its end. `take` returns false to stop. Throws if the node does not answer.
   public mutating func read(

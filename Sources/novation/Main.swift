@@ -45,7 +45,8 @@ struct Novation: AsyncParsableCommand {
         name: "Query",
         subcommands: [
           StatusCommand.self, TopCommand.self, BookCommand.self, TradesCommand.self, ChainCommand.self,
-          QueryCommand.self, ReliabilityCommand.self, PriceCommand.self, VerifyCommand.self, ExportCommand.self,
+          ProfitCommand.self, QueryCommand.self, ReliabilityCommand.self, PriceCommand.self, VerifyCommand.self,
+          ExportCommand.self,
         ]),
       CommandGroup(
         name: "Operate",

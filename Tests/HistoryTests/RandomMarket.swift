@@ -38,8 +38,8 @@ struct RandomMarket {
   private var model: Model
   private var records: [RecordChange] = []
 
-  init(seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false) {
-    let start = Differential(seed: seed, regime: regime, isSealing: isSealing)
+  init(seed: UInt64, isSealing: Bool = false) {
+    let start = Differential(seed: seed, isSealing: isSealing)
     (engine, generator, model) = (start.engine, start.generator, start.model)
     var genesis = ClearingHouse(genesis: engine.genesis, chain: engine.chain, version: engine.rules.version)
     genesis.sealGenesis(into: &records)
@@ -48,7 +48,13 @@ struct RandomMarket {
   var accounts: [AccountID] { engine.tables.accounts.sortedKeys().map(\.id).filter { !SystemAccount.isReserved($0) } }
 
   mutating func step() -> HistoryBlock {
-    let input = generator.block(on: model)
+    var input = generator.block(on: model)
+    // The generator also makes transactions that no node could decode.
+    for (place, entry) in input.transactions.enumerated() {
+      input.transactions[place].transaction = entry.transaction.flatMap {
+        try? WireReader.decode(Transaction.self, from: $0.wireBytes)
+      }
+    }
     var result = BlockResult()
     engine.apply(input, into: &result)
     engine.releaseBlock()

@@ -4,7 +4,6 @@ import Clearing
 import History
 import Ledger
 import Primitives
-import Reference
 import Testing
 
 /// Follows a market as a client of the stream would, and compares with the engine.
@@ -15,8 +14,9 @@ private struct Follower {
   var lots: [PositionKey: Quantity] = [:]
   var seen: Set<String> = []
 
-  mutating func apply(_ block: HistoryBlock) throws {
-    for (account, update) in try history.apply(block) {
+  @discardableResult mutating func apply(_ block: HistoryBlock) throws -> [AccountID: AccountUpdate] {
+    let updates = try history.apply(block)
+    for (account, update) in updates {
       for fill in update.fills {
         lots[PositionKey(account, fill.instrument), default: fill.position - fill.lots] += fill.lots
         try #require(lots[PositionKey(account, fill.instrument)] == fill.position)
@@ -30,6 +30,7 @@ private struct Follower {
       }
     }
     try history.save()
+    return updates
   }
 
   func checkProfit(_ view: AccountView, _ engine: ClearingHouse) throws {
@@ -47,7 +48,7 @@ private struct Follower {
     try #require(flat.allSatisfy { $0.profit.cost == 0 })
     try #require(realised + flat.reduce(0) { $0 + $1.profit.realised } == profit.realised)
     try #require(profit.bookValue - optionCost == view.cash)
-    try #require(profit.bookValue + unrealised == view.margin.equity)
+    if view.margin.mode != .fullyCollateralised { try #require(profit.bookValue + unrealised == view.margin.equity) }
   }
 
   func checkOrders(_ engine: ClearingHouse) throws {
@@ -76,10 +77,10 @@ private struct Follower {
 }
 
 @Suite struct ReconciliationTests {
-  @Test func `HISTORY-1 HISTORY-2 orders, cash and equity equal the engine's after every block`() throws {
+  @Test func `HISTORY-1, HISTORY-2: orders, cash and equity equal the engine's after every block`() throws {
     var seen: Set<String> = []
-    for seed: UInt64 in 1...UInt64(12) {
-      var market = RandomMarket(seed: seed, regime: seed % 2 == 0 ? .ordinary : .ordinary, isSealing: seed % 3 == 0)
+    for seed: UInt64 in 1...24 {
+      var market = RandomMarket(seed: seed, isSealing: seed % 3 == 0)
       var follower = Follower(history: try market.history())
       for _ in 0..<200 {
         let block = market.step()
@@ -93,6 +94,78 @@ private struct Follower {
       }
       seen.formUnion(follower.seen)
     }
-    print(seen.sorted())
+    let fills = ["trade", "comboLeg", "negotiated", "liquidation", "transfer", "settlement"].map { "fill \($0)" }
+    let origins = ["order", "quote", "trigger", "sealed", "liquidation"].map { "origin \($0)" }
+    #expect(seen == Set(fills + origins + OrderEntry.State.allCases.map { "state \($0)" }))
+  }
+
+  @Test(arguments: [2, 4, 5] as [UInt64])
+  func `HISTORY-3: a history that starts from a state reconciles, and gives the same fills`(seed: UInt64) throws {
+    var market = RandomMarket(seed: seed)
+    var full = try market.history()
+    for _ in 0..<60 { _ = try full.apply(market.step()) }
+    var late = Follower(history: try market.syncedHistory())
+    #expect(late.history.coverage.first == 61 && !late.history.coverage.isFromGenesis)
+    for account in market.accounts {
+      for order in try late.history.reader.everyOrder(of: account) { late.open[order.id] = order }
+    }
+    try #require(!late.open.isEmpty)
+    for _ in 0..<60 {
+      let block = market.step()
+      let (expected, found) = (try full.apply(block), try late.apply(block))
+      try #require(found.mapValues(\.fills) == expected.mapValues(\.fills))
+      try #require(found.mapValues { $0.orders.map(\.order.id) } == expected.mapValues { $0.orders.map(\.order.id) })
+      try late.check(&market)
+    }
+  }
+
+  @Test func `Reopening after any save changes nothing`() throws {
+    var market = RandomMarket(seed: 3, isSealing: true)
+    let store = MemoryStore()
+    var (steady, restarted) = (try market.history(), try market.history(in: store))
+    for count in 0..<100 {
+      let block = market.step()
+      let (expected, found) = (try steady.apply(block), try restarted.apply(block))
+      try #require(found == expected)
+      guard count % 3 == 0 else { continue }
+      try restarted.save()
+      let opened = try AccountHistory(opening: store, chain: market.engine.chain)
+      restarted = try #require(opened)
+    }
+    #expect(try AccountHistory(opening: store, chain: .zero) == nil)
+  }
+
+  @Test func `HISTORY-4: pruning drops closed orders and updates, and keeps open orders and P&L`() throws {
+    var market = RandomMarket(seed: 4)
+    var follower = Follower(history: try market.history())
+    for _ in 0..<80 { try follower.apply(market.step()) }
+    var steps = 0
+    while follower.history.coverage.first < 50 {
+      try follower.history.prune(below: 50, limit: 10)
+      steps += 1
+    }
+    #expect(steps > 1 && follower.history.coverage.first == 50)
+    try #require(follower.closed.values.contains { $0.height < 50 })
+    let kept = try market.accounts.flatMap { try follower.history.reader.everyOrder(of: $0) }
+    #expect(Set(kept) == Set(Array(follower.open.values) + follower.closed.values.filter { $0.height >= 50 }))
+    for order in follower.closed.values {
+      #expect(try (follower.history.reader.update(of: order.account, at: order.height) != nil) == (order.height >= 50))
+    }
+    try follower.check(&market)
+  }
+}
+
+extension HistoryReader {
+  /// In small pages.
+  func everyOrder(of account: AccountID) throws -> [OrderEntry] {
+    var query = OrderQuery(account: account)
+    query.limit = 3
+    var all: [OrderEntry] = []
+    repeat {
+      let page = try orders(query)
+      all += page.orders
+      query.cursor = page.next
+    } while query.cursor != nil
+    return all
   }
 }

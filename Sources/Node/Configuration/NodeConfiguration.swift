@@ -8,6 +8,8 @@ public import Primitives
 public struct NodeConfiguration: Sendable, Equatable {
   public enum Role: String, Sendable, CaseIterable { case validator, observer }
   public enum History: String, Sendable, CaseIterable { case full, pruned }
+  /// When a node builds its index of orders and P&L (docs/spec/history.md).
+  public enum AccountHistory: String, Sendable, CaseIterable { case auto, always, off }
   /// What a node does that finds its ledger damaged when it starts.
   public enum OnDamage: String, Sendable, CaseIterable { case resync, stop }
   /// Who says that a validator that was put on standby is ready again: the node, or its operator.
@@ -45,6 +47,7 @@ public struct NodeConfiguration: Sendable, Equatable {
     public var socketGroup = ""
     /// Read-only listener; empty for none.
     public var listen = ""
+    public var accountHistory: AccountHistory = .auto
   }
 
   public struct Consensus: Sendable, Equatable {

@@ -78,6 +78,10 @@ extension Setting<NodeConfiguration> {
       setting(
         "api", "listen", .listener(\.api.listen, optional: true),
         "Read-only TCP listener for queries, metrics and the dashboard; \"\" for none."),
+      setting(
+        "api", "account_history", .choice(\.api.accountHistory),
+        "When to index orders and P&L: \"auto\" from the first request, \"always\" from the start, or \"off\"."
+      ).commentedByDefault,
     ]
   }
 

@@ -98,6 +98,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public var onHalt: (@Sendable (String) -> Void)?
   /// CKPT-5: called once when everything is there for another start of the node.
   public var onRestart: (@Sendable () -> Void)?
+  /// Called on the loop with each final block, before the streams hear of it.
+  public var onFinalized: (@Sendable (FinalizedBlock) -> Void)?
   private var isHalted = false
   /// DUP-3: before this the replica is not stepped, so nothing is signed.
   public private(set) var isStarted = false
@@ -521,6 +523,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)
     tellUpgrade()
+    onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
   }
 

@@ -32,9 +32,7 @@ extension APIServer {
     if try query["to"].flatMap({ Height($0) }) ?? .max > host.store.head()?.height ?? 0 { await host.flushLedger() }
     let newest = try host.store.head()
     let head = newest?.height ?? 0
-    // The block of the genesis has no events, and neither has that of a synced state.
-    let oldest: Height = try host.store.firstHeight() ?? 0
-    let first: Height = max(info.genesis.base + 1, try host.store.events(at: oldest) == nil ? oldest + 1 : oldest)
+    let first: Height = try firstHeightWithEvents()
     let from = try height(query["from"], "from") ?? first
     let to = try height(query["to"], "to") ?? .max
     guard from <= to || query["from"] == nil else {
@@ -82,6 +80,12 @@ extension APIServer {
       height += 1
     }
     return APIResponse.json(document)
+  }
+
+  /// The block of the genesis has no events, and neither has that of a synced state.
+  func firstHeightWithEvents() throws -> Height {
+    let oldest: Height = try host.store.firstHeight() ?? 0
+    return max(info.genesis.base + 1, try host.store.events(at: oldest) == nil ? oldest + 1 : oldest)
   }
 
   private func events(at height: Height) throws -> BlockEvents {

@@ -24,6 +24,7 @@ struct APIServer: Sendable {
   let publisher: PricePublisher
   let metrics: NodeMetrics
   let past: PastTrades
+  let history: HistoryService
   let log: Logger
   let reporter: ReliabilityReporter = ReliabilityReporter()
   /// Nil without a trading listener.
@@ -152,6 +153,10 @@ struct APIServer: Sendable {
     router.get("/metrics") { _, _ in try await metrics() }
     router.get("/v1/status") { _, _ in APIResponse.json(try await status()) }
     router.get("/v1/accounts/{id}") { request, context in try await account(request, context) }
+    let records: HistoryRoutes = HistoryRoutes(api: self)
+    router.get("/v1/accounts/{id}/orders") { request, context in try await records.orders(request, context) }
+    router.get("/v1/accounts/{id}/pnl") { request, context in try await records.profit(request, context) }
+    router.get("/v1/heights") { request, _ in try await records.height(request) }
     router.get("/v1/accounts/{id}/greeks") { request, context in try await accountGreeks(request, context) }
     router.get("/v1/accounts/{id}/survival") { request, context in try await survival.answer(request, context) }
     router.get("/v1/instruments") { request, _ in try await instruments(request) }

@@ -109,10 +109,12 @@ public struct NodeProcess: Sendable {
         "chain": "\(genesis.chain)", "height": "\(works.height)",
         "listen": "\(configuration.network.listen)", "socket": "\(configuration.api.socket)",
       ])
+    let history: HistoryService = HistoryService(host: host, genesis: genesis, configuration: configuration, log: log)
     do {
       let api = APIServer(
         host: host, info: info, publisher: publisher, metrics: metrics,
-        past: PastTrades(host.store, through: works.height, underlyings: genesis.market.underlyings), log: log,
+        past: PastTrades(host.store, through: works.height, underlyings: genesis.market.underlyings),
+        history: history, log: log,
         remoteClients: tradingGroup.map { _ in
           RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))
         })
@@ -120,9 +122,11 @@ public struct NodeProcess: Sendable {
         api, on: socket, group: apiGroup, tradingLoop: tradingGroup?.next(), halted: halted, notifier: notifier,
         reloader: Reloader(path: setup.configurationPath, running: configuration, level: level, log: log))
     } catch {
+      await history.stop()
       await stop(works, network, [apiGroup, tradingGroup])
       throw socket.failure ?? error
     }
+    await history.stop()
     await stop(works, network, [apiGroup, tradingGroup])
     log.info("node stopped")
     if let reason = halted.reason { throw NodeError("stopped to protect the ledger: \(reason)") }

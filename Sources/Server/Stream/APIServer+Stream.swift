@@ -4,6 +4,7 @@ import APIModel
 import Clearing
 import Execution
 import HTTPTypes
+import History
 import Hummingbird
 import Node
 import Primitives
@@ -13,6 +14,7 @@ extension APIServer {
   func stream(_ request: Request, max streamsMax: Int) async throws -> Response {
     let asked: StreamRequest = try StreamRequest(request, underlyings: info.genesis.market.underlyings)
     let wanted: StreamTopics = asked.wanted
+    if wanted.account != nil { try await requireHistory(from: asked.from) }
     let feed: StreamFeed = StreamFeed(asked)
     let books: (@Sendable (Replica) -> [BookView])? =
       wanted.has("books") || wanted.has("orders")
@@ -49,6 +51,13 @@ extension APIServer {
     }
   }
 
+  /// The wait is short, because a client gives up on a response that does not begin.
+  private func requireHistory(from height: Height?) async throws {
+    let final: Height = try await host.readSpeculative { $0.finalHeight }
+    let coverage: HistoryCoverage = try await history.reach(final, within: 2 * Duration64.second)
+    if let height, max(height, info.genesis.base + 1) < coverage.first { throw APIError.historyGone(coverage) }
+  }
+
   private func tooManyStreams(_ most: Int) -> APIError {
     APIError(
       .tooManyRequests, "tooManyStreams", "\(most) event streams are open, or too many are replaying history",
@@ -62,7 +71,7 @@ extension APIServer {
       try await offLoop {
         var writer: StreamWriter = StreamWriter(
           body: body, events: StreamEvents(underlyings: info.genesis.market.underlyings, wanted: asked.wanted),
-          cursor: StreamCursor(next: height, after: asked.after), idleTimeout: limits.idleTimeout)
+          cursor: StreamCursor(next: height, after: asked.after), history: history, idleTimeout: limits.idleTimeout)
         try await write(&writer)
         try await writer.finish()
       }

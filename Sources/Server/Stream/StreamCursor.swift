@@ -1,6 +1,7 @@
 // A stream's position in the chain. It decides which events the client still lacks, and which `id` resumes without a gap or a
 // repeat when no event has carried one.
 
+import History
 import Node
 import Primitives
 
@@ -18,9 +19,9 @@ struct StreamCursor {
   }
 
   /// The text of the block's events that the client lacks.
-  mutating func advance(over block: StreamBlock, _ events: StreamEvents) -> String {
+  mutating func advance(over block: StreamBlock, own: AccountUpdate?, _ events: StreamEvents) -> String {
     guard block.height >= next else { return "" }
-    var list: ArraySlice<StreamEvent> = events.events(of: block)[...]
+    var list: ArraySlice<StreamEvent> = events.events(of: block, own: own)[...]
     if let id = partial.take(), let place = list.firstIndex(where: { $0.id == id }) { list = list[(place + 1)...] }
     next = block.height + 1
     written = list.last?.id ?? written

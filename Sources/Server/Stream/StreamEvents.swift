@@ -4,6 +4,7 @@ import APIModel
 import Clearing
 import Consensus
 import FoundationEssentials
+import History
 import Node
 import Platform
 import Primitives
@@ -14,7 +15,7 @@ import Threshold
 struct StreamTopics: Sendable {
   static let names: Set<String> = [
     "blocks", "trades", "books", "orders", "marks", "settlements", "margin", "liquidations", "certificates", "greeks",
-    "sealing",
+    "sealing", "account",
   ]
   /// Instruments that may be named.
   static let instrumentsMax = 64
@@ -22,6 +23,8 @@ struct StreamTopics: Sendable {
   var topics: Set<String>
   /// Trades, books and orders of these alone; empty for all.
   var instruments: [InstrumentID] = []
+  /// Whose orders and fills; set with the topic `account`.
+  var account: AccountID?
 
   /// Certificates and greeks have no id, so a stream of nothing else has nothing to resume.
   var isResumable: Bool { !topics.isSubset(of: ["certificates", "greeks"]) }
@@ -44,12 +47,13 @@ struct StreamEvents {
   let underlyings: [UnderlyingTerms]
   let wanted: StreamTopics
 
-  /// The events of a block in order, with their ids.
-  func events(of block: StreamBlock) -> [StreamEvent] {
+  /// The events of a block in order, with their ids. `own` is what it did to the wanted account.
+  func events(of block: StreamBlock, own: AccountUpdate? = nil) -> [StreamEvent] {
     var list: [StreamEvent] = []
     for event in block.events { add(event, of: block, to: &list) }
     if wanted.has("books") { addBooks(of: block, to: &list) }
     if wanted.has("orders") { addOrders(of: block, to: &list) }
+    if let own { add(own, of: block, to: &list) }
     if wanted.has("blocks") {
       add(
         "block", "\(block.height)",
@@ -170,6 +174,23 @@ struct StreamEvents {
       if now.side == .buy { books[place].bids.append(order) } else { books[place].asks.append(order) }
     }
     add("orders", "\(block.height).orders", OrdersEventDocument(height: block.height, books: books), to: &list)
+  }
+
+  // MARK: One account
+
+  private func add(_ update: AccountUpdate, of block: StreamBlock, to list: inout [StreamEvent]) {
+    guard let account = wanted.account else { return }
+    for (place, fill) in update.fills.enumerated()
+    where wanted.concerns(fill.instrument) || fill.combo.map(wanted.concerns) == true {
+      let document: AccountFillDocument = AccountFillDocument(
+        fill, of: account, height: block.height, time: block.header.timestamp, underlyings: underlyings)
+      add("fill", "\(block.height).fill.\(place)", document, to: &list)
+    }
+    for changed in update.orders where wanted.concerns(changed.order.instrument) {
+      let document: AccountOrderDocument = AccountOrderDocument(
+        changed.order, changes: changed.changes, underlyings: underlyings)
+      add("order", "\(block.height).order.\(changed.order.id)", document, to: &list)
+    }
   }
 
   // MARK: Everything else

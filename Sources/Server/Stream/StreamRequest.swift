@@ -43,7 +43,11 @@ struct StreamRequest: Sendable {
     guard !topics.contains("greeks") || !instruments.isEmpty else {
       throw .malformed("the greeks topic needs a list of instruments", hint: "Add instruments=NAME,NAME.")
     }
-    return StreamTopics(topics: topics, instruments: instruments)
+    guard topics.contains("account") else { return StreamTopics(topics: topics, instruments: instruments) }
+    guard let account = query["account"].flatMap({ AccountID(hex: String($0)) }) else {
+      throw .malformed("the account topic needs an account of 64 hex digits", hint: "Add account=PUBLIC_KEY.")
+    }
+    return StreamTopics(topics: topics, instruments: instruments, account: account)
   }
 
   /// Whether the client wants to hear of blocks before they are final.

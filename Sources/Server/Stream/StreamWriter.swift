@@ -1,5 +1,6 @@
 // Writes one event stream: its events, its position and its keep-alives.
 
+import History
 import Hummingbird
 import NIOCore
 import Node
@@ -17,14 +18,19 @@ struct StreamWriter {
   let events: StreamEvents
   private var body: any ResponseBodyWriter
   private var cursor: StreamCursor
+  private let history: HistoryService
   private let keepAliveInterval: Int64
   /// When the last event or keep-alive was written.
   private var lastWrite: Instant = Clock.monotonic
 
-  init(body: any ResponseBodyWriter, events: StreamEvents, cursor: StreamCursor, idleTimeout: Int64) {
+  init(
+    body: any ResponseBodyWriter, events: StreamEvents, cursor: StreamCursor, history: HistoryService,
+    idleTimeout: Int64
+  ) {
     self.body = body
     self.events = events
     self.cursor = cursor
+    self.history = history
     keepAliveInterval = min(idleTimeout / 4, Self.silenceMax)
   }
 
@@ -37,12 +43,16 @@ struct StreamWriter {
   }
 
   mutating func write(_ blocks: [StreamBlock]) async throws {
-    for block in blocks { try await write(cursor.advance(over: block, events)) }
+    var own: [Height: AccountUpdate] = [:]
+    if let account = events.wanted.account, let first = blocks.first, let last = blocks.last {
+      own = try await history.updates(of: account, in: first.height...last.height)
+    }
+    for block in blocks { try await write(cursor.advance(over: block, own: own[block.height], events)) }
   }
 
   mutating func write(_ item: StreamItem) async throws {
     switch item {
-    case .block(let block): try await write(cursor.advance(over: block, events))
+    case .block(let block): try await write([block])
     case .speculation(let change): try await write(events.event(of: change) ?? "")
     case .certificate(let certificate): try await write(events.event(of: certificate))
     }

@@ -9,9 +9,10 @@ struct ExportCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "export", abstract: "Export trades, settlements, fees or account statements as CSV or JSON.",
     discussion: """
-      Rows come from the node's ledger in chain order, from height --from to height --to. A missing height is an \
-      error, so an export never has gaps. The last line on standard error gives the --from value for the next \
-      export. Each event has the same sequence number on every node.
+      Rows come from the node's ledger in chain order, from --from to --to. Each is a height, a date or a time \
+      (UTC); a date in --to includes that day. A missing height is an error, so an export never has gaps. The last \
+      line on standard error gives the --from value for the next export. \
+      Each event has the same sequence number on every node.
       """,
     subcommands: [Trades.self, Settlements.self, Fees.self, Statement.self])
 
@@ -121,18 +122,21 @@ struct ExportCommand: AsyncParsableCommand {
 }
 
 struct ExportOptions: ParsableArguments {
-  @Option(help: "First height. (default: the oldest in the ledger)") var from: UInt64?
-  @Option(help: "Last height. (default: the newest stored)") var to: UInt64?
+  @Option(help: "First height, date or time. (default: the oldest in the ledger)") var from: ExportBound?
+  @Option(help: "Last height, date or time. (default: the newest stored)") var to: ExportBound?
   @Option(help: "Key name or account ID (64 hexadecimal digits).") var account: String?
   @OptionGroup var socket: SocketOption
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
-    if let from, from >= ordinalLimit {
+    if case .height(let from) = from, from >= ordinalLimit {
       throw ValidationError("--from is \(from), but must be a height below \(ordinalLimit).")
     }
-    if let from, let to, to < from {
+    if case .time(let from) = from, case .time(let to) = to, to.end < from.time {
+      throw ValidationError("--to must not be before --from.")
+    }
+    if case .height(let from) = from, case .height(let to) = to, to < from {
       throw ValidationError("--to is \(to), but must not be below --from, which is \(from).")
     }
   }
@@ -157,6 +161,12 @@ struct ExportOptions: ParsableArguments {
   func read(
     types: [String], account: String?, through end: UInt64?, _ take: (JSONValue) -> Void
   ) async throws -> UInt64 {
+    let range: ExportRange = try await ExportRange(
+      from: self.from, to: self.to, api: socket.api, timeout: timeout.timeout.duration)
+    if let last = range.emptyAfter { return last }
+    let (from, to): (Height?, Height?) = (range.from, range.to)
+    let progress: Progress = Progress("exporting")
+    defer { progress.finish() }
     let deadline = ContinuousClock.now + timeout.timeout.duration
     var next = from
     while true {
@@ -175,6 +185,9 @@ struct ExportOptions: ParsableArguments {
           hint: "height \(from) does not exist yet; lower --from or try again later")
       }
       for event in page["events"]?.array ?? [] { take(event) }
+      if !Terminal.output.isInteractive {
+        progress.update("height \(last) of \(min(to ?? .max, UInt64(clamping: head)))")
+      }
       // Nobody takes the rest.
       if Terminal.isOutputOver { throw ExitCode.success }
       next = UInt64(clamping: last) &+ 1

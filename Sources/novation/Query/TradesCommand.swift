@@ -47,41 +47,14 @@ struct TradesCommand: AsyncParsableCommand {
   /// Follows the stream for ever, or until enough trades were printed; from the next block on, or from an earlier one.
   private func read(into tape: TradeTape, from height: String?) async throws {
     var subscription: EventSubscription = EventSubscription(target: target(from: height))
-    var wasConnected: Bool = false
-    while !Task.isCancelled {
-      let failure: CommandFailure
-      var isTemporary: Bool = true
-      do throws(ClientError) {
-        let outcome: EventSubscription.Outcome = try await subscription.read(
-          from: options.socket.api.client,
-          opened: {
-            tape.failed(nil)
-            wasConnected = true
-          }, take: { !take($0, into: tape) })
-        switch outcome {
-        case .finished: return
-        case .interrupted:
-          try? await Task.sleep(for: .milliseconds(200))
-          continue
-        case .refused(let reply):
-          failure = Self.failure(reply)
-          // A node that has just restarted may be full, or behind the last event.
-          isTemporary = reply.status == 429 || reply.status >= 500
-        }
-      } catch {
-        failure = NodeAPI.failure(error)
+    do {
+      try await subscription.follow(options.socket.api.client, isPatient: options.isLive, trouble: tape.failed) {
+        !take($0, into: tape)
       }
+    } catch let failure as CommandFailure {
       tape.failed(failure)
-      guard isTemporary, options.isLive || wasConnected else { throw failure }
-      try await Task.sleep(for: .seconds(1))
+      throw failure
     }
-  }
-
-  private static func failure(_ refusal: HTTPReply) -> CommandFailure {
-    let error: JSONValue? = JSONText.parse(JSONValue.self, refusal.body)?["error"]
-    return CommandFailure(
-      .failed, "the node refused the stream: \(printable(error?.text("message") ?? "status \(refusal.status)"))",
-      hint: printable(error?.text("hint") ?? "check the instrument names"))
   }
 
   private func target(from height: String?) -> String {
@@ -100,11 +73,15 @@ struct TradesCommand: AsyncParsableCommand {
       return false
     }
     guard !options.isLive else { return false }
-    Terminal.output.line(
-      options.json
-        ? JSONText.render(trade, pretty: false)
-        : ["time", "instrument", "combo", "takerSide", "quantity", "price"].map { trade.text($0) }
-          .filter { !$0.isEmpty }.map(printable).joined(separator: "  "))
+    if options.json {
+      Terminal.output.line(JSONText.render(trade, pretty: false))
+    } else {
+      let words: [String] = [
+        HumanText.time(trade.tradeTime), trade.tradedName, trade.text("takerSide"), trade.amount("quantity"),
+        trade.amount("price"), trade.isLeg ? "leg" : "",
+      ]
+      Terminal.output.line(words.filter { !$0.isEmpty }.map(printable).joined(separator: "  "))
+    }
     return tape.count >= options.count ?? .max || Terminal.isOutputOver
   }
 }
@@ -153,17 +130,23 @@ extension MarketView {
     guard !trades.isEmpty else { return "no trades yet\n" }
     var table = TextTable([
       .init("TIME"), .init("INSTRUMENT"), .init("TAKER"), .init("PRICE", .decimal), .init("QUANTITY", .decimal),
+      .init(""),
     ])
     for trade in trades {
       let side = trade.text("takerSide")
-      let legs = trade["legs"]?.array?.first?.text("time") ?? ""
       table.add([
-        .init(HumanText.time(trade.text("time").isEmpty ? legs : trade.text("time"))),
-        .init(trade.text("instrument").isEmpty ? trade.text("combo") : trade.text("instrument")),
+        .init(HumanText.time(trade.tradeTime)), .init(trade.tradedName),
         .init(side, side == "buy" ? .green : .red), .init(HumanText.decimal(trade.text("price"))),
-        .init(HumanText.decimal(trade.text("quantity"))),
+        .init(HumanText.decimal(trade.text("quantity"))), .init(trade.isLeg ? "leg" : ""),
       ])
     }
     return table.render(style: style)
   }
+}
+
+extension JSONValue {
+  /// The trade of a whole combo has no instrument or time of its own.
+  fileprivate var tradedName: String { self["instrument"]?.string ?? text("combo") }
+  fileprivate var tradeTime: String { self["time"]?.string ?? self["legs"]?.array?.first?.text("time") ?? "" }
+  fileprivate var isLeg: Bool { self["instrument"] != nil && self["combo"] != nil }
 }

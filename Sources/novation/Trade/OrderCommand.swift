@@ -9,7 +9,7 @@ import Primitives
 struct OrderCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "order", abstract: "Place, cancel, amend and list orders: limit, market, stop, iceberg.",
-    subcommands: [Place.self, Cancel.self, Amend.self, List.self])
+    subcommands: [Place.self, Cancel.self, Amend.self, List.self, OrderHistoryCommand.self, OrderWatchCommand.self])
 
   enum SideArgument: String, WordArgument { case buy, sell }
   enum TimeInForceArgument: String, WordArgument { case gtc, ioc, fok, gtt, auctionOnly }

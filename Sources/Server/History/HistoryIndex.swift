@@ -1,0 +1,88 @@
+// The account history's file: opening or rebuilding it, and when to save and prune. Confined to the queue of `HistoryService`.
+
+import Clearing
+import Execution
+import History
+import Ledger
+import Logging
+import Node
+import Platform
+import Primitives
+import Storage
+
+final class HistoryIndex {
+  static let fileName: String = "accounts.mdb"
+
+  /// What is lost in a crash is read from the ledger again.
+  private static let savePause: Int64 = Duration64.second
+  private static let unsavedRecordsMax: Int = 50_000
+  /// Blocks without updates are saved in groups, fewer than the shortest history that a ledger keeps.
+  private static let unsavedBlocksMax: Height = 50
+
+  private let file: IndexFile
+  private let source: HistorySource
+  private let home: String
+  private var history: AccountHistory
+  private var unsaved: [Height: [AccountID: AccountUpdate]] = [:]
+  private var savedHeight: Height
+  private var savedAt: Instant = Clock.monotonic
+
+  /// Opens the file. Without a usable one, HISTORY-3 chooses the state to begin with.
+  init(path: String, source: HistorySource, home: String, log: Logger) throws {
+    (self.source, self.home) = (source, home)
+    try Self.requireRoom(home)
+    let chain: Digest = source.genesis.chain
+    let existing: IndexFile = try IndexFile(path: path)
+    if let found = try AccountHistory(opening: existing, chain: chain) {
+      (file, history) = (existing, found)
+    } else {
+      existing.close()
+      IndexFile.remove(at: path)
+      file = try IndexFile(path: path)
+      let (seed, held): (HistorySeed, [Digest: [UInt8]]) =
+        source.isComplete ? (HistorySeed(genesis: source.genesis.market), [:]) : try source.newestState()
+      history = try AccountHistory(seed: seed, held: held, in: file, chain: chain)
+      log.info("building the account history", metadata: ["from": "\(seed.height)"])
+    }
+    savedHeight = history.coverage.height
+  }
+
+  func close() { file.close() }
+
+  var coverage: HistoryCoverage { history.coverage }
+
+  func apply(_ block: HistoryBlock) throws {
+    let updates: [AccountID: AccountUpdate] = try history.apply(block)
+    if !updates.isEmpty { unsaved[block.height] = updates }
+    let hasEnough: Bool = history.unsavedCount > 0 || block.height - savedHeight >= Self.unsavedBlocksMax
+    guard history.unsavedCount >= Self.unsavedRecordsMax || hasEnough && Clock.monotonic - savedAt >= Self.savePause
+    else { return }
+    let added: Int = history.unsavedCount
+    try save()
+    if let first = try? source.store.firstHeight(), first > coverage.first {
+      try history.prune(below: first, limit: max(Self.unsavedRecordsMax, 2 * added))
+    }
+  }
+
+  func save() throws {
+    try Self.requireRoom(home)
+    try history.save()
+    (unsaved, savedHeight, savedAt) = ([:], coverage.height, Clock.monotonic)
+  }
+
+  /// A reader that sees every applied block.
+  func reader() throws -> HistoryReader {
+    if history.unsavedCount > 0 { try save() }
+    return history.reader
+  }
+
+  func update(of account: AccountID, at height: Height) throws(StoreError) -> AccountUpdate? {
+    height > savedHeight ? unsaved[height]?[account] : try history.reader.update(of: account, at: height)
+  }
+
+  /// The index stops well before the ledger would.
+  private static func requireRoom(_ home: String) throws(StoreError) {
+    guard let disk = DiskBudget(home: home), disk.room < disk.reserve else { return }
+    throw StoreError(.full, "the disk is nearly full")
+  }
+}

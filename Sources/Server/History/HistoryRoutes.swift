@@ -1,0 +1,108 @@
+// The routes of an account's order history and P&L, and the one that finds a block by its time.
+
+import APIModel
+import Clearing
+import Execution
+import History
+import Hummingbird
+import Ledger
+import Node
+import Platform
+import Primitives
+import Replica
+import Storage
+
+struct HistoryRoutes: Sendable {
+  let api: APIServer
+
+  private var underlyings: [UnderlyingTerms] { api.info.genesis.market.underlyings }
+
+  func orders(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let query: OrderQuery = try OrderQuery(request, account: try context.accountID(), underlyings: underlyings)
+    let point: ReadPoint = try await catchUp(with: try options(request), for: query.account)
+    let (reader, covered): (HistoryReader, HistoryCoverage) = try await api.history.reader()
+    return try await offLoop {
+      let page: (orders: [OrderEntry], next: OrderQuery.Cursor?) = try reader.orders(query)
+      let isPruned: Bool = covered.first > covered.start + 1
+      let oldest: Height = max(covered.first, try api.host.store.firstHeight() ?? 0)
+      let time: Timestamp = isPruned ? try api.host.store.block(at: oldest)?.timestamp ?? Clock.wall : covered.startTime
+      return APIResponse.json(
+        OrderHistoryDocument(
+          account: query.account.hex, orders: page.orders.map { AccountOrderDocument($0, underlyings: underlyings) },
+          next: page.next.map { "\($0.placed)-\($0.id)" },
+          coverage: CoverageDocument(
+            complete: covered.isFromGenesis && !isPruned, fromHeight: isPruned ? oldest : covered.first,
+            fromTime: ISO8601.format(time)),
+          height: point.height, stateRoot: point.stateRoot, consistency: point.consistency))
+    }
+  }
+
+  func profit(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let account: AccountID = try context.accountID()
+    var cursor: InstrumentID?
+    if let text = request.uri.queryParameters["cursor"] {
+      guard let raw = UInt64(text) else { throw APIError.badCursor(text) }
+      cursor = InstrumentID(raw: raw)
+    }
+    let options: ReadOptions = try options(request)
+    _ = try await catchUp(with: options, for: account)
+    let (answers, answer): (AsyncThrowingStream<ProfitDocument, any Error>, AsyncThrowingStream.Continuation) =
+      AsyncThrowingStream.makeStream(of: ProfitDocument.self)
+    try await api.host.readLocal { [cursor] replica in
+      guard let view = replica.account(account) else { throw APIError.noAccount(account.hex) }
+      let point: ReadPoint = ReadPoint(replica.point(options.consistency))
+      api.history.read(at: point.height) { found in
+        answer.yield(
+          with: Result {
+            let (reader, covered): (HistoryReader, HistoryCoverage) = try found.get()
+            return try ProfitDocument(view, at: point, from: reader, covered, cursor: cursor, underlyings: underlyings)
+          })
+      }
+    }
+    for try await document in answers { return APIResponse.json(document) }
+    throw APIError.stopping
+  }
+
+  /// A binary search of the ledger.
+  func height(_ request: Request) async throws -> Response {
+    guard let time = try request.time("time")?.time else {
+      throw APIError.malformed("time is missing", hint: "Add time=2026-03-25T09:00:00Z.")
+    }
+    await api.host.flushLedger()
+    return try await offLoop {
+      let store: LMDBStore = api.host.store
+      let head: LedgerHead? = try store.head()
+      let first: Height = try api.firstHeightWithEvents()
+      let end: Height = max(first, (head?.height ?? 0) + 1)
+      let found: Height = try store.firstHeight(since: time, in: first..<end)
+      return APIResponse.json(
+        HeightDocument(
+          time: ISO8601.format(time), found: found < end ? found : nil, first: first,
+          firstTime: try store.block(at: first).map { ISO8601.format($0.timestamp) },
+          mayBePruned: found == first && first > api.info.genesis.base + 1, height: head?.height ?? 0,
+          stateRoot: (head?.stateRoot ?? .zero).hex, consistency: "local"))
+    }
+  }
+
+  /// The history holds only final blocks.
+  private func options(_ request: Request) throws -> ReadOptions {
+    var options: ReadOptions = try ReadOptions(request)
+    if options.consistency == .speculative { options.consistency = .local }
+    return options
+  }
+
+  /// Waits until the history has the state that the read must see.
+  private func catchUp(with options: ReadOptions, for account: AccountID) async throws -> ReadPoint {
+    guard !SystemAccount.isReserved(account) else {
+      throw APIError.malformed("the house's accounts have no history", hint: "See /v1/events.")
+    }
+    let point: ReadPoint = try await api.read(options) { replica, point in
+      guard replica.clearing.tables.accounts.contains(AccountKey(account)) else {
+        throw APIError.noAccount(account.hex)
+      }
+      return point
+    }
+    try await api.history.reach(point.height, within: options.timeout)
+    return point
+  }
+}

@@ -1,0 +1,275 @@
+// Keeps the account history up to date on a queue of its own, and answers the API from it. The replica never waits for it: a block
+// that it misses is read from the ledger.
+
+import Clearing
+import Consensus
+import Dispatch
+import Execution
+import HTTPTypes
+import History
+import Ledger
+import Logging
+import NIOCore
+import Node
+import Platform
+import Primitives
+import Replica
+import Storage
+import Synchronization
+
+/// `index`, `failure` and `isStopped` are confined to `queue`.
+final class HistoryService: @unchecked Sendable {
+  typealias Read = @Sendable (Result<(HistoryReader, HistoryCoverage), APIError>) -> Void
+
+  /// What the replica's loop hands over.
+  private struct Inbox {
+    var isStarted: Bool = false
+    var isScheduled: Bool = false
+    /// The newest final blocks, ascending.
+    var blocks: [FinalizedBlock] = []
+    var events: Int = 0
+    var reads: [(height: Height, answer: Read)] = []
+  }
+
+  private static let inboxBlocksMax: Int = 1_024
+  private static let inboxEventsMax: Int = 100_000
+  /// Requests get their turn between steps of this length.
+  private static let step: Int64 = 20 * Duration64.millisecond
+  private static let retryPause: Int64 = 10 * Duration64.second
+
+  private let host: ReplicaHost
+  private let source: HistorySource
+  private let configuration: NodeConfiguration
+  private let path: String
+  private let log: Logger
+  private let queue: DispatchQueue = DispatchQueue(label: "history")
+  private let inbox: Mutex<Inbox> = Mutex(Inbox())
+  private var index: HistoryIndex?
+  private var failure: (reason: String, at: Instant)?
+  private var isStopped: Bool = false
+
+  init(host: ReplicaHost, genesis: Genesis, configuration: NodeConfiguration, log: Logger) {
+    (self.host, self.configuration, self.log) = (host, configuration, log)
+    source = HistorySource(store: host.store, genesis: genesis)
+    path = NodeHome.databasePath(ledger: configuration.node.home + "/ledger") + "/" + HistoryIndex.fileName
+    let mode: NodeConfiguration.AccountHistory = configuration.api.accountHistory
+    guard mode != .off else { return }
+    host.loop.execute { [weak self] in host.onFinalized = { [weak self] in self?.finalized($0) } }
+    // A full ledger that lacks its first blocks could never make up for a late start.
+    let cannotWait: Bool = configuration.ledger.history == .full && !source.isComplete
+    if mode == .always || cannotWait || IndexFile.exists(at: path) { schedule { $0.isStarted = true } }
+  }
+
+  func stop() async {
+    await onQueue { [self] in
+      try? index?.save()
+      index.take()?.close()
+      isStopped = true
+      refuseReads(.stopping)
+    }
+  }
+
+  // MARK: Requests
+
+  /// Starts the index if necessary, and waits until it has the block. Without a timeout it waits until the task is cancelled.
+  @discardableResult func reach(_ height: Height, within timeout: Int64?) async throws -> HistoryCoverage {
+    guard configuration.api.accountHistory != .off else {
+      throw APIError(
+        .notFound, "historyOff", "this node keeps no account history",
+        hint: "Use another node, or set api.account_history = \"auto\".")
+    }
+    if !inbox.withLock({ $0.isStarted }) { schedule { $0.isStarted = true } }
+    let began: Instant = Clock.monotonic
+    while true {
+      let coverage: HistoryCoverage = try await withIndex { $0.coverage }
+      if coverage.height >= height { return coverage }
+      if let timeout, Clock.monotonic - began >= timeout {
+        throw APIError(
+          .serviceUnavailable, "indexing", "the account history has reached block \(coverage.height) of \(height)",
+          hint: "Retry in a moment.")
+      }
+      if try host.store.head()?.height ?? 0 <= coverage.height { await host.flushLedger() }
+      schedule()
+      try await Task.sleep(for: .milliseconds(10))
+    }
+  }
+
+  func reader() async throws -> (HistoryReader, HistoryCoverage) {
+    try await withIndex { (try $0.reader(), $0.coverage) }
+  }
+
+  /// What these final blocks did to the account.
+  func updates(of account: AccountID, in heights: ClosedRange<Height>) async throws -> [Height: AccountUpdate] {
+    while true {
+      let found: [Height: AccountUpdate]? = try await withIndex { index in
+        guard heights.lowerBound >= index.coverage.first else { throw APIError.historyGone(index.coverage) }
+        guard heights.upperBound <= index.coverage.height else { return nil }
+        var found: [Height: AccountUpdate] = [:]
+        for height in heights { found[height] = try index.update(of: account, at: height) }
+        return found
+      }
+      if let found { return found }
+      try await reach(heights.upperBound, within: nil)
+    }
+  }
+
+  /// Calls `answer` when the history is at exactly this height. Call it on the replica's loop with the final height, so that the
+  /// history cannot have passed it.
+  func read(at height: Height, answer: @escaping Read) {
+    schedule { $0.reads.append((height, answer)) }
+  }
+
+  private func withIndex<Value: Sendable>(_ body: @escaping @Sendable (HistoryIndex) throws -> Value) async throws
+    -> Value
+  {
+    let result: Result<Value, APIError> = await onQueue { [self] in
+      advance(readingLedger: false)
+      guard let index else { return .failure(unavailable) }
+      do {
+        return .success(try body(index))
+      } catch let refusal as APIError {
+        return .failure(refusal)
+      } catch {
+        fail(error)
+        return .failure(unavailable)
+      }
+    }
+    return try result.get()
+  }
+
+  private func onQueue<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value {
+    await withCheckedContinuation { caller in queue.async { caller.resume(returning: body()) } }
+  }
+
+  private var unavailable: APIError {
+    guard let failure, !isStopped else { return .stopping }
+    return APIError(
+      .serviceUnavailable, "historyUnavailable", "the account history is unavailable: \(failure.reason)",
+      hint: "Retry later, or use another node.")
+  }
+
+  // MARK: Following the chain
+
+  private func finalized(_ block: FinalizedBlock) {
+    guard inbox.withLock({ $0.isStarted }) else { return }
+    schedule { inbox in
+      inbox.blocks.append(block)
+      inbox.events += block.executed.result.events.count
+      while inbox.blocks.count > Self.inboxBlocksMax || inbox.blocks.count > 1 && inbox.events > Self.inboxEventsMax {
+        inbox.events -= inbox.blocks.removeFirst().executed.result.events.count
+      }
+    }
+  }
+
+  private func schedule(_ change: (inout Inbox) -> Void = { _ in }) {
+    let wasScheduled: Bool = inbox.withLock { inbox in
+      change(&inbox)
+      defer { inbox.isScheduled = true }
+      return inbox.isScheduled
+    }
+    guard !wasScheduled else { return }
+    queue.async { [self] in
+      inbox.withLock { $0.isScheduled = false }
+      if advance(readingLedger: true) { schedule() }
+    }
+  }
+
+  /// Applies blocks for one step. Returns whether more may be ready.
+  @discardableResult private func advance(readingLedger: Bool) -> Bool {
+    guard !isStopped, failure.map({ Clock.monotonic - $0.at >= Self.retryPause }) ?? true else {
+      refuseReads(unavailable)
+      return false
+    }
+    do {
+      let began: Instant = Clock.monotonic
+      repeat {
+        guard try applyNext(readingLedger: readingLedger) else { return false }
+      } while Clock.monotonic - began < Self.step
+      return true
+    } catch {
+      fail(error)
+      return false
+    }
+  }
+
+  /// Returns false if there is no next block yet.
+  private func applyNext(readingLedger: Bool) throws -> Bool {
+    let index: HistoryIndex =
+      try self.index ?? HistoryIndex(path: path, source: source, home: configuration.node.home, log: log)
+    (self.index, failure) = (index, nil)
+    let next: Height = index.coverage.height + 1
+    let lookup: HistorySource.Lookup = try takeFinalized(next) ?? (readingLedger ? source.block(at: next) : .notYet)
+    // After the lookup: a read at the present height was registered before the next block existed.
+    try answerReads(from: index)
+    switch lookup {
+    case .found(let block): try index.apply(block)
+    case .notYet: return false
+    case .gone:
+      log.notice(
+        "the account history starts again, because the ledger lacks its next block", metadata: ["block": "\(next)"])
+      self.index.take()?.close()
+      IndexFile.remove(at: path)
+    }
+    return true
+  }
+
+  private func takeFinalized(_ height: Height) -> HistorySource.Lookup? {
+    let taken: FinalizedBlock? = inbox.withLock { inbox in
+      while let first = inbox.blocks.first, first.header.height <= height {
+        inbox.events -= inbox.blocks.removeFirst().executed.result.events.count
+        if first.header.height == height { return first }
+      }
+      return nil
+    }
+    return taken.map {
+      .found(
+        HistoryBlock(
+          height: height, time: $0.header.timestamp, batches: $0.batches, outcomes: $0.executed.result.outcomes,
+          events: $0.executed.result.events))
+    }
+  }
+
+  private func answerReads(from index: HistoryIndex) throws {
+    let coverage: HistoryCoverage = index.coverage
+    guard inbox.withLock({ $0.reads.contains { $0.height <= coverage.height } }) else { return }
+    let reader: HistoryReader = try index.reader()
+    let due: [(height: Height, answer: Read)] = inbox.withLock { inbox in
+      defer { inbox.reads.removeAll { $0.height <= coverage.height } }
+      return inbox.reads.filter { $0.height <= coverage.height }
+    }
+    // After a crash the history can be ahead of the node for a moment.
+    for (height, answer) in due {
+      answer(
+        height == coverage.height ? .success((reader, coverage)) : .failure(APIServer.tooOld(height, coverage.height)))
+    }
+  }
+
+  private func refuseReads(_ refusal: APIError) {
+    let reads: [(height: Height, answer: Read)] = inbox.withLock { inbox in
+      defer { inbox.reads = [] }
+      return inbox.reads
+    }
+    for read in reads { read.answer(.failure(refusal)) }
+  }
+
+  /// A damaged file is deleted and rebuilt at once. Anything else is tried again later.
+  private func fail(_ error: any Error) {
+    let reason: String = (error as? StoreError)?.message ?? "\(error)"
+    if failure?.reason != reason {
+      log.warning("the account history is interrupted", metadata: ["reason": "\(reason)"])
+    }
+    index.take()?.close()
+    let isDamaged: Bool = [.damaged, .inconsistent, .otherFormat].contains((error as? StoreError)?.kind)
+    if isDamaged { IndexFile.remove(at: path) }
+    failure = (reason, Clock.monotonic - (isDamaged && failure == nil ? Self.retryPause : 0))
+    refuseReads(unavailable)
+  }
+}
+
+extension APIError {
+  static func historyGone(_ coverage: HistoryCoverage) -> APIError {
+    APIError(
+      .gone, "gone", "this node's account history starts at height \(coverage.first)",
+      hint: "Use a node with ledger.history = \"full\", or start without from and Last-Event-ID.")
+  }
+}

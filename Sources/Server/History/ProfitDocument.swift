@@ -1,0 +1,95 @@
+// An account's P&L: the history's records, valued at the marks of the same height.
+
+import APIModel
+import Clearing
+import History
+import Ledger
+import Primitives
+
+struct ProfitDocument: Encodable, Sendable {
+  struct Position: Encodable, Sendable {
+    let instrument: String
+    let quantity: String
+    /// Null, like the mark, for a closed position.
+    @Nullable var averagePrice: String?
+    @Nullable var markPrice: String?
+    let realised: String
+    let unrealised: String
+    let fees: String
+    let net: String
+  }
+
+  struct Totals: Encodable, Sendable {
+    let realised: String
+    let unrealised: String
+    let fees: String
+    let net: String
+  }
+
+  /// With `totals.net`, the first five add up to `equity`.
+  struct Reconciliation: Encodable, Sendable {
+    let opening: String
+    let deposits: String
+    let transfers: String
+    let liquidation: String
+    let collateral: String
+    /// Cash and positions at their marks. The margin of a collateralised account counts only its cash.
+    let equity: String
+    let cash: String
+  }
+
+  private static let closedPositionsMax: Int = 500
+
+  let account: String
+  /// The open positions, on the first page, and then closed ones.
+  let positions: [Position]
+  @Nullable var next: String?
+  let totals: Totals
+  let reconciliation: Reconciliation
+  let coverage: CoverageDocument
+  let height: UInt64
+  let stateRoot: String
+  let consistency: String
+
+  /// `reader` must be at the height of `view`. `cursor` is the first closed position of a later page.
+  init(
+    _ view: AccountView, at point: ReadPoint, from reader: HistoryReader, _ covered: HistoryCoverage,
+    cursor: InstrumentID?, underlyings: [UnderlyingTerms]
+  ) throws(StoreError) {
+    var rows: [Position] = []
+    var (unrealised, optionCost): (Amount, Amount) = (0, 0)
+    for held in view.positions {
+      let profit: PositionProfit = try reader.position(of: view.account, in: held.instrument)
+      unrealised &+= profit.unrealised(at: held.markPrice)
+      if held.instrument.kind != .future { optionCost &+= profit.cost }
+      if cursor == nil { rows.append(Self.row(held.instrument, profit, held, underlyings)) }
+    }
+    let closed: (positions: [(instrument: InstrumentID, profit: PositionProfit)], next: InstrumentID?) =
+      try reader.closedPositions(of: view.account, from: cursor ?? InstrumentID(raw: 0), limit: Self.closedPositionsMax)
+    positions = rows + closed.positions.map { Self.row($0.instrument, $0.profit, nil, underlyings) }
+    let profit: AccountProfit = try reader.profit(of: view.account)
+    totals = Totals(
+      realised: money(profit.realised), unrealised: money(unrealised), fees: money(profit.fees),
+      net: money(profit.realised &+ unrealised &- profit.fees))
+    reconciliation = Reconciliation(
+      opening: money(profit.opening), deposits: money(profit.deposits), transfers: money(profit.transfers),
+      liquidation: money(profit.liquidation), collateral: money(profit.collateral),
+      equity: money(view.cash &+ optionCost &+ unrealised),
+      cash: money(view.cash))
+    coverage = CoverageDocument(
+      complete: covered.isFromGenesis, fromHeight: covered.start + 1, fromTime: ISO8601.format(covered.startTime))
+    (account, height, stateRoot, consistency) = (view.account.hex, point.height, point.stateRoot, point.consistency)
+    next = closed.next.map { String($0.raw) }
+  }
+
+  private static func row(
+    _ instrument: InstrumentID, _ profit: PositionProfit, _ held: PositionView?, _ underlyings: [UnderlyingTerms]
+  ) -> Position {
+    let unrealised: Amount = profit.unrealised(at: held?.markPrice)
+    return Position(
+      instrument: InstrumentName.format(instrument, underlyings: underlyings), quantity: lots(profit.quantity),
+      averagePrice: held.map { money($0.averagePrice) }, markPrice: held?.markPrice.map(money),
+      realised: money(profit.realised), unrealised: money(unrealised), fees: money(profit.fees),
+      net: money(profit.realised &+ unrealised &- profit.fees))
+  }
+}
