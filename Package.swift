@@ -343,7 +343,7 @@ let shell: [Target] = [
   .testTarget(
     name: "LibraryTests",
     dependencies: [
-      "Clearing", "Client", "Execution", "NovationClient", "NovationTypes", "Platform", "Primitives",
+      "APIModel", "Clearing", "Client", "Execution", "NovationClient", "NovationTypes", "Platform", "Primitives",
       "Sodium", "Wire",
     ], swiftSettings: unoptimised),
   .testTarget(name: "ArchitectureTests", swiftSettings: unoptimised),

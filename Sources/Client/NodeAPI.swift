@@ -117,9 +117,9 @@ public struct NodeAPI: Sendable {
     if let receipt = JSONText.parse(JSONValue.self, reply.body)?.completedReceipt { return judge(receipt) }
     let refusal = refusal(reply)
     // Anything but a clear refusal may have been passed on to the validators. A proxy also answers 502 when it loses the
-    // node's reply.
+    // node's reply, and a node says "stopping" also while it waits for the proof of a transaction that has executed.
     let isLost: Bool = [500, 502, 504].contains(reply.status) || refusal.failure.code == .unreachable
-    if refusal.code == "unknown" || isLost || reply.status < 300 {
+    if ["unknown", "stopping"].contains(refusal.code) || isLost || reply.status < 300 {
       return unknown(hash, refusal.failure.message)
     }
     return Submission(receipt: receipt(hash, "rejected", code: refusal.code, refusal.failure), failure: refusal.failure)

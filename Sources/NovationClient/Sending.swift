@@ -7,7 +7,7 @@ import Primitives
 
 extension NodeClient {
   /// Refusals that a later attempt can get past.
-  private static let temporaryCodes: Set<String> = ["slowDown", "http429", "noLane", "noQuorum", "stopping"]
+  private static let temporaryCodes: Set<String> = ["slowDown", "http429", "noLane", "noQuorum"]
 
   /// Sends a transaction and returns its receipt once it is final. With `withProof` it also waits for the proof, which is
   /// then in `Receipt.document`.

@@ -34,7 +34,7 @@ public struct OfflineVerifier: Sendable {
   }
 
   /// What the transaction with this hash did. A rejection can be proven too, so check `rejection`. One with the code
-  /// `nonceUsed` or `expired` may be that of a second copy, and does not prove that the first failed.
+  /// `nonceUsed`, `nonceOutOfWindow` or `expired` may be that of a second copy, and does not prove that the first failed.
   public func receipt(of transaction: String, in document: some Collection<UInt8>) throws(VerificationError)
     -> Proven<Receipt>
   {

@@ -176,7 +176,7 @@ extension APIServer {
         }
         reason = "\(error)"
       }
-      throw APIError.malformed("transaction: \(reason)", hint: "See docs/openapi.yaml for the encoding.")
+      throw APIError.malformed("transaction: \(reason)", hint: "See docs/spec/transactions.md for the encoding.")
     }
     guard transaction.chain == info.chain else {
       throw APIError.malformed(

@@ -52,6 +52,7 @@ import Wire
       .hangUp, .garbage, .reply(status: 500, body: "{}"), .reply(status: 504, body: ""),
       .reply(status: 200, body: "surprise"), .reply(status: 502, body: "<html>"), .reply(status: 503, body: "<html>"),
       .reply(status: 503, body: #"{"error":{"code":"unknown","message":"not final in time","hint":""}}"#),
+      .reply(status: 503, body: #"{"error":{"code":"stopping","message":"the node is stopping","hint":""}}"#),
     ]
     for answer in outcomes {
       let result = try await submit(answer)
