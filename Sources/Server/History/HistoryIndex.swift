@@ -28,7 +28,7 @@ final class HistoryIndex {
   private var savedAt: Instant = Clock.monotonic
 
   /// Opens the file. Without a usable one, HISTORY-3 chooses the state to begin with.
-  init(path: String, source: HistorySource, home: String, log: Logger) throws {
+  init(path: String, source: HistorySource, hasGap: Bool, home: String, log: Logger) throws {
     (self.source, self.home) = (source, home)
     try Self.requireRoom(home)
     let chain: Digest = source.genesis.chain
@@ -40,7 +40,7 @@ final class HistoryIndex {
       IndexFile.remove(at: path)
       file = try IndexFile(path: path)
       let (seed, held): (HistorySeed, [Digest: [UInt8]]) =
-        source.isComplete ? (HistorySeed(genesis: source.genesis.market), [:]) : try source.newestState()
+        source.isComplete && !hasGap ? (HistorySeed(genesis: source.genesis.market), [:]) : try source.newestState()
       history = try AccountHistory(seed: seed, held: held, in: file, chain: chain)
       log.info("building the account history", metadata: ["from": "\(seed.height)"])
     }

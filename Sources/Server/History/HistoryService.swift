@@ -17,7 +17,7 @@ import Replica
 import Storage
 import Synchronization
 
-/// `index`, `failure` and `isStopped` are confined to `queue`.
+/// `index`, `failure`, `hasGap` and `isStopped` are confined to `queue`.
 final class HistoryService: @unchecked Sendable {
   typealias Read = @Sendable (Result<(HistoryReader, HistoryCoverage), APIError>) -> Void
 
@@ -46,6 +46,8 @@ final class HistoryService: @unchecked Sendable {
   private let inbox: Mutex<Inbox> = Mutex(Inbox())
   private var index: HistoryIndex?
   private var failure: (reason: String, at: Instant)?
+  /// The ledger lacked a block, so a new index cannot start at the genesis.
+  private var hasGap: Bool = false
   private var isStopped: Bool = false
 
   init(host: ReplicaHost, genesis: Genesis, configuration: NodeConfiguration, log: Logger) {
@@ -195,7 +197,8 @@ final class HistoryService: @unchecked Sendable {
   /// Returns false if there is no next block yet.
   private func applyNext(readingLedger: Bool) throws -> Bool {
     let index: HistoryIndex =
-      try self.index ?? HistoryIndex(path: path, source: source, home: configuration.node.home, log: log)
+      try self.index
+      ?? HistoryIndex(path: path, source: source, hasGap: hasGap, home: configuration.node.home, log: log)
     (self.index, failure) = (index, nil)
     let next: Height = index.coverage.height + 1
     let lookup: HistorySource.Lookup = try takeFinalized(next) ?? (readingLedger ? source.block(at: next) : .notYet)
@@ -207,6 +210,7 @@ final class HistoryService: @unchecked Sendable {
     case .gone:
       log.notice(
         "the account history starts again, because the ledger lacks its next block", metadata: ["block": "\(next)"])
+      hasGap = true
       self.index.take()?.close()
       IndexFile.remove(at: path)
     }

@@ -29,7 +29,7 @@ struct HistorySource: Sendable {
   let genesis: Genesis
 
   /// Whether the whole history can be built from this ledger.
-  var isComplete: Bool { genesis.resume == nil && ((try? store.firstHeight()) ?? 0) == 0 }
+  var isComplete: Bool { genesis.resume == nil && ((try? store.firstHeight()) ?? 0) <= 1 }
 
   func block(at height: Height) throws(Fault) -> Lookup {
     do {
