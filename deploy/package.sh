@@ -49,6 +49,7 @@ Section: net
 Priority: optional
 Installed-Size: $(du -sk --exclude DEBIAN "$root" | cut -f1)
 Built-Using: $built_using
+Depends: ca-certificates
 Recommends: systemd (>= 250)
 Description: decentralised clearing house for options
  One node of a network of validators that matches, margins, clears and settles

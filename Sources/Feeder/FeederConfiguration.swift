@@ -65,7 +65,7 @@ public struct FeederConfiguration: Sendable {
       .setting("chain", "max_age", .duration(\.chainAgeMax, 5 * second...6 * Duration64.hour)),
       .setting(
         "metrics", "listen",
-        .text(\.metricsListen, accepted: "an IP address and a port, such as \"127.0.0.1:7490\", or \"\" for none") {
+        .text(\.metricsListen, accepted: "an IP address and a port, such as \"127.0.0.1:7481\", or \"\" for none") {
           $0.isEmpty || SocketAddressText($0).flatMap { try? SocketAddress(ipAddress: $0.host, port: 0) } != nil
         }),
       .setting("log", "level", .choice(\.logLevel)),

@@ -1,5 +1,5 @@
 # A firing and a quiet case for every alert: promtool test rules Tests/Alerts/prometheus.rules.test.yml
-# AlertTests checks that no alert lacks either, and that a real node exports every series here with these labels.
+# AlertTests checks that no alert lacks either, and that a real node or feeder exports every series here with these labels.
 rule_files: [../../deploy/monitoring/prometheus.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -548,3 +548,77 @@ tests:
       - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="1h"}', values: '60+60x10' }
     alert_rule_test:
       - { eval_time: 10m, alertname: NovationLowReliability, exp_alerts: [] }
+
+  - name: a feeder misses one scrape, and later goes down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="novation-oracle",instance="a"}', values: '1 0 1 1 0x5' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationFeederDown, exp_alerts: [] }
+      - { eval_time: 6m, alertname: NovationNodeDown, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationFeederDown
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a }
+            exp_annotations: { summary: "The price feeder a is not responding" }
+
+  - name: a feeder's venues disagree after five minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_feeder_lines_total{job="novation-oracle",instance="a",verdict="accepted"}', values: '0+100x5 500x10' }
+      - { series: 'novation_feeder_index_up{job="novation-oracle",instance="a",underlying="BTC"}', values: '1x5 0x10' }
+      - { series: 'novation_feeder_unpriced_expiries{job="novation-oracle",instance="a",underlying="BTC"}', values: '0x5 4x10' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationFeederSilent, exp_alerts: [] }
+      - { eval_time: 6m, alertname: NovationFeederWithoutIndex, exp_alerts: [] }
+      - { eval_time: 9m, alertname: NovationUnpricedExpiries, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationFeederSilent
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, verdict: accepted }
+            exp_annotations: { summary: "The validator has accepted no price from a for two minutes" }
+      - eval_time: 9m
+        alertname: NovationFeederWithoutIndex
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
+            exp_annotations: { summary: "a has no index for BTC: the venues are missing or disagree" }
+
+  - name: one venue flickers and then fails, and later another one lies
+    interval: 1m
+    input_series:
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="coinbase",underlying="BTC"}', values: '1 1 1 0 1 1 0x14' }
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="kraken",underlying="BTC"}', values: '1x14 0x5' }
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="deribit",underlying="BTC"}', values: '1x20' }
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="deribit-chain",underlying="BTC"}', values: '1x20' }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: NovationPriceSourceDropped, exp_alerts: [] }
+      - { eval_time: 14m, alertname: NovationSingleVenue, exp_alerts: [] }
+      - eval_time: 14m
+        alertname: NovationPriceSourceDropped
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation-oracle, instance: a, source: coinbase, underlying: BTC }
+            exp_annotations: { summary: "a has dropped coinbase for BTC" }
+      - eval_time: 17m
+        alertname: NovationSingleVenue
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
+            exp_annotations: { summary: "a prices BTC from one venue alone" }
+
+  - name: Deribit's chain stops and expires
+    interval: 1m
+    input_series:
+      - { series: 'novation_feeder_source_age_seconds{job="novation-oracle",instance="a",source="deribit-chain",underlying="BTC"}', values: '5+60x15' }
+      - { series: 'novation_feeder_index_up{job="novation-oracle",instance="a",underlying="BTC"}', values: '1x15' }
+      - { series: 'novation_feeder_unpriced_expiries{job="novation-oracle",instance="a",underlying="BTC"}', values: '0x9 4x5' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: NovationOldOptionChain, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: NovationOldOptionChain
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, source: deribit-chain, underlying: BTC }
+            exp_annotations: { summary: "The volatilities of BTC at a are 185 s old" }
+      - eval_time: 12m
+        alertname: NovationUnpricedExpiries
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
+            exp_annotations: { summary: "a cannot price 4 expiries of BTC" }

@@ -58,7 +58,7 @@ import Feeder
     #"venues.kraken = "http://kraken.invalid""#, #"venues.kraken = "kraken.invalid""#, #"venues.deribit = """#,
     #"venues = { kraken = "", coinbase = "" }"#, #"venues.ca_file = "missing.pem""#, #"index.tolerance = "0.5""#,
     #"index.tolerance = "50%""#, "index.underlyings = []", #"index.underlyings = ["BTC", "BTC"]"#,
-    #"chain.max_age = "15s""#, #"metrics.listen = "7490""#, #"node.socket = "\#(String(repeating: "x", count: 200))""#,
+    #"chain.max_age = "15s""#, #"metrics.listen = "7481""#, #"node.socket = "\#(String(repeating: "x", count: 200))""#,
   ]) func isRefused(_ line: String) {
     let found = problems("\n" + line)
     #expect(found.count == 1 && found[0].hasPrefix("/etc/o.toml:2: "), "\(found)")

@@ -84,6 +84,8 @@ import Feeder
     #expect(waits(SourceFault(.limited, ""), 6) == [5, 10, 20, 40, 60, 60])
     #expect(waits(try #require(fault(.coinbase, "", status: 429, headers: ["retry-after": "90"])), 1) == [90])
     #expect(waits(try #require(fault(.deribit, "", status: 503, headers: ["retry-after": "99999999"])), 1) == [3600])
+    let date = ["retry-after": "Wed, 25 Mar 2026 09:02:00 GMT"]
+    #expect(waits(try #require(fault(.coinbase, "", status: 429, headers: date)), 1) == [120])
     for (until, wait) in [("1774429230", Int64(30)), ("1", 5), ("9223372036854775807", 5)] {
       #expect(waits(try #require(fault(.kraken, #"{"error":["EService: Throttled: \#(until)"]}"#)), 1) == [wait])
     }
@@ -96,6 +98,43 @@ import Feeder
     #expect(
       board.take(.success(quote), from: .coinbase, askedAt: 0, wall: Self.now)?.reason == (isStale ? .stale : nil))
     #expect((board.reading(of: .coinbase, now: 0) == .fresh(price: 1)) == !isStale)
+  }
+
+  /// Whatever a venue puts in place of a number, the feeder survives and its lines stay well formed.
+  @Test func extremeValuesInAChainReachNoTrap() throws {
+    let extremes = [
+      "0", "-1", "1e-320", "1e308", "1e999", "9223372036854775807", "-9223372036854775808", "null", "[]", "1",
+    ]
+    var random = SeededRandom(seed: 1)
+    func value(_ usual: String) -> String { random.below(5) == 0 ? extremes[Int(random.below(10))] : usual }
+    let expiries = ["26MAR26", "27MAR26", "31DEC99"]
+    let list = FeedList(
+      marketTime: Self.now, rules: ProtocolRules(version: 1),
+      underlyings: ["BTC": .init(index: nil, expiries: expiries.compactMap(ExpiryName.parse).map { ($0, nil) })])
+    let configuration = try FeederConfiguration.parse("", file: "/o.toml")
+    var surfaces = 0
+    for _ in 0..<100 {
+      let rows = (0..<12).map { row in
+        """
+        {"instrument_name":"BTC-\(expiries[row % 3])-\(value("\(66 + row)000"))-C","mark_iv":\(value("60")),
+         "underlying_price":\(value("70000")),"mark_price":\(value("0.1")),"estimated_delivery_price":\(value("70000")),
+         "creation_timestamp":\(value("1774429200000"))}
+        """
+      }
+      let reply = try document(.deribit, #"{"result":[\#(rows.joined(separator: ","))]}"#)
+      var feed = UnderlyingFeed(symbol: "BTC", configuration: configuration)
+      feed.take(
+        .chain(Result { () throws(SourceFault) in try Deribit.chain("BTC", in: reply) }), askedAt: 0, wall: Self.now)
+      for venue in Venue.allCases {
+        feed.take(.quote(venue, .success(Quote(price: 70_000, time: nil, activity: []))), askedAt: 0, wall: Self.now)
+      }
+      for line in feed.pass(list: list, now: 0, wall: Self.now).lines.dropFirst().prefix(2) {
+        surfaces += 1
+        #expect(abs((line["forward"]?.double ?? 0) / 70_000 - 1) < 0.1, "\(line)")
+        #expect(line["volatilities"]?.array?.allSatisfy { (0.01...20).contains($0.double ?? 0) } == true)
+      }
+    }
+    #expect(surfaces > 50)
   }
 
   @Test func aChainSkipsRowsThatSayNothing() throws {

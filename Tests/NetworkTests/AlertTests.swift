@@ -37,7 +37,7 @@ extension NetworkTests {
         Moment.wait(30) { Self.watched.allSatisfy { devnet.api($1).metric("novation_ledger_days_left") != nil } })
       try #require(Moment.wait(30) { devnet.api(0).get("/v1/reliability").json["probes"][5]["share"] != .null })
       try expectAlerts([], devnet, validatorsUp: 4)
-      try expectOnlyRealSeries(in: scrape(devnet, 0))
+      try expectOnlyRealSeries(in: scrape(devnet, 0), scrapeFeeder(of: devnet))
 
       #expect(devnet.signal(SIGTERM, 3))
       try expectAlerts([("NovationPeerLost", "validator")], devnet, validatorsUp: 3)
@@ -57,9 +57,17 @@ extension NetworkTests {
       try Exposition(devnet.api(node).get("/metrics").body)
     }
 
+    /// The feeder talks to the observer, which takes no prices, so the market stays as it is.
+    private func scrapeFeeder(of devnet: Devnet) throws -> Exposition {
+      let venues: Venues = try Venues(certificate: "none")
+      let feeder: RunningFeeder = try RunningFeeder(venues, socket: devnet.socket(4))
+      try #require(Moment.wait(30) { feeder.isUp("deribit-chain") == true }, feeder.summary)
+      return try Exposition(feeder.metrics)
+    }
+
     /// A rule or a case that is written against a made-up name or label proves nothing.
-    private func expectOnlyRealSeries(in page: Exposition) {
-      let samples = page.families.values.flatMap(\.samples)
+    private func expectOnlyRealSeries(in pages: Exposition...) {
+      let samples = pages.flatMap(\.families.values).flatMap(\.samples)
       let names: Set<String> = Set(Package.text(Self.rules).matches(of: /novation_\w+/).map { String($0.0) })
       #expect(names.subtracting(samples.map(\.name)) == [])
       let inputs = Package.text(Self.cases).matches(of: /series: '(novation_\w+)\{(.*)\}'/)

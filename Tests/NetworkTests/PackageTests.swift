@@ -22,6 +22,7 @@ extension NetworkTests {
 
     private static let units = [
       "novation.service", "novation@.service", "novation-backup.service", "novation-backup@.service",
+      "novation-oracle.service",
     ]
 
     @Test(.enabled(if: access(analyze, X_OK) == 0, "no systemd-analyze on this machine"), arguments: units)
@@ -77,6 +78,8 @@ extension NetworkTests {
     @Test func theSamplesAreGood() throws {
       let genesis = Program.run(["genesis", "check", Package.path("deploy/examples/genesis.json")])
       #expect(genesis.code == 0, genesis.summary)
+      let oracle = Program.run(["oracle", "feed", "--check", "--config", Package.path("deploy/examples/oracle.toml")])
+      #expect(oracle.code == 0 && oracle.output.hasPrefix("valid: BTC, ETH"), oracle.summary)
     }
   }
 }

@@ -42,10 +42,10 @@ prepare() {
   [ -e "$package" ] || refuse "no $package: run make package first"
   # nspawn asks for it; where another service manager runs it is only this empty folder.
   mkdir -p /run/systemd/system
-  [ ! -x "$base/usr/lib/systemd/systemd" ] || return 0
+  [ ! -e "$base/etc/ssl/certs/ca-certificates.crt" ] || return 0
   say "a minimal Debian, once"
   rm -rf "$base.partial"
-  debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,curl bookworm "$base.partial" >>"$log" 2>&1 ||
+  debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,curl,ca-certificates bookworm "$base.partial" >>"$log" 2>&1 ||
     skip "debootstrap failed, see $log"
   rm -rf "$base"
   mv "$base.partial" "$base"

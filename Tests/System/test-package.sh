@@ -33,10 +33,9 @@ done
 # A phrase from each kind of text: toolchain, its headers, NOTICE files, vendored llhttp and toml++, and system libraries.
 for phrase in 'Runtime Library Exception to the Apache' 'Apple Computer' 'The SwiftNIO Project' 'Fedor Indutny' \
   'Mark Gillard' 'Bjoern Hoehrmann' 'Frank Denis' 'OpenLDAP Public License' 'Mark Adler' 'GNU Lesser General Public' \
-  'GCC RUNTIME LIBRARY EXCEPTION'; do
+  'GCC RUNTIME LIBRARY EXCEPTION' 'BoringSSL'; do
   grep -qF "$phrase" "$notices" || refuse "THIRD-PARTY-NOTICES lacks \"$phrase\""
 done
-if grep -q '^swift-nio-ssl' "$notices"; then refuse "THIRD-PARTY-NOTICES lists swift-nio-ssl, which is not linked"; fi
 if grep -qF "$PWD/" "$notices"; then refuse "THIRD-PARTY-NOTICES contains a path of the build machine"; fi
 
 for page in README.md docs/quick-start.md docs/spec/clearing.md docs/openapi.yaml docs/examples/verify.py; do

@@ -72,6 +72,36 @@ expect "key's mode" "$(inside stat -c '%U %a' /etc/novation/a.key)" "root 600"
 expect "socket" "$(inside stat -c '%G %a' "$(socket a)")" "novation 660"
 expect "core dumps" "$(inside systemctl show -p LimitCORE --value novation@a)" 0
 
+# MARK: the feeder
+
+# Local venues in the container's network, trusted through the system's authorities. The sample is pointed at them first.
+nsenter --target "$leader" --net python3 Tests/Venues/venues.py --dir "$root/root/venues" >>"$log" 2>&1 &
+containers+=("$!")
+until_true 30 test -e "$root/root/venues/venues.json"
+inside bash -euo pipefail >>"$log" 2>&1 <<'END'
+cp venues/ca.pem /usr/local/share/ca-certificates/venues.crt
+update-ca-certificates
+sample=/usr/share/doc/novation/oracle.toml
+sed -i 's|^# socket = .*|socket = "/run/novation/a/novation.sock"|' $sample
+for venue in coinbase kraken deribit; do
+  sed -i "s|^# $venue = .*|$(grep -o "\"$venue\": \"[^\"]*\"" venues/venues.json | sed 's/:/ =/')|" $sample
+done
+[ "$(grep -c '= "https://localhost:' $sample)" = 3 ]
+END
+play feeder
+feeder() { inside systemctl show -p "$1" --value novation-oracle; }
+is_feeding() {
+  feeder StatusText | grep -qE '^BTC [0-9]+; ETH [0-9]+$' &&
+    inside curl -s --unix-socket "$(socket a)" http://node/metrics | grep -q '^novation_oracle_lines_total{verdict="accepted"} [1-9]'
+}
+until_true 30 is_feeding
+say "STATUS of novation-oracle: $(feeder StatusText)"
+expect "the feeder's user" "$(inside stat -c %u "/proc/$(feeder MainPID)")" "$(feeder UID)"
+[ "$(feeder UID)" != "$(inside id -u novation)" ] || refuse "the feeder runs as the node's user"
+expect "the feeder's restarts" "$(feeder NRestarts)" 0
+inside systemctl stop novation-oracle
+expect "the feeder's end" "$(feeder Result)" success
+
 # MARK: reload, crash, hang
 
 inside systemctl reload novation@a

@@ -174,3 +174,48 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "A default loss exceeded the account's margin and the insurance fund"
+  # Scrape each `novation oracle feed` as the job `novation-oracle`.
+  - name: novation-oracle
+    rules:
+      - alert: NovationFeederDown
+        expr: up{job="novation-oracle"} == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The price feeder {{ $labels.instance }} is not responding"
+      - alert: NovationFeederSilent
+        expr: increase(novation_feeder_lines_total{verdict="accepted"}[2m]) == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The validator has accepted no price from {{ $labels.instance }} for two minutes"
+      - alert: NovationFeederWithoutIndex
+        expr: novation_feeder_index_up == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} has no index for {{ $labels.underlying }}: the venues are missing or disagree"
+      - alert: NovationSingleVenue
+        expr: sum without (source) (novation_feeder_source_up{source!="deribit-chain"}) == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} prices {{ $labels.underlying }} from one venue alone"
+      - alert: NovationOldOptionChain
+        # Before chain.max_age, 10 minutes by default, ends the use of the chain.
+        expr: novation_feeder_source_age_seconds{source="deribit-chain"} > 180
+        labels: { severity: page }
+        annotations:
+          summary: "The volatilities of {{ $labels.underlying }} at {{ $labels.instance }} are {{ $value }} s old"
+      - alert: NovationUnpricedExpiries
+        expr: novation_feeder_unpriced_expiries > 0 and novation_feeder_index_up == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} cannot price {{ $value }} expiries of {{ $labels.underlying }}"
+      - alert: NovationPriceSourceDropped
+        expr: avg_over_time(novation_feeder_source_up[5m]) < 0.5
+        for: 2m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has dropped {{ $labels.source }} for {{ $labels.underlying }}"

@@ -63,7 +63,7 @@ struct FeedCommand: AsyncParsableCommand {
     _ = await ticker.result
     progress.finish()
     let document: JSONValue = ["underlyings": .array(reports.map(Self.document))]
-    Terminal.output.line(json ? JSONText.render(document) : Self.table(reports))
+    if json { Terminal.output.line(JSONText.render(document)) } else { Terminal.output.show(Self.table(reports)) }
     let sources: [SourceReport] = reports.flatMap(\.sources)
     let dropped: Int = sources.count { $0.problem != nil }
     guard dropped == 0 else { throw CommandFailure(.failed, "\(dropped) of \(sources.count) sources were dropped") }
@@ -95,14 +95,13 @@ struct FeedCommand: AsyncParsableCommand {
         let deviation: String = source.deviation.map { decimal(100 * $0, places: 3) + " %" } ?? "-"
         let state: TextTable.Cell = source.problem.map { .init($0.reason, .red) } ?? .init(use, .green)
         table.add([.init(report.symbol), .init(source.name), price(source.price), .init(deviation), state])
-        if let problem = source.problem { details.append("\(report.symbol) from \(source.name): \(problem.detail)") }
+        if let problem = source.problem { details.append("\(report.symbol) from \(source.name): \(problem.detail)\n") }
       }
       table.add([
         .init(report.symbol), "index", price(report.index), "", report.index == nil ? .init("none", .red) : "",
       ])
     }
-    return ([table.render(style: Terminal.output.style)] + (details.isEmpty ? [] : [""]) + details).joined(
-      separator: "\n")
+    return table.render(style: Terminal.output.style) + (details.isEmpty ? "" : "\n" + details.joined())
   }
 
   private static func price(_ value: Double?) -> TextTable.Cell { .init(value.map { decimal($0, places: 2) } ?? "-") }

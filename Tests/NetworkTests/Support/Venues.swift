@@ -57,17 +57,21 @@ final class Venues {
     return folder.path(name)
   }
 
-  private var control: API { API(socket: String(places["control"].text.split(separator: ":").last ?? "")) }
+  var controlPort: Int { Int(places["control"].text.split(separator: ":").last ?? "") ?? 0 }
+  private var control: API { API(socket: String(controlPort)) }
 }
 
 /// `novation oracle feed` for one validator. The process is killed when the last reference goes.
 final class RunningFeeder {
   let process: Process
+  /// Keeps the servers running.
+  private let venues: Venues
   private let listener: API
   private let logPath: String
 
   /// - Parameter more: further sections of the configuration.
   init(_ venues: Venues, socket: String, more: String = "", environment: [String] = []) throws {
+    self.venues = venues
     let port = Socket.freePort()
     let configuration = venues.configuration(socket: socket, metricsPort: port, more: more)
     listener = API(socket: String(port))
