@@ -54,6 +54,14 @@ extension NetworkTests {
       try expect(printed, "Pin the group key", /BTC-22APR26 .*cancelled/)
     }
 
+    @Test func theReplayPageInfersUnitsAndTrades() throws {
+      let printed: [String: String] = try follow("docs/replay.md")
+      try expect(printed, "Run a replay", /mark_price in USD/)
+      try expect(printed, "Run a replay", /BTC +70100\.00 +1 +2 +0\.5500 +6622\n/)
+      try expect(printed, "Run a replay", /trades +[1-9]\d+, options [1-9]/)
+      try expect(printed, "Run a replay", /liquidations +0\nbad debt +0 USD\n/)
+    }
+
     private func expect(_ printed: [String: String], _ heading: String, _ pattern: Regex<Substring>) throws {
       let output: String = try #require(printed[heading], "the page has no section \(heading)")
       #expect(output.contains(pattern), "\(heading):\n\(output)")
