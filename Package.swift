@@ -107,7 +107,8 @@ let cores: [Target] = [
     "Simulator",
     [
       "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Outage",
-      "Primitives", "Reference", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "Threshold",
+      "Pricing", "Primitives", "Reference", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage",
+      "Threshold",
       "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
   module("Training", ["Primitives", "Simulator", "Sodium", "Tuning"]),

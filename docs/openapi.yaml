@@ -3423,13 +3423,21 @@ components:
       required: [slice, fault]
       properties:
         slice:
-          description: "Null until a slice has been accepted."
+          description: "The SVI slice nearest to volatilities. Under protocol version 1 marks stand on it, and it is null until one has been accepted."
           oneOf:
             - $ref: "#/components/schemas/OracleSlice"
             - type: "null"
         fault:
           type: string
-          description: "The check that the latest round failed: none, shape, wings, butterfly, calendar or jump. Any value but none means that the expiry is degraded."
+          description: "Why the expiry is degraded: none, shape, wings, butterfly, calendar or jump."
+        volatilities:
+          type: array
+          description: "The nine volatilities that marks stand on: the medians after any repair. Absent under protocol version 1."
+          items:
+            $ref: "#/components/schemas/Decimal"
+        repaired:
+          type: string
+          description: "The check that the latest medians failed: none, wings, butterfly or calendar. Absent under protocol version 1."
     OracleSlice:
       type: object
       description: "SVI total variance w(k) = a + b (rho (k - m) + sqrt((k - m)^2 + sigma^2)) at k = ln(strike / forward)."

@@ -233,7 +233,7 @@ extension OracleDocument {
           Expiry(
             expiry: ISO8601.format(feed.expiry), forward: money(feed.price), round: feed.round,
             confidence: money(feed.confidence),
-            volatilities: feed.volatilities.map(money), surface: feed.surface.map { Surface($0) }))
+            volatilities: feed.volatilities.map(money), surface: feed.surface.map { Surface($0, smile: feed.smile) }))
       }
     }
     self.init(
@@ -243,7 +243,7 @@ extension OracleDocument {
 }
 
 extension OracleDocument.Surface {
-  fileprivate init(_ record: SurfaceRecord) {
+  fileprivate init(_ record: SurfaceRecord, smile: SmileRecord?) {
     /// From Q40 to 1e-12.
     func decimal(_ value: Int64) -> String {
       Decimal.format(Int64(clamping: (Int128(value) * 1_000_000_000_000) >> 40), scale: 12)
@@ -254,7 +254,8 @@ extension OracleDocument.Surface {
         ? .init(
           a: decimal(slice.a), b: decimal(slice.b), rho: decimal(slice.rho), m: decimal(slice.m),
           sigma: decimal(slice.sigma), seconds: record.reference / Duration64.second, round: record.round) : nil,
-      fault: String(describing: record.fault))
+      fault: String(describing: record.fault), volatilities: smile?.smile.volatilities.map(money),
+      repaired: smile.map { String(describing: $0.repaired) })
   }
 }
 

@@ -572,6 +572,10 @@ public struct OracleDocument: Codable, Sendable {
     @Nullable public var slice: Slice?
     /// none | shape | wings | butterfly | calendar | jump
     public var fault: String
+    /// The nine volatilities that marks stand on (SURF-1), which `slice` then only approximates. Absent under version 1.
+    public var volatilities: [String]?
+    /// The check that the latest medians failed: none | wings | butterfly | calendar. Absent under version 1.
+    public var repaired: String?
   }
 
   public struct Slice: Codable, Sendable {

@@ -142,11 +142,15 @@ extension Model {
       guard let terms = Terms(id), instrument.state != .settled,
         let feed = state.feeds[terms.series] ?? state.feeds[Series(underlying: terms.underlying)]
       else { continue }
-      let source = Source(feed: feed, range: priceRange(terms.underlying), expectation: expectations[terms.series])
+      let source = Source(
+        feed: feed, range: priceRange(terms.underlying), expectation: expectations[terms.series],
+        isSmooth: protocolRules.repairsSurfaces)
       if state.sources[id] == source { continue }
       let outlook =
         outlooks[terms.series]
-        ?? Outlook(feed, expiry: terms.expiry, risk: genesis.risk, range: source.range, expectation: source.expectation)
+        ?? Outlook(
+          feed, expiry: terms.expiry, risk: genesis.risk, range: source.range, expectation: source.expectation,
+          isSmooth: source.isSmooth)
       outlooks[terms.series] = outlook
       state.values[id] = outlook.value(terms)
       state.sources[id] = source

@@ -139,9 +139,12 @@ public struct Model: Sendable {
     settleExpiries()
     pruneInstruments()
     listByRules()
-    // MARK-1: an upgrade inside a settlement window moves marks like a round.
+    // MARK-1, SURF-6: an upgrade moves marks like a round, inside a settlement window and wherever there is a smile.
     let isRemarked =
-      isActivation && state.instruments.keys.contains { Terms($0).flatMap { expectation($0.series) } != nil }
+      isActivation
+      && state.instruments.keys.compactMap { Terms($0)?.series }.contains {
+        expectation($0) != nil || state.feeds[$0] != nil
+      }
     if state.rounds != rounds || state.settledInstruments != settled || isRemarked { checkMargins() }
     if state.rounds != rounds { followVolatilities() }
   }

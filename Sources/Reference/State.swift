@@ -105,6 +105,7 @@ struct Source: Equatable {
   var feed: Feed
   var range: Int64
   var expectation: Expectation?
+  var isSmooth: Bool
 }
 
 struct DepositDone: Equatable {

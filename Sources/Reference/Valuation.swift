@@ -73,6 +73,8 @@ struct Valuation: Equatable {
 struct Outlook {
   let forward: Price
   let volatilities: [Int64]
+  /// SURF-1.
+  let isSmooth: Bool
   /// Square roots of the years to expiry, and with a day less.
   let root: Int128
   let rootTomorrow: Int128
@@ -93,7 +95,8 @@ struct Outlook {
 
   static let year: Int128 = 365 * 24 * 3_600 * 1_000_000_000
 
-  init(_ feed: Feed, expiry: Timestamp, risk: RiskParameters, range: Int64, expectation: Expectation?) {
+  init(_ feed: Feed, expiry: Timestamp, risk: RiskParameters, range: Int64, expectation: Expectation?, isSmooth: Bool) {
+    self.isSmooth = isSmooth
     forward = expectation?.price ?? feed.price
     volatilities = feed.volatilities
     let calendar = max(0, expiry - feed.marketTime)
@@ -160,6 +163,7 @@ struct Outlook {
   func volatility(at strike: Price) -> Int64 {
     let places: [Int128] = [-30_000, -20_000, -12_816, -6_745, 0, 6_745, 12_816, 20_000, 30_000]
     guard let place = place(of: strike) else { return 0 }
+    if isSmooth { return Exact.integerRoot(smoothVariance(at: place, places) * 1_000_000) }
     if place <= places[0] { return volatilities[0] * 1_000 }
     if place > places[8] { return volatilities[8] * 1_000 }
     var upper = 1
@@ -167,6 +171,30 @@ struct Outlook {
     let (low, high) = (Int128(volatilities[upper - 1]), Int128(volatilities[upper]))
     let share = (high * high - low * low) * (place - places[upper - 1]) / (places[upper] - places[upper - 1])
     return Exact.integerRoot((low * low + share) * 1_000_000)
+  }
+
+  /// SURF-1, in 1e-12. The cubic is written in Hermite's basis.
+  private func smoothVariance(at place: Int128, _ places: [Int128]) -> Int128 {
+    let variances: [Int128] = volatilities.map { Int128($0) * Int128($0) }
+    let widths: [Int128] = (0..<8).map { places[$0 + 1] - places[$0] }
+    let secants: [Int128] = (0..<8).map { (variances[$0 + 1] - variances[$0]) * 10_000 / widths[$0] }
+    let inner: [Int128] = (1..<8).map { (pillar: Int) -> Int128 in
+      let sum: Int128 = widths[pillar] * secants[pillar - 1] + widths[pillar - 1] * secants[pillar]
+      return sum / (widths[pillar - 1] + widths[pillar])
+    }
+    let (first, last): (Int128, Int128) = ((3 * secants[0] - inner[0]) / 2, (3 * secants[7] - inner[6]) / 2)
+    let slopes: [Int128] = [first] + inner + [last]
+    let variance: Int128
+    if let cell = (0..<8).first(where: { places[$0] < place && place <= places[$0 + 1] }) {
+      let (left, right): (Int128, Int128) = (place - places[cell], places[cell + 1] - place)
+      let ends: Int128 = left * right * (slopes[cell] * right - slopes[cell + 1] * left)
+      let rise: Int128 = secants[cell] * left * left * (left + 3 * right)
+      variance = variances[cell] + (ends + rise) / (widths[cell] * widths[cell] * 10_000)
+    } else {
+      let end: Int = place < 0 ? 0 : 8
+      variance = variances[end] + max(0, slopes[end] * (place - places[end]) / 10_000)
+    }
+    return min(max(variance, (variances.min() ?? 0) / 4), 10_000_000_000_000_000)
   }
 
   /// Black-76 in 1e-6 USD, to the nearest; `total` in 2^-56.

@@ -27,7 +27,7 @@ struct Identities {
     authority = Self.signer(2002, scheme)
     prober = Self.signer(2003, scheme)
     let keys = validators.prefix(options.validators).map(\.publicKey)
-    let market = MarketGenesis(
+    var market = MarketGenesis(
       network: "test", time: Self.epoch, clockRate: options.load.clockRate,
       underlyings: [UnderlyingTerms(symbol: "BTC"), UnderlyingTerms(symbol: "ETH")], listings: Self.listings(),
       custodian: custodian.publicKey, listingAuthority: authority.publicKey, validators: keys,
@@ -35,6 +35,7 @@ struct Identities {
         FundedAccount(account: AccountID($0.element.publicKey), amount: options.load.funds >> Int64(min($0.offset, 20)))
       } + [FundedAccount(account: AccountID(prober.publicKey), amount: 1_000_000)],
       liquidation: LiquidationParameters())
+    if options.load.surfaces != nil { market.risk.surfaceMove = 150_000 }
     genesis = Genesis(
       name: "simulation",
       validators: keys.enumerated().map {

@@ -145,6 +145,8 @@ public struct LoadOptions: Sendable {
   public var oracleEvery: Instant = Duration64.second
   /// Validators that vote but withhold their prices.
   public var withholdingPrices: Set<Int> = []
+  /// Replaces the one calm smile, and turns on the checks of surfaces.
+  var surfaces: CrashSurfaces?
 
   public init() {}
 }

@@ -182,13 +182,18 @@ extension Simulation {
     let market = genesis.market.time + (time - genesis.market.time) * options.load.clockRate
     let lie = host.adversary?.priceFactor ?? 100
     let index = load.index.map { $0 / 100 * lie / 1_000 * 1_000 }
+    let round: Round = host.process?.replica.clearing.round(at: time) ?? 0
     let surfaces = (host.process?.replica.clearing.openExpiries(at: market) ?? []).prefix(12).map { series in
-      SurfaceQuote(
+      let smile: [Int64] =
+        options.load.surfaces?.volatilities(in: round, underlying: series.underlying, expiry: series.expiry)
+        ?? Self.smile
+      return SurfaceQuote(
         underlying: series.underlying, expiry: series.expiry,
-        forward: index[Int(series.underlying) % index.count], volatilities: Self.smile)
+        forward: index[Int(series.underlying) % index.count],
+        volatilities: host.adversary?.reported(volatilities: smile, in: round) ?? smile)
     }
     let observation = Observation(
-      round: host.process?.replica.clearing.round(at: time) ?? 0,
+      round: round,
       prices: index.enumerated().map { IndexQuote(underlying: UInt8($0.offset), price: $0.element) },
       surfaces: Array(surfaces))
     let bytes = transaction(by: host.signer, [.observe(observation)])

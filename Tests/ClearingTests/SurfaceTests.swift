@@ -1,4 +1,4 @@
-// Fitted surfaces (Y1 to Y4).
+// SVI slices of version 1 (Y1 to Y3), and degraded surfaces under both versions (Y4).
 
 import Clearing
 import Pricing
@@ -9,13 +9,13 @@ import Testing
   static let friday = Market.friday
   static let monday = Market.friday + 3 * Duration64.day
 
-  static func fitting(rate: Int64 = 1) -> Market {
+  static func fitting(rate: Int64 = 1, version: ProtocolVersion = 1) -> Market {
     var genesis = Market.genesis(funds: 20_000, rate: rate)
     genesis.risk.surfaceMove = 150_000
     genesis.listings += [95_000, 120_000].map {
       Listing(instrument: Market.option($0, expiry: monday), tick: 10_000, lot: 100)
     }
-    return Market(genesis, priced: false)
+    return Market(genesis, priced: false, version: version)
   }
 
   /// One second later, a round with these middle volatilities on Friday and Monday; the smile is that of `Market`.
@@ -93,8 +93,10 @@ import Testing
     #expect(surface(market)?.fault == .jump && abs(volatility(market, call) - 910_000) < 5_000)
   }
 
-  @Test func `Y4: while an expiry is degraded more risk needs a quarter more`() throws {
-    let market = Self.fitting()
+  @Test(arguments: [1, 2]) func `Y4: while an expiry is degraded more risk needs a quarter more`(
+    version: ProtocolVersion
+  ) throws {
+    let market = Self.fitting(version: version)
     let call = Market.option(100_000)
     round(market, 600_000)
     market.order(Market.alice, .sell, call, 1_000, at: 2_500)
@@ -114,8 +116,10 @@ import Testing
   }
 
   /// A trade with a quarter more than the margin, and then the quarter withdrawn.
-  @Test func `Y4: the quarter may not leave either, as money or by positions`() throws {
-    let market = Self.fitting()
+  @Test(arguments: [1, 2]) func `Y4: the quarter may not leave either, as money or by positions`(
+    version: ProtocolVersion
+  ) throws {
+    let market = Self.fitting(version: version)
     let call = Market.option(100_000)
     round(market, 600_000)
     market.order(Market.alice, .sell, call, 500, at: 2_500)
@@ -155,8 +159,9 @@ import Testing
     #expect(faults.contains(.shape) && faults.count > 1)
   }
 
-  @Test func `Y1: what-if makes a surface of the moved volatilities`() throws {
-    let market = Self.fitting()
+  @Test(arguments: [1, 2]) func `Y1: what-if makes a surface of the moved volatilities`(version: ProtocolVersion) throws
+  {
+    let market = Self.fitting(version: version)
     round(market, 600_000)
     market.order(Market.alice, .sell, Market.option(100_000), 500, at: 2_500)
     market.order(Market.bob, .buy, Market.option(100_000), 500, at: 2_500)

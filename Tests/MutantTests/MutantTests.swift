@@ -68,6 +68,8 @@ enum Arena: Sendable {
   case linkLiars
   case outage(OutageScenario)
   case sealing(SealingScenario)
+  /// Feeders that report smiles with arbitrage.
+  case surfaces
   case market
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
@@ -77,7 +79,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .liveness, .linkLiars, .outage, .sealing, .tuning: self
+    case .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .scripted: self
     }
@@ -107,6 +109,9 @@ enum Arena: Sendable {
     case .sealing(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
+    case .surfaces:
+      var scenario = SurfaceScenario(seed: seed)
+      return scenario.run().violations.first?.description
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
@@ -128,6 +133,7 @@ extension Mutant {
     case .decrementIgnoresShare: .scripted(.proRataSelfTrade)
     case .addOnInMaintenance, .addOnBlocksHedges, .addOnWithdrawable: .scripted(.addOnAdmission)
     case .addOnUnpaced, .addOnRisesUnderStress: .scripted(.addOnPace)
+    case .repairedSurfaceUnchecked, .surfaceFrozenInCrash: .surfaces
     case .backdatedRoundSplitsGap: .outage(.splitOutage(validators: 4))
     case .voteUnverified, .certificateUnverified, .headerUnverified, .executedRootUnchecked, .timestampUnchecked:
       .network(.adversary(.fieldMutator))

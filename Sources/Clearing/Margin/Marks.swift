@@ -18,6 +18,9 @@ extension ClearingHouse {
     var changed = refreshIndex()
     for place in live.groups.indices {
       refreshForecast(place)
+      if live.groups[place].isSmooth != rules.repairsSurfaces {
+        (live.groups[place].isSmooth, live.groups[place].source) = (rules.repairsSurfaces, nil)
+      }
       let key = live.groups[place].key
       let range = priceRange(key.underlying)
       guard let feed = effectiveFeed(key), feed != live.groups[place].source || range != live.groups[place].range else {
@@ -46,9 +49,10 @@ extension ClearingHouse {
     (live.groups[place].forecast, live.groups[place].source) = (forecast, nil)
   }
 
-  /// MARK-1: whether this block activates a version that moves marks without a new round.
+  /// MARK-1, SURF-6: whether this block activates a version that moves marks without a new round.
   var isRemarkedByUpgrade: Bool {
-    tables.governance.protocolState.versionRecord?.since == totals.height && live.groups.contains { $0.forecast != nil }
+    tables.governance.protocolState.versionRecord?.since == totals.height
+      && live.groups.contains { $0.forecast != nil || $0.isSmooth && tables.feeds.contains($0.key) }
   }
 
   /// MARK-1: the forecast that a listed instrument is marked on.
@@ -83,9 +87,10 @@ extension ClearingHouse {
 
   /// What the instruments of an expiry are valued on.
   func market(_ key: FeedKey, _ feed: FeedRecord, forecast: SettlementForecast?) -> ExpiryMarket {
-    ExpiryMarket(
-      feed, expiry: key.expiry, risk: genesis.risk, range: priceRange(key.underlying), surface: tables.surfaces[key],
-      forecast: forecast)
+    let curve: VolatilityCurve = VolatilityCurve(
+      medians: feed.volatilities, smile: tables.smiles[key], slice: tables.surfaces[key], rules: rules)
+    return ExpiryMarket(
+      feed, expiry: key.expiry, risk: genesis.risk, range: priceRange(key.underlying), curve: curve, forecast: forecast)
   }
 
   /// Rule 18: marks all series of an expiry.

@@ -31,8 +31,7 @@ struct ExpiryMarket {
   let basisWeight: Int64
   let shock: VolatilityShock
   let tilt: SurfaceTilt
-  /// Y1; nil where volatilities are interpolated.
-  let surface: SurfaceRecord?
+  private let curve: VolatilityCurve
   /// Y4.
   let isDegraded: Bool
   /// Z3: part of a long option's value that is no collateral, in 1e-6.
@@ -46,7 +45,7 @@ struct ExpiryMarket {
   ]
 
   init(
-    _ feed: FeedRecord, expiry: Timestamp, risk: RiskParameters, range: Int64, surface: SurfaceRecord?,
+    _ feed: FeedRecord, expiry: Timestamp, risk: RiskParameters, range: Int64, curve: VolatilityCurve,
     forecast: SettlementForecast?
   ) {
     self.forecast = forecast
@@ -60,17 +59,17 @@ struct ExpiryMarket {
     root = YearRoot(nanoseconds: horizon)
     rootTomorrow = YearRoot(nanoseconds: horizon - Duration64.day)
     lnForward = FixedMath.lnQ56(forward)
-    pillars = feed.volatilities
+    pillars = curve.pillars
     let at = pillars.count == SurfaceQuote.pillars.count ? pillars[pillars.count / 2] : 0
     middle = root.totalVolatility(at * 1_000)
     let years = Int128(Black76.nanosecondsPerYear)
     basisWeight = Int64(min(1_000_000, Int128(risk.basis) * (years + 4 * Int128(remaining)) / years))
     shock = VolatilityShock(nanoseconds: horizon)
     tilt = SurfaceTilt(nanoseconds: horizon, shock: shock, skew: risk.skew, term: risk.term)
-    self.surface = surface.flatMap { $0.isKnown ? $0 : nil }
-    isDegraded = surface.map { $0.fault != .none } ?? false
+    self.curve = curve
+    isDegraded = curve.fault != .none
     // A jump only waits for a second round that says the same.
-    let isInDoubt = isDegraded && surface?.fault != .jump || feed.confidence < Confidence.least
+    let isInDoubt = isDegraded && curve.fault != .jump || feed.confidence < Confidence.least
     haircut = isInDoubt && remaining <= Limits.settlementWindow ? 1_000_000 : risk.haircut
     for slot in 0..<LiveState.slots {
       let (move, weight) = Self.move(slot, range: range)
@@ -108,23 +107,13 @@ struct ExpiryMarket {
     middle > 0 ? Int64(clamping: Int128(lnStrike - lnForward) * 10_000 / Int128(middle)) : 0
   }
 
-  /// The volatility at a strike in 1e-9: by the surface, or else variance is linear in log-moneyness between pillars and flat
-  /// beyond.
+  /// The volatility at a strike in 1e-9.
   func volatility(lnStrike: Int64) -> Int64 {
-    if let surface { return surface.volatility(lnStrike - lnForward, left: remaining) }
-    guard let first = pillars.first, let last = pillars.last, pillars.count == SurfaceQuote.pillars.count, middle > 0
-    else { return 0 }
-    let place = place(lnStrike: lnStrike)
-    let z = SurfaceQuote.pillars
-    if place <= z[0] { return first * 1_000 }
-    for index in 1..<z.count where place <= z[index] {
-      let low = Int128(pillars[index - 1]) * Int128(pillars[index - 1])
-      let high = Int128(pillars[index]) * Int128(pillars[index])
-      let width = Int128(z[index] - z[index - 1])
-      let variance = low + (high - low) * Int128(place - z[index - 1]) / width
-      return Int64(FixedMath.isqrt(UInt128(max(0, variance)) * 1_000_000))
+    switch curve.form {
+    case .slice(let record): record.volatility(lnStrike - lnForward, left: remaining)
+    case .smile(let smile): middle > 0 ? smile.volatility(at: place(lnStrike: lnStrike)) : 0
+    case .linear: middle > 0 ? curve.linearVolatility(at: place(lnStrike: lnStrike)) : 0
     }
-    return last * 1_000
   }
 }
 

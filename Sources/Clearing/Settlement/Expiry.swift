@@ -196,6 +196,7 @@ extension ClearingHouse {
   private mutating func dropFeed(_ key: FeedKey) {
     tables.feeds.remove(key)
     tables.surfaces.remove(key)
+    tables.smiles.remove(key)
     for validator in validators.indices {
       tables.observations.remove(ObservationKey(key, ValidatorIndex(truncatingIfNeeded: validator)))
     }

@@ -1,15 +1,15 @@
-// The surface of volatilities (Y1 to Y4): one slice for each expiry, made of the medians of a round, and kept only if nobody
-// could earn by it without risk.
+// Checked volatility surfaces: what a completed round does to an expiry's smile (SURF-2 to SURF-6) or, under version 1, to its SVI
+// slice (Y1 to Y3), and the margin that a degraded expiry needs (Y4).
 
 public import Ledger
 public import Pricing
 import Primitives
 public import Wire
 
-/// Why the volatilities of a round made no new slice.
+/// The check that the volatilities of a round failed.
 public enum SurfaceFault: UInt8, Sendable, WireByte {
   case none = 0
-  /// No slice of this form comes near them.
+  /// Version 1: no SVI slice comes near them.
   case shape = 1
   /// Wings that rise too steeply, or no variance.
   case wings = 2
@@ -21,7 +21,7 @@ public enum SurfaceFault: UInt8, Sendable, WireByte {
   case jump = 5
 }
 
-/// The surface of one expiry.
+/// The surface of one expiry under version 1.
 public struct SurfaceRecord: TableRecord, Hashable {
   /// The newest that was accepted; its variances are those of the time that was left then.
   public internal(set) var slice = SVISlice(flatTotalVolatility: 0)
@@ -69,6 +69,7 @@ extension ClearingHouse {
   mutating func fitSurface(_ key: FeedKey, _ feed: FeedRecord) {
     let left = key.expiry.subtracting(feed.marketTime) ?? 0
     guard genesis.risk.surfaceMove > 0, left > 0, feed.volatilities.count == SurfaceQuote.pillars.count else { return }
+    if rules.repairsSurfaces { return updateSmile(key, feed, left: left) }
     var record = tables.surfaces[key] ?? SurfaceRecord()
     let middle = feed.volatilities[SurfaceQuote.pillars.count / 2]
     let total = Black76.totalVolatility(volatility: middle * 1_000, nanoseconds: left)
@@ -79,6 +80,27 @@ extension ClearingHouse {
     record.jump = record.fault == .jump ? middle : 0
     if record.fault == .none, let slice { (record.slice, record.reference, record.round) = (slice, left, feed.round) }
     tables.surfaces.put(record, for: key)
+  }
+
+  private mutating func updateSmile(_ key: FeedKey, _ feed: FeedRecord, left: Int64) {
+    guard let medians = Smile(feed.volatilities) else { return }
+    let previous: SmileRecord? = tables.smiles[key] ?? tables.surfaces[key].flatMap { SmileRecord($0, left: left) }
+    let checks: ArbitrageChecks = ArbitrageChecks(nanoseconds: left, earlier: smile(before: key, at: feed))
+    let record: SmileRecord = SmileRecord(
+      medians: medians, previous: previous, checks: checks, jumpLimit: genesis.risk.surfaceMove)
+    tables.smiles.put(record, for: key)
+    tables.surfaces.remove(key)
+  }
+
+  /// SURF-2: the nearest earlier expiry whose smile is fresh and confirmed. Any other might lift this one to a wrong level.
+  private func smile(before key: FeedKey, at feed: FeedRecord) -> ArbitrageChecks.Earlier? {
+    for group in live.groups.reversed() where group.key.underlying == key.underlying && group.key.expiry < key.expiry {
+      guard let record = tables.smiles[group.key], record.fault != .jump, let time = feedTime(group.key),
+        feed.time - time <= Limits.freshFor
+      else { continue }
+      return ArbitrageChecks.Earlier(smile: record.smile, nanoseconds: group.key.expiry - feed.marketTime)
+    }
+    return nil
   }
 
   /// Y2.

@@ -201,6 +201,8 @@ struct ExpiryGroup: Sendable {
   /// The prices and the range that marks and scenarios were computed from.
   var source: FeedRecord?
   var range: Int64 = 0
+  /// SURF-1: whether they were computed under the rule for smooth smiles.
+  var isSmooth: Bool = false
   /// MARK-1: the forecast that they were computed from, and the index record that it was derived for.
   var forecast: SettlementForecast?
   var forecastIndex: FeedRecord?

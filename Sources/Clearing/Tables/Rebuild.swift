@@ -45,6 +45,7 @@ extension ClearingHouse {
       guard let group = other.groups.firstIndex(where: { $0.key == key }) else { continue }
       live.groups[place].source = other.groups[group].source
       live.groups[place].range = other.groups[group].range
+      live.groups[place].isSmooth = other.groups[group].isSmooth
       live.groups[place].forecast = other.groups[group].forecast
       live.groups[place].forecastIndex = other.groups[group].forecastIndex
       for number in live.groups[place].instruments {

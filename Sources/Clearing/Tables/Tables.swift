@@ -40,6 +40,7 @@ public struct ClearingTables: StateTables {
   public var solvency = Table<SingletonKey, SolvencyRecord>(id: TableID(41))
   public var volatilities = Table<AccountKey, VolatilityRecord>(id: TableID(42))
   public var surfaces = Table<FeedKey, SurfaceRecord>(id: TableID(43))
+  public var smiles = Table<FeedKey, SmileRecord>(id: TableID(44), since: 2)
   public var attestations = Table<AttestationKey, AttestationsRecord>(id: TableID(50))
   public var sources = Table<SourceKey, SourceRecord>(id: TableID(51))
   public var outflows = Table<AccountKey, OutflowRecord>(id: TableID(52))
@@ -63,7 +64,8 @@ public struct ClearingTables: StateTables {
       visitor.list(&icebergs), visitor.list(&subAccounts), visitor.list(&acceptances), visitor.list(&turnovers),
       visitor.list(&solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
-      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals)
+      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals),
+      visitor.list(&smiles)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }

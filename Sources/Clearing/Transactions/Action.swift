@@ -1,6 +1,7 @@
 // The commands of the engine.
 
 public import Governance
+import Pricing
 public import Primitives
 public import SealQueue
 public import Wire
@@ -168,7 +169,7 @@ public struct IndexQuote: Hashable, Sendable {
 /// Forward and volatilities of one expiry as one validator sees them.
 public struct SurfaceQuote: Hashable, Sendable {
   /// Places of the volatilities, in standard deviations of log-moneyness, times 1e4.
-  public static let pillars: [Int64] = [-30_000, -20_000, -12_816, -6_745, 0, 6_745, 12_816, 20_000, 30_000]
+  public static let pillars: [Int64] = Smile.pillars
 
   public var underlying: UnderlyingID
   /// Market time.

@@ -109,6 +109,7 @@ public struct Portfolio: Sendable {
         return Int64(min(20_000_000, max(10_000, Int128(volatility) * Int128(shock(total)) / Int128(total) / 1_000)))
       }
       shifted.house.tables.surfaces.remove(key)
+      shifted.house.tables.smiles.remove(key)
     }
     for place in shifted.house.live.groups.indices { shifted.house.live.groups[place].source = nil }
     return shifted

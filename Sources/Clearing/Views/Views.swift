@@ -244,8 +244,10 @@ public struct FeedView: Hashable, Sendable {
   public var volatilities: [Int64]
   /// Of the round, in 1e-6.
   public var confidence: Int64
-  /// Y1; nil where none is fitted.
+  /// Y1, or the slice nearest to `smile`; nil where surfaces are not checked.
   public var surface: SurfaceRecord?
+  /// SURF-3; nil where surfaces are not checked, and under version 1.
+  public var smile: SmileRecord?
   /// Z4: of an index, in force and from the next round that counts on, in 1e-6.
   public var priceRange: Int64
   public var nextPriceRange: Int64

@@ -3,6 +3,7 @@
 
 import Governance
 import Ledger
+import Pricing
 import Outage
 public import Primitives
 
@@ -180,6 +181,7 @@ extension ClearingHouse {
     guard !tables.feeds.contains(key) else { return }
     if let record = other.feeds[key] { tables.feeds.load(record, for: key) }
     if let record = other.surfaces[key], !tables.surfaces.contains(key) { tables.surfaces.load(record, for: key) }
+    if let record = other.smiles[key], !tables.smiles.contains(key) { tables.smiles.load(record, for: key) }
     if let record = other.ranges[key], !tables.ranges.contains(key) { tables.ranges.load(record, for: key) }
     if key.expiry == 0, tables.outages.addOn(of: key.underlying) == nil,
       let record = other.outages.addOn(of: key.underlying)
@@ -253,12 +255,16 @@ extension ClearingHouse {
       guard var record = tables.feeds[key] else { continue }
       if key.expiry == 0 { record.round = supposeRounds(repeating: record, of: key.underlying, for: move.time) }
       record.movePrice(by: move.spot, isIndex: key.expiry == 0)
+      // A repair may depend on an earlier expiry that was not copied, so the move starts from its result.
+      let checked: SmileRecord? = tables.smiles[key]
+      if let checked { record.volatilities = (checked.pending ?? checked.smile).volatilities }
       record.volatilities = record.volatilities.map { min(20_000_000, max(10_000, $0 + move.volatility)) }
       record.marketTime = record.marketTime.saturatingAdding(move.time)
       tables.feeds.put(record, for: key)
       // As if it had been so for long.
-      if tables.surfaces.contains(key) {
+      if checked != nil || tables.surfaces.contains(key) {
         tables.surfaces.remove(key)
+        tables.smiles.remove(key)
         fitSurface(key, record)
       }
     }

@@ -26,6 +26,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case gapStretcher
   case featureForger
   case frontRunner, bundleWithholder, bundleForger, laneOverflower
+  case surfaceLiar
 
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
@@ -51,6 +52,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .malformedSender: MalformedSender(tools)
     case .fieldMutator: FieldMutator(tools)
     case .priceLiar: PriceLiar()
+    case .surfaceLiar: SurfaceLiar()
     case .badShareSigner: BadShareSigner(tools)
     case .silentSigner: SilentSigner()
     case .selectiveSigner: SelectiveSigner(tools)
@@ -142,6 +144,8 @@ protocol Adversary: AnyObject {
   var forgetsVotes: Bool { get }
   /// Its prices, in hundredths of the true ones.
   var priceFactor: Int64 { get }
+  /// What it reports in place of an expiry's true volatilities.
+  func reported(volatilities: [Int64], in round: UInt64) -> [Int64]
   /// What it puts into its lane after each observation.
   func extraLaneEntries() -> [[UInt8]]
 }
@@ -157,5 +161,6 @@ extension Adversary {
   var liesAboutSync: Bool { false }
   var forgetsVotes: Bool { false }
   var priceFactor: Int64 { 100 }
+  func reported(volatilities: [Int64], in round: UInt64) -> [Int64] { volatilities }
   func extraLaneEntries() -> [[UInt8]] { [] }
 }
