@@ -26,11 +26,8 @@ public struct MarketClock: Sendable, Equatable {
 
   func realTime(of round: Round64) -> Timestamp { genesis + Int64(round) * Duration64.second }
 
-  /// The first round at or after a market time.
-  func round(atOrAfter market: Timestamp) -> Round64 {
-    let step = Duration64.second * rate
-    return UInt64(max(0, (market - start + step - 1) / step))
-  }
+  /// The last round at or before a market time.
+  func round(atOrBefore market: Timestamp) -> Round64 { UInt64(max(0, (market - start) / (Duration64.second * rate))) }
 
   func round(at real: Timestamp) -> Round64 { UInt64(max(0, (real - genesis) / Duration64.second)) }
 }

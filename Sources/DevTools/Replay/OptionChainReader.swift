@@ -6,6 +6,7 @@ public import OptionChains
 import Platform
 import Pricing
 import Primitives
+import SmileFit
 
 public enum OptionChainReader {
   /// `progress` is told what is being read.
@@ -52,8 +53,12 @@ public enum OptionChainReader {
         mark: option.mark, volatility: option.volatility)
     }
     let years: Double = Double(expiry.expiry - time) / Double(365 * Duration64.day)
-    guard let pillars: [Double] = SurfaceFit.pillars(options, forward: expiry.forward, years: years) else { return nil }
+    let chain: [ChainQuote] = options.map {
+      ChainQuote(strike: Double($0.strike) / 1e6, isCall: $0.kind == .call, volatility: $0.volatility, mark: $0.mark)
+    }
+    guard let smile: FittedSmile = FittedSmile(chain: chain, forward: expiry.forward, years: years) else { return nil }
     return RecordedExpiry(
-      underlying: expiry.underlying, expiry: expiry.expiry, forward: expiry.forward, pillars: pillars, options: options)
+      underlying: expiry.underlying, expiry: expiry.expiry, forward: smile.forward, pillars: smile.volatilities,
+      options: options)
   }
 }

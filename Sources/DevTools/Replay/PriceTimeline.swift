@@ -5,6 +5,7 @@ import Clearing
 import Glibc
 import Node
 public import Primitives
+import SmileFit
 
 /// Prices of one moment, by place in `Recording.symbols`.
 public struct MarketBoard: Sendable {
@@ -20,7 +21,8 @@ public struct MarketBoard: Sendable {
 }
 
 public struct PriceTimeline: Sendable {
-  /// A snapshot's prices hold from its round through `until`.
+  /// A snapshot's prices hold from its round through `until`. The round is the last one not after the snapshot, so that on a fast
+  /// clock no expiry has entered its settlement window in between.
   struct Stop: Sendable, Equatable {
     var round: Round64
     var until: Round64
@@ -37,7 +39,7 @@ public struct PriceTimeline: Sendable {
     var rounds: [Round64] = []
     for snapshot in recording.snapshots {
       let next = rounds.last.map { $0 + 1 } ?? earliest
-      rounds.append(max(next, clock.round(atOrAfter: snapshot.time)))
+      rounds.append(max(next, clock.round(atOrBefore: snapshot.time)))
     }
     stops = rounds.indices.map { place in
       let next = place + 1 < rounds.count ? rounds[place + 1] : rounds[place] + 3
@@ -53,7 +55,7 @@ public struct PriceTimeline: Sendable {
     if round >= stop.round { return held(after, in: round, keepsVariance: true) }
     guard after > 0 else { return held(0, in: round, keepsVariance: false) }
     let from = stops[after - 1].until
-    return blend(after - 1, after, share: Double(round - from) / Double(stop.round - from), in: round)
+    return blend(after, passed: round - from, of: stop.round - from, in: round)
   }
 
   /// A snapshot's prices. Its moment falls between two rounds: with `keepsVariance` the volatilities are those that
@@ -68,15 +70,17 @@ public struct PriceTimeline: Sendable {
       surfaces.append(
         .init(
           underlying: expiry.underlying, expiry: expiry.expiry, forward: expiry.forward,
-          pillars: expiry.pillars.map { SurfaceFit.clamp($0 * scale) }))
+          pillars: expiry.pillars.map { FittedSmile.clamp($0 * scale) }))
     }
     return MarketBoard(index: snapshot.index, surfaces: surfaces)
   }
 
   /// Between two snapshots: straight lines. An expiry that the later one lacks keeps its volatilities, and its forward
-  /// goes with the index.
-  private func blend(_ first: Int, _ second: Int, share: Double, in round: Round64) -> MarketBoard {
-    let (a, b) = (recording.snapshots[first], recording.snapshots[second])
+  /// goes with the index. Volatilities arrive one round early, because a large move needs a second round (SURF-4).
+  private func blend(_ second: Int, passed: Round64, of rounds: Round64, in round: Round64) -> MarketBoard {
+    let a: MarketSnapshot = recording.snapshots[second - 1]
+    let b: MarketBoard = held(second, in: stops[second].round, keepsVariance: true)
+    let (share, early): (Double, Double) = (Double(passed) / Double(rounds), Double(passed) / Double(rounds - 1))
     let now = clock.time(of: round)
     func mix(_ x: Double, _ y: Double) -> Double { x + (y - x) * share }
     let index = zip(a.index, b.index).map { x, y -> Double? in
@@ -86,9 +90,9 @@ public struct PriceTimeline: Sendable {
     for old in a.expiries where old.expiry > now {
       var surface = MarketBoard.Surface(
         underlying: old.underlying, expiry: old.expiry, forward: old.forward, pillars: old.pillars)
-      if let new = b.expiries.first(where: { $0.underlying == old.underlying && $0.expiry == old.expiry }) {
+      if let new = b.surfaces.first(where: { $0.underlying == old.underlying && $0.expiry == old.expiry }) {
         surface.forward = mix(old.forward, new.forward)
-        surface.pillars = zip(old.pillars, new.pillars).map { mix($0, $1) }
+        surface.pillars = zip(old.pillars, new.pillars).map { $0 + ($1 - $0) * early }
       } else if let was = a.index[old.underlying], let present = index[old.underlying] {
         surface.forward = old.forward * present / was
       }

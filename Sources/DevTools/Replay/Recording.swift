@@ -20,6 +20,7 @@ public struct RecordedExpiry: Sendable, Equatable {
   /// Place in `Recording.symbols`.
   public var underlying: Int
   public var expiry: Timestamp
+  /// The one that the marks imply: see `FittedSmile`.
   public var forward: Double
   /// At the pillars of `SurfaceQuote`.
   public var pillars: [Double]

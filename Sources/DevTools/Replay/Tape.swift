@@ -6,6 +6,7 @@ import Glibc
 import Node
 import Pricing
 public import Primitives
+import SmileFit
 
 public enum Tape {
   /// Market time of a snapshot after the one before, and of the whole.
@@ -60,11 +61,10 @@ public enum Tape {
     _ market: SyntheticMarket, _ place: Int, _ expiry: Timestamp, at time: Timestamp
   ) -> RecordedExpiry {
     let forward = market.forward(place, expiry: expiry, at: time)
-    let pillars = SurfaceQuote.pillars.map { pillar in
-      SurfaceFit.clamp(market.volatility(place, deviations: Double(pillar) / 10_000, expiry: expiry, at: time))
-    }
     let years = Double(expiry - time) / Double(365 * Duration64.day)
-    let surface = PillarSurface(pillars: pillars, forward: forward, years: years)
+    let surface: FittedSmile = FittedSmile(forward: forward, years: years) {
+      market.volatility(place, deviations: $0, expiry: expiry, at: time)
+    }
     var options: [RecordedOption] = []
     for strike in strikes(market.underlyings[place]) {
       let volatility = surface.volatility(strike: strike)
@@ -78,7 +78,8 @@ public enum Tape {
             ask: mark + half, mark: mark, volatility: volatility))
       }
     }
-    return RecordedExpiry(underlying: place, expiry: expiry, forward: forward, pillars: pillars, options: options)
+    return RecordedExpiry(
+      underlying: place, expiry: expiry, forward: forward, pillars: surface.volatilities, options: options)
   }
 
   /// The ladder that a devnet lists.
@@ -95,24 +96,5 @@ public enum Tape {
       kind == .call ? .call : .put, forward: SyntheticMarket.micro(forward), strike: SyntheticMarket.micro(strike),
       totalVolatility: total)
     return Double(price) / 1e6
-  }
-}
-
-/// Volatilities between the pillars as the chain reads them: variance linear in log-moneyness, flat beyond.
-struct PillarSurface {
-  var pillars: [Double]
-  var forward: Double
-  var years: Double
-
-  func volatility(strike: Double) -> Double {
-    let middle = pillars[pillars.count / 2] * sqrt(years)
-    guard middle > 0 else { return pillars[pillars.count / 2] }
-    let place = log(strike / forward) / middle * 10_000
-    let places = SurfaceQuote.pillars.map(Double.init)
-    guard let upper = places.firstIndex(where: { place <= $0 }) else { return pillars[pillars.count - 1] }
-    guard upper > 0 else { return pillars[0] }
-    let (low, high) = (pillars[upper - 1] * pillars[upper - 1], pillars[upper] * pillars[upper])
-    let share = (place - places[upper - 1]) / (places[upper] - places[upper - 1])
-    return sqrt(low + (high - low) * share)
   }
 }
