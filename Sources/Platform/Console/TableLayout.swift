@@ -11,7 +11,7 @@ struct TableLayout {
 
   static let gap: Int = 2
   /// Text is not wrapped narrower than this.
-  private static let narrowestText: Int = 24
+  private static let narrowestText: Int = 28
 
   private let limit: Int
 

@@ -38,6 +38,33 @@ public enum TextLayout {
     return lines + [current]
   }
 
+  /// Like `wrap`, but keeps each item of a list with commas on one line where it fits.
+  static func wrap(list: String, width limit: Int) -> [String] {
+    guard width(of: list) > limit else { return [list] }
+    var lines: [String] = []
+    for item in items(of: list) {
+      if let last: String = lines.last, width(of: last) + 1 + width(of: item) <= limit {
+        lines[lines.count - 1] += " " + item
+      } else {
+        lines += wrap(item, width: limit)
+      }
+    }
+    return lines
+  }
+
+  /// Each with the comma that ends it.
+  static func items(of list: String) -> [String] {
+    var items: [String] = []
+    for word in list.split(separator: " ") {
+      if items.last?.hasSuffix(",") == false {
+        items[items.count - 1] += " " + word
+      } else {
+        items.append(String(word))
+      }
+    }
+    return items
+  }
+
   /// Wraps every line that is too long, with a hanging indent.
   public static func fit(_ text: String, width limit: Int) -> String {
     text.split(separator: "\n", omittingEmptySubsequences: false)

@@ -84,7 +84,7 @@ public struct TextTable: Sendable {
   private func grid(
     _ layout: TableLayout, _ style: Style, alignsBottom: Bool, _ cell: (Int) -> (text: String, colour: Style.Colour?)
   ) -> String {
-    let cells: [[String]] = layout.shown.map { TextLayout.wrap(cell($0).text, width: layout.widths[$0]) }
+    let cells: [[String]] = layout.shown.map { TextLayout.wrap(list: cell($0).text, width: layout.widths[$0]) }
     let height: Int = cells.map(\.count).max() ?? 1
     var text: String = ""
     for line in 0..<height {

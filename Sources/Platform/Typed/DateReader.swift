@@ -39,7 +39,7 @@ struct DateReader {
     let offset: Int64 = try readZone()
     // In "2026-03-27-08:00" what looks like an offset is more likely a time of day.
     guard tokens.isEmpty, clock != nil || offset == 0 else { throw malformed }
-    guard
+    guard (1678...2261).contains(date.year),
       let time: Timestamp = Int64(date.daysSince1970).multiplied(by: Duration64.day)?.adding((clock ?? 0) - offset)
     else { throw TypedValueError(text, "is outside the years 1678 to 2261") }
     return (time, clock != nil, evidence)

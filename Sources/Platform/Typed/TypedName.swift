@@ -14,6 +14,9 @@ public enum TypedName {
       .split { $0.isWhitespace || "-_\u{2010}\u{2011}\u{2013}\u{2212}".contains($0) }.map { String($0) }
     guard parts.count >= 2 else { throw malformed }
     let symbol: String = parts.removeFirst()
+    guard symbol.utf8.count <= 16, symbol.utf8.allSatisfy({ $0.isASCIILetter || $0.isASCIIDigit }) else {
+      throw malformed
+    }
     if parts.count == 2, parts[0] == "COMBO", let number: UInt32 = UInt32(parts[1]) {
       return "\(symbol)-COMBO-\(number)"
     }

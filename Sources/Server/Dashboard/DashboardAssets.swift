@@ -38,9 +38,12 @@ enum DashboardAssets {
     border:1px solid;border-radius:6px;padding:2px 8px;display:inline-block}
     .iv{background:var(--bg)}.chain th,.chain td{padding:3px 6px}h1,.warnings{overflow-wrap:anywhere}
     .market{grid-template-columns:minmax(0,1fr)}@media (min-width:1240px){.market{grid-template-columns:minmax(0,2fr) minmax(0,1fr)}}
-    .market svg{max-width:600px}
+    .market svg{max-width:460px}.legend .k0{color:var(--s0)}.legend .k1{color:var(--s1)}.legend .k2{color:var(--s2)}
+    .legend .k3{color:var(--s3)}.legend .k4{color:var(--s4)}.legend .k5{color:var(--s5)}.market .legend i{border-top:2px solid}
+    @media (min-width:761px){.chain th:first-child::before{content:"Call "}.chain th:nth-child(7)::before{content:"Put "}}
     @media (max-width:760px){body{padding:8px}section,.tiles>div{padding:10px}.tiles strong{font-size:20px}
-    table{font-size:12px}th,td,.chain th,.chain td{padding:2px 3px}
+    table{font-size:12px}th,td,.chain th,.chain td{padding:2px 3px}th,#funds td:first-child{white-space:normal}
+    #concentration td:last-child{white-space:normal;overflow-wrap:anywhere}#concentration th.n{width:1%}
     .chain tr,#validators tr,#trades tr,#liquidations tr{display:grid;padding:2px 0;border-bottom:1px solid var(--rule)}
     .chain tr>*,#validators tr>*,#trades tr>*,#liquidations tr>*{border:0;min-width:0;white-space:normal;overflow-wrap:anywhere}
     .chain tr{grid-template-columns:17% 4% 20% 20% 21% 18%}.chain tr>*{font-size:11px;padding:2px 0}
@@ -54,7 +57,7 @@ enum DashboardAssets {
     #trades tr>:nth-child(3){grid-area:2/2}#trades tr>:nth-child(4){grid-area:2/3}#trades tr>:nth-child(5){grid-area:2/4}
     #liquidations tr{grid-template-columns:1fr 1fr}#liquidations tr>:nth-child(5){grid-column:1/3}
     #liquidations tr>:nth-child(2){text-align:right}#liquidations tr>:nth-child(3){text-align:left}}
-    @media (max-width:480px){#finality svg text,.market svg text{font-size:16px}}
+    @media (max-width:480px){#finality svg text{font-size:16px}}
     """
 
   /// Fetches the page when a block became final, once a second at most, and replaces what changed; what the reader has

@@ -47,28 +47,27 @@ enum DashboardCharts {
     let all = feeds.flatMap(\.volatilities)
     guard let low = all.min(), let high = all.max() else { return HTML.nothing("No surface yet.") }
     let (bottom, top) = (Double(low) * 0.95, max(Double(high) * 1.03, Double(low) * 0.95 + 1))
-    func x(_ place: Double) -> Double { 55 + (place + 3) / 6 * 525 }
+    func x(_ place: Double) -> Double { 52 + (place + 3) / 6 * 290 }
     func y(_ volatility: Double) -> Double { 165 - (volatility - bottom) / (top - bottom) * 150 }
-    var text = "<svg viewBox=\"0 0 600 215\" role=img aria-label=\"Volatility smile of \(escaped(underlying))\">"
+    var text = "<svg viewBox=\"0 0 360 190\" role=img aria-label=\"Volatility smile of \(escaped(underlying))\">"
     for part in 0...3 {
       let volatility = bottom + (top - bottom) * Double(part) / 3
       let height = HTML.point(y(volatility))
-      text += "<line class=grid x1=55 y1=\(height) x2=580 y2=\(height) />"
-      text += "<text x=48 y=\(HTML.point(y(volatility) + 4)) text-anchor=end>\(HTML.percent(Int64(volatility)))</text>"
+      text += "<line class=grid x1=52 y1=\(height) x2=342 y2=\(height) />"
+      text += "<text x=46 y=\(HTML.point(y(volatility) + 4)) text-anchor=end>\(HTML.percent(Int64(volatility)))</text>"
     }
     for place in stride(from: -3, through: 3, by: 1) {
       let label = place == 0 ? "forward" : "\(place > 0 ? "+" : "")\(place) sd"
       text += "<text x=\(HTML.point(x(Double(place)))) y=182 text-anchor=middle>\(label)</text>"
     }
+    var legend: String = ""
     for (index, feed) in feeds.enumerated() {
       let points = zip(places, feed.volatilities).map { "\(HTML.point(x($0))),\(HTML.point(y(Double($1))))" }
       text += "<polyline class=\"line s\(index)\" points=\"\(points.joined(separator: " "))\"><title>"
       text +=
         "\(ExpiryName.format(feed.expiry)), at the forward \(HTML.percent(feed.volatilities[4]))</title></polyline>"
-      let left = 55 + index * 90
-      text += "<line class=\"line s\(index)\" x1=\(left) y1=203 x2=\(left + 16) y2=203 />"
-      text += "<text x=\(left + 21) y=207>\(ExpiryName.format(feed.expiry))</text>"
+      legend += "<li><i class=k\(index)></i>\(ExpiryName.format(feed.expiry))</li>"
     }
-    return text + "</svg>"
+    return text + "</svg><ul class=legend>\(legend)</ul>"
   }
 }

@@ -40,8 +40,11 @@ import Testing
   }
 
   @Test func longTextWrapsInItsColumn() {
-    let text = render([.init("N"), .init("SUMMARY")], [["1", "replace the key of validator frankfurt"]], width: 30)
-    #expect(text == "N  SUMMARY\n1  replace the key of\n   validator frankfurt\n")
+    let text = render(
+      [.init("N"), .init("SUMMARY")], [["1", "replace the key of the validator frankfurt"]], width: 32)
+    #expect(text == "N  SUMMARY\n1  replace the key of the\n   validator frankfurt\n")
+    let legs = render([.init("LEGS")], [["1 BTC-22APR26-100000-C, -2 BTC-22APR26-110000-C"]], width: 32)
+    #expect(legs == "LEGS\n1 BTC-22APR26-100000-C,\n-2 BTC-22APR26-110000-C\n")
   }
 
   @Test func factsWrapAndKeepHashesWhole() {
