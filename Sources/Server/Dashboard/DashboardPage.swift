@@ -133,8 +133,9 @@ struct DashboardPage {
   private var trades: String {
     guard !data.recent.trades.isEmpty else { return HTML.nothing("None since this node started.") }
     let rows = data.recent.trades.reversed().map { trade -> [HTML.Cell] in
-      [
-        .init(time(trade.time)), .init(InstrumentName.format(trade.event.instrument, underlyings: data.underlyings)),
+      let name: String = InstrumentName.format(trade.event.instrument, underlyings: data.underlyings)
+      return [
+        .init(time(trade.time)), .init(trade.combo == nil ? name : name + " (leg)"),
         .init(trade.event.takerSide == .buy ? "bought" : "sold", trade.event.takerSide == .buy ? "good" : "bad"),
         .init(HTML.contracts(trade.event.quantity)), .init(HTML.usd(trade.event.price)),
       ]
