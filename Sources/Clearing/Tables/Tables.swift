@@ -62,10 +62,10 @@ public struct ClearingTables: StateTables {
       visitor.list(&protections), visitor.list(&leases), visitor.list(&auctions), visitor.list(&combos),
       visitor.list(&delegations), visitor.list(&governance), visitor.list(&triggers), visitor.list(&links),
       visitor.list(&icebergs), visitor.list(&subAccounts), visitor.list(&acceptances), visitor.list(&turnovers),
-      visitor.list(&solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&attestations),
+      visitor.list(&solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
+      visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
-      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals),
-      visitor.list(&smiles)
+      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
