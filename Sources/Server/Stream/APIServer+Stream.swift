@@ -7,6 +7,7 @@ import HTTPTypes
 import History
 import Hummingbird
 import Node
+import Platform
 import Primitives
 import Replica
 
@@ -94,7 +95,9 @@ extension APIServer {
       switch start {
       case .accepted(let subscriber, let backlog, _, _): return (host.slot(of: subscriber), backlog)
       case .gone:
+        let began: Int64 = Clock.threadTime
         let blocks: [StreamBlock] = try past.next()
+        try await ReadBudget.current?.rest(afterScanning: Clock.threadTime - began)
         if blocks.isEmpty {
           await host.flushLedger()
           try await Task.sleep(for: .milliseconds(5))
