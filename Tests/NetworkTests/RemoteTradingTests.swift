@@ -169,7 +169,7 @@ extension NetworkTests {
     @Test func aPinKeepsANodeFromChoosingAPriceOrAHeight() throws {
       let id = run(order(by: "bob")).json["orders"][0]["id"].text
       let key = ["--key", devnet.keyPath("bob")]
-      let amend = ["order", "amend", "--id", id, "--quantity", "0.005"] + key + pin
+      let amend = ["order", "amend", id, "--quantity", "0.005"] + key + pin
       let (low, mark) = (future.low, future.mark)
       let forged = try deceived(amend, on: "/v1/accounts") { $0.body.replacing("\"\(low).0", with: "\"\(mark).0") }
       #expect(forged.result.error.contains("not proven") && !forged.wasSent, forged.result.summary)
@@ -186,14 +186,21 @@ extension NetworkTests {
 
     @Test func aProvenReceiptCannotBeForgedOrExchanged() throws {
       let proven = order() + pin + ["--proven"]
-      let earlier = run(proven + ["--client-id", "41"])
+      let transfer =
+        ["transfer", "--to", devnet.account("bob"), "--amount", "1", "--key", devnet.keyPath("alice")]
+        + ["--client-id", "41", "--proven"] + pin
+      let earlier = run(transfer)
       expect(earlier, 0, "final")
-      #expect(run(proven + ["--client-id", "41"]).json["transaction"] == earlier.json["transaction"])
+      expect(run(transfer), 0, earlier.json["transaction"].text)
       let lies: [@Sendable (Answer) -> String] = [
         { _ in earlier.output }, { $0.body.replacing(#""open""#, with: #""filled""#) },
         { $0.body.replacing(#""proof""#, with: #""other""#) },
       ]
       for lie in lies { expect(try deceived(proven, on: "/v1/transactions", lie).result, 4, "not proven") }
+      let shortened = try deceived(proven, on: "/v1/transactions") {
+        JSON.object($0.json.members.filter { $0.key != "fee" }).rendered
+      }
+      expect(shortened.result, 0, #""fee""#)
     }
   }
 }
