@@ -11,6 +11,8 @@ info:
 servers:
   - url: "http://localhost"
     description: "The host name is ignored, because clients connect to the Unix socket: /run/novation/novation.sock, unless api.socket is set. If api.listen is set, that address also serves the read routes and the dashboard."
+  - url: "https://node.example.org"
+    description: "A trading listener (trading.listen) behind a TLS proxy. It serves the public reads, the stream, what-if margin and transactions, with limits for each client. Operators' reads and actions get 403 (operatorOnly), and the routes that take prices do not exist. See docs/spec/http.md."
 tags:
   - name: reads
     description: "State at the height given in the response."
@@ -62,6 +64,15 @@ paths:
       operationId: getGenesis
       tags: [reads]
       summary: "The network's genesis parameters"
+      parameters:
+        - name: proof
+          in: query
+          required: false
+          description: "Add the canonical bytes of the genesis, whose hash is the chain ID."
+          schema:
+            type: string
+            enum: ["true", "false", "1", "0"]
+            default: "false"
       responses:
         "200":
           description: "The market terms that a trading client needs."
@@ -69,6 +80,8 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Genesis"
+        "400":
+          $ref: "#/components/responses/Malformed"
         "429":
           $ref: "#/components/responses/SlowDown"
         "500":
@@ -1079,6 +1092,8 @@ paths:
                 $ref: "#/components/schemas/Receipt"
         "400":
           $ref: "#/components/responses/Malformed"
+        "403":
+          $ref: "#/components/responses/OperatorOnly"
         "409":
           $ref: "#/components/responses/Conflict"
         "413":
@@ -1524,7 +1539,7 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
     Conflict:
-      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), or the node is not a validator."
+      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), or the node is not a validator. The trading listener also refuses a missing account (unknownAccount) and a signer without rights to the account (notAuthorized)."
       content:
         application/json:
           schema:
@@ -1535,8 +1550,19 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/Error"
+    OperatorOnly:
+      description: "The trading listener does not accept prices or operators' actions (operatorOnly)."
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Error"
     SlowDown:
-      description: "The node has reached its limit of pending work. Retry later."
+      description: "The node has reached its limit of pending work, or the client one of its limits on the trading listener. Retry later."
+      headers:
+        Retry-After:
+          description: "Seconds to wait. Sent by the trading listener."
+          schema:
+            type: integer
       content:
         application/json:
           schema:
@@ -1843,6 +1869,9 @@ components:
       type: object
       required: [chainId, name, network, time, clockStart, clockRate, underlyings, custodian, listingAuthority, validators, fees, matching, risk, trading, liquidation, height, stateRoot, consistency]
       properties:
+        bytes:
+          type: string
+          description: "With proof=true: the canonical encoding, in hexadecimal."
         chainId:
           $ref: "#/components/schemas/Hash"
         name:
