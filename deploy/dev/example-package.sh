@@ -45,6 +45,18 @@ cp -a docs/examples/taker/Sources "$package/"
 places=(--package-path "$package" --security-path "$folder/security")
 say "building the example against $repository, $requirement" >&2
 [ -z "${NOVATION_EXAMPLE_BRANCH:-}" ] || swift package "${places[@]}" update novation >&2
+swift package "${places[@]}" resolve >&2
+
+revision() { git -C "$1/.build/checkouts/swift-nio-ssl" rev-parse HEAD 2>/dev/null; }
+if [ "$(revision .)" = "$(revision "$package")" ]; then
+  export NOVATION_BORINGSSL=$PWD/.build/release/CNIOBoringSSL.build
+fi
+# A compiler at another path would make everything stale, so the wrapper lives in the folder.
+cmp -s deploy/dev/example-cc.sh "$folder/clang" || cp deploy/dev/example-cc.sh "$folder/clang"
+NOVATION_CLANG=${CC:-$(dirname "$(realpath "$(command -v swift)")")/clang}
+[ -x "$NOVATION_CLANG" ] || NOVATION_CLANG=${CC:-clang}
+export NOVATION_CLANG CC=$folder/clang
+
 options=("${places[@]}" --disable-index-store -debug-info-format none "${@:2}")
 swift build "${options[@]}" --product taker >&2
 echo "$(swift build "${options[@]}" --show-bin-path)/taker"
