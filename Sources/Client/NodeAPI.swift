@@ -66,7 +66,7 @@ public struct NodeAPI: Sendable {
   }
 
   /// Repeats a request that was refused with a Retry-After, for as long as `timeout` allows.
-  private func sendPatiently(_ request: HTTPRequest, _ timeout: Duration) async throws(ClientError) -> HTTPReply {
+  public func sendPatiently(_ request: HTTPRequest, _ timeout: Duration) async throws(ClientError) -> HTTPReply {
     let deadline: ContinuousClock.Instant = .now + timeout
     var left: Duration = timeout
     while true {

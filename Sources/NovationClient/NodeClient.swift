@@ -110,8 +110,7 @@ public struct NodeClient: Sendable {
     let target: String = path.with("timeout", String(timeout.components.seconds)).description
     let reply: HTTPReply
     do throws(ClientError) {
-      // The extra second lets the node say what it was waiting for.
-      reply = try await api.client.send(.get(target), timeout: timeout + .seconds(1))
+      reply = try await api.sendPatiently(.get(target), timeout)
     } catch {
       throw NovationError(reading: error)
     }

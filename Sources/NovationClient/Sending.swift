@@ -57,7 +57,7 @@ extension NodeAPI.Submission {
     }
     let result: Receipt
     do throws(MalformedField) {
-      result = try Receipt(fields, document: Array(JSONText.render(receipt, pretty: false).utf8))
+      result = try Receipt(fields, document: fields.json)
     } catch {
       throw .outcomeUnknown(transaction: hash, reason: "the receipt is malformed: \(error)")
     }

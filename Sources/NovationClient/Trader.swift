@@ -58,7 +58,8 @@ public struct Trader: Sendable {
   /// Sends up to 64 orders, amendments and cancels in a sealed envelope, which nobody can read until its place in the
   /// chain is fixed. It costs a fee. It needs the connection's `groupKey`, unless the node runs on this machine.
   ///
-  /// It is not resent after a failure. To retry after `outcomeUnknown`, pass the same `clientID` both times.
+  /// It is not resent after a failure. To retry after `outcomeUnknown`, pass the same `clientID` both times. If the
+  /// first envelope did arrive, the second call throws `outcomeUnknown` with the first one's hash: ask for that receipt.
   @discardableResult
   public func submitSealed(
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
@@ -83,6 +84,9 @@ public struct Trader: Sendable {
     } catch {
       throw error.code == .unreachable
         ? .unreachable(error.message) : .refused(code: "sealingUnavailable", message: error.message)
+    }
+    if let first: String = submission.receipt["duplicateOf"]?.string {
+      throw .outcomeUnknown(transaction: printable(first), reason: "it has the same client id, and may have executed")
     }
     return try submission.executedReceipt()
   }

@@ -13,6 +13,8 @@ package struct DocumentFields {
 
   package init(_ document: JSONValue) { self.document = document }
 
+  package var json: [UInt8] { Array(JSONText.render(document, pretty: false).utf8) }
+
   package func has(_ key: String) -> Bool { document[key] != nil && document[key] != .null }
 
   package func object(_ key: String) -> DocumentFields { DocumentFields(document[key] ?? .null) }

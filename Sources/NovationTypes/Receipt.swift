@@ -59,6 +59,8 @@ public struct Receipt: Sendable, Hashable {
   public let height: UInt64
   /// Nil if the transaction executed. Otherwise a stable code, such as `insufficientMargin`.
   public let rejection: String?
+  /// With the rejection `duplicateClientId`: the earlier transaction with that client id, which may have executed.
+  public let duplicateOf: String?
   /// In the order of the actions.
   public let orders: [OrderResult]
   /// The trades that it made as a taker.
@@ -72,6 +74,7 @@ public struct Receipt: Sendable, Hashable {
     transaction = try fields.text("transaction")
     height = try fields.number("height")
     rejection = try fields.text("status") == "final" ? nil : try fields.object("error").text("code")
+    duplicateOf = fields.has("duplicateOf") ? try fields.text("duplicateOf") : nil
     orders = try fields.list("orders", OrderResult.init)
     fills = try fields.list("fills", Fill.init)
     let refused: [(Int, String)] = fields.has("refused") ? try fields.list("refused", Self.rejectedAction) : []

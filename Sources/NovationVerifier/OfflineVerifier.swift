@@ -39,7 +39,7 @@ public struct OfflineVerifier: Sendable {
     -> Proven<Receipt>
   {
     try prove(.receipt, about: (["transaction"], transaction), in: document) { fields throws(MalformedField) in
-      try Receipt(fields, document: Array(document))
+      try Receipt(fields, document: fields.json)
     }
   }
 

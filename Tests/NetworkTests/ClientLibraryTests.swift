@@ -104,7 +104,12 @@ extension NetworkTests {
       try await owner.submit([
         TradeAction(json: #"{"type": "delegate", "key": "\#(key.publicKey)", "scope": ["trade"], "until": 1000000}"#)
       ])
-      let sealed = try await bot.submitSealed([.place(.buy, 1, of: future, at: low)], withProof: true)
+      let order: TradeAction = .place(.buy, 1, of: future, at: low)
+      let sealed = try await bot.submitSealed([order], clientID: 3, withProof: true)
+      guard
+        case .outcomeUnknown(sealed.transaction, _) = await failure({ try await bot.submitSealed([order], clientID: 3) }
+        )
+      else { throw Unexpected() }
       #expect(try verifier().receipt(of: sealed.transaction, in: sealed.document).value.orders.map(\.state) == [.open])
       #expect(try await bot.submit([.cancelAll()]).orders.map(\.id) == sealed.orders.map(\.id))
     }
@@ -132,6 +137,10 @@ extension NetworkTests {
       #expect(bodies.count == 3 && Set(bodies).count == 1)
       #expect(try await node.send(SignedTransaction(bytes: bodies[0])).orders == receipt.orders)
       #expect(try await bob.submit([order], clientID: 99).transaction == receipt.transaction)
+      guard case .rejected(let other) = await failure({ try await bob.submit([.cancelAll()], clientID: 99) }) else {
+        throw Unexpected()
+      }
+      #expect(other.duplicateOf == receipt.transaction)
       #expect(try await bob.submit([.cancelAll()]).orders.count == 1)
     }
 
