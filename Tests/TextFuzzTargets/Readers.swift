@@ -107,9 +107,27 @@ extension FuzzTarget {
     precondition(pillars.allSatisfy { (0.01...20).contains($0) }, "a volatility that nobody can publish")
   }
 
+  private static let unsigned = Transaction(
+    chain: .zero, signer: .zero, nonce: 1, expiry: 1, mode: .bestEffort, actions: [.cancel(.all)])
+
   private static let documents: [FuzzTarget] = [
     reader("json", [#"{"a":[1,-2.5e3,18446744073709551615,null,true],"\u00e9\n":{"b":"\ud83d\ude00"}}"#]) { bytes in
-      _ = try JSONText.read(JSONValue.self, strictly: bytes)
+      let value = try JSONText.read(JSONValue.self, strictly: bytes)
+      // Rendering rounds fractions to `Double` once. From then on, text and value must agree.
+      let rounded = sure { try JSONText.read(JSONValue.self, Array(JSONText.render(value).utf8)) }
+      let again = sure { try JSONText.read(JSONValue.self, Array(JSONText.render(rounded, pretty: false).utf8)) }
+      precondition(again == rounded, "a JSON document changed")
+    },
+    reader("json-number", ["-12.50e-3", "9223372036854.775807", "1E+18"]) { bytes in
+      let number = try present(JSONNumber(String(decoding: bytes, as: UTF8.self)))
+      precondition(JSONNumber(number.plain).map { $0 == number } ?? (number.plain.count > 400), "a number changed")
+      guard let exact = Decimal.parse(number.plain, scale: 6) else { return }
+      precondition(number.rounded(scale: 6) == exact, "rounding changed an exact number")
+    },
+    reader("submit-file", [#"{"actions":[{"type":"place",\#(Sample.order)}]}"#, Hex.encode(unsigned.wireBytes)]) {
+      bytes in
+      guard case .actions(let document) = try SubmitFile(bytes, name: "file") else { return }
+      _ = try ActionDocument(document, terms: Sample.terms)
     },
     reader("trust-file", [TrustFile(chain: .zero, groupKey: Sample.key.publicKey).text]) { bytes in
       let text = try TrustFile(bytes).text

@@ -54,7 +54,7 @@ extension GenesisFile.Sealing {
     }
     if let fee {
       let range: ClosedRange<Int64> = Parameter.sealingFeeMicros.terms.range
-      guard let amount = Decimal.parse(fee, scale: Decimal.moneyScale), range.contains(amount) else {
+      guard let amount = try? TypedDecimal.money(fee), range.contains(amount) else {
         throw GenesisError(
           "sealing.fee: \"\(fee)\" is not an amount from \(money(range.lowerBound)) to \(money(range.upperBound)) USD "
             + "with at most 6 decimals", value: "fee")

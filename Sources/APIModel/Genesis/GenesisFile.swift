@@ -299,13 +299,10 @@ public struct GenesisFile: Codable, Sendable {
       nodes.append(
         GenesisValidator(name: entry.name, key: key, host: address.host, port: address.port, data: entry.data))
     }
-    guard let time = ISO8601.parse(time) else { throw fault("time", "\"\(time)\" is not ISO 8601", at: time) }
-    var start = time
+    let time: Timestamp = try typed(self.time, "time") { (text) throws(TypedValueError) in try TypedTime(text).time }
+    var start: Timestamp = time
     if let clockStart {
-      guard let parsed = ISO8601.parse(clockStart) else {
-        throw fault("clockStart", "\"\(clockStart)\" is not ISO 8601", at: clockStart)
-      }
-      start = parsed
+      start = try typed(clockStart, "clockStart") { (text) throws(TypedValueError) in try TypedTime(text).time }
     }
     guard let custodian = PublicKey(hex: custodian) else {
       throw fault("custodian", "expected a public key of 64 hex digits; `novation key show` prints it", at: custodian)
@@ -415,12 +412,7 @@ public struct GenesisFile: Codable, Sendable {
     result.volatilityAuction = span(given.volatilityAuctionSeconds)
     result.outageAuction = span(given.outageAuctionSeconds)
     result.firstShare = given.firstSharePpm ?? result.firstShare
-    if let text = given.leastAllocation {
-      guard let lots = Decimal.parse(text, scale: Decimal.quantityScale) else {
-        throw fault("trading.leastAllocation", "\"\(text)\" is not a decimal number")
-      }
-      result.leastAllocation = lots
-    }
+    if let text = given.leastAllocation { result.leastAllocation = try quantity(text, "trading.leastAllocation") }
     return result
   }
 
@@ -439,10 +431,21 @@ public struct GenesisFile: Codable, Sendable {
 
   private func money(_ text: String?, _ place: String) throws(GenesisError) -> Amount {
     guard let text else { return 0 }
-    guard let amount = Decimal.parse(text, scale: Decimal.moneyScale) else {
-      throw fault(place, "\"\(text)\" is not a decimal number", at: text)
+    return try typed(text, place) { (text) throws(TypedValueError) in try TypedDecimal.money(text) }
+  }
+
+  private func quantity(_ text: String, _ place: String) throws(GenesisError) -> Quantity {
+    try typed(text, place) { (text) throws(TypedValueError) in try TypedDecimal.quantity(text) }
+  }
+
+  private func typed(_ text: String, _ place: String, parse: (String) throws(TypedValueError) -> Int64)
+    throws(GenesisError) -> Int64
+  {
+    do {
+      return try parse(text)
+    } catch {
+      throw fault(place, error.description, at: text)
     }
-    return amount
   }
 
   private func listings(_ terms: [UnderlyingTerms]) throws(GenesisError) -> [Listing] {
@@ -452,9 +455,8 @@ public struct GenesisFile: Codable, Sendable {
         throw fault(
           "instrument \(entry.name)", "not a name such as BTC-27MAR26-100000-C of a listed underlying", at: entry.name)
       }
-      guard let tick = Decimal.parse(entry.tick, scale: Decimal.moneyScale),
-        let lot = Decimal.parse(entry.lot, scale: Decimal.quantityScale)
-      else { throw fault("instrument \(entry.name)", "tick or lot is not a decimal number", at: entry.name) }
+      let tick: Price = try money(entry.tick, "instrument \(entry.name): tick")
+      let lot: Quantity = try quantity(entry.lot, "instrument \(entry.name): lot")
       result.append(Listing(instrument: id, tick: tick, lot: lot))
     }
     return result
@@ -468,10 +470,7 @@ public struct GenesisFile: Codable, Sendable {
         throw fault("account \(entry.account)", "not 64 hex digits", at: entry.account)
       }
       guard seen.insert(account).inserted else { throw fault("account \(entry.account)", "funded twice") }
-      guard let amount = Decimal.parse(entry.amount, scale: Decimal.moneyScale) else {
-        throw fault(
-          "account \(entry.account)", "amount \"\(entry.amount)\" is not a decimal number", at: entry.account)
-      }
+      let amount: Amount = try money(entry.amount, "account \(entry.account): amount")
       result.append(FundedAccount(account: account, amount: amount))
     }
     return result

@@ -73,6 +73,6 @@ import Testing
     #expect(genesis.fault() == "liquidation: auctionTurns must be 1 to 10000")
     let twice = Array(#"{"haircutPpm": 1, "haircut\u0050pm": 2}"#.utf8)
     let fault = #expect(throws: JSONFault.self) { try JSONText.read(GenesisFile.Risk.self, strictly: twice) }
-    #expect(fault?.description == "haircutPpm appears twice in one object")
+    #expect(fault?.reason == "duplicate key \"haircutPpm\", first given on line 1")
   }
 }

@@ -175,7 +175,7 @@ import Wire
       _ = try verifier.verify(Array(doubled.utf8))
       Issue.record("accepted")
     } catch {
-      #expect(error.description.contains("\"balances\" appears twice"), "\(error)")
+      #expect(error.description.contains("duplicate key \"balances\""), "\(error)")
     }
     let records = document["proof"]?["records"]?.array ?? []
     #expect(verifier.refuses(document.replacing("proof", "records", with: .array(records + records)), "appears twice"))
