@@ -388,7 +388,7 @@ struct JSONFields {
   }
 
   func refusal(_ name: String, _ message: String) -> CommandFailure {
-    let found: String = members[name]?.decimalText.map { ", found \"\(printable(String($0.prefix(80))))\"" } ?? ""
+    let found: String = members[name]?.string.map { ", found \"\(printable(String($0.prefix(80))))\"" } ?? ""
     return CommandFailure(.failed, "\(place).\(name): \(message)\(found)")
   }
 

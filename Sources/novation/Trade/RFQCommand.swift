@@ -4,7 +4,6 @@ import APIModel
 import ArgumentParser
 import Clearing
 import Client
-import Glibc
 import Platform
 import Primitives
 import Sodium
@@ -140,12 +139,8 @@ struct RFQCommand: AsyncParsableCommand {
       throw CommandFailure(.failed, "a trade can use at most \(Limits.maxFirmQuotes) quotes, not \(files.count)")
     }
     let quotes = try files.map { file in
-      let name = file == "-" ? "standard input" : file
-      let bytes =
-        file == "-"
-        ? try FileAccess.read(descriptor: STDIN_FILENO, name: name, limit: 64 << 10)
-        : try FileAccess.read(file, limit: 64 << 10)
-      return try FirmQuoteDocument.quote(in: TextEncoding.utf8(bytes), from: name, terms: terms)
+      let input: InputFile = try InputFile(file, limit: 64 << 10)
+      return try FirmQuoteDocument.quote(in: input.bytes, from: input.name, terms: terms)
     }
     guard let first = quotes.first, quotes.allSatisfy({ $0.legs == first.legs && $0.side == first.side }) else {
       throw CommandFailure(

@@ -259,7 +259,7 @@ import Wire
       #"{"type":"transfer","to":"x","amount":"1"}"#,
       "actions[0].to: expected an account of 64 hexadecimal digits, found \"x\""
     ),
-    (#"{"type":"withdraw","amount":true,"destination":"x"}"#, "actions[0].amount: expected a string"),
+    (#"{"type":"withdraw","amount":true,"destination":"x"}"#, "actions[0].amount: expected a string or a number"),
     (
       #"{"type":"withdraw","amount":"1.0000001","destination":"x"}"#,
       "actions[0].amount: \"1.0000001\" has more than 6 decimals"
