@@ -142,7 +142,9 @@ public struct ChainReader {
     guard let gap: Double = median(zip(distinct, distinct.dropFirst()).map { Double($1 - $0) / 1e9 }) else {
       return .snapshots
     }
-    return gap < 1 || (gap < 60 && names.count >= 3 && 2 * distinct.count > times.count) ? .updates : .snapshots
+    let isFrequent: Bool = gap < 1 && distinct.count >= 5
+    let isPolled: Bool = gap < 60 && names.count >= 3 && 2 * distinct.count > times.count
+    return isFrequent || isPolled ? .updates : .snapshots
   }
 
   /// The first file decides. Snapshots can also be read as updates, but not the reverse.

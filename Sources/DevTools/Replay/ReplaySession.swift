@@ -176,7 +176,8 @@ struct ReplaySession {
     voice.progress("snapshot \(place + 1) of \(recording.snapshots.count), market time \(Self.text(snapshot.time))")
     await Self.sleep(until: network.clock.realTime(of: stop.round))
     let node = place % network.clients.count
-    guard await waitFor(round: stop.round, node: node) else {
+    let symbols: [String] = zip(recording.symbols, snapshot.index).compactMap { $1 == nil ? nil : $0 }
+    guard await waitFor(symbols, round: stop.round, node: node) else {
       warnings.append("no prices for the snapshot of \(Self.text(snapshot.time)) within 10 s")
       return
     }
@@ -190,12 +191,12 @@ struct ReplaySession {
     narrate(snapshot, since: before)
   }
 
-  /// Waits until a node has the prices of a round for every underlying.
-  private func waitFor(round: Round64, node: Int) async -> Bool {
+  /// Waits until a node has the prices of a round for these underlyings.
+  private func waitFor(_ symbols: [String], round: Round64, node: Int) async -> Bool {
     for _ in 0..<200 {
       if let oracle = await network.read(OracleDocument.self, "/v1/oracle?consistency=local", node: node) {
-        let fed = oracle.underlyings.filter { recording.symbols.contains($0.name) }
-        if fed.count == recording.symbols.count, fed.allSatisfy({ $0.round >= round }) { return true }
+        let fed = oracle.underlyings.filter { symbols.contains($0.name) }
+        if fed.count == symbols.count, fed.allSatisfy({ $0.round >= round }) { return true }
       }
       try? await Task.sleep(for: .milliseconds(50))
     }
