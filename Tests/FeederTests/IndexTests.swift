@@ -61,6 +61,29 @@ import Feeder
     #expect(market.error < Self.exact && market.decision?.sources == [cast[2]])
   }
 
+  @Test(arguments: casts) func aRestlessLiarCannotDisplaceAQuietVenue(_ cast: [Venue]) {
+    var market = Market.calm()
+    market.conduct[cast[0]] = .down
+    market.run(seconds: 5)
+    market.conduct[cast[2]] = .frozen
+    market.run(seconds: 2)
+    market.conduct[cast[1]] = .lying(1.05)
+    #expect(market.run(seconds: 30) < Self.exact && market.decision == nil)
+    market.conduct[cast[2]] = .honest
+    market.run(seconds: 1)
+    #expect(market.error < Self.exact)
+  }
+
+  @Test func aLoneMoveWaitsAnewAfterEveryAbsence() {
+    var judge = IndexJudge(tolerance: 0.005)
+    func decide(_ prices: [Venue: Double], at second: Int64) -> Double? {
+      judge.decide(prices.mapValues { .fresh(price: $0) }, network: nil, now: second * Duration64.second)?.price
+    }
+    #expect(decide([.kraken: 100, .deribit: 100], at: 0) == 100)
+    #expect(decide([.kraken: 105], at: 1) == nil && decide([:], at: 2) == nil)
+    #expect(decide([.kraken: 105], at: 20) == nil && decide([.kraken: 105], at: 23) == 105)
+  }
+
   @Test(arguments: [0, 1, 2], [0.97, 0.6, 1.5]) func aJumpThatAllVenuesShowIsFollowed(down: Int, move: Double) {
     for seed in UInt64(0)..<12 {
       var market = Market.calm(seed: seed)

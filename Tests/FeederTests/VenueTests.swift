@@ -103,7 +103,7 @@ import Feeder
   /// Whatever a venue puts in place of a number, the feeder survives and its lines stay well formed.
   @Test func extremeValuesInAChainReachNoTrap() throws {
     let extremes = [
-      "0", "-1", "1e-320", "1e308", "1e999", "9223372036854775807", "-9223372036854775808", "null", "[]", "1",
+      "0", "-1", "1e-320", "1e308", "1e399", "9223372036854775807", "-9223372036854775808", "null", "[]", "1",
     ]
     var random = SeededRandom(seed: 1)
     func value(_ usual: String) -> String { random.below(5) == 0 ? extremes[Int(random.below(10))] : usual }

@@ -104,7 +104,8 @@ extension NetworkTests {
       #expect(feeder.value(#"novation_feeder_lines_total{verdict="malformed"}"#) == 0)
     }
 
-    @Test func underVersionOneTheForwardBlendsInTheSettlementAverage() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func underVersionOneTheForwardBlendsInTheSettlementAverage() throws {
       let start = "2026-03-25T07:54:00Z"
       let devnet = try Devnet(
         ["--validators", "1", "--protocol-version", "1", "--clock-start", start, "--no-instruments"], nodes: 1)
@@ -113,7 +114,7 @@ extension NetworkTests {
         {"actions": [{"type": "setListingRule", "underlying": "BTC", "days": 1, "strikes": 1, "stepPpm": 20000,
           "tick": "5", "lot": "0.01", "futureTick": "0.5", "futureLot": "0.001"}]}
         """
-      let listed = devnet.ask(["submit", "-", "--key", devnet.keyPath("listing")], input: rule)
+      let listed = devnet.ask(["submit", "-", "--key", devnet.keyPath("authority")], input: rule)
       try #require(listed.code == 0, listed.summary)
       // The average begins with the synthetic 100,000.
       func average() -> Double? {

@@ -8,7 +8,7 @@ package import Primitives
 package struct IndexJudge: Sendable {
   package struct Decision: Equatable, Sendable {
     package var price: Double
-    /// The venues that the price comes from.
+    /// The venues that bear the price out.
     package var sources: Set<Venue>
   }
 
@@ -76,8 +76,9 @@ package struct IndexJudge: Sendable {
       if case .fresh(let price) = reading { prices[venue] = price }
     }
     dismissWitnesses(readings)
-    guard let decision = choose(prices, network: network, now: now) else { return nil }
-    heldSince = nil
+    let decision: Decision? = choose(prices, network: network, now: now)
+    if decision != nil || prices.keys.count(where: { !isOutlier($0) }) != 1 { heldSince = nil }
+    guard let decision else { return nil }
     trail = trail.filter { now - $0.time <= Self.continuityFor } + [(now, prices)]
     return decision
   }
@@ -168,10 +169,10 @@ package struct IndexJudge: Sendable {
     updateStray(prices, network: network, now: now)
     let used: Prices = prices.filter { $0.key != stray?.venue }
     let price: Double = median(Array(used.values)) ?? middle
-    // A small step decides which price is published, but must not decide a later dispute.
+    // A small step decides which price is published, but is too common to count against a venue.
     let isSole: Bool = prices.count == 1 || stray?.isJump == true
     last = Reference(price: isSole ? price : middle, time: now, sole: isSole ? used.keys.first : nil, isAgreed: true)
-    return Decision(price: price, sources: Set(used.keys))
+    return Decision(price: price, sources: Set((isSole ? used : prices).keys))
   }
 
   /// Two trusted venues disagree. The one that left the last price is distrusted, or both if that is not clear.

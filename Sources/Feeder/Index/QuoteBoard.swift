@@ -58,10 +58,11 @@ package struct QuoteBoard: Sendable {
       return .missing(fault, liveUntil: fault.reason == .stale ? entry.changedAt : entry.askedAt)
     }
     let unchangedFor: Instant = entry.askedAt - entry.changedAt
-    let othersMoved: Bool = entries.values.contains { $0.moves.count { $0 > entry.changedAt } == Self.movesNeeded }
-    guard unchangedFor > (othersMoved ? staleAfter : Self.unchangedMax) else { return .fresh(price: entry.quote.price) }
+    let movers: Int = entries.values.count { $0.moves.count { $0 > entry.changedAt } == Self.movesNeeded }
+    guard unchangedFor > (movers > 0 ? staleAfter : Self.unchangedMax) else { return .fresh(price: entry.quote.price) }
+    // A single mover may be a liar in a quiet market. It takes two to prove that this venue stopped.
     return .missing(
       SourceFault(.stale, "its quote has not changed for \(unchangedFor / Duration64.second) s"),
-      liveUntil: othersMoved ? entry.changedAt : entry.askedAt)
+      liveUntil: movers > 1 ? entry.changedAt : entry.askedAt)
   }
 }
