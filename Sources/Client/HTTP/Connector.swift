@@ -47,11 +47,17 @@ final class Connector: Sendable {
   private func connect(to server: SocketAddressText, deadline: NIODeadline) async throws(ClientError) -> any Channel {
     do {
       let addresses: [SocketAddress] = try await resolve(server, deadline: deadline)
-      return try await ClientBootstrap(group: loop)
+      let connected: EventLoopFuture<any Channel> = ClientBootstrap(group: loop)
         .resolver(ResolvedAddresses(addresses: addresses, loop: loop))
         .connectTimeout(Self.time(until: deadline))
         .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-        .connect(host: server.host, port: Int(server.port)).get()
+        .connect(host: server.host, port: Int(server.port))
+      do {
+        return try await unlessCancelled(connected)
+      } catch {
+        connected.whenSuccess { $0.close(promise: nil) }
+        throw error
+      }
     } catch {
       throw .cannotConnect(endpoint, reason: Self.reason(error))
     }
@@ -64,7 +70,17 @@ final class Connector: Sendable {
     }
     defer { expiry.cancel() }
     loop.flatSubmit { [resolver] in resolver.resolve(server.host, port: Int(server.port)) }.cascade(to: found)
-    return try await found.futureResult.get()
+    return try await unlessCancelled(found.futureResult)
+  }
+
+  private func unlessCancelled<Value: Sendable>(_ future: EventLoopFuture<Value>) async throws -> Value {
+    let result: EventLoopPromise<Value> = loop.makePromise()
+    future.cascade(to: result)
+    return try await withTaskCancellationHandler {
+      try await result.futureResult.get()
+    } onCancel: {
+      result.fail(CancellationError())
+    }
   }
 
   private func connectSecurely(
@@ -78,12 +94,14 @@ final class Connector: Sendable {
     }
     let channel: any Channel = try await connect(to: server, deadline: deadline)
     do {
-      try await channel.eventLoop.flatSubmit {
-        TLSHandshake.start(on: channel, host: server.host, context: context, deadline: deadline)
-      }.get()
+      try await unlessCancelled(
+        channel.eventLoop.flatSubmit {
+          TLSHandshake.start(on: channel, host: server.host, context: context, deadline: deadline)
+        })
       return channel
     } catch {
-      switch error as? TLSHandshake.Failure ?? .closed {
+      channel.close(promise: nil)
+      switch error as? TLSHandshake.Failure ?? .other(Self.reason(error)) {
       case .untrusted:
         let dates: String? = await dateProblem(of: server, context: context, deadline: deadline)
         throw .badCertificate(endpoint, reason: dates ?? "its certificate is not signed by a trusted authority")
@@ -122,6 +140,7 @@ final class Connector: Sendable {
       return error.errnoCode == ENAMETOOLONG ? tooLong : String(cString: strerror(error.errnoCode)).lowercased()
     case SocketAddressError.unixDomainSocketPathTooLong: return tooLong
     case ChannelError.connectTimeout: return "the connection timed out"
+    case is CancellationError: return "cancelled"
     default: return "\(error)"
     }
   }

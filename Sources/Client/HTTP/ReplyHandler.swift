@@ -24,6 +24,10 @@ final class ReplyHandler: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     switch unwrapInboundIn(data) {
     case .head(let head):
+      guard head.status != .switchingProtocols else {
+        fail(.malformed("the server switched to another protocol"))
+        return context.close(promise: nil)
+      }
       // 1xx says that the answer is still to come.
       guard head.status.code >= 200 else { return }
       keepAlive = head.isKeepAlive

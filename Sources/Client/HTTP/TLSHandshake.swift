@@ -70,11 +70,11 @@ final class TLSHandshake: ChannelInboundHandler {
 
   private func finish(_ result: Result<Void, any Error>) { promise.take()?.completeWith(result) }
 
-  /// NIOSSL has checked the name, but it also accepts a certificate for the address that the name resolved to. Whoever
-  /// can forge a DNS answer can get one of those.
+  /// NIOSSL has checked the name, but it also accepts a common name (RFC 9525 does not) and a certificate for the address
+  /// that the name resolved to. Whoever can forge a DNS answer can get one of those.
   private func namesHost(_ certificate: NIOSSLCertificate) -> Bool {
+    guard !Endpoint.isNumeric(host) else { return true }
     let names: _SubjectAlternativeNames = certificate._subjectAlternativeNames()
-    guard !Endpoint.isNumeric(host), names.contains(where: { $0.nameType == .ipAddress }) else { return true }
     let wildcard: String = "*" + host.drop { $0 != "." }
     return names.contains { name in
       name.nameType == .dnsName

@@ -18,6 +18,10 @@ public struct TrustRoots: Sendable {
 
   private static let systemContext: Result<NIOSSLContext, InvalidFile> = Result { () throws(InvalidFile) in
     guard let path = getenv("SSL_CERT_FILE").map({ String(cString: $0) }), !path.isEmpty else {
+      guard !FileAccess.names(in: "/etc/ssl/certs").isEmpty || FileAccess.exists("/etc/pki/tls/certs/ca-bundle.crt")
+      else {
+        throw InvalidFile(description: "this system has no certificate authorities; install ca-certificates")
+      }
       return try makeContext(.default, source: "the system's certificate authorities")
     }
     return try load(path)

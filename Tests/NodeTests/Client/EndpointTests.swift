@@ -1,6 +1,8 @@
 // URLs as people write them.
 
 import Client
+import NIOCore
+import NIOPosix
 import Testing
 
 @Suite struct EndpointTests {
@@ -33,6 +35,27 @@ import Testing
       as [(String, Int?)])
   func retryAfterIsBounded(field: String, seconds: Int?) {
     #expect(HTTPReply(status: 429, headers: ["retry-after": field]).retryAfter == seconds)
+  }
+
+  @Test func aHandshakeEndsWithItsDeadlineOrItsTask() async throws {
+    let silent = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).bind(
+      host: "127.0.0.1", port: 0
+    ).get()
+    defer { silent.close(promise: nil) }
+    let client = HTTPClient(try Endpoint(url: "https://127.0.0.1:\(silent.localAddress?.port ?? 0)"))
+    let waiting = Task { try await client.send(.get("/"), timeout: .seconds(300)) }
+    let late = await #expect(throws: ClientError.self) { try await client.send(.get("/"), timeout: .milliseconds(500)) }
+    #expect(late?.description.contains("timed out") == true && late?.mayHaveBeenSent == false)
+    waiting.cancel()
+    let cancelled = await #expect(throws: ClientError.self) { try await waiting.value }
+    #expect(cancelled?.description.contains("cancelled") == true)
+  }
+
+  @Test func switchingProtocolsIsNoReply() async throws {
+    let server = try await TestServer { _ in .reply(status: 101, body: "") }
+    await #expect(throws: ClientError.self) {
+      try await HTTPClient(socket: server.socket).send(.get("/"), timeout: .seconds(5))
+    }
   }
 
   @Test func aSilentStreamBreaks() async throws {
