@@ -83,14 +83,15 @@ extension NetworkTests {
 
     private func pricesInCoin(_ devnet: Devnet) {
       // Worth about 350 USD, or 0.1 ETH.
-      let call = "ETH-24JUN26-3850-C"
-      let instruments = devnet.ask(["query", "instruments", "eth", "--expiry", "24JUN26", "--kind", "calls"])
-      let name = instruments.json["instruments"].list.map { $0["name"].text }.last { $0 <= call } ?? call
+      let name = "ETH-24JUN26-3850-C"
       let refused = devnet.place("sell", name, "1", at: "0.1", by: "maker1")
       #expect(refused.code == 1 && refused.error.contains("in USD, not ETH"), refused.summary)
       let key = ["--key", devnet.keyPath("maker1")]
       #expect(
         devnet.ask(["quote", "set", "--instrument", name, "--ask", "0.1", "--ask-quantity", "1"] + key).code == 1)
+      let firm = ["rfq", "quote", "--taker", devnet.account("bob"), "--leg", name, "--side", "sell", "--quantity", "1"]
+      let unsigned = devnet.run(firm + ["--price", "0.095", "--socket", devnet.socket(0)] + key)
+      #expect(unsigned.code == 1 && unsigned.output.isEmpty && unsigned.error.contains("not ETH"), unsigned.summary)
       let id = devnet.place("sell", name, "1", at: "900", by: "maker1").json["orders"][0]["id"].text
       #expect(devnet.ask(["order", "amend", id, "--price", "0.1"] + key).code == 1)
       #expect(devnet.ask(["query", "instrument", name]).json["instrument"]["bestAsk"].text == "900.000000")

@@ -66,6 +66,15 @@ extension FuzzTarget {
         meter.add(bytes: 4096, blocks: 1, through: Duration64.day)
         precondition(meter.bytesPerDay?.isFinite != false && meter.bytesPerBlock.isFinite, "a rate is no number")
       }),
+    roundTrip(
+      "typed-amount", ["-$1,234.50", ".5e3 USD", "2.500,5k"], read: { try TypedDecimal.money($0) },
+      write: { Decimal.format($0, scale: Decimal.moneyScale) }),
+    roundTrip(
+      "typed-time", ["Fri, 27 Mar 2026 8:00:00.5 PM +0100", "27/03/2026 08:00", "1774598400000"],
+      read: { try TypedTime($0).time }, write: ISO8601.format),
+    roundTrip(
+      "typed-instrument", ["btc-01apr26t14-1.25-call", "BTC 2026-04-01", "btc-combo-07"],
+      read: { try TypedName.instrument($0) }, write: { $0 }),
     roundTrip("time-span", ["250us", "1.5s", "7d"], read: TimeSpan.parse, write: TimeSpan.format),
     roundTrip(
       "peer-address", ["2@10.0.0.3:7470", "1@[fd00::1]:1", "\(Sample.account)@validator.example:7470"],

@@ -16,8 +16,7 @@ struct SubmitOptions: ParsableArguments {
   @OptionGroup var json: JSONFlag
   @Flag(help: "Return once the node accepts the transaction, without waiting for finality.") var noWait = false
   @Flag(help: "Also wait for the block's certificate, and include it in the receipt.") var proven = false
-  @Flag(help: ArgumentHelp("Send an option price that looks as if it were in coin.", visibility: .hidden))
-  var allowLowPrice: Bool = false
+  @OptionGroup var lowPrice: LowPriceFlag
 
   func validate() throws {
     if noWait && proven { throw ValidationError("--no-wait and --proven cannot be used together.") }
@@ -53,7 +52,7 @@ struct SubmitOptions: ParsableArguments {
         actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)
     }
     // Not for sealed actions: the node would learn of them from the questions.
-    if !allowLowPrice {
+    if !lowPrice.allowLowPrice {
       try await CoinPriceCheck(api: socket.api, terms: terms, account: account ?? AccountID(key.publicKey))
         .check(actions)
     }

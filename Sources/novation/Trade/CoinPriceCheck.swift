@@ -1,9 +1,15 @@
 // Other venues quote options in the underlying coin. Typed here, such a price offers an option for a few cents.
 
+import ArgumentParser
 import Clearing
 import Client
 import Platform
 import Primitives
+
+struct LowPriceFlag: ParsableArguments {
+  @Flag(help: ArgumentHelp("Send an option price that looks as if it were in coin.", visibility: .hidden))
+  var allowLowPrice: Bool = false
+}
 
 struct CoinPriceCheck {
   private struct Limit {
@@ -23,23 +29,33 @@ struct CoinPriceCheck {
   /// Refuses an offer that can rest at a price that looks like coin, and warns of any other such order. Asks the node only
   /// if an option's price is below 1 USD, and lets the actions pass if it does not answer.
   func check(_ actions: [Action]) async throws(CommandFailure) {
-    var limits: [Limit] = actions.flatMap(Self.limits)
-    limits += await amendedLimits(actions)
-    limits.removeAll { $0.instrument.kind?.isOption != true || !(1..<Self.dollar).contains($0.price) }
+    try await check(actions.flatMap(Self.limits) + amendedLimits(actions), isPrivate: false)
+  }
+
+  /// The same for a firm quote of one option. It reads the list of all instruments, so the node does not learn which.
+  func check(_ quote: FirmQuote) async throws(CommandFailure) {
+    guard quote.legs.count == 1, let leg: ComboLeg = quote.legs.first else { return }
+    try await check(
+      [Limit(instrument: leg.instrument, side: quote.side, price: quote.price, canRest: true)], isPrivate: true)
+  }
+
+  private func check(_ all: [Limit], isPrivate: Bool) async throws(CommandFailure) {
+    let limits: [Limit] = all.filter { $0.instrument.kind?.isOption == true && (1..<Self.dollar).contains($0.price) }
     guard let first: Limit = limits.first else { return }
-    let path: RequestPath = limits.count == 1 ? RequestPath("instruments", name(first)) : RequestPath("instruments")
+    let path: RequestPath =
+      limits.count == 1 && !isPrivate ? RequestPath("instruments", name(first)) : RequestPath("instruments")
     let reply: JSONValue? = await read(path)
     let listed: [JSONValue] = reply?["instruments"]?.array ?? [reply?["instrument"] ?? .null]
     for limit in limits {
       let wanted: String = name(limit)
       guard let instrument: JSONValue = listed.first(where: { $0["name"]?.string == wanted }),
         let remark: String = Self.remark(on: limit.price, instrument),
-        // The node rejects a price off the tick, with a receipt.
-        let tick: Price = Self.price(instrument, "tick"), tick > 0, limit.price % tick == 0
+        // The node rejects an order off the tick, with a receipt.
+        let tick: Price = Self.price(instrument, "tick"), tick > 0, isPrivate || limit.price % tick == 0
       else { continue }
       guard limit.side == .buy || !limit.canRest else {
         throw CommandFailure(
-          .failed, "no order was sent: \(remark)", hint: "give the price in USD, or add --allow-low-price")
+          .failed, "nothing was signed: \(remark)", hint: "give the price in USD, or add --allow-low-price")
       }
       Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + remark)
     }

@@ -23,8 +23,7 @@ struct RFQCommand: AsyncParsableCommand {
       abstract: "Sign a firm quote and print it.",
       discussion: """
         For one instrument, give --leg BTC-27MAR26-100000-C. For a spread, give 2 to 8 --leg NAME:RATIO options, \
-        as for a combo. Send the output to the taker; the command only reads the network's parameters from the \
-        node.
+        as for a combo. Send the output to the taker; the command does not show the quote to the node.
         """)
     @Option(help: "Taker: a key name or account ID.") var taker: String
     @Option(help: "An instrument, or NAME:RATIO for each of several legs.") var leg: [String]
@@ -33,6 +32,7 @@ struct RFQCommand: AsyncParsableCommand {
     @Option(help: "Net price of all legs in USD per contract; write a negative price as --price=-5.")
     var price: MoneyArgument
     @Option(help: "How long the quote is firm, at most 3m.") var valid = "30s"
+    @OptionGroup var lowPrice: LowPriceFlag
     @OptionGroup var key: KeyOption
     @OptionGroup var principal: PrincipalOption
     @OptionGroup var socket: SocketOption
@@ -61,6 +61,9 @@ struct RFQCommand: AsyncParsableCommand {
         side: side == .buy ? .buy : .sell, price: price.value, quantity: quantity.value,
         number: Nonce.make(time: now, random: SecureRandom.uint64()),
         expiry: now.saturatingAdding(TimeSpan.parse(valid) ?? 0))
+      if !lowPrice.allowLowPrice {
+        try await CoinPriceCheck(api: socket.api, terms: terms, account: AccountID(opened.publicKey)).check(quote)
+      }
       quote.signature = opened.sign(quote.signingBytes)
       Terminal.output.line(JSONText.render(FirmQuoteDocument(quote, underlyings: terms.underlyings)))
     }
