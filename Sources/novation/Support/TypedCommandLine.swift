@@ -19,7 +19,8 @@ enum TypedCommandLine {
       guard let name: String = forms.compactMap({ TypedName.match($0, in: names) }).first,
         let child: Int = names.firstIndex(of: name)
       else {
-        guard command.configuration.defaultSubcommand == nil, let guess: String = TypedName.closest(to: word, in: names)
+        guard command.configuration.defaultSubcommand == nil,
+          let guess: String = TypedName.closest(to: word, in: names + names.map { $0 + "s" })
         else { break }
         let path: String = (["novation"] + words[start..<place] + [guess]).joined(separator: " ")
         throw CommandFailure(.usage, "\"\(printable(word))\" is not a command", hint: "did you mean `\(path)`?")
