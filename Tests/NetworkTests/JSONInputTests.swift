@@ -113,7 +113,8 @@ extension NetworkTests {
       let isTaken = Moment.wait(30) {
         let now = "\"time\": \(Int64(Date().timeIntervalSince1970 * 1000))"
         devnet.ask(["oracle", "publish"], input: line.replacing(/"time": \d+/, with: now))
-        return devnet.api(0).get("/v1/oracle?consistency=local").body.contains("100000.666667")
+        // The engine keeps the index to 0.001 USD.
+        return devnet.api(0).get("/v1/oracle?consistency=local").body.contains("100000.666000")
       }
       #expect(isTaken)
     }
