@@ -79,7 +79,7 @@ let cores: [Target] = [
   module("SealQueue", ["Wire", "Ledger", "Primitives"]),
   module("Clearing", ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger", "Primitives"]),
   module("Reference", ["Clearing", "Governance", "Ledger", "Outage", "Primitives", "SealQueue", "Wire"]),
-  module("History", ["Clearing", "Ledger", "Primitives", "SealQueue", "Wire"]),
+  module("History", ["Clearing", "Governance", "Ledger", "Primitives", "SealQueue", "Wire"]),
   module("Consensus", ["Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
   module(
@@ -154,7 +154,7 @@ let tested: [Target] = [
     settings: unoptimised),
   tests(of: "CommitteeKey", ["Ledger", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),
   tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
-  tests(of: "History", ["Clearing", "Ledger", "Primitives", "Reference", "Wire"], settings: unoptimised),
+  tests(of: "History", ["Clearing", "Governance", "Ledger", "Primitives", "Reference", "Wire"], settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
   .testTarget(name: "BarrierModelTests", dependencies: ["Sealing", "TestSupport"], swiftSettings: strict),
   tests(of: "Consensus", ["Sodium", "Wire", "Primitives"]),

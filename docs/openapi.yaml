@@ -3111,7 +3111,7 @@ components:
     ProfitTotals:
       type: object
       description: "Over all positions, on every page. The fees include those of position transfers and sealed orders."
-      required: [realised, unrealised, fees, net]
+      required: [realised, unrealised, fees, liquidation, net]
       properties:
         realised:
           description: "Before fees."
@@ -3120,21 +3120,22 @@ components:
           $ref: "#/components/schemas/Decimal"
         fees:
           $ref: "#/components/schemas/Decimal"
+        liquidation:
+          description: "Liquidation fees and rewards, and losses from defaults and slashing; negative for a loss."
+          $ref: "#/components/schemas/Decimal"
         net:
-          description: "Realised plus unrealised, less fees."
+          description: "Realised plus unrealised plus liquidation, less fees."
           $ref: "#/components/schemas/Decimal"
     Reconciliation:
       type: object
-      description: "Opening, deposits, transfers, liquidation, collateral and the net P&L add up to equity."
-      required: [opening, deposits, transfers, liquidation, collateral, equity, cash]
+      description: "Opening, deposits, transfers, collateral and the net P&L add up to equity."
+      required: [opening, deposits, transfers, collateral, equity, cash]
       properties:
         opening:
           $ref: "#/components/schemas/Decimal"
         deposits:
           $ref: "#/components/schemas/Decimal"
         transfers:
-          $ref: "#/components/schemas/Decimal"
-        liquidation:
           $ref: "#/components/schemas/Decimal"
         collateral:
           $ref: "#/components/schemas/Decimal"

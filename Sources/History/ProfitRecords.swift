@@ -43,7 +43,7 @@ public struct AccountProfit: Hashable, Sendable {
   public var deposits: Amount = 0
   /// Cash from other accounts, and the difference between mark and cost of positions moved between an owner's accounts.
   public var transfers: Amount = 0
-  /// Liquidation fees and rewards, the default waterfall and paid claims.
+  /// Liquidation fees and rewards, the default waterfall, paid claims and slashed bonds.
   public var liquidation: Amount = 0
   /// Default fund shares and validator bonds; negative while they are posted.
   public var collateral: Amount = 0

@@ -1,6 +1,7 @@
 // Turns a block's events into fills and into changes of the P&L records. It holds only the records changed since the last save.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import SealQueue
@@ -13,6 +14,9 @@ struct ProfitTracker {
   private var fills: [(account: AccountID, fill: Fill)] = []
   /// Of the current block: for each liquidated account, those that took its positions.
   private var takers: [AccountID: Set<AccountID>] = [:]
+
+  /// The latest payment of the default waterfall.
+  private var lastPayment: Amount = 0
 
   init(saved: HistoryReader) { self.saved = saved }
 
@@ -117,7 +121,12 @@ struct ProfitTracker {
       let insurance: AccountID = SystemAccount.insurance.id
       let isLiquidation: Bool = from == insurance || to == insurance || takers[from]?.contains(to) == true
       try move(amount, from: from, to: to, as: isLiquidation ? \.liquidation : \.transfers)
-    case .waterfall(let debtor, _, let payer, let amount): try move(amount, from: payer, to: debtor, as: \.liquidation)
+    case .waterfall(let debtor, _, let payer, let amount):
+      lastPayment = amount
+      try move(amount, from: payer, to: debtor, as: \.liquidation)
+    // A share that changes without a payment by its member has just paid for a default.
+    case .fundShare(let account, change: 0, _): try forfeit(lastPayment, of: account)
+    case .offence(let event): try forfeit(event.slashed, of: AccountID(event.offence.offender))
     case .claimPaid(let account, let amount): try add(amount, to: \.liquidation, of: account)
     case .fundShare(let account, let change, _), .bond(let account, let change, _):
       try add(0 &- change, to: \.collateral, of: account)
@@ -131,6 +140,12 @@ struct ProfitTracker {
       try add(state == .refused ? fee : 0 &- refund, to: \.fees, of: account)
     default: break
     }
+  }
+
+  /// Posted money that will not come back becomes a loss.
+  private mutating func forfeit(_ amount: Amount, of account: AccountID) throws(StoreError) {
+    try add(amount, to: \.collateral, of: account)
+    try add(0 &- amount, to: \.liquidation, of: account)
   }
 
   private mutating func move(

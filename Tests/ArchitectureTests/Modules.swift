@@ -40,7 +40,7 @@ struct Module {
     Module("SealQueue", layer: 3, ["Wire", "Ledger"]),
     Module("Clearing", layer: 3, ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger"]),
     Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Outage", "SealQueue", "Wire"]),
-    Module("History", layer: 4, ["Clearing", "Ledger", "SealQueue", "Wire"]),
+    Module("History", layer: 4, ["Clearing", "Governance", "Ledger", "SealQueue", "Wire"]),
     Module("Consensus", layer: 3, ["Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
     Module("Execution", layer: 4, machines),

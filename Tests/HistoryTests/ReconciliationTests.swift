@@ -1,6 +1,7 @@
 // The account history against the engine's own state, after every block of random trading.
 
 import Clearing
+import Governance
 import History
 import Ledger
 import Primitives
@@ -47,6 +48,10 @@ private struct Follower {
     let flat = try history.reader.closedPositions(of: view.account, from: InstrumentID(raw: 0), limit: .max).positions
     try #require(flat.allSatisfy { $0.profit.cost == 0 })
     try #require(realised + flat.reduce(0) { $0 + $1.profit.realised } == profit.realised)
+    if history.coverage.isFromGenesis {
+      let share = engine.tables.fundShares[AccountKey(view.account)]?.amount ?? 0
+      try #require(-profit.collateral == share + engine.tables.governance.bonds.amount(of: view.account))
+    }
     try #require(profit.bookValue - optionCost == view.cash)
     if view.margin.mode != .fullyCollateralised { try #require(profit.bookValue + unrealised == view.margin.equity) }
   }

@@ -23,15 +23,15 @@ struct ProfitDocument: Encodable, Sendable {
     let realised: String
     let unrealised: String
     let fees: String
+    let liquidation: String
     let net: String
   }
 
-  /// With `totals.net`, the first five add up to `equity`.
+  /// With `totals.net`, the first four add up to `equity`.
   struct Reconciliation: Encodable, Sendable {
     let opening: String
     let deposits: String
     let transfers: String
-    let liquidation: String
     let collateral: String
     /// Cash and positions at their marks. The margin of a collateralised account counts only its cash.
     let equity: String
@@ -70,10 +70,11 @@ struct ProfitDocument: Encodable, Sendable {
     let profit: AccountProfit = try reader.profit(of: view.account)
     totals = Totals(
       realised: money(profit.realised), unrealised: money(unrealised), fees: money(profit.fees),
-      net: money(profit.realised &+ unrealised &- profit.fees))
+      liquidation: money(profit.liquidation),
+      net: money(profit.realised &+ unrealised &- profit.fees &+ profit.liquidation))
     reconciliation = Reconciliation(
       opening: money(profit.opening), deposits: money(profit.deposits), transfers: money(profit.transfers),
-      liquidation: money(profit.liquidation), collateral: money(profit.collateral),
+      collateral: money(profit.collateral),
       equity: money(view.cash &+ optionCost &+ unrealised),
       cash: money(view.cash))
     coverage = CoverageDocument(

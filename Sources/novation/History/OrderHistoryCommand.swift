@@ -11,7 +11,8 @@ struct OrderHistoryCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "history", abstract: "List an account's past and present orders, newest first.",
     discussion: """
-      Times are UTC. An order that was refused on arrival has no ID and appears only in its receipt. If the node \
+      Times are UTC. PRICE is the average price of an order that closed with fills, and otherwise its limit; --json \
+      has both. An order that was refused on arrival has no ID and appears only in its receipt. If the node \
       lacks older blocks, the last lines say where its history starts.
       """)
   private static let pageMax: Int = 1_000
@@ -83,19 +84,19 @@ struct OrderHistoryCommand: AsyncParsableCommand {
     var table: TextTable = TextTable([
       .init("TIME"), .init("ORDER", priority: .high), .init("INSTRUMENT", priority: .high), .init("SIDE"),
       .init("PRICE", .decimal), .init("FILLED", .right), .init("STATE", priority: .high),
-      .init("AVERAGE", .decimal, priority: .low), .init("FEE", .decimal, priority: .low), .init("NOTE", priority: .low),
+      .init("FEE", .right, priority: .optional), .init("REASON", priority: .low),
     ])
     for order in orders {
       let hasFills: Bool = Decimal.parse(order.text("filled"), scale: Decimal.quantityScale) != 0
-      let notes: [String] = [order.text("origin"), order.text("reason")].filter {
-        !["", "order", "requested"].contains($0)
-      }
+      // Why the engine ended or placed it.
+      let isObvious: Bool = ["requested", "timeInForce"].contains(order.text("reason"))
+      let note: String = order.text("origin") == "liquidation" ? "liquidation" : isObvious ? "" : order.text("reason")
       table.add([
         .init(String(order.text("placed").dropFirst(11).prefix(8))), .init(order.text("id")),
         .init(order.text("instrument")), .init(order.text("side"), order.text("side") == "buy" ? .green : .red),
-        .init(order.amount("price")), .init("\(order.amount("filled"))/\(order.amount("quantity"))"),
-        .init(order.text("state")), .init(order.amount("averagePrice")), .init(hasFills ? order.amount("fee") : ""),
-        .init(notes.joined(separator: ", ")),
+        .init(order.shownPrice), .init("\(order.amount("filled"))/\(order.amount("quantity"))"),
+        .init(order.text("state")), .init(hasFills ? order.cents("fee") : ""),
+        .init(note),
       ])
     }
     return table
@@ -105,4 +106,13 @@ struct OrderHistoryCommand: AsyncParsableCommand {
 extension JSONValue {
   /// A decimal member without trailing zeros.
   func amount(_ key: String) -> String { HumanText.decimal(text(key)) }
+
+  /// An amount of money, rounded half away from zero.
+  func cents(_ key: String) -> String {
+    guard let micros = Decimal.parse(text(key), scale: Decimal.moneyScale) else { return text(key) }
+    return Decimal.format(micros.saturatingAdding(micros.signum() * 5_000) / 10_000, scale: 2)
+  }
+
+  /// Of an order: the average price once it has closed with fills, and otherwise its limit.
+  var shownPrice: String { amount(text("state") == "open" || text("averagePrice").isEmpty ? "price" : "averagePrice") }
 }

@@ -52,7 +52,7 @@ struct OrderWatchCommand: AsyncParsableCommand {
   }
 
   private static func line(_ event: JSONValue, isFill: Bool) -> String {
-    let price: String = event.text("price").isEmpty ? "" : "at \(event.amount("price"))"
+    let price: String = event.shownPrice.isEmpty ? "" : "at \(event.shownPrice)"
     let order: String = event.text(isFill ? "order" : "id")
     let words: [String] = [
       String(event.text("time").dropFirst(11).prefix(8)), order.isEmpty ? "" : "#\(order)",

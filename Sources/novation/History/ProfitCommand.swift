@@ -10,7 +10,8 @@ struct ProfitCommand: AsyncParsableCommand {
     commandName: "pnl", abstract: "Show realised and unrealised P&L by position, with totals.",
     discussion: """
       Amounts are in USD, at average cost and at the mark price. Net is realised plus unrealised, less fees. The \
-      screen rounds to cents; --json is exact, and adds average and mark prices.
+      total also includes fees for sealed orders and position transfers, and the result of liquidations and defaults. \
+      The screen rounds to cents; --json is exact, and adds average and mark prices.
       """)
 
   @OptionGroup var options: HistoryOptions
@@ -44,6 +45,9 @@ struct ProfitCommand: AsyncParsableCommand {
       table.add([.init(position.text("instrument")), .init(position.amount("quantity"))] + results(position))
     }
     let totals: JSONValue = document["totals"] ?? .null
+    if totals.amount("liquidation") != "0" {
+      table.add(["liquidation, defaults", "", "", "", "", .init(totals.cents("liquidation"))])
+    }
     table.add([.init("total", .bold), ""] + results(totals))
     var text: String = table.render(style: style) + "\n" + reconciliation(document).render(style: style)
     if let coverage = document["coverage"], coverage["complete"] == false {
@@ -55,8 +59,8 @@ struct ProfitCommand: AsyncParsableCommand {
   }
 
   private static func results(_ row: JSONValue) -> [TextTable.Cell] {
-    let net: String = cents(row.text("net"))
-    return ["realised", "unrealised", "fees"].map { TextTable.Cell(cents(row.text($0))) }
+    let net: String = row.cents("net")
+    return ["realised", "unrealised", "fees"].map { TextTable.Cell(row.cents($0)) }
       + [TextTable.Cell(net, net == "0.00" ? nil : net.hasPrefix("-") ? .red : .green)]
   }
 
@@ -64,22 +68,15 @@ struct ProfitCommand: AsyncParsableCommand {
     let parts: JSONValue = document["reconciliation"] ?? .null
     let flows: [(key: String, title: String)] = [
       ("deposits", "deposits less withdrawals"), ("transfers", "transfers"),
-      ("liquidation", "liquidation and defaults"),
       ("collateral", "default fund and bond"),
     ]
     var table: TextTable = TextTable([.init("EQUITY"), .init("USD", .right)])
-    table.add(["opening balance", .init(cents(parts.text("opening")))])
+    table.add(["opening balance", .init(parts.cents("opening"))])
     for flow in flows where parts.amount(flow.key) != "0" {
-      table.add([.init(flow.title), .init(cents(parts.text(flow.key)))])
+      table.add([.init(flow.title), .init(parts.cents(flow.key))])
     }
-    table.add(["net P&L", .init(cents(document["totals"]?.text("net") ?? ""))])
-    table.add([.init("equity", .bold), .init(cents(parts.text("equity")), .bold)])
+    table.add(["net P&L", .init(document["totals"]?.cents("net") ?? "")])
+    table.add([.init("equity", .bold), .init(parts.cents("equity"), .bold)])
     return table
-  }
-
-  /// Rounded half away from zero.
-  private static func cents(_ text: String) -> String {
-    guard let micros = Decimal.parse(text, scale: Decimal.moneyScale) else { return text }
-    return Decimal.format(micros.saturatingAdding(micros.signum() * 5_000) / 10_000, scale: 2)
   }
 }
