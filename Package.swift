@@ -143,7 +143,7 @@ let tested: [Target] = [
   tests(of: "Channel", ["Sodium", "Primitives"]),
   tests(of: "Ledger", ["Sodium", "Wire", "Primitives"]),
   tests(of: "Reliability", ["Governance", "Primitives"]),
-  tests(of: "SmileFit", ["Primitives"], settings: unoptimised),
+  tests(of: "SmileFit", ["Pricing", "Primitives"], settings: unoptimised),
   tests(of: "Survival", ["Clearing", "Ledger", "Primitives"]),
   tests(of: "Throttle", ["Primitives"], settings: unoptimised),
   tests(of: "Storage", ["Ledger", "Sodium", "Wire", "Primitives"]),

@@ -23,15 +23,6 @@ public enum InstrumentName {
     return "\(name)-\(formatStrike(id.strike))-\(kind == .call ? "C" : "P")"
   }
 
-  /// As people write it: without regard to capitals.
-  public static func parse(anyCase text: String, underlyings: [UnderlyingTerms]) -> InstrumentID? {
-    if let exact = parse(text, underlyings: underlyings) { return exact }
-    // All letters are capitals but the d in the place of a strike's point.
-    var parts = text.uppercased().split(separator: "-", omittingEmptySubsequences: false).map(String.init)
-    if parts.count == 4 { parts[2] = parts[2].lowercased() }
-    return parse(parts.joined(separator: "-"), underlyings: underlyings)
-  }
-
   /// Nil unless it is exactly how `format` would write it.
   public static func parse(_ text: String, underlyings: [UnderlyingTerms]) -> InstrumentID? {
     let parts = text.split(separator: "-", omittingEmptySubsequences: false).map(String.init)

@@ -10,8 +10,8 @@ public struct Smile: Hashable, Sendable {
   /// The pillars' places.
   public static let pillars: [Int64] = [-30_000, -20_000, -12_816, -6_745, 0, 6_745, 12_816, 20_000, 30_000]
   public static let middlePillar: Int = 4
-  /// The pillars between the 10-delta put and the 10-delta call, where most options trade.
-  public static let centralPillars: ClosedRange<Int> = 2...6
+  /// What a difference at each pillar is divided by in `distance`. The wings are quoted less precisely and move further.
+  private static let leeway: [Int64] = [3, 2, 1, 1, 1, 1, 1, 2, 3]
   /// Of a pillar's annual volatility, in 1e-6.
   public static let range: ClosedRange<Int64> = 10_000...20_000_000
   /// Places in a standard deviation.
@@ -60,9 +60,9 @@ public struct Smile: Hashable, Sendable {
     Int64(FixedMath.isqrt(UInt128(point(at: place).variance) * 1_000_000))
   }
 
-  /// The largest difference from another smile at the central pillars, in 1e-6.
-  public func centralDistance(to other: Smile) -> Int64 {
-    Self.centralPillars.reduce(0) { max($0, abs(volatilities[$1] - other.volatilities[$1])) }
+  /// The largest difference from another smile at a pillar, in 1e-6. The outer ones count a half and a third.
+  public func distance(to other: Smile) -> Int64 {
+    Self.leeway.indices.reduce(0) { max($0, abs(volatilities[$1] - other.volatilities[$1]) / Self.leeway[$1]) }
   }
 
   /// The variance in 1e-12, with its first and second derivatives by standard deviations.
@@ -81,7 +81,7 @@ public struct Smile: Hashable, Sendable {
 
   private func unboundedPoint(at place: Int64) -> Point {
     let last: Int = Self.pillars.count - 1
-    guard let upper = Self.pillars.firstIndex(where: { place <= $0 }) else {
+    guard let upper = Self.pillars.firstIndex(where: { place < $0 }) else {
       return wing(last, slope: max(slopes[last], 0), at: place)
     }
     guard upper > 0 else { return wing(0, slope: min(slopes[0], 0), at: place) }

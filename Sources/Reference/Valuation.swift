@@ -185,7 +185,7 @@ struct Outlook {
     let (first, last): (Int128, Int128) = ((3 * secants[0] - inner[0]) / 2, (3 * secants[7] - inner[6]) / 2)
     let slopes: [Int128] = [first] + inner + [last]
     let variance: Int128
-    if let cell = (0..<8).first(where: { places[$0] < place && place <= places[$0 + 1] }) {
+    if let cell = (0..<8).first(where: { places[$0] <= place && place < places[$0 + 1] }) {
       let (left, right): (Int128, Int128) = (place - places[cell], places[cell + 1] - place)
       let ends: Int128 = left * right * (slopes[cell] * right - slopes[cell + 1] * left)
       let rise: Int128 = secants[cell] * left * left * (left + 3 * right)

@@ -11,7 +11,7 @@ import Wire
   private static let friday = SurfaceTests.friday
   private static let monday = SurfaceTests.monday
   private let call = Market.option(100_000)
-  /// As near the low of a crash. No SVI slice is within a point of it.
+  /// As near the low of a crash.
   private let steep: [Int64] = [
     1_800_000, 1_520_000, 1_330_000, 1_150_000, 1_000_000, 930_000, 900_000, 990_000, 1_180_000,
   ]
@@ -43,10 +43,9 @@ import Wire
     round(market, expiry: expiry) { _ in Array(repeating: volatility, count: 9) }
   }
 
-  @Test func `SURF-1: a steep smile is marked the same with and without checks, where version 1 refuses it`() throws {
-    let (checked, unchecked, old) = (SurfaceTests.fitting(version: 2), Market(priced: false), SurfaceTests.fitting())
-    for market in [checked, unchecked, old] { round(market) { _ in steep } }
-    #expect(rounds.surface(old)?.fault == .shape)
+  @Test func `SURF-1: a steep smile is marked the same with and without checks`() throws {
+    let (checked, unchecked) = (SurfaceTests.fitting(version: 2), Market(priced: false))
+    for market in [checked, unchecked] { round(market) { _ in steep } }
     #expect(record(checked)?.smile.volatilities == steep && record(checked)?.fault == SurfaceFault.none)
     #expect(marks(checked) == marks(unchecked) && record(unchecked) == nil)
     // Greeks and marks stand on one volatility.
@@ -58,7 +57,7 @@ import Wire
   @Test func `SURF-3, SURF-5: marks follow a repaired smile, and only a large repair degrades the expiry`() throws {
     let market = SurfaceTests.fitting(version: 2)
     flat(market, 600_000)
-    round(market) { _ in [900_000, 780_000, 720_000, 700_000, 700_000, 700_000, 720_000, 780_000, 1_600_000] }
+    round(market) { _ in [900_000, 780_000, 720_000, 700_000, 700_000, 700_000, 720_000, 780_000, 1_050_000] }
     #expect(record(market)?.repaired != SurfaceFault.none && record(market)?.fault == SurfaceFault.none)
     #expect(rounds.volatility(market, call) == 700_000)
     round(market) { _ in [750_000, 750_000, 750_000, 620_000, 750_000, 620_000, 750_000, 750_000, 750_000] }
@@ -68,6 +67,21 @@ import Wire
     let before = marks(market)
     market.house.rebuildIndices()
     #expect(marks(market) == before)
+  }
+
+  @Test func `SURF-5: a what-if query keeps an expiry degraded`() throws {
+    let market = SurfaceTests.fitting(version: 2)
+    let ragged: [Int64] = [750_000, 750_000, 750_000, 620_000, 750_000, 620_000, 750_000, 750_000, 750_000]
+    round(market) { _ in ragged }
+    market.order(Market.alice, .sell, call, 100, at: 3_000)
+    market.order(Market.bob, .buy, call, 100, at: 3_000)
+    // In the settlement window a long option on a degraded surface is no collateral (Z3).
+    market.time = Self.friday - 20 * Duration64.minute
+    round(market) { _ in ragged }
+    var question = WhatIf()
+    question.moves = [.init(underlying: 0)]
+    let answer = try market.house.whatIf(AccountID(Market.bob), question)
+    #expect(record(market)?.fault == .butterfly && answer.after.margin == answer.before.margin)
   }
 
   @Test func `SURF-2: only a fresh and confirmed earlier expiry lifts a later one`() {
@@ -108,6 +122,10 @@ import Wire
     // A jump of the skew alone counts too.
     let before = record(market)?.smile
     round(market) { _ in steep.map { $0 + 800_000 } }
+    #expect(record(market)?.fault == .jump && record(market)?.smile == before)
+    // So does a wing that collapses, which would release the margin of those who are short there.
+    flat(market, 1_800_000)
+    round(market) { _ in Array(repeating: 1_800_000, count: 8) + [10_000] }
     #expect(record(market)?.fault == .jump && record(market)?.smile == before)
   }
 

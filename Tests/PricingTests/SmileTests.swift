@@ -57,7 +57,7 @@ private func draw(_ random: inout SeededRandom, noise: Int64) -> Smile {
   private let steep = smile(180, 152, 132, 116, 100, 92, 91, 98, 118)
 
   @Test func `SURF-1: the curve passes through the pillars, and its wings rise or stay flat`() {
-    #expect(zip(Smile.pillars, steep.volatilities).allSatisfy { abs(steep.volatility(at: $0) - $1 * 1_000) <= 1 })
+    #expect(zip(Smile.pillars, steep.volatilities).allSatisfy { steep.volatility(at: $0) == $1 * 1_000 })
     func variance(_ place: Int64) -> Double { pow(Double(steep.volatility(at: place)) / 1e9, 2) }
     #expect(abs(variance(-70_000) - 2 * variance(-50_000) + variance(-30_000)) < 1e-7)
     #expect(variance(-50_000) > variance(-30_000) + 1.5)
@@ -87,7 +87,8 @@ private func draw(_ random: inout SeededRandom, noise: Int64) -> Smile {
   @Test func `SURF-3: a defect in a wing leaves the centre almost alone`() {
     let quoted = smile(90, 78, 69, 63, 60, 60, 62, 68, 130)
     let repaired = ArbitrageChecks(nanoseconds: 7 * day).repaired(quoted)
-    #expect(repaired != quoted && repaired.middle == quoted.middle && repaired.centralDistance(to: quoted) < 5_000)
+    #expect(repaired != quoted && repaired.middle == quoted.middle)
+    #expect((0...6).allSatisfy { abs(repaired.volatilities[$0] - quoted.volatilities[$0]) < 5_000 })
   }
 
   @Test func `SURF-3: an expiry below the earlier one is raised just above it`() {

@@ -1,4 +1,5 @@
 import Glibc
+import Pricing
 import Primitives
 import SmileFit
 import Testing
@@ -52,6 +53,19 @@ private struct SteepMarket {
     #expect(market.error(of: smile) < 25)
     let far = market.forward * exp(-5 * level * sqrt(years))
     #expect(abs(smile.volatility(strike: far) / market.volatility(far) - 1) < 0.02)
+  }
+
+  @Test(arguments: [(0.0005, 1.3), (0.9, 0.5)])
+  func `SURF-1: the engine accepts the fit unchanged and reads it the same way`(years: Double, level: Double) throws {
+    let market = SteepMarket(years: years, level: level)
+    let fitted = try #require(FittedSmile(chain: market.chain, forward: market.forward, years: years))
+    let smile = Smile { Int64((fitted.volatilities[$0] * 1e6).rounded()) }
+    #expect(ArbitrageChecks(nanoseconds: Int64(years * 31_536e12)).defect(of: smile) == nil)
+    #expect(FittedSmile.pillars.map { Int64(($0 * 1e4).rounded()) } == Smile.pillars)
+    for place in stride(from: Int64(-70_000), through: 70_000, by: 1_234) {
+      let strike = fitted.forward * exp(Double(place) / 1e4 * fitted.volatilities[4] * sqrt(years))
+      #expect(abs(Double(smile.volatility(at: place)) / 1e9 - fitted.volatility(strike: strike)) < 1e-5)
+    }
   }
 
   @Test func aFlatChainStaysFlatHoweverFewItsStrikes() throws {

@@ -7,7 +7,7 @@ public import Wire
 
 /// The checked smile of one expiry.
 public struct SmileRecord: TableRecord, Hashable {
-  /// A repair that moves a central pillar by more than one part in this many of the middle volatility degrades the expiry.
+  /// A repair that moves the smile by more than one part in this many of the middle volatility degrades the expiry.
   private static let tolerance: Int64 = 20
 
   /// What marks stand on.
@@ -25,12 +25,12 @@ public struct SmileRecord: TableRecord, Hashable {
   ///
   /// - Parameters:
   ///   - previous: The record before it, if the expiry had one.
-  ///   - jumpLimit: How far one round alone may move a central pillar, in 1e-6.
+  ///   - jumpLimit: How far one round alone may move the smile, in 1e-6.
   init(medians: Smile, previous: SmileRecord?, checks: ArbitrageChecks, jumpLimit: Int64) {
     let defect: SmileDefect? = checks.defect(of: medians)
     smile = defect == nil ? medians : checks.repaired(medians)
     (left, repaired) = (checks.nanoseconds, SurfaceFault(defect))
-    let isFar: Bool = smile.centralDistance(to: medians) > medians.middle / Self.tolerance
+    let isFar: Bool = smile.distance(to: medians) > medians.middle / Self.tolerance
     fault = isFar || defect != nil && checks.defect(of: smile) != nil ? repaired : .none
     guard let previous else { return }
     if Mutant.has(.surfaceFrozenInCrash), defect != nil { smile = previous.smile }
@@ -39,15 +39,20 @@ public struct SmileRecord: TableRecord, Hashable {
     smile = checks.withoutCalendar.repaired(previous.confirmedPart(of: smile))
   }
 
+  /// For a what-if query that moved a repaired smile: the medians behind it are as doubtful as before.
+  mutating func keepDegradation(of original: SmileRecord) {
+    if fault == .none, original.fault != .jump { (repaired, fault) = (original.repaired, original.fault) }
+  }
+
   /// SURF-4: whether `next` is further than `limit` from what the round before confirms, and also from the smile at which prices
   /// would not have decayed since then.
   private func isJump(to next: Smile, left now: Int64, limit: Int64) -> Bool {
-    guard next.centralDistance(to: confirmedPart(of: next)) > limit else { return false }
+    guard next.distance(to: confirmedPart(of: next)) > limit else { return false }
     let undecayed: Smile = Smile { pillar in
       let total: Int64 = Black76.totalVolatility(volatility: smile.volatilities[pillar] * 1_000, nanoseconds: left)
       return (Black76.volatility(totalVolatility: total, nanoseconds: now) ?? 0) / 1_000
     }
-    return next.centralDistance(to: undecayed) > limit
+    return next.distance(to: undecayed) > limit
   }
 
   /// SURF-4: at each pillar, as much of the move to `next` as the round before reported too.

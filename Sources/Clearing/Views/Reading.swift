@@ -185,13 +185,11 @@ extension ClearingHouse {
     var feeds: [FeedView] = []
     for key in tables.feeds.sortedKeys().sorted(by: { ($0.underlying, $0.expiry) < ($1.underlying, $1.expiry) }) {
       guard let record = tables.feeds[key], Int(key.underlying) < genesis.underlyings.count else { continue }
-      let smile: SmileRecord? = tables.smiles[key]
-      let slice: SurfaceRecord? = smile?.approximation(round: record.round)
       feeds.append(
         FeedView(
           underlying: genesis.underlyings[Int(key.underlying)].symbol, expiry: key.expiry, round: record.round,
           time: record.time, price: record.price, volatilities: record.volatilities, confidence: record.confidence,
-          surface: slice ?? tables.surfaces[key], smile: smile, priceRange: priceRange(key.underlying),
+          slice: tables.surfaces[key], smile: tables.smiles[key], priceRange: priceRange(key.underlying),
           nextPriceRange: tables.ranges[FeedKey(key.underlying)]?.next ?? genesis.risk.priceRange))
     }
     return OracleView(

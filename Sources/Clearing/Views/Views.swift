@@ -111,15 +111,6 @@ public struct AccountView: Hashable, Sendable {
   public var lease: LeaseRecord?
 }
 
-extension AccountView {
-  /// Leaves what it has in one instrument of its positions, orders and triggers.
-  public mutating func keep(only instrument: InstrumentID) {
-    positions.removeAll { $0.instrument != instrument }
-    orders.removeAll { $0.instrument != instrument }
-    triggers.removeAll { $0.order.instrument != instrument }
-  }
-}
-
 public struct BookLevelView: Hashable, Sendable {
   public var price: Price
   public var quantity: Quantity
@@ -244,13 +235,16 @@ public struct FeedView: Hashable, Sendable {
   public var volatilities: [Int64]
   /// Of the round, in 1e-6.
   public var confidence: Int64
-  /// Y1, or the slice nearest to `smile`; nil where surfaces are not checked.
-  public var surface: SurfaceRecord?
+  /// Y1.
+  var slice: SurfaceRecord?
   /// SURF-3; nil where surfaces are not checked, and under version 1.
   public var smile: SmileRecord?
   /// Z4: of an index, in force and from the next round that counts on, in 1e-6.
   public var priceRange: Int64
   public var nextPriceRange: Int64
+
+  /// The version 1 slice, or the one nearest to `smile`, which is fitted on each call. Nil where surfaces are not checked.
+  public var surface: SurfaceRecord? { smile?.approximation(round: round) ?? slice }
 }
 
 public struct OracleView: Hashable, Sendable {

@@ -266,6 +266,7 @@ extension ClearingHouse {
         tables.surfaces.remove(key)
         tables.smiles.remove(key)
         fitSurface(key, record)
+        if let checked { tables.smiles.update(key) { $0.keepDegradation(of: checked) } }
       }
     }
   }
