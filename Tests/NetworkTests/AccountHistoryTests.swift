@@ -234,7 +234,7 @@ extension NetworkTests {
 
   @Suite(.serialized) struct PrunedHistoryTests {
     @Test func aPrunedNodeSaysWhatItLacks() throws {
-      let devnet = try Devnet(["--validators", "1", "--heartbeat", "20ms"], nodes: 1)
+      let devnet = try Devnet(["--validators", "1", "--heartbeat", "100ms"], nodes: 1)
       defer { devnet.tearDown() }
       let future = try devnet.future()
       #expect(devnet.place("sell", future.name, "0.03", at: String(future.mark), by: "alice").code == 0)
