@@ -33,7 +33,7 @@ done
 # A phrase from each kind of text: toolchain, its headers, NOTICE files, vendored llhttp and toml++, and system libraries.
 for phrase in 'Runtime Library Exception to the Apache' 'Apple Computer' 'The SwiftNIO Project' 'Fedor Indutny' \
   'Mark Gillard' 'Bjoern Hoehrmann' 'Frank Denis' 'OpenLDAP Public License' 'Mark Adler' 'GNU Lesser General Public' \
-  'GCC RUNTIME LIBRARY EXCEPTION' 'BoringSSL'; do
+  'GCC RUNTIME LIBRARY EXCEPTION' 'code from boringssl'; do
   grep -qF "$phrase" "$notices" || refuse "THIRD-PARTY-NOTICES lacks \"$phrase\""
 done
 if grep -qF "$PWD/" "$notices"; then refuse "THIRD-PARTY-NOTICES contains a path of the build machine"; fi
