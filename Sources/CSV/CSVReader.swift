@@ -36,6 +36,7 @@ public final class CSVReader {
   private let file: FileSource
   private let rows: RowStream
   private var header: CSVHeader = CSVHeader(line: 0, fields: [], separator: 0x2c)
+  private var namesHaveDigit: [Bool] = []
   /// 1 if each row starts with a row number for which the header has no field, as R writes it.
   private var offset: Int = 0
   /// Fields in the first data row.
@@ -60,6 +61,7 @@ public final class CSVReader {
   public func findHeader(missing: @escaping (CSVHeader) -> Int) throws(CSVError) -> CSVHeader? {
     guard let found: CSVHeader = try HeaderSearch(rows: rows, missing: missing).run() else { return nil }
     header = found
+    namesHaveDigit = found.names.map { $0.utf8.contains(where: \.isDigit) }
     rows.separator = found.separator
     try rows.refill()
     offset = hasRowNumbers() ? 1 : 0
@@ -167,14 +169,15 @@ public final class CSVReader {
   private var isTotal: Bool {
     guard let first: Int = rows.firstFilled() else { return false }
     let label: UnsafeBufferPointer<UInt8> = rows.bytes(first)
-    guard label.count <= 12, "tsga".utf8.contains(label[0] | 0x20) else { return false }
+    let initial: Unicode.Scalar = Unicode.Scalar(label[0] | 0x20)
+    guard label.count <= 12, initial == "t" || initial == "s" || initial == "g" || initial == "a" else { return false }
     return Self.totalLabels.contains(CSVHeader.key(rows.text(first)))
   }
 
   /// Whether a cell has a digit where the header has none, which rules out a header or a row of units.
   private var hasNumber: Bool {
-    for index in 0..<rows.count where rows.bytes(index).contains(where: \.isDigit) {
-      if index >= header.names.count || !header.names[index].utf8.contains(where: \.isDigit) { return true }
+    for index in 0..<rows.count where index >= namesHaveDigit.count || !namesHaveDigit[index] {
+      for byte in rows.bytes(index) where byte.isDigit { return true }
     }
     return false
   }

@@ -53,7 +53,7 @@ final class RowStream {
 
   func rewind(to mark: Mark) { (position, nextLine) = (mark.position, mark.line) }
 
-  /// Moves to the start of the next line that is not empty. False if there is none.
+  /// Moves to the start of the next line that has more than spaces and separators. False if there is none.
   func skipEmptyLines() throws(CSVError) -> Bool {
     while true {
       if !isExhausted, end - position < limits.rowBytes + 2 {
@@ -61,8 +61,7 @@ final class RowStream {
         try refill()
       }
       guard position < end else { return false }
-      guard RowScanner.endsLine(scanner.bytes[position]) else { return true }
-      skipLineEnds()
+      guard skipBufferedEmptyLines() else { return true }
     }
   }
 
@@ -97,20 +96,24 @@ final class RowStream {
 
   private var rowEnd: Int { min(end, position + limits.rowBytes + 2) }
 
-  /// Stops before the last buffered byte, which may be the first half of CR LF.
-  private func skipLineEnds() {
-    let bytes: UnsafeMutableBufferPointer<UInt8> = scanner.bytes
+  /// False if there was none. Stops before the last buffered byte, which may be the first half of CR LF.
+  private func skipBufferedEmptyLines() -> Bool {
+    let (bytes, separator): (UnsafeMutableBufferPointer<UInt8>, UInt8) = (scanner.bytes, scanner.separator)
     let (stop, last): (Int, Int) = (isExhausted ? end : end - 1, end - 1)
-    var (place, lines): (Int, Int) = (position, 0)
-    while place < stop, RowScanner.endsLine(bytes[place]) {
-      if bytes[place] == RowScanner.carriageReturn, place < last, bytes[place &+ 1] == RowScanner.lineFeed {
-        place &+= 1
-      }
+    var (place, lineStart, lines): (Int, Int, Int) = (position, position, 0)
+    while place < stop {
+      let byte: UInt8 = bytes[place]
       place &+= 1
-      lines &+= 1
+      if RowScanner.endsLine(byte) {
+        if byte == RowScanner.carriageReturn, place <= last, bytes[place] == RowScanner.lineFeed { place &+= 1 }
+        (lineStart, lines) = (place, lines &+ 1)
+      } else if byte != separator, byte != 0x20 {
+        break
+      }
     }
-    position = place
+    position = lineStart
     nextLine += lines
+    return lines > 0
   }
 
   private func accept(_ outcome: RowScanner.Outcome) throws(CSVError) {

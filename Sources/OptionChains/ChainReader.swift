@@ -75,7 +75,7 @@ public struct ChainReader {
 
   /// - Parameter isOptional: A file without the columns is skipped instead of refused.
   private mutating func readFile(_ path: String, isOptional: Bool) throws(CSVError) {
-    let name: String = String(FilePaths.name(of: path).suffix(28))
+    let name: String = String(FilePaths.name(of: path).suffix(20))
     let reader: CSVReader = try CSVReader(path: path) { [progress] (state: CSVReader.Progress) in
       progress("\(state.percent.map { "\($0) % of " } ?? "")\(name), \(counted(state.rows, "row"))")
     }
@@ -171,7 +171,7 @@ public struct ChainReader {
 
   private mutating func describe(_ reader: CSVReader, _ layout: ChainLayout, withoutForward: Int, path: String) {
     if layout.isTardis { notes.add("read as Tardis options_chain", path: path) }
-    if layout[.index] == nil { notes.add("no index price; the nearest expiry's forward stands in for it", path: path) }
+    if layout[.index] == nil { notes.add("no index price; used the nearest expiry's forward", path: path) }
     if instruments.assumedExpiryHour {
       let source: String = layout[.name] == nil ? "08:00 UTC" : "that of \(layout.name(.name))"
       notes.add("\(layout.name(.expiry)) has no time of day; used \(source)", path: path)

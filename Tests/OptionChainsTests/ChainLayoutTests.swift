@@ -74,7 +74,7 @@ import Testing
     }
     let reading = try Reading(other.text(), mapped)
     reading.expectCleanValues(index: Table.forward)
-    #expect(reading.summary.notes == ["chain.csv: no index price; the nearest expiry's forward stands in for it"])
+    #expect(reading.summary.notes == ["chain.csv: no index price; used the nearest expiry's forward"])
     mapped.columns[.mark] = "none"
     #expect(try Reading(other.text(), mapped).options.allSatisfy { $0.mark == nil && $0.bid != nil })
     mapped.columns[.index] = "spot"

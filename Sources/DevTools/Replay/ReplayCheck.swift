@@ -64,11 +64,14 @@ public struct ReplayCheck: Codable, Sendable {
         .init(item.totalMark),
       ])
     }
-    let count: String = snapshots == 1 ? "1 snapshot" : "\(HumanText.count(Int64(snapshots))) snapshots"
+    let span: String =
+      snapshots == 1
+      ? "1 snapshot at \(marketFrom)"
+      : "\(HumanText.count(Int64(snapshots))) snapshots from \(marketFrom) to \(marketTo)"
     // The command is continued with backslashes, so that it can be pasted.
     let command: String = TextLayout.wrap("  " + printable(devnet), width: style.width - 2, indent: 4)
       .joined(separator: " \\\n")
-    return "\(count), \(marketFrom) to \(marketTo) UTC\n\n\(table.render(style: style))\n"
+    return "\(span) UTC\n\n\(table.render(style: style))\n"
       + "Start a matching network, then run replay at once:\n\(command)\n"
   }
 }

@@ -173,8 +173,11 @@ struct ReplaySession {
   private mutating func play(_ place: Int, _ timeline: PriceTimeline) async throws(ReplayError) {
     let snapshot = recording.snapshots[place]
     let stop = timeline.stops[place]
-    voice.progress("snapshot \(place + 1) of \(recording.snapshots.count), market time \(Self.text(snapshot.time))")
-    await Self.sleep(until: network.clock.realTime(of: stop.round))
+    let due: Timestamp = network.clock.realTime(of: stop.round)
+    repeat {
+      voice.progress("snapshot \(place + 1) of \(recording.snapshots.count), market time \(Self.text(snapshot.time))")
+      await Self.sleep(until: min(due, Clock.wall + Duration64.second))
+    } while Clock.wall < due && !Task.isCancelled
     let node = place % network.clients.count
     let symbols: [String] = zip(recording.symbols, snapshot.index).compactMap { $1 == nil ? nil : $0 }
     guard await waitFor(symbols, round: stop.round, node: node) else {
