@@ -256,7 +256,7 @@ extension NetworkTests {
       let over = shown().json["protections"][0]
       #expect(over["isFrozen"] == .bool(true) && over["frozenUntil"].text.hasSuffix("Z"), "\(over)")
       let text = devnet.run(["query", "account", "maker1", "--socket", devnet.socket(0)])
-      #expect(text.output.contains("0.02 of 0.02") && text.output.contains("frozen until "), text.summary)
+      #expect(text.output.contains("0.02 of 0.02") && text.output.contains("frozen until"), text.summary)
       // Nobody is there any more, and the receipt says so. That is no failure of an immediate order.
       let late = take()
       #expect(late.code == 0 && late.json["orders"][0]["error"].text == "cannotFill", late.summary)

@@ -57,7 +57,7 @@ enum DashboardAssets {
     #trades tr>:nth-child(3){grid-area:2/2}#trades tr>:nth-child(4){grid-area:2/3}#trades tr>:nth-child(5){grid-area:2/4}
     #liquidations tr{grid-template-columns:1fr 1fr}#liquidations tr>:nth-child(5){grid-column:1/3}
     #liquidations tr>:nth-child(2){text-align:right}#liquidations tr>:nth-child(3){text-align:left}}
-    @media (max-width:480px){#finality svg text{font-size:16px}}
+    @media (max-width:480px){#finality svg text{font-size:14px}}
     """
 
   /// Fetches the page when a block became final, once a second at most, and replaces what changed; what the reader has
