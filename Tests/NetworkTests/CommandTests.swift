@@ -184,7 +184,8 @@ extension NetworkTests {
       let shown = devnet.run(
         ["query", "margin", "maker2", "--what-if", "-", "--socket", devnet.socket(1)], input: question)
       #expect(shown.code == 0 && shown.output.contains("WHAT-IF"), shown.summary)
-      for (input, word) in [("", "JSON"), (#"{"cash": "lots"}"#, "cash"), (#"{"moves": [{"underlying": "X"}]}"#, "X")] {
+      for (input, word) in [("", "empty"), (#"{"cash": "lots"}"#, "cash"), (#"{"moves": [{"underlying": "X"}]}"#, "X")]
+      {
         let refused = devnet.ask(["query", "margin", "maker2", "--what-if", "-"], input: input)
         #expect(refused.code == 1 && refused.errorLines.count == 1 && refused.error.contains(word), refused.summary)
       }
