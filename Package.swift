@@ -86,8 +86,7 @@ let cores: [Target] = [
     "Execution",
     [
       "Clearing", "CommitteeKey", "Consensus", "Gossip", "Governance", "Ledger", "Primitives", "SealQueue", "Sealing",
-      "Sodium",
-      "Threshold", "Wire",
+      "Sodium", "Threshold", "Wire",
     ]),
   module(
     "StateSync",
@@ -108,8 +107,7 @@ let cores: [Target] = [
     [
       "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Outage",
       "Pricing", "Primitives", "Reference", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage",
-      "Threshold",
-      "Tuning", "Wire",
+      "Threshold", "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
   module("Training", ["Primitives", "Simulator", "Sodium", "Tuning"]),
 ]
@@ -249,8 +247,7 @@ let shell: [Target] = [
     [
       "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform",
       "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync", "Storage", "Threshold", "Throttle",
-      "Transport",
-      "Tuning", "Wire",
+      "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),
@@ -261,10 +258,8 @@ let shell: [Target] = [
     "Server",
     [
       "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "History",
-      "HostNames",
-      "Ledger",
-      "Node", "Outage", "Platform", "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync",
-      "Storage", "Survival", "Threshold", "Throttle", "Transport", "Tuning", "Wire",
+      "HostNames", "Ledger", "Node", "Outage", "Platform", "Primitives", "Reliability", "Replica", "SealQueue",
+      "Sodium", "StateSync", "Storage", "Survival", "Threshold", "Throttle", "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
@@ -292,10 +287,7 @@ let shell: [Target] = [
     [
       "APIModel", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance",
       "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica", "Simulator",
-      "SmileFit", "Sodium",
-      "StateSync",
-      "Storage",
-      "Training", "Transport", "Tuning", "Wire",
+      "SmileFit", "Sodium", "StateSync", "Storage", "Training", "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
@@ -306,10 +298,8 @@ let shell: [Target] = [
     name: "novation",
     dependencies: [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Feeder", "Governance", "Maintenance",
-      "Node",
-      "OptionChains", "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival", "Verifier",
-      "Training",
-      "Tuning", "Wire",
+      "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival",
+      "Verifier", "Training", "Tuning", "Wire",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,
@@ -326,8 +316,7 @@ let shell: [Target] = [
     dependencies: [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets",
       "Governance", "Ledger", "Maintenance", "Node", "Outage", "CSV", "OptionChains", "Platform", "Primitives",
-      "Replica", "SealQueue",
-      "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
+      "Replica", "SealQueue", "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
     ],
     path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
   tests(
@@ -335,9 +324,8 @@ let shell: [Target] = [
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip",
       "Governance", "Ledger", "OptionChains", "Platform", "Pricing", "Primitives", "Reference", "Reliability",
-      "Replica", "SealQueue",
-      "Server", "Simulator", "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets", "Training",
-      "Transport", "Tuning", "Verifier", "Wire",
+      "Replica", "SealQueue", "Server", "Simulator", "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets",
+      "Training", "Transport", "Tuning", "Verifier", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
       .product(name: "NIOHTTP1", package: nio), .product(name: "NIOPosix", package: nio),
     ], settings: unoptimised),
@@ -353,8 +341,7 @@ let shell: [Target] = [
     name: "NetworkTests",
     dependencies: [
       "Clearing", "Consensus", "Execution", "Governance", "Ledger", "LinkProxy", "NovationClient", "NovationVerifier",
-      "Primitives", "Reliability",
-      "Simulator", "Sodium", "Storage", "TestSupport", "Wire",
+      "Primitives", "Reliability", "Simulator", "Sodium", "Storage", "TestSupport", "Wire",
     ],
     swiftSettings: unoptimised),
 ]
