@@ -71,8 +71,7 @@ extension Model {
       return nil
     }
     let (left, step): (Int64, Int64) = (series.expiry - index.marketTime, genesis.clockRate * Self.second)
-    // Further away, thirty rounds and the whole half hour are still to come.
-    guard left > 0, left <= 1_800 * Self.second || left <= 31 * step else { return nil }
+    guard left > 0, left < 1_800 * Self.second else { return nil }
     let later: [PastIndex] = (1...left / step + 1).map { (count: Int64) -> PastIndex in
       PastIndex(round: index.round + UInt64(count), marketTime: index.marketTime + count * step, price: index.price)
     }

@@ -54,13 +54,13 @@ import Testing
   }
 
   /// The mark is a promise about the settlement price, so it must hold at any clock rate and across gaps in prices.
-  @Test(arguments: [1, 7, 60, 400, 3_600] as [Int64], [1, 2, 3] as [UInt64])
+  @Test(arguments: [1, 7, 60, 400] as [Int64], [1, 2, 3] as [UInt64])
   func `MARK-1: an expiry settles at its mark if the index stays`(rate: Int64, seed: UInt64) throws {
     var random: SeededRandom = SeededRandom(seed: seed)
     let market: Market = Market(rate: rate)
     market.checks = false
     let end: Timestamp = start + (4 * 86_400 + rate - 1) / rate * second
-    let stop: Timestamp = end - Int64(2 + random.below(20)) * second
+    let stop: Timestamp = end - Int64(2 + random.below(UInt64(min(20, 1_800 / rate - 1)))) * second
     market.time = max(market.time, end - 2_500 * second)
     var index: Int64 = 100_000
     while market.time < stop {
@@ -72,6 +72,15 @@ import Testing
     #expect(expected != usd(index))
     while market.time < end { market.price(index) }
     #expect(market.house.instrument(future)?.settlementPrice == expected)
+  }
+
+  @Test func `MARK-1: on a fast clock marks follow the forward until the last half hour`() {
+    let market: Market = Market(rate: 3_600)
+    market.time = start + 80 * second
+    for _ in 0..<14 { market.price() }
+    // An hour is left, and the rounds so far all count towards the settlement price.
+    market.price(90_000)
+    #expect(mark(market, future) == usd(90_000))
   }
 
   @Test func `MARK-1: prices from before a long stop fix nothing`() {

@@ -37,13 +37,13 @@ extension ClearingHouse {
   /// Market time between two rounds.
   var roundSpan: Timestamp { genesis.clockRate * Limits.roundLength }
 
-  /// No part of the mean is fixed earlier than this before an expiry, in market time.
-  var forecastReach: Timestamp { max(Limits.settlementWindow, Int64(Limits.settlementRounds) * roundSpan) }
-
   /// Nil while no part of the mean is fixed, and once all of it is. Reads at most a window's rounds.
+  ///
+  /// Also nil before the last half hour. On a fast test clock the mean's thirty rounds can span days, and marks on that mean
+  /// would have nothing to do with the market that is being replayed.
   func settlementForecast(_ key: FeedKey, index: FeedRecord) -> SettlementForecast? {
     let left: Timestamp = key.expiry - index.marketTime
-    guard left > 0, left < forecastReach else { return nil }
+    guard left > 0, left < Limits.settlementWindow else { return nil }
     let window: Timestamp = key.expiry - Limits.settlementWindow
     // The present round and those to come count towards the rounds that the mean takes at least.
     var rounds: Int = Int((left + roundSpan - 1) / roundSpan)

@@ -152,7 +152,7 @@ extension ClearingHouse {
   /// MARK-1: copies the index history, if the moves can end inside the settlement window of an instrument that is here.
   private mutating func takeHistory(of underlying: UnderlyingID, for question: WhatIf, from other: ClearingHouse) {
     guard other.rules.marksFollowSettlementMean, let index = tables.feeds[FeedKey(underlying)] else { return }
-    var reach: Timestamp = index.marketTime + forecastReach
+    var reach: Timestamp = index.marketTime + Limits.settlementWindow
     for move in question.moves where move.underlying == underlying { reach = reach.saturatingAdding(move.time) }
     guard tables.instruments.sortedKeys().contains(where: { $0.underlying == underlying && $0.expiry < reach }) else {
       return
