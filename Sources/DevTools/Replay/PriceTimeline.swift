@@ -55,7 +55,7 @@ public struct PriceTimeline: Sendable {
     if round >= stop.round { return held(after, in: round, keepsVariance: true) }
     guard after > 0 else { return held(0, in: round, keepsVariance: false) }
     let from = stops[after - 1].until
-    return blend(after, passed: round - from, of: stop.round - from, in: round)
+    return blend(after, share: Double(round - from) / Double(stop.round - 1 - from), in: round)
   }
 
   /// A snapshot's prices. Its moment falls between two rounds: with `keepsVariance` the volatilities are those that
@@ -76,11 +76,11 @@ public struct PriceTimeline: Sendable {
   }
 
   /// Between two snapshots: straight lines. An expiry that the later one lacks keeps its volatilities, and its forward
-  /// goes with the index. Volatilities arrive one round early, because a large move needs a second round (SURF-4).
-  private func blend(_ second: Int, passed: Round64, of rounds: Round64, in round: Round64) -> MarketBoard {
+  /// goes with the index. The lines end one round early: a large move needs a second round (SURF-4), and a validator that
+  /// gets its prices late repeats the last ones.
+  private func blend(_ second: Int, share: Double, in round: Round64) -> MarketBoard {
     let a: MarketSnapshot = recording.snapshots[second - 1]
     let b: MarketBoard = held(second, in: stops[second].round, keepsVariance: true)
-    let (share, early): (Double, Double) = (Double(passed) / Double(rounds), Double(passed) / Double(rounds - 1))
     let now = clock.time(of: round)
     func mix(_ x: Double, _ y: Double) -> Double { x + (y - x) * share }
     let index = zip(a.index, b.index).map { x, y -> Double? in
@@ -92,7 +92,7 @@ public struct PriceTimeline: Sendable {
         underlying: old.underlying, expiry: old.expiry, forward: old.forward, pillars: old.pillars)
       if let new = b.surfaces.first(where: { $0.underlying == old.underlying && $0.expiry == old.expiry }) {
         surface.forward = mix(old.forward, new.forward)
-        surface.pillars = zip(old.pillars, new.pillars).map { $0 + ($1 - $0) * early }
+        surface.pillars = zip(old.pillars, new.pillars).map { mix($0, $1) }
       } else if let was = a.index[old.underlying], let present = index[old.underlying] {
         surface.forward = old.forward * present / was
       }
