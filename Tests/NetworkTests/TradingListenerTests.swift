@@ -78,6 +78,28 @@ extension NetworkTests {
       #expect(try send(delegated).json["height"] == receipt.json["height"], "ANSWER-1")
     }
 
+    @Test func anObserverForwardsLessThanAValidatorTakes() throws {
+      let alice = try SigningKey.read(devnet.keyPath("alice"))
+      // More than the 100 KiB that a client may forward at once, and less than its 200 KiB of transactions.
+      let withdrawal = Action.withdraw(amount: -1, destination: Array(repeating: 0x78, count: 128))
+      let large = try signed(Array(repeating: withdrawal, count: 880), by: alice)
+      #expect(try RemoteClient(devnet, node: 1, from: 7).ask("/v1/transactions", body: large).status == 422)
+      let refusal = try RemoteClient(devnet, node: 1, from: 7).exhaust("/v1/transactions", body: large)
+      #expect(refusal.body.contains("(forwarded)"), refusal.summary)
+    }
+
+    @Test func aClientHasTwoScansAtOnce() throws {
+      let client = RemoteClient(devnet, from: 8)
+      let target = "/v1/accounts/\(devnet.account("alice"))/survival?consistency=causal&atLeast=1000000000"
+      var waiting = [try client.open(target), try client.open(target)]
+      func scans() -> Double? { devnet.api(0).metric(#"novation_trading_in_use{limit="scans"}"#) }
+      try #require(Moment.wait(4) { scans() == 2 })
+      #expect(try client.ask("/v1/events").body.contains("(scans)"))
+      #expect(try client.ask("/v1/status").status == 200)
+      waiting.removeAll()
+      #expect(Moment.wait(30) { scans() == 0 })
+    }
+
     @Test func aLargeBodyIsRefusedBeforeItIsSent() throws {
       for target in ["/v1/transactions", "/v1/margin/what-if"] {
         let socket = try RemoteClient(devnet, from: 6).connect()

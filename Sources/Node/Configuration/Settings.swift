@@ -186,7 +186,7 @@ extension Setting<NodeConfiguration> {
         "No client gets more than half of a limit for all clients."),
       setting(
         "trading", "client_requests_per_second", .integer(\.trading.clientRequestsPerSecond, 1...10_000_000),
-        "Maximum rate of one client's other requests. Each full 16 KiB of a response counts as one more."),
+        "Maximum rate of one client's other requests. Each full 4 KiB of a response counts as one more."),
       setting(
         "trading", "client_pending_requests", .integer(\.trading.clientPendingRequests, 1...1_000_000),
         "Maximum number of one client's transactions in progress, and of its reads."),

@@ -16,8 +16,8 @@ struct TradingMiddleware: RouterMiddleware {
   /// The origin of the request that the current task serves.
   @TaskLocal static var client: IPAddress = .unspecified
 
-  /// Each of these in a response counts as another request.
-  private static let responseBytesPerRequest: Int = 16 << 10
+  /// Each of these in a response counts as another request. Encoding them takes about 0.3 ms.
+  private static let responseBytesPerRequest: Int = 4 << 10
   /// Slows a client that ignores refusals, because a connection has one request at a time.
   private static let refusalDelay: Duration = .milliseconds(20)
   private static let forwardedFor: HTTPField.Name? = HTTPField.Name("X-Forwarded-For")
