@@ -3,6 +3,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 import Governance
 import Ledger
