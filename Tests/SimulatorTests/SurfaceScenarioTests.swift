@@ -7,7 +7,7 @@ import Testing
 @Suite struct SurfaceScenarioTests {
   @Test(arguments: [4, 7]) func `SURF-3: marks follow a crash without arbitrage while f validators lie`(validators: Int)
   {
-    for seed in 1...TestVolume.choose(quick: 1, full: 10) as UInt64 {
+    for seed: UInt64 in 1...TestVolume.choose(quick: 1, full: 10) {
       var scenario = SurfaceScenario(seed: seed, validators: validators)
       let report = scenario.run()
       #expect(report.violations.isEmpty, "seed \(seed): \(report.violations)")
