@@ -172,6 +172,12 @@ extension NetworkTests {
       #expect(
         text.contains("event: trade\ndata: {\"combo\":\"\(combo)\"") && text.contains("\"takerSide\":\"sell\""),
         "\(text)")
+      // A client of all trades has the legs in the combo's event, and must not get them again.
+      let whole = try #require(Socket(unix: devnet.socket(1)))
+      whole.send("GET /v1/stream?topics=trades,blocks&from=\(height) HTTP/1.1\r\nHost: node\r\n\r\n")
+      let block = whole.receive(seconds: 30) { String(decoding: $0, as: UTF8.self).contains("event: block") }
+      let kinds = String(decoding: block.bytes, as: UTF8.self).matches(of: /event: (\w+)/).map(\.1)
+      #expect(Array(kinds.prefix(2)) == ["comboTrade", "block"])
       let events = try watch("maker2", count: 3, node: 3, ["--from", String(height)])
       #expect(events.map { $0["kind"].text } == ["comboLeg", "comboLeg", ""])
       #expect(

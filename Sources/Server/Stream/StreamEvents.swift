@@ -205,7 +205,8 @@ struct StreamEvents {
         TradeDocument(trade, height: height, time: block.header.timestamp, underlyings: underlyings), to: &list)
     case .comboTrade(let trade) where wanted.has("trades"):
       let document: ComboTradeDocument = ComboTradeDocument(trade, block: block.header, underlyings: underlyings)
-      if wanted.concerns(trade.combo) { add("comboTrade", id, document, to: &list) }
+      // Each leg arrives once, so that a client can add up all that it receives.
+      if wanted.concerns(trade.combo) { return add("comboTrade", id, document, to: &list) }
       for (place, leg) in trade.legs.enumerated() where wanted.concerns(leg.instrument) {
         add("trade", "\(id).\(place)", document.legs[place], to: &list)
       }

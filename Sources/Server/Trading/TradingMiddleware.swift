@@ -9,7 +9,8 @@ import Platform
 import Primitives
 import Throttle
 
-struct TradingMiddleware: RouterMiddleware {
+/// A class, so that `self` takes one register: Swift 6.3 miscompiles the async calls below when their arguments outgrow a certain size.
+final class TradingMiddleware: RouterMiddleware {
   typealias Context = BasicRequestContext
   typealias Next = (Request, Context) async throws -> Response
 
@@ -22,8 +23,10 @@ struct TradingMiddleware: RouterMiddleware {
   private static let refusalDelay: Duration = .milliseconds(20)
   private static let forwardedFor: HTTPField.Name? = HTTPField.Name("X-Forwarded-For")
 
-  let clients: RemoteClients
-  let log: Logger
+  private let clients: RemoteClients
+  private let log: Logger
+
+  init(clients: RemoteClients, log: Logger) { (self.clients, self.log) = (clients, log) }
 
   func handle(_ request: Request, context: Context, next: Next) async throws -> Response {
     let peer: IPAddress = HTTPConnection.current?.peer ?? .unspecified

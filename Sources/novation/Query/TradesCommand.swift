@@ -76,11 +76,13 @@ struct TradesCommand: AsyncParsableCommand {
     if options.json {
       Terminal.output.line(JSONText.render(trade, pretty: false))
     } else {
-      let words: [String] = [
-        HumanText.time(trade.tradeTime), trade.tradedName, trade.text("takerSide"), trade.amount("quantity"),
-        trade.amount("price"), trade.isLeg ? "leg" : "",
-      ]
-      Terminal.output.line(words.filter { !$0.isEmpty }.map(printable).joined(separator: "  "))
+      for row in trade.withLegs {
+        let words: [String] = [
+          HumanText.time(row.tradeTime), row.tradedName, row.text("takerSide"), row.amount("quantity"),
+          row.amount("price"), row.isLeg ? "leg" : "",
+        ]
+        Terminal.output.line(words.filter { !$0.isEmpty }.map(printable).joined(separator: "  "))
+      }
     }
     return tape.count >= options.count ?? .max || Terminal.isOutputOver
   }
@@ -132,7 +134,7 @@ extension MarketView {
       .init("TIME"), .init("INSTRUMENT"), .init("TAKER"), .init("PRICE", .decimal), .init("QUANTITY", .decimal),
       .init(""),
     ])
-    for trade in trades {
+    for trade in trades.flatMap(\.withLegs) {
       let side = trade.text("takerSide")
       table.add([
         .init(HumanText.time(trade.tradeTime)), .init(trade.tradedName),
@@ -149,4 +151,5 @@ extension JSONValue {
   fileprivate var tradedName: String { self["instrument"]?.string ?? text("combo") }
   fileprivate var tradeTime: String { self["time"]?.string ?? self["legs"]?.array?.first?.text("time") ?? "" }
   fileprivate var isLeg: Bool { self["instrument"] != nil && self["combo"] != nil }
+  fileprivate var withLegs: [JSONValue] { [self] + (self["legs"]?.array ?? []).filter(\.isLeg) }
 }
