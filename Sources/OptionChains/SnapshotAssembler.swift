@@ -45,8 +45,12 @@ struct SnapshotAssembler {
     self.files = files
     self.meaning = meaning
     chooseMarkets(&notes)
-    for (group, rows) in samples(buckets).sorted(by: { $0.key < $1.key }) {
-      units[group] = try UnitInference(file: files[Int(group.file)], format: format, rows: rows).run(notes: &notes)
+    let samples: [Group: [PricedRow]] = samples(buckets)
+    let groupsOfFile: [Int32: [Group]] = Dictionary(grouping: samples.keys, by: \.file)
+    for (group, rows) in samples.sorted(by: { $0.key < $1.key }) {
+      let market: String? = groupsOfFile[group.file]?.count == 1 ? nil : instruments.markets[group.market].name
+      units[group] = try UnitInference(file: files[Int(group.file)], format: format, rows: rows, market: market)
+        .run(notes: &notes)
     }
   }
 

@@ -18,6 +18,8 @@ struct UnitInference {
   let format: ChainFormat
   /// A sample of one market's rows; not empty.
   let rows: [PricedRow]
+  /// The market's name, if the file has others, whose units may differ.
+  let market: String?
 
   func run(notes: inout ChainNotes) throws(CSVError) -> ChainUnits {
     try checkStrikes()
@@ -165,7 +167,8 @@ struct UnitInference {
   private func describe(_ units: ChainUnits, _ notes: inout ChainNotes) {
     let inDollars: [ChainColumn] = [.bid, .ask, .mark].filter { file.layout[$0] != nil && units.price($0) == .usd }
     if format.priceUnit == nil, !inDollars.isEmpty {
-      notes.add("read \(inDollars.map(name).joined(separator: ", ")) in USD, not in coin", path: file.path)
+      let columns: String = inDollars.map(name).joined(separator: ", ") + (market.map { " of \($0)" } ?? "")
+      notes.add("read \(columns) in USD, not in coin", path: file.path)
     }
     if format.volatilityUnit == nil, units.volatility == .percent {
       notes.add("read \(name(.volatility)) in percent", path: file.path)

@@ -36,6 +36,15 @@ import Testing
       .expectCleanValues()
   }
 
+  @Test func eachUnderlyingHasItsOwnUnit() throws {
+    var both = table.inDollars().changing(.name, .currency) { $0.replacing("BTC", with: "ETH") }
+    both.rows += table.rows
+    let reading = try Reading(both.text())
+    #expect(reading.summary.notes == ["chain.csv: read bid_price, ask_price, mark_price of ETH in USD, not in coin"])
+    #expect(
+      zip(reading.options[..<10], reading.options[10...]).allSatisfy { abs(($0.mark ?? 0) - ($1.mark ?? 1)) < 1e-6 })
+  }
+
   /// 6 is 600 % in one file and 6 % in the other.
   @Test(arguments: [(6.0, 1.0), (0.06, 100.0)]) func pricesDecideAnAmbiguousVolatility(value: Double, scale: Double)
     throws
