@@ -4814,7 +4814,7 @@ components:
           items:
             $ref: "#/components/schemas/Hash"
         signed:
-          description: "The transaction's canonical bytes, which prove the sides of its orders; absent if it has none or is sealed."
+          description: "The transaction's canonical bytes, which prove the sides of its orders; absent if it is sealed."
           $ref: "#/components/schemas/Hex"
     Vote:
       type: object

@@ -151,10 +151,10 @@ extension NetworkTests {
       expectRefusal("absent", key: false, "absent")
       let place = #"{"type":"place","instrument":"\#(future.name)","side":"buy","quantity":"1","price":"5"}"#
       for (text, word) in [
-        ("{\"actions\": [", "JSON"), ("{}", "actions"), (#"{"actions": []}"#, "actions"),
+        ("{\"actions\": [", "line 1, column 14"), ("{}", "actions"), (#"{"actions": []}"#, "actions"),
         (#"{"actions": [{"type": "steal"}]}"#, "actions[0].type"),
-        (#"{"actions": [\#(place.replacing("\"1\"", with: "1"))]}"#, "actions[0].quantity"),
-        (#"{"actions": [\#(place.replacing("\"1\"", with: "\"1e3\""))]}"#, "actions[0].quantity"),
+        (#"{"actions": [\#(place.replacing("\"1\"", with: "true"))]}"#, "actions[0].quantity"),
+        (#"{"actions": [\#(place.replacing("\"1\"", with: "\"1e-9\""))]}"#, "actions[0].quantity"),
         (#"{"actions": [\#(place), \#(place.replacing("side", with: "sides"))]}"#, "actions[1].sides"),
         (#"{"actions": [\#(place)], "mode": "maybe"}"#, "mode"), (#"{"actions": [\#(place)], "hurry": true}"#, "hurry"),
       ] {

@@ -102,6 +102,9 @@ extension NetworkTests {
       try expectMarks(network, price: 67_000, feeder)
       #expect(feeder.isUp(cast[1]) == false && feeder.dropped(cast[0], "unreachable") > 0, feeder.summary)
       #expect(feeder.value(#"novation_feeder_lines_total{verdict="malformed"}"#) == 0)
+      let served = try Exposition(feeder.metrics).families
+      let watched = Package.text("deploy/monitoring/prometheus.rules.yml").matches(of: /novation_feeder_[a-z_]+/)
+      #expect(!watched.isEmpty && watched.allSatisfy { served[String($0.output)] != nil }, "\(served.keys)")
     }
 
     @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))

@@ -11,13 +11,13 @@ extension NetworkTests {
       let printed: [String: String] = try follow("docs/quick-start.md")
       try expect(printed, "Trade", /BTC-27MAR26-100000-C +1 +2000 +\d/)
       try expect(printed, "Verify the result", /positions\.0\.quantity/)
-      try expect(printed, "Kill a validator", /BTC-27MAR26-100000-C +0 +1 +open +2500/)
+      try expect(printed, "Kill a validator", /BTC-27MAR26-100000-C +sell +0 +1 +open +2500/)
     }
 
     @Test func theTradingPageTradesASpread() throws {
       let printed: [String: String] = try follow("docs/trading.md")
-      try expect(printed, "Orders", /BTC-22APR26 +100500 +1\s/)
-      try expect(printed, "Spreads and combos", /BTC-COMBO-1 +1 +0 +filled/)
+      try expect(printed, "Orders", /BTC-22APR26 +buy +100500 +1\s/)
+      try expect(printed, "Spreads and combos", /BTC-COMBO-1 +buy +1 +0 +filled/)
       try expect(printed, "Spreads and combos", /BTC-22APR26-100000-C +1 +7000\s/)
       try expect(printed, "Spreads and combos", /BTC-22APR26-110000-C +-1 +3000\s/)
       // Alice's spread comes from the request for quote.
@@ -44,7 +44,7 @@ extension NetworkTests {
     @Test func theSealedOrdersPageFillsAndCancelsInEnvelopes() throws {
       let printed: [String: String] = try follow("docs/sealed-orders.md")
       try expect(printed, "Send a sealed order", /sealed +queued at \d+, closed at \d+, opened at \d+/)
-      try expect(printed, "Send a sealed order", /BTC-22APR26 +2 +0 +filled/)
+      try expect(printed, "Send a sealed order", /BTC-22APR26 +buy +2 +0 +filled/)
       try expect(printed, "Pin the group key", /BTC-22APR26 +2 +3 +cancelled/)
     }
 

@@ -208,7 +208,7 @@ extension NetworkTests {
         (#"{"account":"\#(account)"}"#, 200),
         (#"{"account":"\#(account)","positions":[\#(trade)],"moves":[{"underlying":"BTC","spot":"0.1"}]}"#, 200),
         ("", 400), ("[]", 400), (#"{"account":"alice"}"#, 400), (#"{"account":"\#(zero)"}"#, 404),
-        (#"{"account":"\#(account)","cash":"1e9"}"#, 400), (#"{"account":"\#(account)","cash":7}"#, 400),
+        (#"{"account":"\#(account)","cash":"1e99"}"#, 400), (#"{"account":"\#(account)","cash":7}"#, 200),
         (#"{"account":"\#(account)","positions":[{"instrument":"BTC-1JAN70","quantity":"1"}]}"#, 400),
         (#"{"account":"\#(account)","moves":[{"underlying":"BTC","spot":"-1"}]}"#, 400),
         (

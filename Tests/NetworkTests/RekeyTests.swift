@@ -109,7 +109,7 @@ extension NetworkTests {
       #expect(try read(stale) == read(pin))
 
       #expect(devnet.signal(SIGTERM, 3))
-      let doctor: Program.Result = devnet.run(["doctor", "--config", devnet.home(3) + "/novation.toml"])
+      let doctor: Program.Result = devnet.run(["doctor", "--config", devnet.home(3) + "/novation.toml", "--json"])
       #expect(doctor.output.contains("the latest certificate is at height"), doctor.summary)
     }
   }

@@ -92,7 +92,7 @@ extension NetworkTests {
 
       let terms = ["/v1/genesis", "/v1/certificates/latest"]
       let common = terms + ["/v1/sealing", "/v1/sealing", "/v1/transactions"]
-      let lists = ["/v1/genesis", "/v1/instruments", "/v1/combos"]
+      let lists = terms + ["/v1/instruments", "/v1/combos"]
       let cases: [(arguments: [String], before: [String], fills: Bool)] = [
         (order("buy", future.name, "--price", String(future.mark)), [], true),
         (order("buy", future.name, "--market"), lists, true),

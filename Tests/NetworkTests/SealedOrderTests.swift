@@ -181,7 +181,12 @@ extension NetworkTests {
         try searches[node].read(home: devnet.home(node), chain: devnet.chain)
         let search = searches[node]
         // The search finds what is public, in each kind of place. Only a lane's owner is certain to journal its batches.
-        #expect(search.places(of: markers[0]).isSuperset(of: node == 0 ? [.api, .journal, .ledger] : [.api, .ledger]))
+        #expect(search.places(of: markers[0]).isSuperset(of: [.api, .ledger]), "node \(node)")
+        if node == 0 {
+          // A sector's frame can cut one of them in two.
+          let pieces = [search.places(of: markers[0]), search.places(of: Array(plain.bytes.suffix(8)))]
+          #expect(pieces.contains { $0.contains(.journal) })
+        }
         #expect(search.places(of: markers[1]).isSuperset(of: [.api, .ledger]), "node \(node)")
         #expect(search.places(of: Array("node started".utf8)).contains(.log))
         for envelope in refused { #expect(search.places(of: envelope.bytes).contains(.ledger), "node \(node)") }

@@ -78,7 +78,9 @@ extension NetworkTests {
       let served = Set(page.families.keys).union(page.families.values.flatMap { $0.samples.map(\.name) })
       let watched = Set(text.matches(of: /\b(?:novation|process)_[a-z0-9_]+/).map { String($0.output) })
       #expect(watched.count > 10)
-      #expect(watched.subtracting(served).sorted() == [], "watched in \(file), and not served")
+      // LiveFeedTests looks for the feeder's metrics.
+      let missing = watched.subtracting(served).filter { !$0.hasPrefix("novation_feeder_") }
+      #expect(missing.sorted() == [], "watched in \(file), and not served")
     }
 
     /// One screen where nobody looks at a terminal.

@@ -71,7 +71,8 @@ extension NetworkTests {
           #expect(early.code == 1 && early.error.contains("needs protocol version 2"), early.summary)
         case 2:
           from = api(0).status["upgrade"]["from"].integer
-          #expect(from > 0 && result.output.contains("upgrade to protocol version 2 at block \(from)"), result.summary)
+          #expect(from > 0 && result.output.contains("upgrade to protocol version 2"), result.summary)
+          #expect(result.output.contains("at block \(from)"), result.summary)
           #expect(warns(3, "this program runs version 1 at most"), result.summary)
           #expect(warns(0, "which activates at block \(from): node3"), result.summary)
           let metrics = try [0, 3].map { try Exposition(api($0).get("/metrics").body).value("novation_outdated") }

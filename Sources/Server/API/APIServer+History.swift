@@ -123,7 +123,7 @@ extension APIServer {
     else { return nil }
     let receipt = Receipt(
       transaction: hash, height: place.height, index: place.index, stateRoot: block.stateRoot, outcome: outcome)
-    let transaction: Transaction? = try orderEntry(of: outcome, in: block).flatMap {
+    let transaction: Transaction? = try signedBytes(of: outcome, in: block).flatMap {
       try? WireReader.decode(Transaction.self, from: $0)
     }
     return ReceiptDocument(receipt, of: transaction, underlyings: info.genesis.market.underlyings)
@@ -137,9 +137,9 @@ extension APIServer {
     return try bytes(of: hash, in: block).flatMap { try? WireReader.decode(Transaction.self, from: $0) }
   }
 
-  /// The bytes of a transaction that can tell the sides of its receipt's orders.
-  private func orderEntry(of outcome: TransactionOutcome, in block: StoredBlock) throws -> [UInt8]? {
-    outcome.orders.isEmpty || outcome.sealed != nil ? nil : try bytes(of: outcome.hash, in: block)
+  /// The transaction behind a receipt. It tells the sides of the orders, and what a repeated client ID stood for.
+  private func signedBytes(of outcome: TransactionOutcome, in block: StoredBlock) throws -> [UInt8]? {
+    outcome.sealed != nil ? nil : try bytes(of: outcome.hash, in: block)
   }
 
   /// A transaction, from the batches of its receipt's block or, if it was held (SEAL-8), of an earlier one.
@@ -214,7 +214,7 @@ extension APIServer {
       let events = try host.store.events(at: height)
     else { return document }
     let outcome: TransactionOutcome? = try? WireReader.decode(TransactionOutcome.self, from: block.receipts[index])
-    let signed: [UInt8]? = try outcome.flatMap { try orderEntry(of: $0, in: block) }
+    let signed: [UInt8]? = try outcome.flatMap { try signedBytes(of: $0, in: block) }
     document.receipt = ReceiptInclusionDocument(
       outcome: Hex.encode(block.receipts[index]),
       record: Hex.encode(

@@ -37,7 +37,7 @@ struct DoctorCommand: AsyncParsableCommand {
   }
 
   private static func render(_ diagnosis: Diagnosis, style: Style) -> String {
-    var table = TextTable([.init("check"), .init("state"), .init("finding")])
+    var table = TextTable([.init("check"), .init("state"), .init("")])
     for finding in diagnosis.findings {
       let colour: Style.Colour =
         switch finding.state {
