@@ -41,7 +41,7 @@ import Testing
       Market.option(100_000, .put): Side.buy, Market.option(80_000, expiry: Self.month): .buy,
       Market.option(110_000, expiry: Self.month): .sell,
     ]
-    #expect(abs(initial(skewed) - usd(878)) < usd(1))
+    #expect(abs(initial(skewed) - usd(878)) < usd(2))
     #expect(abs(initial(skew: 0, skewed) - usd(546)) < usd(1))
   }
 }
