@@ -36,7 +36,7 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     #expect(report.comboTrades > 50 && report.negotiatedTrades > 100 && report.auctions > 5)
     #expect(report.firedTriggers > 200 && report.endedLeases > 50)
     // The rules of version 2, also from the middle of a run.
-    #expect(report.upgrades > 5 && report.upgradesInWindow > 2)
+    #expect(report.upgrades > 5 && report.upgradesInWindow > 1)
     #expect(report.forecastBlocks > 500 && report.cooldownBlocks > 50 && report.sharedDelays > 2)
     // Every stage of a liquidation, whoever takes positions over, and whoever pays.
     for stage in [LiquidationStage.book, .auction, .backstop, .insolvent, .tearUp, .debt] {

@@ -39,8 +39,8 @@ import Testing
     return ([IndexQuote(underlying: 0, price: index)], surfaces)
   }
 
-  /// In fifteen steps nobody owes anything that his own money does not pay; in one some become insolvent. Under version 1
-  /// the waterfall pays for them. The fall lies in the first expiry's settlement window, so version 2 counts less of it (MARK-1).
+  /// In fifteen steps nobody owes anything that his own money does not pay; in one some become insolvent, and the
+  /// waterfall pays for them.
   @Test(arguments: [15, 1], [1, 2] as [ProtocolVersion])
   func `A crowd loses 30 %: every invariant, and every unit is somebody's`(steps: Int, version: ProtocolVersion) {
     var market = CrowdedMarket(
@@ -55,7 +55,7 @@ import Testing
     print("a fall of 30 % in \(steps) steps, version \(version): \(market.summary)")
     #expect(market.report.trades > 1_000 && market.report.settled > 500 && market.report.stages.count > 10)
     #expect(market.report.stages.values.contains(.insolvent) == (steps == 1))
-    #expect(market.report.layers.isEmpty == (steps > 1 || version == 2))
+    #expect(market.report.layers.isEmpty == (steps > 1))
     // Everything has expired, and nothing is left between the accounts.
     #expect(market.engine.openInterest == 0 && market.engine.tables.liquidations.count == 0 && market.residue == 0)
   }

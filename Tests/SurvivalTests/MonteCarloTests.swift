@@ -78,7 +78,7 @@ private struct Revaluation {
     Case(testDescription: "future, liquidation", legs: [.future(1)], level: .liquidation, buffer: 7_000),
     Case(
       testDescription: "short straddle, hedge", legs: [.call(100_000, -1), .put(100_000, -1)], level: .hedge,
-      buffer: 900),
+      buffer: 800),
     Case(
       testDescription: "short wings, liquidation", legs: [.put(85_000, -2), .call(115_000, -2)], level: .liquidation,
       buffer: 2_000),
