@@ -33,7 +33,7 @@ private struct Expiry {
       let share = (strikes[middle] - strikes[middle - 1]) / (strikes[middle + 1] - strikes[middle - 1])
       let butterfly = calls[middle] - (1 - share) * calls[middle - 1] - share * calls[middle + 1]
       return max(butterfly, calls[middle] - calls[middle - 1])
-    }.max()! / deviation
+    }.reduce(-.infinity, max) / deviation
   }
 }
 

@@ -38,8 +38,9 @@ private struct SteepMarket {
     chain.map { quote in
       let volatility = smile.volatility(strike: quote.strike)
       return abs(
-        price(quote.strike, isCall: quote.isCall, volatility: volatility, forward: smile.forward) - quote.mark!)
-    }.max()!
+        price(quote.strike, isCall: quote.isCall, volatility: volatility, forward: smile.forward)
+          - (quote.mark ?? .infinity))
+    }.max() ?? .infinity
   }
 }
 

@@ -6,7 +6,9 @@ import Throttle
 private func address(_ text: String) throws -> IPAddress { try #require(IPAddress(text)) }
 
 @Suite struct AddressTests {
-  @Test(arguments: ["", "localhost", "1.2.3", "1.2.3.256", "1.2.3.4:5", "[::1]", "::1%lo", ":::", "1.2.3.4\0x", " 1.2.3.4"])
+  @Test(arguments: [
+    "", "localhost", "1.2.3", "1.2.3.256", "1.2.3.4:5", "[::1]", "::1%lo", ":::", "1.2.3.4\0x", " 1.2.3.4",
+  ])
   func onlyNumericAddressesAreRead(text: String) { #expect(IPAddress(text) == nil) }
 
   @Test func aClientIsAnIPv4AddressOrAnIPv6Prefix() throws {

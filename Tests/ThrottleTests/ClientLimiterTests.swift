@@ -46,7 +46,8 @@ import Throttle
   @Test func anyCostIsPaidOffWithinAMinute() {
     var limiter = limiter(client: 1, total: 2)
     for _ in 0..<3 { limiter.charge(.requests, units: .max, to: client(1), at: start) }
-    #expect(refusal(&limiter, 1, at: start + 50 * second) != nil && refusal(&limiter, 1, at: start + 60 * second) == nil)
+    #expect(
+      refusal(&limiter, 1, at: start + 50 * second) != nil && refusal(&limiter, 1, at: start + 60 * second) == nil)
   }
 
   @Test func aFloodLeavesHalfOfTheTotalToOthers() {
@@ -71,7 +72,9 @@ import Throttle
     let tickets = try [1, 1, 2, 2].map { try limiter.acquire(.streams, for: client($0), at: start) }
     #expect(throws: ClientLimiter.Refusal.self) { try limiter.acquire(.streams, for: client(3), at: start) }
     limiter.release(tickets[3])
-    #expect(throws: ClientLimiter.Refusal.self) { try limiter.acquire(.streams, for: client(1), at: start + 90 * second) }
+    #expect(throws: ClientLimiter.Refusal.self) {
+      try limiter.acquire(.streams, for: client(1), at: start + 90 * second)
+    }
     _ = try limiter.acquire(.streams, for: client(3), at: start + 90 * second)
     #expect(limiter.held(.streams) == 4 && limiter.held(.connections) == 0)
   }

@@ -19,7 +19,8 @@ final class Nginx {
     return folders.map { "\($0)/nginx" }.first { access($0, X_OK) == 0 }
   }()
 
-  static let hasIPv6 = TemporaryFolder.contents(of: "/proc/net/if_inet6").contains(String(repeating: "0", count: 31) + "1")
+  static let hasIPv6 = TemporaryFolder.contents(of: "/proc/net/if_inet6").contains(
+    String(repeating: "0", count: 31) + "1")
 
   let port = Socket.freePort()
   private let folder: TemporaryFolder
@@ -90,7 +91,8 @@ final class Nginx {
 
   private func issue(_ certificate: Certificate) throws {
     func openssl(_ command: String) throws {
-      let result = Program.runTool(["-C", folder.directory, "openssl"] + command.split(separator: " ").map(String.init))
+      let result = Program.runTool(
+        ["-C", folder.directory, "openssl"] + command.split(separator: " ").map(String.init))
       try #require(result.code == 0, result.summary)
     }
     let names =
