@@ -42,7 +42,7 @@ extension NetworkTests {
         (5, /ETH-28MAR26 +buy +1 +0 +filled/), (5, /ETH-28MAR26 +buy +2 +3 +cancelled/),
         (5, /ETH-28MAR26 +mark <= +3100 +sell/), (5, /ETH-28MAR26 +buy +0 +1 +open +3649\.95/),
         (5, /ETH-28MAR26 +sell +0 +1 +open +3900\n/), (5, /ETH-2APR26-3500-P +buy +0 +1 +open +\d/),
-        (6, /ETH-COMBO-1 +buy +2 +0 +filled/), (7, /ETH-28MAR26-3500-P +80 +1\s/),
+        (6, /ETH-COMBO-1 +buy +2 +0 +filled/), (7, /ETH-28MAR26-3500-P +buy +80 +1\s/),
         (8, /ETH-2APR26-3850-C +sell +0 +5 +open +300\n/), (9, /\nETH +\d\.\d+ +\d+\./), (9, /covered +yes/),
         (10, /withdrawal +1\n/), (10, /ETH-28MAR26 +1 +3\d{3}/),
         (11, /sell +3400 +2\s/), (12, /ETH-2APR26 +auction\s/), (12, /(?:buy|sell) +(?:3700|4000) +1\s/),
