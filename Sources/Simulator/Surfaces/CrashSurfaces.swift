@@ -5,8 +5,8 @@ import Primitives
 
 /// A function of the seed, the round and the expiry alone, so that all validators agree.
 struct CrashSurfaces: Sendable {
-  /// Rounds in one regime.
-  static let episodeRounds: UInt64 = 5
+  /// Rounds in one regime: enough for a jump to be confirmed by one expiry after another.
+  static let episodeRounds: UInt64 = 10
 
   let seed: UInt64
 
