@@ -80,7 +80,8 @@ let cores: [Target] = [
   module("Clearing", ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger", "Primitives"]),
   module("Reference", ["Clearing", "Governance", "Ledger", "Outage", "Primitives", "SealQueue", "Wire"]),
   module("History", ["Clearing", "Governance", "Ledger", "Primitives", "SealQueue", "Wire"]),
-  module("Consensus", ["Wire", "Sodium", "Primitives"]),
+  module("Election", ["Wire", "Sodium", "Primitives"]),
+  module("Consensus", ["Election", "Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
   module(
     "Execution",

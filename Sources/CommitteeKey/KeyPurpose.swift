@@ -7,11 +7,14 @@ public import Wire
 public enum KeyPurpose: UInt8, CaseIterable, TableKey {
   /// SEAL-1: clients encrypt sealed orders to this key.
   case sealing = 1
+  /// ASYNC-5: its shares name the leader of an election.
+  case coin = 2
 
   /// The domain of its ceremony ids, to which every proof, mask and polynomial of a ceremony is bound.
   var ceremonyDomain: String {
     switch self {
     case .sealing: "novation/sealing-key-generation/v1"
+    case .coin: "novation/coin-key-generation/v1"
     }
   }
 

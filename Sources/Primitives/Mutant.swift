@@ -57,6 +57,10 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case bundleUnchecked, abandonedWithoutDenials, sealFeeNotRefunded, queuedCopyAnswered
   // Committee keys.
   case committeeKeyOutlivesMembers
+  // Elections.
+  case coinShareBeforeReady, nullifyOnFewMissing, losingCandidatesCounted
+  case electionNeverPreferred, electionAwaitedAlone, backdatedCandidateAccepted, coinShareUnchecked
+  case candidateVoteAfterBlockVote, noReservedViews, candidateForgottenOnRestart
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

@@ -40,6 +40,8 @@ public let newestProtocolVersion: ProtocolVersion = 2
   /// CONS-17: a block that is known to be final gets an Attest, which is not journaled. A version 1 node would remind its
   /// sender of it, and so cause amnesia.
   @inlinable public var attestsFinalBlocks: Bool { includes(2) }
+  /// ASYNC-1 to ASYNC-8: when views keep failing, everybody proposes and a coin names the leader afterwards.
+  @inlinable public var electsLeaders: Bool { includes(2) }
 
   // MARK: Dissemination
 

@@ -41,7 +41,8 @@ struct Module {
     Module("Clearing", layer: 3, ["Governance", "Outage", "Pricing", "SealQueue", "Wire", "Ledger"]),
     Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Outage", "SealQueue", "Wire"]),
     Module("History", layer: 4, ["Clearing", "Governance", "Ledger", "SealQueue", "Wire"]),
-    Module("Consensus", layer: 3, ["Wire", "Sodium", "Threshold"]),
+    Module("Election", layer: 2, ["Wire", "Sodium"]),
+    Module("Consensus", layer: 3, ["Election", "Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
     Module("Execution", layer: 4, machines),
     Module("StateSync", layer: 4, machines.union(["Execution"])),
@@ -100,7 +101,7 @@ struct Module {
   /// Layers 1 to 3.
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
-    "CommitteeKey", "Gossip", "Outage", "SealQueue", "Sealing", "Tuning",
+    "CommitteeKey", "Election", "Gossip", "Outage", "SealQueue", "Sealing", "Tuning",
   ]
 
   private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])

@@ -16,6 +16,7 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
   case sealing = 20
   case sealingWindowMilliseconds = 21
   case sealingFeeMicros = 22
+  case fallback = 30
 
   /// What a parameter means and which values it takes.
   public struct Terms: Sendable {
@@ -57,6 +58,10 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
       Terms(
         summary: "Fee for each 256 bytes of a sealed order, in millionths of a dollar.", range: 0...100_000_000,
         initial: 10_000, since: 2)
+    case .fallback:
+      Terms(
+        summary: "Whether validators elect leaders by coin when views keep failing: 1 for yes, 0 for no.", range: 0...1,
+        initial: 1, since: 2)
     }
   }
 
