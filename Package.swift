@@ -81,6 +81,7 @@ let cores: [Target] = [
   module("Reference", ["Clearing", "Governance", "Ledger", "Outage", "Primitives", "SealQueue", "Wire"]),
   module("History", ["Clearing", "Governance", "Ledger", "Primitives", "SealQueue", "Wire"]),
   module("Election", ["Wire", "Sodium", "Primitives"]),
+  module("Coin", ["Curve", "Election", "Threshold", "Wire", "Sodium", "Primitives"]),
   module("Consensus", ["Election", "Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
   module(
@@ -95,7 +96,8 @@ let cores: [Target] = [
   module(
     "Replica",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "SealQueue",
+      "Clearing", "Coin", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives",
+      "SealQueue",
       "Sealing", "Sodium", "StateSync", "Threshold", "Tuning", "Wire",
     ]),
   module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
@@ -139,6 +141,7 @@ let tested: [Target] = [
   tests(of: "Tuning", ["Primitives"]),
   tests(of: "Threshold", ["Curve", "Sodium", "Wire", "Primitives"]),
   tests(of: "Sealing", ["Curve", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),
+  tests(of: "Coin", ["Curve", "Election", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),
   tests(of: "Channel", ["Sodium", "Primitives"]),
   tests(of: "Ledger", ["Sodium", "Wire", "Primitives"]),
   tests(of: "Reliability", ["Governance", "Primitives"]),

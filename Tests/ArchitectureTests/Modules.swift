@@ -42,6 +42,7 @@ struct Module {
     Module("Reference", layer: 4, ["Clearing", "Governance", "Ledger", "Outage", "SealQueue", "Wire"]),
     Module("History", layer: 4, ["Clearing", "Governance", "Ledger", "SealQueue", "Wire"]),
     Module("Election", layer: 2, ["Wire", "Sodium"]),
+    Module("Coin", layer: 3, ["Curve", "Election", "Threshold", "Wire", "Sodium"]),
     Module("Consensus", layer: 3, ["Election", "Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
     Module("Execution", layer: 4, machines),
@@ -101,7 +102,7 @@ struct Module {
   /// Layers 1 to 3.
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
-    "CommitteeKey", "Election", "Gossip", "Outage", "SealQueue", "Sealing", "Tuning",
+    "Coin", "CommitteeKey", "Election", "Gossip", "Outage", "SealQueue", "Sealing", "Tuning",
   ]
 
   private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])
