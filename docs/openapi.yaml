@@ -1801,6 +1801,8 @@ components:
           $ref: "#/components/schemas/LedgerForecast"
         sealing:
           $ref: "#/components/schemas/SealingStatus"
+        fallback:
+          $ref: "#/components/schemas/Fallback"
         upgrade:
           description: "The approved upgrade and its activation height; null if there is none."
           oneOf:
@@ -1813,6 +1815,33 @@ components:
         consistency:
           type: string
           description: "Always local, because the node describes itself."
+    Fallback:
+      type: object
+      description: "The asynchronous fallback, in which validators elect each leader by coin. Absent in the answers of a version 1 release."
+      required: [available, active, elections, finalised, reason, ownShare]
+      properties:
+        available:
+          type: boolean
+          description: "Whether the committee has a coin key."
+        active:
+          type: boolean
+          description: "On a validator, whether it now prefers elections to scheduled leaders. On an observer, whether its last final block was elected."
+        elections:
+          type: integer
+          description: "Elections that this node has joined since it started. Observers join none."
+        finalised:
+          type: integer
+          description: "Elected blocks that became final at this node since it started."
+        reason:
+          type: [string, "null"]
+          description: "Null while it is available. Otherwise notActive (protocol version 1), disabled (the parameter fallback is 0), noGroupKey (the genesis turns key generation off) or generating (no coin key yet)."
+        ownShare:
+          type: [string, "null"]
+          description: "held or missing; null without a coin key, on an observer and on the trading listener."
+    LeaderBy:
+      type: string
+      enum: [rotation, coin]
+      description: "How the block's leader was chosen: by the schedule, or in an election of the asynchronous fallback."
     OwnStandby:
       type: object
       description: "This node's standby status; null if it is not a standby validator."
@@ -3530,12 +3559,32 @@ components:
           description: "Oldest first."
           items:
             $ref: "#/components/schemas/KeySuccession"
+        coinKey:
+          $ref: "#/components/schemas/CommitteeKey"
+        sealingKey:
+          $ref: "#/components/schemas/CommitteeKey"
         height:
           type: integer
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
           type: string
+    CommitteeKey:
+      type: object
+      description: "A threshold key of the current validators. The member is absent while there is no such key."
+      required: [key, generation, threshold, holders]
+      properties:
+        key:
+          $ref: "#/components/schemas/Hash"
+        generation:
+          type: integer
+          description: "Rises with every renewal."
+        threshold:
+          type: integer
+          description: "Number of validators that together can use the key."
+        holders:
+          type: integer
+          description: "Validators that were dealt a share and have not reported its loss."
     KeySuccession:
       type: object
       required: [generation, oldKey, newKey, height, activatedAt, committee, signatures]
@@ -3659,7 +3708,7 @@ components:
             type: [number, "null"]
         leader:
           type: boolean
-          description: "Whether it leads the current view."
+          description: "Whether it leads the current view: by rotation, or by coin once an election has named a leader."
         proposed:
           type: integer
         votes:
@@ -4605,7 +4654,7 @@ components:
           description: "Null unless every validator declares its operator."
     Block:
       type: object
-      required: [height, hash, parent, stateRoot, timestamp, view, leader, transactions, consistency]
+      required: [height, hash, parent, stateRoot, timestamp, view, leader, leaderBy, transactions, consistency]
       properties:
         height:
           type: integer
@@ -4621,6 +4670,8 @@ components:
           type: integer
         leader:
           type: integer
+        leaderBy:
+          $ref: "#/components/schemas/LeaderBy"
         transactions:
           type: array
           items:
@@ -4925,6 +4976,8 @@ components:
           $ref: "#/components/schemas/Hash"
         view:
           type: integer
+        leaderBy:
+          $ref: "#/components/schemas/LeaderBy"
         transactions:
           type: integer
           description: "Number of transactions."

@@ -194,6 +194,8 @@ public struct StatusDocument: Codable, Sendable {
   public var ledger: LedgerForecast?
   /// Absent in the answers of a version 1 release.
   public var sealing: SealingStatusDocument?
+  /// Absent in the answers of a version 1 release.
+  public var fallback: FallbackDocument?
   public var warnings: [String]
   /// Always "local": a node says this of itself.
   public var consistency: String
@@ -205,7 +207,8 @@ public struct StatusDocument: Codable, Sendable {
     finality: Finality, certifiedHeight: UInt64, storedHeight: UInt64, totals: Totals, marketTime: String,
     clockRate: UInt64, uptimeSeconds: Int64, version: String, protocolVersion: UInt32, newestProtocolVersion: UInt32,
     upgrade: Upgrade? = nil, shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
-    ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, warnings: [String], consistency: String
+    ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
+    warnings: [String], consistency: String
   ) {
     self.chainId = chainId
     self.name = name
@@ -240,6 +243,7 @@ public struct StatusDocument: Codable, Sendable {
     self.safeToStop = safeToStop
     self.ledger = ledger
     self.sealing = sealing
+    self.fallback = fallback
     self.warnings = warnings
     self.consistency = consistency
   }
@@ -644,6 +648,8 @@ public struct BlockDocument: Codable, Sendable {
   public var timestamp: String
   public var view: UInt64
   public var leader: Int
+  /// Nil only in the answer of a version 1 release.
+  public var leaderBy: LeaderChoice?
   public var transactions: [String]
   /// Final blocks are read from this node's own ledger: "local".
   public var consistency: String
@@ -651,7 +657,7 @@ public struct BlockDocument: Codable, Sendable {
 
   public init(
     height: UInt64, hash: String, parent: String, stateRoot: String, timestamp: String, view: UInt64, leader: Int,
-    transactions: [String], consistency: String, proof: BlockProofDocument? = nil
+    leaderBy: LeaderChoice, transactions: [String], consistency: String, proof: BlockProofDocument? = nil
   ) {
     self.height = height
     self.hash = hash
@@ -660,6 +666,7 @@ public struct BlockDocument: Codable, Sendable {
     self.timestamp = timestamp
     self.view = view
     self.leader = leader
+    self.leaderBy = leaderBy
     self.transactions = transactions
     self.consistency = consistency
     self.proof = proof

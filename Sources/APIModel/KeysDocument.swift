@@ -1,5 +1,6 @@
-// The answer to GET /v1/keys: the group key and every replacement of it.
+// The answer to GET /v1/keys: the group key, every replacement of it, and the committee keys.
 
+public import CommitteeKey
 import Primitives
 public import Threshold
 
@@ -22,6 +23,16 @@ public struct KeysDocument: Codable, Sendable {
     public var signatures: [Endorsement]
   }
 
+  /// A key that any f + 1 members of the present committee can use (ASYNC-9).
+  public struct Key: Codable, Sendable {
+    public var key: String
+    /// Rises with every renewal.
+    public var generation: UInt64
+    public var threshold: Int
+    /// Validators that were dealt a share and have not reported its loss.
+    public var holders: Int
+  }
+
   public var chainId: String
   /// Null until the first key exists.
   @Nullable public var groupKey: String?
@@ -32,17 +43,21 @@ public struct KeysDocument: Codable, Sendable {
   public var committee: [String]
   /// Oldest first.
   public var successions: [Succession]
+  /// Each is absent while there is no such key.
+  public var coinKey: Key?
+  public var sealingKey: Key?
   public var height: UInt64
   public var stateRoot: String
   public var consistency: String
 }
 
 extension KeysDocument {
-  public init(_ schedule: KeySchedule, at point: ReadPoint) {
+  public init(_ schedule: KeySchedule, coinKey: ThresholdKey?, sealingKey: ThresholdKey?, at point: ReadPoint) {
     self.init(
       chainId: schedule.chain.hex, groupKey: schedule.active?.groupKey.hex, generation: schedule.generation,
       state: Self.state(of: schedule), committee: schedule.holders.keys.map(\.hex),
-      successions: schedule.successions.map { Succession($0) }, height: point.height, stateRoot: point.stateRoot,
+      successions: schedule.successions.map { Succession($0) }, coinKey: coinKey.map { Key($0) },
+      sealingKey: sealingKey.map { Key($0) }, height: point.height, stateRoot: point.stateRoot,
       consistency: point.consistency)
   }
 
@@ -53,6 +68,15 @@ extension KeysDocument {
     case .generating: "generating"
     case .endorsing: "endorsing"
     }
+  }
+}
+
+extension KeysDocument.Key {
+  public init(_ key: ThresholdKey) {
+    let holders: Int = key.members.indices.map { Participant(truncatingIfNeeded: $0 + 1) }.count {
+      key.keys.publicShare(of: $0) != nil && !key.lostShares.contains($0)
+    }
+    self.init(key: key.publicKey.hex, generation: key.generation, threshold: key.threshold, holders: holders)
   }
 }
 

@@ -24,7 +24,7 @@ public struct ValidatorsDocument: Codable, Sendable {
     /// The least to each validator, in their order, as this one measures them and tells the others; null for itself and
     /// where nothing is known here.
     public var pathsMilliseconds: [Double?]
-    /// It leads the present view.
+    /// It leads the present view: by rotation, or by coin once an election has named a leader.
     public var leader: Bool
     /// Of the latest `window` final blocks: those it proposed, and those whose certificate has its vote.
     public var proposed: Int

@@ -68,7 +68,7 @@ extension APIServer {
     var document = BlockDocument(
       height: stored.height, hash: stored.hash.hex, parent: proposal.header.parentHash.hex,
       stateRoot: stored.stateRoot.hex, timestamp: ISO8601.format(stored.timestamp), view: proposal.header.view,
-      leader: Int(proposal.header.leader), transactions: stored.transactions.map(\.hex),
+      leader: Int(proposal.header.leader), leaderBy: .rotation, transactions: stored.transactions.map(\.hex),
       consistency: options.consistency.rawValue)
     if options.wantsProof { document.proof = try await offLoop { try await blockProof(height) } }
     return APIResponse.json(document)
@@ -93,8 +93,7 @@ extension APIServer {
     return BlockDocument(
       height: height, hash: info.genesis.chain.hex, parent: (info.genesis.resume?.block ?? .zero).hex, stateRoot: root,
       timestamp: ISO8601.format(info.genesis.resume?.timestamp ?? info.genesis.market.time), view: 0, leader: 0,
-      transactions: [],
-      consistency: "local")
+      leaderBy: .rotation, transactions: [], consistency: "local")
   }
 
   func transaction(_ request: Request, _ context: BasicRequestContext) async throws -> Response {

@@ -1,6 +1,8 @@
 // GET /v1/keys.
 
 import APIModel
+import CommitteeKey
+import Execution
 import Hummingbird
 import Replica
 import Threshold
@@ -8,6 +10,8 @@ import Threshold
 extension APIServer {
   func keys(_ request: Request) async throws -> Response {
     APIResponse.json(
-      try await read(try ReadOptions(request)) { replica, point in KeysDocument(replica.keySchedule, at: point) })
+      try await read(try ReadOptions(request)) { replica, point in
+        KeysDocument(replica.keySchedule, coinKey: nil, sealingKey: replica.system.sealingKeys.active, at: point)
+      })
   }
 }

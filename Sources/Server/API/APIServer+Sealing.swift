@@ -28,19 +28,13 @@ extension APIServer {
         }
         return SealingDocument(
           records, obstacle: Self.obstacleToSealing(in: replica), committee: replica.clearing.committeeNumber,
-          holders: key.map(Self.holders(of:)), at: point)
+          holders: key.map { KeysDocument.Key($0).holders }, at: point)
       }, proofs: { RecordProofs.sealing(in: $0) })
   }
 
   private static func obstacleToSealing(in replica: Replica) -> SealingDocument.Reason? {
     guard replica.clearing.rules.allowsSealedOrders else { return .notActive }
     return replica.keySchedule.settings.isOn ? nil : .noGroupKey
-  }
-
-  private static func holders(of key: ThresholdKey) -> Int {
-    key.members.indices.map { Participant(truncatingIfNeeded: $0 + 1) }.count {
-      key.keys.publicShare(of: $0) != nil && !key.lostShares.contains($0)
-    }
   }
 
   /// The envelope, if it is queued or locked in this node's final state.
