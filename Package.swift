@@ -327,7 +327,8 @@ let shell: [Target] = [
     of: "Node",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip",
-      "Governance", "Ledger", "OptionChains", "Platform", "Pricing", "Primitives", "Reference", "Reliability",
+      "Governance", "Ledger", "LinkProxy", "OptionChains", "Platform", "Pricing", "Primitives", "Reference",
+      "Reliability",
       "Replica", "SealQueue", "Server", "Simulator", "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets",
       "Training", "Transport", "Tuning", "Verifier", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
