@@ -163,14 +163,13 @@ struct LaneChain: Sendable {
 
   private func size(of hashes: some Sequence<Digest>) -> Int { hashes.reduce(0) { $0 + (held[$1]?.bytes ?? 0) } }
 
-  /// Forgets the oldest loose batches until there is room for `bytes` more. Those that this node vouched for stay, and
-  /// take no room from the others.
-  mutating func evictLoose(toFit bytes: Int, count: Int, limit: Int) {
-    guard loose.count >= count || looseBytes + bytes > limit else { return }
-    let kept = batches(upTo: vouched)
+  /// Forgets the oldest loose batches until at most `count` and `bytes` are left. Those that are `pinned` or that this node vouched
+  /// for stay, and take no room from the others.
+  mutating func evictLoose(downTo count: Int, bytes: Int, sparing pinned: [Digest]) {
+    let kept = batches(upTo: vouched).union(pinned)
     var others = loose.filter { !kept.contains($0) }
     var othersBytes = size(of: others)
-    while let oldest = others.first, others.count >= count || othersBytes + bytes > limit {
+    while let oldest = others.first, others.count > count || othersBytes > bytes {
       others.removeFirst()
       othersBytes -= held.removeValue(forKey: oldest)?.bytes ?? 0
     }

@@ -77,12 +77,12 @@ extension Lanes {
     let count = settings.foreignBatchesAhead * factor
     let bytes = settings.foreignBytesAhead * factor
     let start: UInt64 = lanes[Int(new.batch.lane)].budgetStart
-    guard new.batch.sequence <= start + UInt64(count), lane.mainBytes + new.bytes <= bytes else {
-      return false
-    }
+    guard new.batch.sequence <= start + UInt64(count) else { return false }
+    // BOUND-5: or an owner could keep a block from being judged here by filling its lane.
+    guard lane.mainBytes + new.bytes <= bytes || want?.isNamed == true && isAwaitedByPin(new) else { return false }
     if new.batch.previousHash == lane.tip.hash { return true }
     if want?.isNamed ?? false {
-      lanes[Int(new.batch.lane)].chain.evictLoose(toFit: new.bytes, count: count, limit: bytes)
+      evictUnpinned(in: Int(new.batch.lane), batches: 1, bytes: new.bytes)
       return true
     }
     return lane.loose.count < count && lane.mainBytes + lane.looseBytes + new.bytes <= bytes

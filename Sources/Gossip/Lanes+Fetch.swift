@@ -16,13 +16,17 @@ struct Want: Sendable {
   var missedAt: Instant
   /// A block's cut needs it, not only the lane's owner or a peer: it goes before the others (D9).
   var isNamed: Bool
+  /// BOUND-5: the proposer of the candidate that needs it. Such a want counts against that proposer, not against the lane.
+  var proposer: ValidatorIndex?
 }
 
 extension Lanes {
   /// Wants of one lane at a time; the oldest gives way, one that no cut names first, and then one for a vote.
   private static var wantsPerLane: Int { 8 }
-  /// After as many questions a want is given up; a host that still needs it calls `fetch` again.
-  private static var attemptsLimit: Int { 64 }
+  /// Wants for the candidates of one proposer at a time. Further ones wait for the next call.
+  private static var wantsPerProposer: Int { 8 }
+  /// After as many questions, which reach every validator, a want is given up; a host that still needs it calls `fetch` again.
+  private var attemptsLimit: Int { max(64, keys.count + 1) }
 
   /// Asks for what a cut names and is not held: the leader first, then the lane's owner, then the others in turn, each
   /// after a longer wait. Calling it again for the same batches is harmless. `isVoteWaiting` is false for what only
@@ -35,6 +39,30 @@ extension Lanes {
       want(batch.point, after: batch.after, from: leader, missedIn: isVoteWaiting ? view : nil, isNamed: true, at: now)
     }
     runDue(at: now, into: &effects)
+  }
+
+  /// As `fetch`, for a candidate of the current view. It costs no lane its standing, displaces no other request, and ends with
+  /// the view.
+  public mutating func fetch(
+    _ missing: [MissingBatch], forCandidateOf proposer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
+  ) {
+    for batch in missing.prefix(Self.wantsPerProposer) {
+      want(batch.point, after: batch.after, from: proposer, forCandidateOf: proposer, at: now)
+    }
+    runDue(at: now, into: &effects)
+  }
+
+  private mutating func want(
+    _ point: LanePoint, after: UInt64, from first: ValidatorIndex, forCandidateOf proposer: ValidatorIndex,
+    at now: Instant
+  ) {
+    guard Int(point.lane) < lanes.count, !lanes[Int(point.lane)].chain.contains(point.hash) else { return }
+    let known: Int? = wants.firstIndex { $0.point == point }
+    if let known, wants[known].isNamed { return wants[known].after = min(wants[known].after, after) }
+    guard wants.count(where: { $0.proposer == proposer }) < Self.wantsPerProposer else { return }
+    if let known { wants.remove(at: known) }
+    wants.append(
+      Want(point: point, after: after, first: first, nextAt: now, missedAt: now, isNamed: true, proposer: proposer))
   }
 
   mutating func want(
@@ -55,7 +83,7 @@ extension Lanes {
       }
       return
     }
-    let ofLane = wants.indices.filter { wants[$0].point.lane == point.lane }
+    let ofLane = wants.indices.filter { wants[$0].point.lane == point.lane && wants[$0].proposer == nil }
     // Execution cannot go on without what it asks for; a vote can.
     let least = ofLane.first { !wants[$0].isNamed } ?? ofLane.first { wants[$0].missedIn != nil } ?? ofLane.first
     if ofLane.count >= Self.wantsPerLane, let least { wants.remove(at: least) }
@@ -81,6 +109,9 @@ extension Lanes {
       next = LanePoint(lane: point.lane, sequence: point.sequence - 1, hash: held.batch.previousHash)
     }
     guard let point = next, point.sequence > want.after else { return }
+    if let proposer = want.proposer {
+      return self.want(point, after: want.after, from: from, forCandidateOf: proposer, at: now)
+    }
     self.want(point, after: want.after, from: from, missedIn: want.missedIn, isNamed: want.isNamed, at: now)
     if let index = wants.firstIndex(where: { $0.point == point }) { wants[index].missedAt = want.missedAt }
   }
@@ -89,7 +120,8 @@ extension Lanes {
 
   mutating func askForWanted(at now: Instant, into effects: inout [Effect]) {
     guard wants.contains(where: { $0.nextAt <= now }) else { return }
-    wants.removeAll { $0.attempts >= Self.attemptsLimit }
+    let limit: Int = attemptsLimit
+    wants.removeAll { $0.attempts >= limit }
     var requests: [[BatchRequest]] = Array(repeating: [], count: keys.count)
     for index in wants.indices where wants[index].nextAt <= now {
       let want = wants[index]

@@ -164,6 +164,7 @@ extension Lanes {
     _ view: View, leader: ValidatorIndex, nullifiedInARow: Int, delay: Int64, at now: Instant
   ) {
     guard view >= self.view else { return }
+    if view > self.view { wants.removeAll { $0.proposer != nil } }
     self.view = view
     self.nullifiedInARow = max(0, nullifiedInARow)
     let doubling = min(self.nullifiedInARow, 20)
@@ -182,7 +183,8 @@ extension Lanes {
 
   /// D5: the batch came, so its owner had signed it, but came too late for the view whose block named it.
   mutating func blameIfSlow(_ want: Want, at now: Instant, into effects: inout [Effect]) {
-    guard let missedIn = want.missedIn else { return }
+    // In fallback the network is slow for everybody.
+    guard let missedIn = want.missedIn, !isInFallback else { return }
     let isLate = now.subtracting(want.missedAt) ?? .max > settings.slowAfter
     let wasNullified = view > missedIn && nullifiedInARow > 0
     if isLate || wasNullified { loseStanding(want.point.lane, in: max(view, missedIn), into: &effects) }

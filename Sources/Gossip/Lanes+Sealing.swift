@@ -105,7 +105,13 @@ extension Lanes {
 
   /// D2: the time that ordering takes at present, which is longer than a view. So this timer fires only where views are slow or
   /// have stopped; otherwise `Input.seal` comes first.
-  private var sealDelay: Int64 { tunedDelay(for: min(max(settings.sealDelay, own.pace), settings.sealDelayMax)) }
+  private var sealDelay: Int64 {
+    let delay: Int64 = tunedDelay(for: min(max(settings.sealDelay, own.pace), settings.sealDelayMax))
+    guard isInFallback, let index else { return delay }
+    // BOUND-5: doubled for every four batches in flight, or a slow election would fill the lane with tiny ones.
+    let inFlight: UInt64 = lanes[Int(index)].chain.tip.sequence.subtracting(lanes[Int(index)].ordered) ?? 0
+    return delay.multiplied(by: 1 << Int64(min(inFlight / 4, 16))) ?? .max
+  }
 
   var isOpenBatchFull: Bool {
     own.openBytes >= LaneLimits.sealBytes || own.open.count >= LaneLimits.batchTransactions

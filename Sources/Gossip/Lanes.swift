@@ -90,9 +90,12 @@ public struct Lanes: Sendable {
 
   /// TUNE-3: the host may change it between steps.
   public var sealing: SealingPolicy = .standard
+  /// BOUND-5: whether views are elections, whose length no timer limits. The host may change it between steps.
+  public var isInFallback: Bool = false
   var lanes: [Lane]
   var own = OwnLane()
   var wants: [Want] = []
+  var pins: [ProposedCut] = []
   var view: View = 0
   var nullifiedInARow = 0
   /// Counts the cuts that this node was told are ordered.
