@@ -96,9 +96,8 @@ let cores: [Target] = [
   module(
     "Replica",
     [
-      "Clearing", "Coin", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives",
-      "SealQueue",
-      "Sealing", "Sodium", "StateSync", "Threshold", "Tuning", "Wire",
+      "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip", "Governance", "Ledger",
+      "Primitives", "SealQueue", "Sealing", "Sodium", "StateSync", "Threshold", "Tuning", "Wire",
     ]),
   module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
   module("SmileFit", []),

@@ -9,7 +9,7 @@ public import Threshold
 /// After each final block the caller calls `follow`, makes the keeper durable if that changed it, and only then sends
 /// `messages` and `reports`.
 public struct CommitteeKeyHolder {
-  private let purpose: KeyPurpose
+  public let purpose: KeyPurpose
   private let signer: Signer
   private let keeper: ShareKeeper
   private var party: (ceremony: UInt64, party: KeyGenerationParty)?

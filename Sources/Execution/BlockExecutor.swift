@@ -50,6 +50,11 @@ public struct BlockExecutor {
     var input: BlockInput = BlockInput(
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
       conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.leader(of: block.header.view))])
+    for purpose: KeyPurpose in KeyPurpose.allCases {
+      system.advanceCommitteeKeys(
+        for: purpose, block, orderedBy: committee, isOn: isOn(purpose),
+        lockedKey: purpose == .sealing ? sealing?.batch?.lock.key : nil)
+    }
     let passage: SealBarrier.Passage? = passBarrier(block, orderedBy: committee, into: &input)
     var result: BlockResult = BlockResult()
     clearing.apply(input, into: &result)
@@ -68,18 +73,30 @@ public struct BlockExecutor {
       sealing: input.sealing, barrier: wasSealing || sealing != nil ? BarrierReport(passage, status: sealing) : nil)
   }
 
-  /// SEAL-6, SEAL-8: advances the sealing keys and completes the engine's input. Returns nil unless the state is locked.
+  /// Whether the rules and parameters ask for a key of this purpose.
+  private func isOn(_ purpose: KeyPurpose) -> Bool {
+    switch purpose {
+    case .sealing: clearing.isSealingOn
+    case .coin: clearing.rules.electsLeaders && clearing.parameter(.fallback) == 1
+    }
+  }
+
+  /// PACE-3: whether the final state runs a ceremony, or lacks a key, for which an idle network should make blocks.
+  public var committeeKeysNeedBlocks: Bool {
+    let schedules: CommitteeKeySchedules = system.finalCommitteeKeys
+    return KeyPurpose.allCases.contains { schedules[$0].needsBlocks(isNeeded: isOn($0) && system.keys.active != nil) }
+  }
+
+  /// SEAL-6, SEAL-8: completes the engine's input. Returns nil unless the state is locked.
   private mutating func passBarrier(
     _ block: OrderedBlock, orderedBy committee: Committee, into input: inout BlockInput
   ) -> SealBarrier.Passage? {
-    let lockedKey: PublicKey? = sealing?.batch?.lock.key
-    system.advanceSealingKeys(block, orderedBy: committee, isOn: clearing.isSealingOn, lockedKey: lockedKey)
     if let key = system.sealingKeys.active?.publicKey {
       input.sealing.key = key
       input.sealing.mayClose = BarrierRule.mayClose(
         blocksToHandOver: blocksToHandOver(after: input.height, from: committee), faults: committee.f)
     }
-    guard lockedKey != nil, let batch = LockedBatch(of: clearing, system) else { return nil }
+    guard sealing?.batch != nil, let batch = LockedBatch(of: clearing, system) else { return nil }
     let passage: SealBarrier.Passage = system.passBarrier(block, orderedBy: committee, batch: batch)
     input.sealing.verdict = passage.verdict
     input.transactions = passage.transactions

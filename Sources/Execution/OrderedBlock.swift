@@ -15,6 +15,7 @@ public struct OrderedBlock {
   private(set) var batches: [HeldBatch] = []
   public private(set) var transactions: [TransactionInput] = []
   private(set) var keyMessages: [LaneKeyMessage] = []
+  private(set) var committeeKeyEntries: [(lane: ValidatorIndex, entry: CommitteeKeyEntry)] = []
   /// SEAL-7: the entries that claim to be share bundles, undecoded.
   private(set) var bundles: [(lane: ValidatorIndex, bytes: [UInt8])] = []
   /// For each of `batches`.
@@ -37,6 +38,9 @@ public struct OrderedBlock {
     else { return transactions.append(contentsOf: checked) }
     keyMessages += KeyMessageEnvelope.messages(in: held.batch, validators: validators)
     for (bytes, input) in zip(held.batch.transactions, checked) {
+      if rules.makesCommitteeKeys, let entry: CommitteeKeyEntry = CommitteeKeyEntry(entry: bytes) {
+        committeeKeyEntries.append((held.batch.lane, entry))
+      }
       if BundleEntry.isOne(bytes, under: rules) { bundles.append((held.batch.lane, bytes)) }
       if !Self.isSkipped(bytes, under: rules) { transactions.append(input) }
     }

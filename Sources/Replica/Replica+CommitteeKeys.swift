@@ -1,8 +1,10 @@
-// Connects `CommitteeKeyHolder` to the replica's lane and effects.
+// Connects `CommitteeKeyring` to the replica's lane, consensus and effects.
 
 import Clearing
+import Coin
 public import CommitteeKey
 import Consensus
+import Election
 import Execution
 import Gossip
 import Governance
@@ -14,32 +16,26 @@ extension Replica {
   /// A node further behind than this would speak only in ceremonies that are over.
   private static let ceremonyLagMax: Height = 1024
 
-  /// Whether this node has its share of a sealing key.
-  public func holdsShare(of key: ThresholdKey) -> Bool { sealingKeyHolder.share(of: key) != nil }
+  /// The active coin key of the final state.
+  public var coinKey: ThresholdKey? { system.finalCoinKeys.active }
+
+  /// Whether this node has its share of a sealing key or a coin key.
+  public func holdsShare(of key: ThresholdKey) -> Bool { keyring.holdsShare(of: key) }
 
   /// PACE-3
-  var isMakingCommitteeKey: Bool {
-    system.finalSealingKeys.needsBlocks(isNeeded: clearing.isSealingOn && system.keys.active != nil)
-  }
+  var isMakingCommitteeKey: Bool { executor.committeeKeysNeedBlocks }
 
   /// After each final block. What a full lane refuses is sent again like anything else that the chain lacks.
   mutating func holdCommitteeKeys(after header: Header, at now: Moment, into effects: inout [Effect]) {
-    let schedule: CommitteeKeySchedule = system.finalSealingKeys
-    guard schedule.hasStarted else { return }
-    let isNearTip: Bool =
-      schedule.ceremony != nil && networkHeight < header.height.saturatingAdding(Self.ceremonyLagMax)
-    if sealingKeyHolder.follow(schedule, seeds: isNearTip ? certifier.source : nil) {
+    let schedules: CommitteeKeySchedules = system.finalCommitteeKeys
+    let isNearTip: Bool = networkHeight < header.height.saturatingAdding(Self.ceremonyLagMax)
+    if keyring.follow(schedules, seeds: isNearTip ? certifier.source : nil) {
       effects.append(.keepSecrets(certifier.keeper.contents))
     }
-    guard !schedule.isIdle, !ordering.isLaneSuspended, !isCommitteeOver else { return }
-    let moment: ChainMoment = ChainMoment(height: header.height, time: header.timestamp)
-    var entries: [CommitteeKeyEntry] = []
-    if isNearTip {
-      entries += sealingKeyHolder.messages(in: schedule, at: moment).map { .message(schedule.purpose, $0) }
-    }
-    if role.isValidator, !isBehind {
-      entries += sealingKeyHolder.reports(in: schedule, at: moment).map { .lostShare($0) }
-    }
+    guard !ordering.isLaneSuspended, !isCommitteeOver else { return }
+    let entries: [CommitteeKeyEntry] = keyring.entries(
+      in: schedules, at: ChainMoment(height: header.height, time: header.timestamp), maySpeak: isNearTip,
+      mayReport: role.isValidator && !isBehind)
     for bytes in entries.map(\.entry) {
       if !role.isValidator {
         sendThroughValidators(bytes, into: &effects)
@@ -49,10 +45,10 @@ extension Replica {
     }
   }
 
-  /// Whether this is a message that the running ceremony awaits from a successor, who has no lane yet.
+  /// Whether this is a message that a running ceremony awaits from a successor, who has no lane yet.
   func isCommitteeKeyMessageOfSuccessor(_ bytes: [UInt8]) -> Bool {
-    guard case .message(.sealing, let message)? = CommitteeKeyEntry(entry: bytes),
-      let ceremony = system.finalSealingKeys.ceremony, let sender = ceremony.state.awaitedSender(of: message)
+    guard case .message(let purpose, let message)? = CommitteeKeyEntry(entry: bytes),
+      let ceremony = system.finalCommitteeKeys[purpose].ceremony, let sender = ceremony.state.awaitedSender(of: message)
     else { return false }
     return !committee.keys.contains(sender) && scheme.verify(message.signature, message.signingBytes, by: sender)
   }

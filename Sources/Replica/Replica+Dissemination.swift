@@ -1,6 +1,7 @@
 // From a client's transaction to a proposal that voters can check: submission, verification, cuts and verdicts.
 
 import Clearing
+import CommitteeKey
 import Consensus
 import Execution
 import Gossip
@@ -69,7 +70,7 @@ extension Replica {
       let entry = bundles.dueEntry(
         for: status, as: identity.key,
         seemsOver: validatorHeight > finalHeight || executor.sealing?.batch?.lock.height != closed,
-        shares: sealingKeyHolder, at: now.monotonic),
+        shares: keyring[.sealing], at: now.monotonic),
       lanes.canAccept(bytes: entry.count)
     else { return }
     bundles.noteSubmitted(at: now.monotonic)

@@ -12,7 +12,6 @@
 // A run is its list of inputs: the same list gives the same effects.
 
 public import Clearing
-import CommitteeKey
 public import Consensus
 public import Execution
 import Gossip
@@ -55,7 +54,7 @@ public struct Replica {
   // A validator's duties besides voting.
   var certifier: Certifier
   var repair: ShareRepair
-  var sealingKeyHolder: CommitteeKeyHolder
+  var keyring: CommitteeKeyring
   var docket: Docket = Docket()
   var bundles: BundleSender = BundleSender()
   /// Chooses the timer and batch settings. It outlasts committees.
@@ -112,7 +111,7 @@ public struct Replica {
     repair = ShareRepair(
       chain: chain, index: index, validators: committee.n, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat
     )
-    sealingKeyHolder = CommitteeKeyHolder(purpose: .sealing, signer: signer, keeper: secrets.kept)
+    keyring = CommitteeKeyring(signer: signer, keeper: secrets.kept)
     tuner = Tuner(model: settings.tuning)
     if let (checkpoint, archive) = recovery.fetched { resumeFetch(of: checkpoint, in: archive) }
   }

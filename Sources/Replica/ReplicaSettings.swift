@@ -1,6 +1,7 @@
 // What a host may tune in a replica.
 
 public import Consensus
+public import Election
 public import Gossip
 import Ledger
 public import Primitives
@@ -51,6 +52,8 @@ public struct ReplicaSettings: Sendable {
   public var sumsEvery: Height = 1_000
   /// V14: the newest version of the protocol that this node runs.
   public var newestVersion = newestProtocolVersion
+  /// Sees each coin before consensus gets it. The simulator uses this to check a share once for all its nodes.
+  public var wrapCoin: (@Sendable (any LeaderCoin) -> any LeaderCoin)?
 
   /// CKPT-2: records of a chunk at most, on average; one number for a whole network.
   public var recordsPerChunk = StateManifest.recordsPerChunk

@@ -1,7 +1,6 @@
 // How the messages of committee keys travel in lanes (docs/spec/committee-keys.md).
 
 public import CommitteeKey
-import Gossip
 import Primitives
 public import Threshold
 import Wire
@@ -43,15 +42,14 @@ public enum CommitteeKeyEntry: Hashable, Sendable {
 
 extension CommitteeKeyBlock {
   /// Adds a purpose's entries in chain order. `owners` has the identity of each lane's owner.
-  mutating func addEntries(of purpose: KeyPurpose, in batches: [HeldBatch], owners: [PublicKey]) {
-    for held in batches where owners.indices.contains(Int(held.batch.lane)) {
-      let lane: ValidatorIndex = held.batch.lane
-      for bytes in held.batch.transactions where KeyMessageEnvelope.isOne(bytes) {
-        switch CommitteeKeyEntry(entry: bytes) {
-        case .message(purpose, let message): messages.append(LaneKeyMessage(lane: lane, message: message))
-        case .lostShare(let report): reports.append((owners[Int(lane)], report))
-        case .message, nil: continue
-        }
+  mutating func add(
+    _ entries: [(lane: ValidatorIndex, entry: CommitteeKeyEntry)], of purpose: KeyPurpose, owners: [PublicKey]
+  ) {
+    for (lane, entry) in entries where owners.indices.contains(Int(lane)) {
+      switch entry {
+      case .message(purpose, let message): messages.append(LaneKeyMessage(lane: lane, message: message))
+      case .lostShare(let report): reports.append((owners[Int(lane)], report))
+      case .message: continue
       }
     }
   }

@@ -39,10 +39,10 @@ public struct SystemState: Sendable {
   public private(set) var tables = SystemTables()
   /// Derived from the tables.
   public private(set) var keys: KeySchedule
-  /// SEAL-1. Derived from the tables.
-  public private(set) var sealingKeys: CommitteeKeySchedule
+  /// ASYNC-9. Derived from the tables.
+  public private(set) var committeeKeys: CommitteeKeySchedules
   /// As they were before each applied block that may still be rolled back, oldest first.
-  private var earlier: [(keys: KeySchedule, sealingKeys: CommitteeKeySchedule)] = []
+  private var earlier: [(keys: KeySchedule, committeeKeys: CommitteeKeySchedules)] = []
   private let underlyings: [UnderlyingTerms]
   private let base: Height
 
@@ -52,7 +52,7 @@ public struct SystemState: Sendable {
     keys = KeySchedule(
       chain: chain, committee: KeyCommittee(genesis.validators.map(\.key)), settings: genesis.keys, scheme: scheme,
       from: genesis.base)
-    sealingKeys = CommitteeKeySchedule(purpose: .sealing, chain: chain, scheme: scheme)
+    committeeKeys = CommitteeKeySchedules(chain: chain, scheme: scheme)
     base = genesis.base
   }
 
@@ -70,7 +70,7 @@ public struct SystemState: Sendable {
 
   /// After all records were loaded: the key generation under way hears its messages again.
   public mutating func rebuild() {
-    tables.committeeKeys.load(into: &sealingKeys)
+    committeeKeys.load(from: tables.committeeKeys)
     guard let record = tables.keys[SystemKey()], let top = tables.blocks[SystemKey()]?.height else { return }
     let successions: [ActivatedSuccession] = (0..<tables.successions.count).compactMap {
       tables.successions[GenerationKey(UInt32(truncatingIfNeeded: $0 + 1))]
@@ -95,7 +95,7 @@ public struct SystemState: Sendable {
     height: Height, messages: [LaneKeyMessage], endorsements: [KeySuccession.Endorsement] = [], next: [PublicKey]?,
     terms: KeyScheduleTerms = KeyScheduleTerms()
   ) -> [MembershipStep] {
-    earlier.append((keys, sealingKeys))
+    earlier.append((keys, committeeKeys))
     guard keys.settings.isOn else { return [] }
     for endorsement in endorsements { keys.endorse(endorsement) }
     return applyKeys(height: height, messages, next: next.map { KeyCommittee($0) }, terms: terms).map { step in
@@ -107,23 +107,22 @@ public struct SystemState: Sendable {
     }
   }
 
-  /// SEAL-1, after `advance`. `isOn` is the parameter `sealing`, and `lockedKey` the key of the batch that was locked before
-  /// this block.
-  mutating func advanceSealingKeys(
-    _ block: OrderedBlock, orderedBy committee: Committee, isOn: Bool, lockedKey: PublicKey?
+  /// ASYNC-9, after `advance`. `isOn` says whether the rules and parameters ask for the purpose's key. `lockedKey` is a key
+  /// that the state before this block still needs.
+  mutating func advanceCommitteeKeys(
+    for purpose: KeyPurpose, _ block: OrderedBlock, orderedBy committee: Committee, isOn: Bool, lockedKey: PublicKey?
   ) {
     let isNeeded: Bool = isOn && committee.protocolRules.makesCommitteeKeys && keys.active != nil
-    guard isNeeded || sealingKeys.hasStarted else { return }
+    guard isNeeded || committeeKeys[purpose].hasStarted else { return }
     var input: CommitteeKeyBlock = CommitteeKeyBlock(
       moment: ChainMoment(height: block.header.height, time: block.header.timestamp),
       members: isNeeded ? KeyMembers(keys.holders.keys) : nil,
       successors: keys.successors.flatMap { KeyMembers($0.keys) }, lockedKey: lockedKey)
-    input.addEntries(of: .sealing, in: block.batches, owners: committee.keys)
-    sealingKeys.advance(input)
-    tables.committeeKeys.store(sealingKeys)
+    input.add(block.committeeKeyEntries, of: purpose, owners: committee.keys)
+    committeeKeys.advance(purpose, by: input, in: &tables.committeeKeys)
   }
 
-  /// SEAL-8, after `advanceSealingKeys`, in a block whose parent state has locked `batch`.
+  /// SEAL-8, after `advanceCommitteeKeys`, in a block whose parent state has locked `batch`.
   mutating func passBarrier(_ block: OrderedBlock, orderedBy committee: Committee, batch: LockedBatch)
     -> SealBarrier.Passage
   {
@@ -184,7 +183,7 @@ public struct SystemState: Sendable {
   /// Takes the newest applied block back and reports the changes that undo it.
   public mutating func rollbackBlock(into changes: inout [RecordChange]) {
     tables.rollbackBlock(into: &changes)
-    if let before = earlier.popLast() { (keys, sealingKeys) = before }
+    if let before = earlier.popLast() { (keys, committeeKeys) = before }
   }
 
   /// The oldest applied block is final.
@@ -195,7 +194,14 @@ public struct SystemState: Sendable {
 
   /// The schedule after the last block that cannot be rolled back any more.
   public var finalKeys: KeySchedule { earlier.first?.keys ?? keys }
-  public var finalSealingKeys: CommitteeKeySchedule { earlier.first?.sealingKeys ?? sealingKeys }
+  public var finalCommitteeKeys: CommitteeKeySchedules { earlier.first?.committeeKeys ?? committeeKeys }
+
+  /// SEAL-1
+  public var sealingKeys: CommitteeKeySchedule { committeeKeys[.sealing] }
+  public var finalSealingKeys: CommitteeKeySchedule { finalCommitteeKeys[.sealing] }
+  /// ASYNC-5
+  public var coinKeys: CommitteeKeySchedule { committeeKeys[.coin] }
+  public var finalCoinKeys: CommitteeKeySchedule { finalCommitteeKeys[.coin] }
 }
 
 extension KeyScheduleTerms {
