@@ -701,7 +701,7 @@ paths:
     get:
       operationId: getKeys
       tags: [reads]
-      summary: "The group key, and the successions by which it replaced earlier keys"
+      summary: "The group key, the successions by which it replaced earlier keys, and the coin and sealing keys"
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
@@ -4966,7 +4966,7 @@ components:
             $ref: "#/components/schemas/Decimal"
     BlockEvent:
       type: object
-      required: [height, hash, stateRoot, view, transactions, timestamp]
+      required: [height, hash, stateRoot, view, leaderBy, transactions, timestamp]
       properties:
         height:
           type: integer

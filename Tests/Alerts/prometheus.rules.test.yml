@@ -30,7 +30,7 @@ tests:
           - exp_labels: { severity: page, job: novation, instance: a }
             exp_annotations:
               summary: "a has seen no block finalised for two minutes"
-              description: "The node cannot reach a quorum. Check its peers with `novation status`."
+              description: "The node cannot reach a quorum, or its links are very slow. Check its peers with `novation status`."
 
   - name: an observer follows the chain and finalizes nothing itself
     interval: 1m
@@ -223,6 +223,73 @@ tests:
           - exp_labels: { severity: ticket, job: novation, instance: a }
             exp_annotations:
               summary: "More than 20 % of views are skipped: a leader is down or slow"
+
+  - name: a single election, and later a long fallback that skips a quarter of the views
+    interval: 1m
+    input_series:
+      - { series: 'novation_fallback_active{job="novation",instance="a"}', values: '0 0 1 0x7 1x15 0x5' }
+      - { series: 'novation_fallback_elections_total{job="novation",instance="a"}', values: '0 0 1x8 46+45x15 721x5' }
+      - { series: 'novation_views_entered_total{job="novation",instance="a"}', values: '0+60x32' }
+      - { series: 'novation_views_skipped_total{job="novation",instance="a"}', values: '0x10 15+15x15 240x5' }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: NovationFallbackActive, exp_alerts: [] }
+      - { eval_time: 5m, alertname: NovationFallbackActive, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: NovationFallbackActive
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees the network elect its leaders by coin: orders take longer"
+              description: "Leaders do not get through in time. Check the links, disks and clocks, and stop no validator."
+      - { eval_time: 25m, alertname: NovationViewsSkipped, exp_alerts: [] }
+      - { eval_time: 30m, alertname: NovationFallbackActive, exp_alerts: [] }
+
+  - name: the fallback keeps starting and ending between scrapes, and a syncing observer passes old elected blocks
+    interval: 1m
+    input_series:
+      - { series: 'novation_fallback_active{job="novation",instance="a"}', values: '0x10' }
+      - { series: 'novation_fallback_elections_total{job="novation",instance="a"}', values: '0+5x10' }
+      - { series: 'novation_fallback_active{job="novation",instance="b"}', values: '1x10' }
+      - { series: 'novation_syncing{job="novation",instance="b"}', values: '1x10' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: NovationFallbackActive
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees the network elect its leaders by coin: orders take longer"
+              description: "Leaders do not get through in time. Check the links, disks and clocks, and stop no validator."
+
+  - name: a coin key is made, and later lost for long; another network has turned the fallback off
+    interval: 1m
+    input_series:
+      - { series: 'novation_fallback_enabled{job="novation",instance="a"}', values: '1x30' }
+      - { series: 'novation_fallback_available{job="novation",instance="a"}', values: '0 0 1x10 0x17' }
+      - { series: 'novation_fallback_enabled{job="novation",instance="b"}', values: '0x30' }
+      - { series: 'novation_fallback_available{job="novation",instance="b"}', values: '0x30' }
+    alert_rule_test:
+      - { eval_time: 15m, alertname: NovationFallbackUnavailable, exp_alerts: [] }
+      - eval_time: 25m
+        alertname: NovationFallbackUnavailable
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees no coin key: delaying each leader would stop the chain"
+              description: "The validators cannot finish a key generation. Start those that are down."
+
+  - name: a validator sends invalid election messages once
+    interval: 1m
+    input_series:
+      - { series: 'novation_fallback_invalid_messages_total{job="novation",instance="a"}', values: '0x4 3x20' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationInvalidElectionMessages, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationInvalidElectionMessages
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a dropped invalid election messages from another validator"
+      - { eval_time: 20m, alertname: NovationInvalidElectionMessages, exp_alerts: [] }
 
   - name: votes are withheld briefly, then for long
     interval: 1m

@@ -16,7 +16,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} has seen no block finalised for two minutes"
-          description: "The node cannot reach a quorum. Check its peers with `novation status`."
+          description: "The node cannot reach a quorum, or its links are very slow. Check its peers with `novation status`."
       - alert: NovationFewPeers
         # novation_peer_connected has a series for every validator, a node's own (always 0) included. A quorum is two
         # thirds of them, rounded up, or all of three. An observer needs no quorum.
@@ -57,11 +57,36 @@ groups:
           summary: "{{ $value | humanizePercentage }} of orders at {{ $labels.instance }} were final within 1 s in the last hour"
           description: "`novation reliability` shows whether this node was down or the network stalled."
       - alert: NovationViewsSkipped
-        expr: rate(novation_views_skipped_total[5m]) / rate(novation_views_entered_total[5m]) > 0.2
+        # The fallback skips many views although no leader is at fault, and has an alert of its own.
+        expr: |
+          rate(novation_views_skipped_total[5m]) / rate(novation_views_entered_total[5m]) > 0.2
+          unless increase(novation_fallback_elections_total[2m]) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
           summary: "More than 20 % of views are skipped: a leader is down or slow"
+      - alert: NovationFallbackActive
+        # The counter shows a fallback that starts and ends between scrapes. A syncing node sees elections of the past.
+        expr: |
+          (novation_fallback_active == 1 or increase(novation_fallback_elections_total[2m]) > 0)
+          unless novation_syncing == 1
+        for: 3m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} sees the network elect its leaders by coin: orders take longer"
+          description: "Leaders do not get through in time. Check the links, disks and clocks, and stop no validator."
+      - alert: NovationFallbackUnavailable
+        expr: novation_fallback_enabled == 1 and novation_fallback_available == 0 unless novation_syncing == 1
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} sees no coin key: delaying each leader would stop the chain"
+          description: "The validators cannot finish a key generation. Start those that are down."
+      - alert: NovationInvalidElectionMessages
+        expr: increase(novation_fallback_invalid_messages_total[10m]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} dropped invalid election messages from another validator"
       - alert: NovationVotesWithheld
         expr: novation_amnesiac == 1
         for: 2m
