@@ -163,8 +163,9 @@ let tested: [Target] = [
   tests(
     of: "Replica",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "SealQueue",
-      "Sealing", "Sodium", "StateSync", "Storage", "TestSupport", "Threshold", "Tuning", "Wire", "Primitives",
+      "Clearing", "CommitteeKey", "Consensus", "Curve", "Election", "Execution", "Gossip", "Governance", "Ledger",
+      "Primitives", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "TestSupport", "Threshold", "Tuning",
+      "Wire",
     ]),
   tests(of: "Training", ["Primitives", "Simulator", "Tuning"], settings: unoptimised),
   tests(
@@ -288,9 +289,9 @@ let shell: [Target] = [
   module(
     "DevTools",
     [
-      "APIModel", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Consensus", "Execution", "Gossip", "Governance",
-      "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica", "Simulator",
-      "SmileFit", "Sodium", "StateSync", "Storage", "Training", "Transport", "Tuning", "Wire",
+      "APIModel", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Coin", "Consensus", "Execution", "Gossip",
+      "Governance", "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica",
+      "Simulator", "SmileFit", "Sodium", "StateSync", "Storage", "Threshold", "Training", "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),

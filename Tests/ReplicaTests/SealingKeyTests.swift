@@ -59,7 +59,8 @@ import Wire
   }
 
   @Test(arguments: [1, 2] as [ProtocolVersion]) func nothingChangesWhileSealingIsOff(version: ProtocolVersion) throws {
-    let cluster = Cluster(epochBlocks: 80, version: version)
+    let cluster = Cluster(
+      epochBlocks: 80, version: version, parameters: version == 1 ? [] : [ParameterValue(.fallback, 0)])
     _ = try #require(cluster.groupKey())
     cluster.run(for: 5 * Self.second)
     var tables: Set<TableID> = []
