@@ -76,7 +76,7 @@ extension Consensus {
     guard let hash = certificate.block else { return state.$nullification == nil }
     // With at most f faults a handful of blocks of a view can be certified; with more, they must not fill the memory.
     guard let block = state.block(hash) else {
-      return state.blocks.count < ConsensusLimits.headersPerView + 8 * committee.n
+      return state.blocks.count { $0.$notarization != nil } < ConsensusLimits.headersPerView + 8 * committee.n
     }
     switch certificate.kind {
     case .notarization: return block.$notarization == nil
@@ -143,6 +143,7 @@ extension Consensus {
   /// CONS-1: into a later view.
   mutating func enter(_ next: View, by certificate: Certificate?, _ now: Moment, _ effects: inout [Effect]) {
     guard next > view else { return }
+    closeElection(before: next)
     view = next
     entry = certificate ?? entry
     enteredAt = now.monotonic

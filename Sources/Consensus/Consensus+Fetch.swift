@@ -80,7 +80,11 @@ extension Consensus {
   /// Certificates of these views are needed to judge or to make a proposal.
   mutating func noteGap(from: View, through: View, _ now: Moment) {
     guard from <= through else { return }
-    if let gap = certificateGap, gap.through == through { return }
+    if let gap = certificateGap, gap.through == through {
+      // The candidates of a view may have different parents.
+      certificateGap?.from = min(gap.from, from)
+      return
+    }
     // The next view needs the same and one more: a wide gap goes on with its next piece.
     let attempts = through - from < Self.viewsPerAnswer ? 0 : certificateGap?.attempts ?? 0
     certificateGap = CertificateGap(from: from, through: through, attempts: attempts)
@@ -143,15 +147,20 @@ extension Consensus {
   }
 
   mutating func answer(_ hash: Digest, to peer: ValidatorIndex, _ now: Moment, _ effects: inout [Effect]) {
-    guard var proposal = proposal(hash), proposal.header.view > 0, proposal.signature != .zero,
+    guard let proposal = proposal(hash), proposal.header.view > 0, proposal.signature != .zero,
       peers[Int(peer)].charge(proposal.cut.count + proposal.frostPlan.count + 1024, at: now.monotonic)
     else { return }
-    // Its leader's signature does not cover the certificates that came with it: only verified ones are passed on.
+    effects.append(.send(to: peer, .proposal(withCertificates(proposal))))
+  }
+
+  /// A leader's signature does not cover the certificates that came with its proposal: only verified ones are passed on.
+  func withCertificates(_ proposal: Proposal) -> Proposal {
+    var proposal: Proposal = proposal
     let header = proposal.header
     proposal.parentCertificate = certificate(of: header.parentHash)
     let between = nullifications(from: header.parentView, to: header.view) ?? []
     proposal.nullifications = Array(between.suffix(ConsensusLimits.nullifications))
-    effects.append(.send(to: peer, .proposal(proposal)))
+    return proposal
   }
 
   mutating func answer(

@@ -77,6 +77,7 @@ extension Consensus {
     lastFinal = Anchor(hash: hash, header: proposal.header, proposal: proposal, root: block.root)
     if let root = block.root { note(root: root, at: proposal.header.height) }
     statistics.blocksFinal += 1
+    if block.isCandidate { statistics.electedFinals += 1 }
     effects.append(.final(block: hash, block.finality ?? target))
   }
 

@@ -1,5 +1,6 @@
 // What arrives: cheap checks first, then signatures, and only then is anything stored. Nothing a peer sends traps.
 
+import Election
 import Primitives
 
 extension Consensus {
@@ -18,6 +19,8 @@ extension Consensus {
     case .recoveryQuery(let nonce): answerRecovery(nonce, to: peer, now, &effects)
     case .recoveryAnswer(let nonce, let view, let entry):
       takeRecovery(nonce, view: view, entry: entry, from: peer, now, &effects)
+    case .candidate(let candidate): receive(candidate, from: peer, now, &effects)
+    case .election(let message): receive(message, from: peer, &effects)
     }
   }
 
@@ -29,7 +32,14 @@ extension Consensus {
     accept(certificate, completed: false, now, &effects)
   }
 
-  private func forgery(_ what: String, inNameOf signer: ValidatorIndex, from peer: ValidatorIndex) -> Fault {
+  mutating func offerCertificates(
+    of proposal: Proposal, from peer: ValidatorIndex, _ now: Moment, _ effects: inout [Effect]
+  ) {
+    if let certificate = proposal.parentCertificate { offer(certificate, from: peer, now, &effects) }
+    for certificate in proposal.nullifications { offer(certificate, from: peer, now, &effects) }
+  }
+
+  func forgery(_ what: String, inNameOf signer: ValidatorIndex, from peer: ValidatorIndex) -> Fault {
     signer == peer ? .badSignature(what) : .badRelay(what)
   }
 
@@ -39,11 +49,13 @@ extension Consensus {
     _ proposal: Proposal, from peer: ValidatorIndex, _ now: Moment, _ effects: inout [Effect]
   ) {
     let header = proposal.header
-    guard header.epoch == committee.epoch, header.view > head.view,
-      header.leader == committee.leader(of: header.view)
-    else { return }
+    guard header.epoch == committee.epoch, header.view > head.view, committee.mayPropose(header) else { return }
     let hash = header.hash(chain: committee.chain)
     let fetch = fetches.first { $0.hash == hash }
+    // ASYNC-4: without its Calls, a candidate serves only as a certified block or as a parent.
+    if header.isCandidate(under: committee.protocolRules), fetch?.content != true {
+      return fetches.removeAll { $0.hash == hash }
+    }
     // Also of what was asked for: anybody can vote for a header of his own in a view that never comes.
     guard header.view <= view + ConsensusLimits.viewWindow, fetch != nil || peer == header.leader else { return }
     let known = held(hash)
@@ -55,8 +67,7 @@ extension Consensus {
       return effects.append(.report(peer, forgery("proposal", inNameOf: header.leader, from: peer)))
     }
     guard proposal.cutMatchesHeader else { return effects.append(.report(peer, .malformed("cut"))) }
-    if let certificate = proposal.parentCertificate { offer(certificate, from: peer, now, &effects) }
-    for certificate in proposal.nullifications { offer(certificate, from: peer, now, &effects) }
+    offerCertificates(of: proposal, from: peer, now, &effects)
     guard header.view > head.view else { return }
     noteActivity(header.leader, header.view)
     if headers < ConsensusLimits.proposalsPerView || fetch?.content == true || known?.$notarization != nil {
@@ -81,8 +92,10 @@ extension Consensus {
 
   private mutating func store(_ header: SignedHeader, _ hash: Digest, _ now: Moment?) {
     let view = header.header.view
+    let isCandidate: Bool = header.header.isCandidate(under: committee.protocolRules)
     viewOf[hash] = view
     views.update(view, block: hash) { block in
+      block.isCandidate = isCandidate
       if block.$header == nil { block.header = header }
       if block.received == nil { block.received = now }
     }
@@ -94,7 +107,7 @@ extension Consensus {
   /// CONS-4: two headers in one view prove that its leader is Byzantine; everybody must know both.
   private mutating func noteEvidence(in view: View, _ effects: inout [Effect]) {
     guard let state = views[view], state.$evidence == nil, state.blocks.count > 1 else { return }
-    let headers = state.blocks.compactMap(\.header).filter { $0.signature != .zero }.prefix(2)
+    let headers = state.blocks.filter(\.isOrdinary).compactMap(\.header).filter { $0.signature != .zero }.prefix(2)
     guard headers.count == 2, let a = headers.first, let b = headers.last else { return }
     publish(.headers(a, b), &effects)
   }
@@ -175,7 +188,7 @@ extension Consensus {
     if vote.kind == .first, let first = record.first {
       return publish(.votes(first, vote), &effects)
     }
-    if !record.contradicted, let rival = record.rival(of: vote) {
+    if !record.contradicted, let rival = record.rival(of: vote, under: committee.protocolRules) {
       publish(.votes(rival, vote), &effects)
     }
     if vote.kind == .finalize, record.$finalize != nil { return }
@@ -196,7 +209,11 @@ extension Consensus {
   private func isUseful(_ vote: Vote, _ record: VoterRecord, isFinal: Bool) -> Bool {
     switch vote.kind {
     case .first: !record.equivocated && (record.$first != nil || !isFinal)
-    case .fallback: record.fallbacks.count < ConsensusLimits.fallbacksPerVoter && !isFinal
+    // The candidates that are held bound the votes for them.
+    case .fallback:
+      !isFinal
+        && (isCandidate(vote.block)
+          || record.fallbacks.count { !isCandidate($0.block) } < ConsensusLimits.fallbacksPerVoter)
     case .finalize: record.$finalize == nil || !record.contradicted
     case .attest: record.$attest == nil
     }

@@ -1,5 +1,6 @@
 // CONS-2, CONS-13: leading a view.
 
+import Election
 import Primitives
 import Sodium
 
@@ -35,14 +36,22 @@ extension Consensus {
     return found
   }
 
+  /// CONS-2, ASYNC-1: this node is the scheduled leader, and has neither proposed, voted nor chosen an election.
+  private var mayLead: Bool {
+    guard committee.leader(of: view) == index, mayVote(in: view), !prefersElection else { return false }
+    let state: ViewState? = views[view]
+    return state?.proposed == nil && !(state?.isCertified ?? false) && !hasVoted(in: view)
+  }
+
   mutating func proposeIfDue(_ now: Moment, _ effects: inout [Effect]) {
-    guard let index, mayVote(in: view), committee.leader(of: view) == index else { return }
-    let state = views[view]
-    guard state?.proposed == nil, !(state?.isCertified ?? false), state?.voters[Int(index)].$first == nil else {
-      return
+    if mayLead {
+      // CONS-13: nothing to order is worth a heartbeat only.
+      guard hasWork || now.monotonic >= enteredAt + settings.heartbeat else { return }
+    } else {
+      // ASYNC-4: a candidate is no older than its Calls.
+      guard let earliest = callsForCandidate?.map(\.clock).max() else { return }
+      guard earliest <= now.wall else { return waitForClock(earliest, now) }
     }
-    // CONS-13: nothing to order is worth a heartbeat only.
-    guard hasWork || now.monotonic >= enteredAt + settings.heartbeat else { return }
     guard let parent = parent(for: view), let header = header(parent) else {
       // CONS-2 needs certificates this node jumped over.
       noteGap(from: head.view + 1, through: view - 1, now)
@@ -56,18 +65,20 @@ extension Consensus {
     effects.append(.wantProposal(view: view, parent: header, parentHash: parent))
   }
 
-  /// CONS-2: once per view; the header's hash is journaled first.
+  /// CONS-2, ASYNC-4: at most one ordinary header and one candidate per view, each journaled first.
   mutating func propose(
     view: View, parent: Digest, cut: [UInt8], executedHeight: Height, executedRoot: Digest, historyRoot: Digest,
     frostPlan: [UInt8], _ now: Moment, _ effects: inout [Effect]
   ) {
-    guard let index, view == self.view, mayVote(in: view), committee.leader(of: view) == index,
+    guard let index, view == self.view,
       cut.count <= ConsensusLimits.cutBytes, frostPlan.count <= ConsensusLimits.frostPlanBytes,
       let parentHeader = header(parent), isNotarized(parent),
       let between = nullifications(from: parentHeader.view, to: view)
     else { return }
-    let state = views[view]
-    guard state?.proposed == nil, !(state?.isCertified ?? false), state?.voters[Int(index)].$first == nil else {
+    let calls: [Call]? = mayLead ? nil : callsForCandidate
+    guard mayLead || calls?.allSatisfy({ $0.clock <= now.wall }) == true else {
+      // The fallback began since the host was asked, and it may be asked for a candidate later.
+      wantProposalSent = nil
       return
     }
     let height = parentHeader.height + 1
@@ -78,19 +89,29 @@ extension Consensus {
       cutHash: Proposal.hash(ofCut: cut), executedHeight: executedHeight, executedRoot: executedRoot,
       timestamp: max(now.wall, parentHeader.timestamp + 1), validatorSetHash: committee.setHash,
       frostPlanHash: Proposal.hash(ofPlan: frostPlan),
-      extensionSlot: Header.extensionSlot(under: committee.protocolRules), historyRoot: historyRoot, leader: index)
+      extensionSlot: Header.extensionSlot(under: committee.protocolRules, isCandidate: calls != nil),
+      historyRoot: historyRoot, leader: index)
     let hash = header.hash(chain: committee.chain)
     let proposal = Proposal(
-      header: header, signature: signer.sign(Header.signingBytes(of: hash, under: committee.protocolRules)), cut: cut,
+      header: header, signature: signer.sign(header.signingBytes(of: hash, under: committee.protocolRules)), cut: cut,
       parentCertificate: certificate(of: parent),
       nullifications: Array(between.suffix(ConsensusLimits.nullifications)),
       frostPlan: frostPlan)
-    effects.append(.persist(.proposed(view, hash)))
-    effects.append(.persist(.proposal(proposal)))
-    effects.append(.broadcast(.proposal(proposal)))
     statistics.proposalsMade += 1
-    views.update(view) { $0.proposed = hash }
-    store(proposal, hash, now)
+    if let calls {
+      let candidate: Candidate = Candidate(proposal: proposal, calls: calls)
+      effects.append(.persist(.candidate(candidate)))
+      effects.append(.broadcast(.candidate(candidate)))
+      keep(candidate, hash, now)
+      // If the fallback ends in this view, its scheduled leader still owes a header.
+      wantProposalSent = nil
+    } else {
+      effects.append(.persist(.proposed(view, hash)))
+      effects.append(.persist(.proposal(proposal)))
+      effects.append(.broadcast(.proposal(proposal)))
+      views.update(view) { $0.proposed = hash }
+      store(proposal, hash, now)
+    }
     views.update(view, block: hash) { block in
       block.verdict = .available(omission: false)
       block.validateAsked = true

@@ -12,6 +12,9 @@ extension Consensus {
     return views.states[place].voters[Int(index)].hasStateVote
   }
 
+  /// Whether this node has cast a first or fallback vote for a block that it holds.
+  public func hasBallot(for block: Digest) -> Bool { viewOf[block].map { own(in: $0).hasBallot(for: block) } ?? false }
+
   public var isAmnesiac: Bool { amnesia.isActive }
   /// No vote at or below this view but those already cast (CONS-10).
   public var voteFloor: View { floor }
@@ -24,9 +27,9 @@ extension Consensus {
   public var currentDelay: Instant { delay.current(nonFinalViews: nonFinalViews) }
   /// The same for what is asked for and sent again, which need not wait for the slowest network that there may be.
   var repairDelay: Instant { delay.current(nonFinalViews: min(nonFinalViews, DelayEstimate.patience)) }
-  /// When the current view was entered, and when its leader proposes even without work (CONS-13).
+  /// When the current view was entered, and when this node proposes even without work (CONS-13, ASYNC-4).
   public var viewEntryTime: Instant { enteredAt }
-  public var heartbeatTime: Instant { enteredAt + settings.heartbeat }
+  public var heartbeatTime: Instant { callsForCandidate == nil ? enteredAt + settings.heartbeat : enteredAt }
   public var leader: ValidatorIndex { committee.leader(of: view) }
 
   /// The block with this header hash, while it is held.
@@ -59,8 +62,13 @@ extension Consensus {
     return place(of: hash).flatMap { views.states[$0.state].blocks[$0.block].$header?.value.header }
   }
 
+  /// ASYNC-4: whether this is a candidate whose header is held.
+  func isCandidate(_ hash: Digest?) -> Bool {
+    hash.flatMap { place(of: $0) }.map { views.states[$0.state].blocks[$0.block].isCandidate } ?? false
+  }
+
   /// Notarised or final.
-  func isNotarized(_ hash: Digest) -> Bool {
+  public func isNotarized(_ hash: Digest) -> Bool {
     hash == head.hash || hash == lastFinal.hash
       || place(of: hash).map { views.states[$0.state].blocks[$0.block].$notarization != nil } ?? false
   }

@@ -30,8 +30,11 @@ extension Consensus {
       case .vote(let vote): restore(vote)
       case .certificate(let certificate): restore(certificate)
       case .proposal(let proposal): restore(proposal)
+      case .candidate: break
       }
     }
+    // ASYNC-8: the certificates above have settled which view this is.
+    for case .candidate(let candidate) in recovered.entries { restore(candidate) }
     // The last word counts: a node that recovered once is not amnesiac for ever.
     for entry in recovered.entries.reversed() {
       guard case .amnesiac(let state) = entry else { continue }
@@ -65,6 +68,14 @@ extension Consensus {
     views.update(proposal.header.view, block: hash) { $0.received = nil }
   }
 
+  private mutating func restore(_ candidate: Candidate) {
+    let header: Header = candidate.proposal.header
+    guard header.epoch == committee.epoch, header.view >= view, header.leader == index,
+      elections[header.view]?.candidates(of: header.leader).isEmpty ?? true, !Mutant.has(.candidateForgottenOnRestart)
+    else { return }
+    keep(candidate, header.hash(chain: committee.chain), Moment(monotonic: 0, wall: header.timestamp))
+  }
+
   /// Everything that must survive when the journal is rewritten: blocks a little below the last state-final one are
   /// among it, in case the ledger has not got them yet.
   public func liveJournal() -> [JournalEntry] {
@@ -86,6 +97,7 @@ extension Consensus {
       for vote in own(in: state.view).all where !Mutant.has(.votesNotRewritten) { entries.append(.vote(vote)) }
     }
     if let entry, views[entry.view]?.certificates.contains(entry) != true { entries.append(.certificate(entry)) }
+    if let ownCandidate { entries.append(.candidate(ownCandidate)) }
     return entries
   }
 

@@ -22,7 +22,9 @@ struct Resend: Sendable {
 extension Consensus {
   /// tProp of CONS-1: 2 D after there is something to order, or after the heartbeat of an idle network; at once if the
   /// leader will not propose.
-  var proposalDeadline: Instant {
+  var proposalDeadline: Instant { isInFallback ? fallbackDeadline(insteadOf: ordinaryDeadline) : ordinaryDeadline }
+
+  private var ordinaryDeadline: Instant {
     if leaderIsHopeless { return enteredAt }
     // TUNE-3: no profile moves the deadline of an idle view, on which TIME-1 relies.
     let untuned: Instant = currentDelay
@@ -33,7 +35,7 @@ extension Consensus {
   }
 
   /// CONS-1: the leader sent nullify itself, or was silent for `skip` views while Q others were active.
-  private var leaderIsHopeless: Bool {
+  var leaderIsHopeless: Bool {
     let leader = Int(committee.leader(of: view))
     if let place = views.place(of: view), let first = views.states[place].voters[leader].$first,
       first.value.block == nil
@@ -73,7 +75,7 @@ extension Consensus {
     let time = now.monotonic
     var next = statusAt
     if let index, mayVote(in: view) {
-      if !hasVoted(in: view) || rules.timerNullifiesAfterNotarize {
+      if owesFirstVote || rules.timerNullifiesAfterNotarize {
         let deadline = proposalDeadline
         if deadline > time { next = min(next, deadline) }
       }
@@ -81,7 +83,7 @@ extension Consensus {
       if committee.leader(of: view) == index, heartbeat > time { next = min(next, heartbeat) }
     }
     next = min(next, min(resend.at ?? .max, min(clockWait ?? .max, nextFetch ?? .max)))
-    next = min(next, lastBlockResend.at ?? .max)
+    next = min(next, min(lastBlockResend.at ?? .max, nextElectionTime(after: time)))
     next = min(next, min(stateVoteDeadline ?? .max, nextRelayTime))
     next = min(next, max(standstillAt, progressAt + standstillPatience))
     next = max(next, time)
@@ -101,7 +103,7 @@ extension Consensus {
     for vote in own(in: view).all { effects.append(.broadcast(.vote(vote))) }
   }
 
-  private mutating func wantMissingHeaders(of view: View) {
+  mutating func wantMissingHeaders(of view: View) {
     guard let state = views[view] else { return }
     for voter in state.voters {
       for vote in voter.all {

@@ -73,12 +73,15 @@ extension Consensus {
 
   private func isObjectivelyValid(_ header: Header, parent: Header) -> Bool {
     guard header.epoch == committee.epoch, header.validatorSetHash == committee.setHash,
-      header.leader == committee.leader(of: header.view), header.parentView < header.view,
+      committee.mayPropose(header), header.parentView < header.view,
       header.parentView == parent.view, header.height == parent.height + 1
     else { return false }
     // VER-4. Version 1 does not look at the slot.
     if committee.protocolRules.marksHeaders, !Mutant.has(.headerVersionUnchecked) {
-      guard header.extensionSlot == Header.extensionSlot(under: committee.protocolRules) else { return false }
+      guard
+        header.extensionSlot == Header.extensionSlot(under: committee.protocolRules)
+          || header.isCandidate(under: committee.protocolRules)
+      else { return false }
     }
     // CONS-14: time never runs backwards.
     guard header.timestamp > parent.timestamp || Mutant.has(.timestampUnchecked) else { return false }

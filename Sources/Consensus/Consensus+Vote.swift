@@ -19,8 +19,16 @@ extension Consensus {
     return !views.states[place].voters[Int(index)].isEmpty
   }
 
+  /// Whether the current view still needs this node's first vote. A vote for a candidate does not replace it (ASYNC-6).
+  var owesFirstVote: Bool {
+    guard let index, let place = views.place(of: view) else { return true }
+    return views.states[place].voters[Int(index)].$first == nil && !views.states[place].voters[Int(index)].hasStateVote
+  }
+
   mutating func castFirst(in view: View, _ now: Moment, _ effects: inout [Effect]) {
-    guard mayVote(in: view), !hasVoted(in: view), let state = views[view] else { return }
+    guard mayVote(in: view), view == self.view ? owesFirstVote : !hasVoted(in: view), let state = views[view] else {
+      return
+    }
     if view == self.view && !state.isCertified {
       castOnTime(state, now, &effects)
     } else if view < self.view, view > highestFinalView {
@@ -28,14 +36,15 @@ extension Consensus {
       for block in state.blocks where block.$notarization != nil {
         guard block.$proposal != nil, case .available? = block.verdict else { continue }
         guard readiness(of: block, now) != .invalid else { continue }
-        return cast(.first, in: view, for: block.hash, now, &effects)
+        return cast(block.isCandidate ? .fallback : .first, in: view, for: block.hash, now, &effects)
       }
     }
   }
 
   /// CONS-3: the first valid header of the current view; nullify for an invalid one or when time is up.
   private mutating func castOnTime(_ state: ViewState, _ now: Moment, _ effects: inout [Effect]) {
-    for block in state.blocks where block.$header != nil {
+    // ASYNC-6: after a vote for a candidate, the first vote can only be nullify.
+    for block in state.blocks where block.$header != nil && !block.isCandidate && !hasVoted(in: state.view) {
       switch readiness(of: block, now) {
       case .ready:
         guard let timestamp = block.header?.header.timestamp else { continue }
@@ -64,12 +73,12 @@ extension Consensus {
       guard let root = block.root ?? orderOnlyRoot(for: block) else { continue }
       let own = own(in: view)
       guard !own.hasStateVote else { return }
-      let isPure = own.fallbacks.isEmpty || Mutant.has(.finalizeAfterFallback)
-      let mayFinalize: Bool =
-        own.$first?.value.block == block.hash && isPure && block.$notarization != nil && mayVote(in: view)
+      let mayFinalize: Bool = own.hasVotedOnly(for: block.hash) && block.$notarization != nil && mayVote(in: view)
       if prefersAttest ? block.isFinal || block.$finality != nil : block.isFinal && !mayFinalize {
         cast(.attest, in: view, for: block.hash, root: root, share: block.frostShare, now, &effects)
-      } else if mayFinalize, prefersAttest, mayWait, block.root != nil, expectsFastFinality(of: block.hash, in: state) {
+      } else if mayFinalize, prefersAttest, mayWait, block.root != nil, !block.isCandidate,
+        expectsFastFinality(of: block.hash, in: state)
+      {
         stateVotes.postpone(view, at: now.monotonic)
       } else if mayFinalize {
         cast(.finalize, in: view, for: block.hash, root: root, share: block.frostShare, now, &effects)
@@ -90,18 +99,19 @@ extension Consensus {
     // CONS-10: the callers have checked; a vote that gets here against the rule is a bug of ours, and is not cast.
     let allowed =
       switch kind {
-      case .first: own.isEmpty
+      case .first: block == nil ? own.$first == nil && !own.hasStateVote : own.isEmpty
+      case .fallback where isCandidate(block):
+        (own.$first?.value.block == nil || Mutant.has(.candidateVoteAfterBlockVote)) && !own.hasStateVote
+          && !own.hasBallot(for: block)
       case .fallback:
         own.$first != nil && (own.$finalize == nil || Mutant.has(.fallbackAfterFinalize)) && own.$attest == nil
           && own.ballot(for: block) == nil
-      case .finalize:
-        own.first?.block == block && (own.fallbacks.isEmpty || Mutant.has(.finalizeAfterFallback))
-          && own.$finalize == nil && own.$attest == nil
+      case .finalize: own.hasVotedOnly(for: block) && !own.hasStateVote
       case .attest: own.$finalize == nil && own.$attest == nil
       }
     assert(allowed, "CONS-10: \(kind) in view \(view)")
     guard allowed else { return }
-    if kind == .first { decideStateVotes(now, &effects) }
+    if own.isEmpty, !kind.carriesRoot { decideStateVotes(now, &effects) }
     let vote = Vote(
       kind: kind, epoch: committee.epoch, view: view, block: block, stateRoot: root, frostShare: share, voter: index
     ).signed(by: signer, committee: committee)
@@ -119,7 +129,7 @@ extension Consensus {
       relay.noteState(of: view, at: index)
       effects.append(.stateVote(vote, isCounted: true))
     }
-    if kind == .first && view == self.view { resend.arm(at: now.monotonic, delay: repairDelay) }
+    if kind == .first || own.isEmpty, view == self.view { resend.arm(at: now.monotonic, delay: repairDelay) }
     record(vote)
   }
 

@@ -12,6 +12,7 @@
 //   amnesia, restart: +Recovery                    ASYNC-10 void blocks: +LastBlock
 //   CONS-16 relay: CertificateRelay                CONS-17 state votes: StateVoteQueue
 //   TUNE-5 D: DelayEstimate                        TIME-1 old timestamps: +Backdating
+//   ASYNC-1 to ASYNC-8 elections: Elections/
 //
 // SAFETY, per view. If h is fast-final, at most p honest and f Byzantine validators first-voted otherwise. Each fallback
 // threshold of CONS-9 is one above what those can muster (f+p without known equivocation, f+p-1 non-leaders with it),
@@ -29,6 +30,7 @@
 //
 // HOST'S DUTIES: see Input and Effect. Effects are ordered; `persist` is a barrier.
 
+import Election
 public import Primitives
 public import Sodium
 
@@ -101,6 +103,7 @@ public struct Consensus: Sendable {
   var certificateGap: CertificateGap?
   var relay: CertificateRelay
   var stateVotes: StateVoteQueue = StateVoteQueue()
+  var elections: ElectionTable
 
   // CONS-10 and amnesia.
   var floor: View = 0
@@ -144,6 +147,7 @@ public struct Consensus: Sendable {
     delay = DelayEstimate(settings: settings, rules: committee.rules, own: index)
     peers = [PeerState](repeating: PeerState(budget: settings.answerBytesPerSecond), count: committee.n)
     relay = CertificateRelay(validators: committee.n)
+    elections = ElectionTable(rules: committee.rules)
     if let certificate = recovered.head?.certificate {
       entry = certificate
       highestFinal = certificate
@@ -162,6 +166,7 @@ public struct Consensus: Sendable {
     case .connected(let peer): greet(peer, now, &effects)
     case .tick: break
     case .work(let work): setWork(work, now)
+    case .coin(let coin): elections.use(committee.protocolRules.electsLeaders ? coin : nil)
     case .proposalContent(let view, let parent, let cut, let height, let root, let history, let plan):
       propose(
         view: view, parent: parent, cut: cut, executedHeight: height, executedRoot: root, historyRoot: history,
@@ -191,6 +196,7 @@ public struct Consensus: Sendable {
         evaluating.removeAll(keepingCapacity: true)
       }
       advanceFinality(now, &effects)
+      advanceElection(now, &effects)
       if let deadline = stateVoteDeadline, deadline <= now.monotonic {
         decideStateVotes(now, &effects)
         sendHeldAttests(&effects)

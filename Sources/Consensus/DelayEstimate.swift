@@ -107,7 +107,8 @@ extension Consensus {
     if forBlocks > sample.votes || endsNow { (sample.votes, sample.end) = (forBlocks, now.monotonic) }
     views.update(view) { $0.sample = sample }
     // A proposal that arrives together with its votes, as in catching up, measures nothing.
-    guard sample.isTaken, let received = views.states[place].blocks.lazy.compactMap(\.received?.monotonic).min(),
+    guard sample.isTaken,
+      let received = views.states[place].blocks.lazy.filter(\.isOrdinary).compactMap(\.received?.monotonic).min(),
       received < sample.end
     else { return }
     delay.add(sample.end - received, leader: committee.leader(of: view))

@@ -57,10 +57,16 @@ public struct Header: WireCodable, Hashable, Sendable {
     Array(rules.proposalDomain.utf8) + hash.bytes
   }
 
-  /// VER-4: the version in four bytes, then 28 zero bytes that are reserved for a hash of fields that travel beside the header.
+  /// What the proposer of this header signs. `hash` is its hash.
+  func signingBytes(of hash: Digest, under rules: ProtocolRules) -> [UInt8] {
+    isCandidate(under: rules) ? Self.candidateSigningBytes(of: hash) : Self.signingBytes(of: hash, under: rules)
+  }
+
+  /// VER-4: the version in four bytes, a byte that is 1 in a candidate (ASYNC-4), and 27 reserved zero bytes.
   /// Version 1 has this optional field and leaves it out, so verifiers of version 1 decode and hash newer headers unchanged.
-  public static func extensionSlot(under rules: ProtocolRules) -> Digest? {
-    rules.marksHeaders ? Digest(words: (UInt64(rules.version.byteSwapped) << 32, 0, 0, 0)) : nil
+  public static func extensionSlot(under rules: ProtocolRules, isCandidate: Bool = false) -> Digest? {
+    guard rules.marksHeaders else { return nil }
+    return Digest(words: (UInt64(rules.version.byteSwapped) << 32 | (isCandidate ? 1 << 24 : 0), 0, 0, 0))
   }
 
   public func encode(to writer: inout WireWriter) {
@@ -127,10 +133,8 @@ public struct SignedHeader: WireCodable, Hashable, Sendable {
 
   /// For whoever has the header's hash already.
   func verify(hash: Digest, committee: Committee, scheme: SignatureScheme) -> Bool {
-    guard header.leader == committee.leader(of: header.view), let key = committee.key(of: header.leader) else {
-      return false
-    }
-    return scheme.verify(signature, Header.signingBytes(of: hash, under: committee.protocolRules), by: key)
+    guard committee.mayPropose(header), let key = committee.key(of: header.leader) else { return false }
+    return scheme.verify(signature, header.signingBytes(of: hash, under: committee.protocolRules), by: key)
   }
 }
 

@@ -1,5 +1,6 @@
 // The door of the state machine: its settings, what it starts from, what it is told and what it asks for.
 
+public import Election
 public import Primitives
 
 /// Time as the host sees it: the monotonic clock drives timers, the wall clock only CONS-14.
@@ -110,6 +111,8 @@ extension Consensus {
     /// The host holds something to order that the cut of `parentCandidate` lacks (CONS-1, CONS-13). Stays until told
     /// otherwise.
     case work(Bool)
+    /// ASYNC-5: this committee's coin in the host's final state; nil if it has none. Stays until told otherwise.
+    indirect case coin((any LeaderCoin)?)
     /// The answer to `.wantProposal`.
     indirect case proposalContent(
       view: View, parent: Digest, cut: [UInt8], executedHeight: Height, executedRoot: Digest, historyRoot: Digest,
@@ -135,7 +138,7 @@ extension Consensus {
     case send(to: ValidatorIndex, ConsensusMessage)
     /// To every other validator.
     case broadcast(ConsensusMessage)
-    /// This node leads the view and may propose over `parent`: answer with `.proposalContent`.
+    /// This node leads the view, or stands in its election, and may propose over `parent`: answer with `.proposalContent`.
     indirect case wantProposal(view: View, parent: Header, parentHash: Digest)
     /// Check the cut against the parent's and fetch its data: answer with `.verdict`.
     indirect case validate(block: Digest, Proposal)
@@ -169,5 +172,9 @@ extension Consensus {
     public var slowFinals: UInt64 = 0
     public var proposalsMade: UInt64 = 0
     public var standstills: UInt64 = 0
+    /// Elections that this node joined, and candidates among the final blocks.
+    public var elections: UInt64 = 0
+    public var electedFinals: UInt64 = 0
+    public var invalidElectionMessages: UInt64 = 0
   }
 }

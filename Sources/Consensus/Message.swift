@@ -1,5 +1,6 @@
 // What validators say to each other about agreement, and what each writes into its journal. Decoding is bounded.
 
+public import Election
 public import Primitives
 public import Sodium
 public import Wire
@@ -35,10 +36,11 @@ public enum Evidence: WireCodable, Hashable, Sendable {
     switch self {
     case .headers(let a, let b):
       a.header != b.header && a.header.view == b.header.view && a.header.epoch == committee.epoch
-        && b.header.epoch == committee.epoch && a.verify(committee: committee, scheme: scheme)
+        && b.header.epoch == committee.epoch && !a.header.isCandidate(under: committee.protocolRules)
+        && !b.header.isCandidate(under: committee.protocolRules) && a.verify(committee: committee, scheme: scheme)
         && b.verify(committee: committee, scheme: scheme)
     case .votes(let a, let b):
-      a.contradicts(b) && a.verify(committee: committee, scheme: scheme)
+      a.contradicts(b, under: committee.protocolRules) && a.verify(committee: committee, scheme: scheme)
         && b.verify(committee: committee, scheme: scheme)
     }
   }
@@ -139,9 +141,13 @@ public indirect enum ConsensusMessage: WireCodable, Hashable, Sendable {
   case recoveryQuery(nonce: UInt64)
   /// From durable state, by a validator that is not amnesiac: its view and the certificate that proves it.
   case recoveryAnswer(nonce: UInt64, view: View, entry: Certificate?)
+  /// From version 2: a proposal in an election, from its proposer or relayed (ASYNC-4, ASYNC-6).
+  case candidate(Candidate)
+  case election(ElectionMessage)
 
   public var expectedBytes: Int {
     switch self {
+    case .candidate(let candidate): candidate.expectedBytes
     case .proposal(let proposal): proposal.expectedBytes
     case .certificate(let certificate): certificate.expectedBytes
     case .status: 960
@@ -181,6 +187,12 @@ public indirect enum ConsensusMessage: WireCodable, Hashable, Sendable {
       writer.write(nonce)
       writer.write(view)
       writer.write(entry)
+    case .candidate(let candidate):
+      writer.write(UInt8(10))
+      writer.write(candidate)
+    case .election(let message):
+      writer.write(UInt8(11))
+      writer.write(message)
     }
   }
 
@@ -197,6 +209,8 @@ public indirect enum ConsensusMessage: WireCodable, Hashable, Sendable {
     case 9:
       self = .recoveryAnswer(
         nonce: try reader.read(), view: try reader.readOrdinal(), entry: try reader.readOptional())
+    case 10: self = .candidate(try Candidate(from: &reader))
+    case 11: self = .election(try ElectionMessage(from: &reader))
     default: throw reader.invalid("consensus message")
     }
   }
@@ -214,9 +228,12 @@ public indirect enum JournalEntry: WireCodable, Hashable, Sendable {
   case floor(View)
   /// Votes may have been forgotten (true), or it is safe again to vote above the floor (false).
   case amnesiac(Bool)
+  /// ASYNC-8: this node's candidate. It never proposes another in that view.
+  case candidate(Candidate)
 
   public var expectedBytes: Int {
     switch self {
+    case .candidate(let candidate): candidate.expectedBytes
     case .proposal(let proposal): proposal.expectedBytes
     case .certificate(let certificate): certificate.expectedBytes
     default: 192
@@ -244,6 +261,9 @@ public indirect enum JournalEntry: WireCodable, Hashable, Sendable {
     case .amnesiac(let amnesiac):
       writer.write(UInt8(6))
       writer.write(amnesiac)
+    case .candidate(let candidate):
+      writer.write(UInt8(7))
+      writer.write(candidate)
     }
   }
 
@@ -255,6 +275,7 @@ public indirect enum JournalEntry: WireCodable, Hashable, Sendable {
     case 4: self = .proposal(try Proposal(from: &reader))
     case 5: self = .floor(try reader.readOrdinal())
     case 6: self = .amnesiac(try reader.readBool())
+    case 7: self = .candidate(try Candidate(from: &reader))
     default: throw reader.invalid("journal entry")
     }
   }

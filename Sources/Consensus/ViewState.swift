@@ -20,10 +20,15 @@ struct BlockState: Sendable {
   /// This node's share of the signature on that root.
   var frostShare: [UInt8] = []
   var isFinal = false
+  /// ASYNC-4: known from its header.
+  var isCandidate: Bool = false
   var validateAsked = false
   var notarizedTold = false
 
   init(hash: Digest) { self.hash = hash }
+
+  /// Its header is held and is the scheduled leader's: only those enter CONS-4 and CONS-9.
+  var isOrdinary: Bool { $header != nil && (!isCandidate || Mutant.has(.losingCandidatesCounted)) }
 
   /// The host has to hear of it.
   var isUntold: Bool { $proposal != nil && (!validateAsked || !notarizedTold && $notarization != nil) }
@@ -58,12 +63,18 @@ struct VoterRecord: Sendable {
   }
 
   /// One that contradicts `vote`.
-  func rival(of vote: Vote) -> Vote? {
-    if let first = $first, first.value.contradicts(vote) { return first.value }
-    if let fallback = fallbacks.first(where: { $0.contradicts(vote) }) { return fallback }
-    if let finalize = $finalize, finalize.value.contradicts(vote) { return finalize.value }
-    if let attest = $attest, attest.value.contradicts(vote) { return attest.value }
+  func rival(of vote: Vote, under rules: ProtocolRules) -> Vote? {
+    if let first = $first, first.value.contradicts(vote, under: rules) { return first.value }
+    if let fallback = fallbacks.first(where: { $0.contradicts(vote, under: rules) }) { return fallback }
+    if let finalize = $finalize, finalize.value.contradicts(vote, under: rules) { return finalize.value }
+    if let attest = $attest, attest.value.contradicts(vote, under: rules) { return attest.value }
     return nil
+  }
+
+  /// CONS-5, ASYNC-6: its only ballot is for `block`, so it may send Finalize.
+  func hasVotedOnly(for block: Digest?) -> Bool {
+    guard let first = $first else { return fallbacks.count == 1 && fallbacks[0].block == block }
+    return first.value.block == block && (fallbacks.isEmpty || Mutant.has(.finalizeAfterFallback))
   }
 
   func hasBallot(for block: Digest?) -> Bool {
@@ -115,7 +126,8 @@ struct ViewState: Sendable {
   }
 
   func block(_ hash: Digest) -> BlockState? { place(of: hash).map { blocks[$0] } }
-  var headers: Int { blocks.indices.count { blocks[$0].$header != nil } }
+  /// Ordinary headers.
+  var headers: Int { blocks.indices.count { blocks[$0].isOrdinary } }
   var isNotarized: Bool { blocks.indices.contains { blocks[$0].$notarization != nil } }
   var isCertified: Bool { $nullification != nil || isNotarized }
   var isFinal: Bool { blocks.indices.contains { blocks[$0].isFinal } }
@@ -160,7 +172,7 @@ struct ViewState: Sendable {
   func choices() -> (firsts: [Choice], blocks: [Digest]) {
     // A header without first votes matters only as proof of equivocation: colluders could otherwise name more than the
     // rules count.
-    let held = blocks.indices.filter { blocks[$0].$header != nil }.map { blocks[$0].hash }
+    let held = blocks.indices.filter { blocks[$0].isOrdinary }.map { blocks[$0].hash }
     var known = held.filter { hash in count { $0.$first?.value.block == hash } > 0 }
     for hash in held where known.count < 2 && !known.contains(hash) { known.append(hash) }
     let firsts = voters.map { voter -> Choice in

@@ -8,9 +8,9 @@ public struct ElectionMessage: WireCodable, Hashable, Sendable {
   public enum Content: Hashable, Sendable {
     /// ASYNC-3: the sender waits for an election.
     case call(Call)
-    /// ASYNC-4: the sender could vote for the receiver's candidate.
+    /// ASYNC-4: the sender holds the receiver's candidate, and has judged it.
     case have
-    /// ASYNC-5: Q validators could vote for the sender's candidate.
+    /// ASYNC-5: Q validators have answered Have to the sender.
     case ready
     /// ASYNC-5: the sender's share of the coin with this key.
     case share(key: PublicKey, [UInt8])
