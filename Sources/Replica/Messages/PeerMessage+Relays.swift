@@ -35,7 +35,11 @@ extension ConsensusMessage {
       (status.entry, status.highestFinal, status.latestVote) = (nil, nil, nil)
       return .status(status)
     case .recoveryAnswer(let nonce, let view, _): return .recoveryAnswer(nonce: nonce, view: view, entry: nil)
-    case .getProposal, .getCertificates, .recoveryQuery: return self
+    case .candidate(var candidate):
+      guard candidate.proposal.header.leader == peer else { return nil }
+      (candidate.proposal.parentCertificate, candidate.proposal.nullifications) = (nil, [])
+      return .candidate(candidate)
+    case .getProposal, .getCertificates, .recoveryQuery, .election: return self
     }
   }
 }
