@@ -67,9 +67,11 @@ extension Consensus {
       if content && !fetches[place].content { fetches[place].content = true }
       return
     }
-    if fetches.count >= ConsensusLimits.fetches {
+    if fetches.count >= ConsensusLimits.fetches, !isFirstVoted(hash, in: view) {
       // What a quorum vouches for goes before what somebody claims.
-      guard block?.$notarization != nil, let place = fetches.firstIndex(where: { !isNotarized($0.hash) }) else {
+      guard block?.$notarization != nil,
+        let place = fetches.firstIndex(where: { !isNotarized($0.hash) && !isFirstVoted($0.hash, in: $0.view) })
+      else {
         return
       }
       fetches.remove(at: place)
@@ -134,7 +136,13 @@ extension Consensus {
     guard fetch.view > head.view else { return false }
     let block = held(fetch.hash)
     if fetch.content ? block?.$proposal != nil : block?.$header != nil { return false }
-    return fetch.attempts <= 3 * committee.n || block?.$notarization != nil
+    return fetch.attempts <= 3 * committee.n || block?.$notarization != nil || isFirstVoted(fetch.hash, in: fetch.view)
+  }
+
+  /// Whether a first vote of the current view names this block. The view may not end without its header (Lemma 6, ASYNC-2), so
+  /// these at most n fetches are neither crowded out nor given up.
+  private func isFirstVoted(_ hash: Digest, in view: View) -> Bool {
+    view == self.view && views[view]?.voters.contains { $0.$first?.value.block == hash } == true
   }
 
   /// Another validator, by any number.
