@@ -49,7 +49,7 @@ public struct BlockExecutor {
       terms: KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing))
     var input: BlockInput = BlockInput(
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
-      conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.leader(of: block.header.view))])
+      conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.proposer(of: block.header))])
     for purpose: KeyPurpose in KeyPurpose.allCases {
       system.advanceCommitteeKeys(
         for: purpose, block, orderedBy: committee, isOn: isOn(purpose),
@@ -159,14 +159,19 @@ public struct BlockExecutor {
     let keys = system.keys.settings
     // V8
     guard keys.isOn else { return nil }
+    // H11: an election shows the state of the network, not that of a validator.
+    guard !block.header.isCandidate(under: committee.protocolRules) else { return nil }
+    let endsEpoch: Bool = system.keys.blocksToNextEpoch(after: block.header.height) == 1
     let view = block.header.view
+    if block.followsCandidate {
+      let everybody: [ValidatorIndex] = committee.keys.indices.map { ValidatorIndex(truncatingIfNeeded: $0) }
+      return BlockConduct(leader: committee.leader(of: view), skipped: [], spoke: everybody, endsEpoch: endsEpoch)
+    }
     let first = max(block.parentView.saturatingAdding(1), view.subtracting(BlockConduct.viewsMax) ?? 0)
     var skipped: [ValidatorIndex] = []
     if first < view { skipped = (first..<view).map { committee.leader(of: $0) } }
     let spoke = block.cut.tips.filter { $0.sequence > block.parentCut.sequence(of: $0.lane) }.map(\.lane)
-    return BlockConduct(
-      leader: committee.leader(of: view), skipped: skipped, spoke: spoke,
-      endsEpoch: system.keys.blocksToNextEpoch(after: block.header.height) == 1)
+    return BlockConduct(leader: committee.leader(of: view), skipped: skipped, spoke: spoke, endsEpoch: endsEpoch)
   }
 
   // MARK: Queries that refresh a cache of the clearing house

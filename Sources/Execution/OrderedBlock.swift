@@ -12,6 +12,8 @@ public struct OrderedBlock {
   let cut: LaneCut
   let parentView: View
   let parentCut: LaneCut
+  /// The parent was proposed in an election.
+  let followsCandidate: Bool
   private(set) var batches: [HeldBatch] = []
   public private(set) var transactions: [TransactionInput] = []
   private(set) var keyMessages: [LaneKeyMessage] = []
@@ -21,11 +23,12 @@ public struct OrderedBlock {
   /// For each of `batches`.
   private var checks: [[TransactionInput]] = []
 
-  public init(header: Header, cut: LaneCut, parentView: View, parentCut: LaneCut) {
+  public init(header: Header, cut: LaneCut, parentView: View, parentCut: LaneCut, followsCandidate: Bool = false) {
     self.header = header
     self.cut = cut
     self.parentView = parentView
     self.parentCut = parentCut
+    self.followsCandidate = followsCandidate
   }
 
   /// Adds the next batch in execution order. `checked` has the result of `TransactionCheck` for each of its entries.

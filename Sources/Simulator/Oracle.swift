@@ -42,7 +42,7 @@ struct Oracle {
     if block.header.epoch != committee.epoch {
       committee = Committee(chain: chain, epoch: block.header.epoch, keys: committee.keys, protocolRules: rules)
     }
-    let leader: PublicKey = committee.keys[Int(committee.leader(of: block.header.view))]
+    let leader: PublicKey = committee.keys[Int(committee.proposer(of: block.header))]
     results[block.header.height] = (block.executed, rules, leader)
   }
 

@@ -84,7 +84,7 @@ public struct SealBarrier: StateTables {
       return end(.abandoned, with: block)
     case .wait:
       if BarrierRule.isLate(elapsed: elapsed) {
-        update(committee.keys[Int(committee.leader(of: block.header.view))]) { $0.hasLedLate = true }
+        update(committee.keys[Int(committee.proposer(of: block.header))]) { $0.hasLedLate = true }
       }
       return hold(block, orderedBy: committee)
     }

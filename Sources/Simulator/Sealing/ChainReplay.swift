@@ -20,7 +20,7 @@ final class ChainReplay {
   private(set) var executor: BlockExecutor
   private(set) var height: Height = 0
   private var committee: Committee
-  private var parent: (view: View, cut: LaneCut) = (0, LaneCut())
+  private var parent: (header: Header, cut: LaneCut) = (Proposal.genesis(chain: .zero).header, LaneCut())
 
   init(_ genesis: LedgerState) {
     executor = BlockExecutor(clearing: genesis.clearing, system: genesis.system, tree: genesis.tree)
@@ -33,7 +33,9 @@ final class ChainReplay {
       let cut: LaneCut = try? WireReader.decode(LaneCut.self, from: block.proposal.cut)
     else { return nil }
     let header: Header = block.proposal.header
-    var ordered: OrderedBlock = OrderedBlock(header: header, cut: cut, parentView: parent.view, parentCut: parent.cut)
+    var ordered: OrderedBlock = OrderedBlock(
+      header: header, cut: cut, parentView: parent.header.view, parentCut: parent.cut,
+      followsCandidate: parent.header.isCandidate(under: committee.protocolRules))
     var transactions: [(hash: Digest, lane: PublicKey, bytes: Int)] = []
     for batch in block.batches {
       let held: HeldBatch = HeldBatch(batch, chain: Committee.laneChain(simulation.chain, committee.epoch))
@@ -43,10 +45,10 @@ final class ChainReplay {
         transactions.append((input.hash, committee.keys[Int(batch.lane)], bytes.count))
       }
     }
-    let leader: PublicKey = committee.keys[Int(committee.leader(of: header.view))]
+    let leader: PublicKey = committee.keys[Int(committee.proposer(of: header))]
     let executed: ExecutedBlock = executor.apply(ordered, orderedBy: committee)
     executor.release()
-    (height, parent) = (header.height, (header.view, executed.endsCommittee ? LaneCut() : cut))
+    (height, parent) = (header.height, (header, executed.endsCommittee ? LaneCut() : cut))
     if executed.endsCommittee { committee = Committee(of: executor.clearing) }
     guard executed.stateRoot == stored.stateRoot else { return nil }
     return Block(header: header, leader: leader, transactions: transactions, result: executed.result)
