@@ -185,7 +185,7 @@ extension Replica {
     prepareNonces(ahead: Certifier.noncesAhead, into: &effects)
   }
 
-  /// This node has just cast a first vote. Nonces that are nearly due share its write to each peer.
+  /// This node has just cast a first vote, or one for a candidate. Nonces that are nearly due share its write to each peer.
   mutating func announceNoncesWithVote(into effects: inout [Effect]) {
     prepareNonces(ahead: Certifier.noncesAhead + Certifier.noncesEarly, into: &effects)
   }

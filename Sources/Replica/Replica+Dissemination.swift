@@ -164,12 +164,42 @@ extension Replica {
 
   /// CONS-3: a verdict on a proposed block: at once, or when the data has come.
   mutating func validate(_ hash: Digest, _ proposal: Proposal, at now: Moment) {
+    // BOUND-5: a candidate with a vote from before a restart is treated like an ordinary block, which keeps its data.
+    if proposal.header.isCandidate(under: committee.protocolRules), !consensus.hasBallot(for: hash) {
+      guard let cut = LaneCut(canonical: proposal.cut) else {
+        return ordering.stepConsensus(.verdict(block: hash, .invalid), at: now)
+      }
+      proposals.candidates.add(CandidateQueue.Entry(hash: hash, header: proposal.header, cut: cut))
+      return judgeCandidates(after: .proposed(block: hash), at: now)
+    }
     guard insert(hash, proposal) else { return ordering.stepConsensus(.verdict(block: hash, .invalid), at: now) }
-    guard proposals.awaitVerdict(on: hash, leader: { ordering.consensus.proposal($0)?.header.leader }) else { return }
-    retryVerdicts(at: now)
+    if awaitVerdict(on: hash) { retryVerdicts(at: now) }
   }
 
-  mutating func retryVerdicts(at now: Moment) {
+  /// False if the block is waiting already.
+  @discardableResult mutating func awaitVerdict(on hash: Digest) -> Bool {
+    proposals.awaitVerdict(on: hash, leader: { ordering.consensus.proposal($0)?.header.leader })
+  }
+
+  /// ASYNC-4: verdicts on the candidates of the current view.
+  mutating func judgeCandidates(after change: CandidateQueue.Change, at now: Moment) {
+    guard !proposals.candidates.isEmpty else { return }
+    for var candidate in proposals.candidates.take(in: consensus.view, after: change) {
+      let parentHash: Digest = candidate.header.parentHash
+      if consensus.isNotarized(parentHash) { insertAncestors(through: parentHash) }
+      // One that was only fetched as the parent of another must not use its proposer's pins and requests.
+      if consensus.isInElection(candidate.hash), let parent = blocks[parentHash],
+        let verdict = ordering.verdict(on: &candidate, over: parent, at: now.monotonic)
+      {
+        ordering.stepConsensus(.verdict(block: candidate.hash, verdict), at: now)
+      } else {
+        proposals.candidates.add(candidate)
+      }
+    }
+  }
+
+  mutating func retryVerdicts(after change: CandidateQueue.Change = .anything, at now: Moment) {
+    judgeCandidates(after: change, at: now)
     guard proposals.hasVerdictsWaiting else { return }
     for hash in proposals.takeVerdictsWaiting() {
       // What finality has passed needs no vote, and its data may not even exist.
@@ -188,7 +218,8 @@ extension Replica {
     if !blocks.contains(hash), let proposal = consensus.proposal(hash), !insert(hash, proposal) { return .invalid }
     guard let block = blocks[hash], let parent = blocks[block.header.parentHash] else { return nil }
     if block.header.historyRoot != parent.history.root { return .invalid }
-    return ordering.verdict(on: block, over: parent, at: now.monotonic)
+    return ordering.verdict(
+      on: block, isCandidate: block.header.isCandidate(under: committee.protocolRules), over: parent, at: now.monotonic)
   }
 
   /// Adds a proposed block to the tree; false when it is malformed. A block whose parent is unknown is not kept: whoever

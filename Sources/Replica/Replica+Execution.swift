@@ -41,7 +41,10 @@ extension Replica {
   public mutating func liquidations() -> [LiquidationView] { executor.liquidations() }
 
   mutating func notarized(_ hash: Digest, _ proposal: Proposal) {
-    if insert(hash, proposal) { blocks.noteNotarized(hash) }
+    guard insert(hash, proposal) else { return }
+    blocks.noteNotarized(hash)
+    // ASYNC-6: it left the candidate queue with its view, and a late vote needs a verdict.
+    if proposal.header.isCandidate(under: committee.protocolRules) { awaitVerdict(on: hash) }
   }
 
   /// The committee or an address of it is another one; the host's sessions follow.
@@ -94,7 +97,8 @@ extension Replica {
       return false
     }
     var ordered: OrderedBlock = OrderedBlock(
-      header: header, cut: block.cut, parentView: parent.header.view, parentCut: parent.cut)
+      header: header, cut: block.cut, parentView: parent.header.view, parentCut: parent.cut,
+      followsCandidate: parent.header.isCandidate(under: committee.protocolRules))
     for held in batches {
       verify(held.batch, hash: held.hash, into: &effects)
       guard let transactions = mempool.checkedTransactions(of: held.hash) else { return false }

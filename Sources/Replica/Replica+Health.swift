@@ -56,6 +56,8 @@ extension Replica {
     guard settings.reportsLate, role.isValidator, !ordering.isLaneSuspended, !isBehind, isTimeToSpeak(at: height) else {
       return
     }
+    // H11: the round trips that it remembers may be those of an attack.
+    guard !ordering.wasInFallback(since: now.monotonic - RoundTrips.memory) else { return }
     let late = peers.roundTrips.late(above: settings.lateAfter)
     guard !late.isEmpty else { return }
     let bytes = identity.transaction(

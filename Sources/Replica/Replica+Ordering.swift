@@ -33,12 +33,17 @@ extension Replica {
     case .send(let peer, let message): effects.append(.send(to: peer, bound(.consensus(message))))
     case .broadcast(let message):
       // D2: the open batch shares the vote's sync, and reaches the next leader just before the vote that lets it propose.
-      if case .vote(let vote) = message, vote.kind == .first, lanes.sealsWithVote {
+      // An election has no first votes, so its fallback vote stands in.
+      let isBallot: Bool =
+        if case .vote(let vote) = message { vote.kind == .first || vote.kind == .fallback && lanes.isInFallback } else {
+          false
+        }
+      if isBallot, lanes.sealsWithVote {
         ordering.stepLanes(.seal, at: now)
         drainLanes(at: now, into: &effects)
       }
       effects.append(.broadcast(bound(.consensus(message))))
-      if case .vote(let vote) = message, vote.kind == .first { announceNoncesWithVote(into: &effects) }
+      if isBallot { announceNoncesWithVote(into: &effects) }
     case .wantProposal(let view, _, let parentHash): requestProposal(in: view, over: parentHash)
     case .validate(let block, let proposal): validate(block, proposal, at: now)
     case .notarized(let block, let proposal):
@@ -55,6 +60,7 @@ extension Replica {
       if tuner.enterView(nullifiedInARow: ordering.nullifiedInARow, f: committee.f, at: now.monotonic) {
         ordering.apply(tuner.profile)
       }
+      judgeCandidates(after: .anything, at: now)
     case .stateVote(let vote, let isCounted): take(stateVote: vote, isCounted: isCounted, into: &effects)
     case .needProposal: break
     case .timer(let at): ordering.wakeConsensus(at: at)
@@ -82,7 +88,7 @@ extension Replica {
     case .held(let batch, let hash):
       tuner.meter.noteBatch(batch.transactions, isOwn: batch.lane == index)
       verify(batch, hash: hash, into: &effects)
-      retryVerdicts(at: now)
+      retryVerdicts(after: .held(batch: hash), at: now)
     case .refused(let transaction, _): refuse(transaction, into: &effects)
     case .report(let peer, let fault):
       if fault == .fork { noticeFork(of: peer) }

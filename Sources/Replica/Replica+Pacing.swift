@@ -28,20 +28,22 @@ extension Replica {
     // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
     let reached: View = committee.quorum == 1 ? consensus.lastFinalView : finalView
     if let wanted = reads.viewWanted, wanted > reached { return .urgent }
+    // PACE-6: a validator that waits for an election may be its leader, and runs no timer.
+    let isLeader: Bool = consensus.leader == index || consensus.isWaitingForElection
     let cut: LaneCut? = blocks.cut(of: parent)
     let pace: SealingPace? = sealingPace(over: parent)
     let closeTime: Instant? = pace?.closeTime(
-      isLeader: consensus.leader == index, viewEntry: consensus.viewEntryTime, at: moment)
+      isLeader: isLeader, viewEntry: consensus.viewEntryTime, at: moment)
     if let closeTime, closeTime <= now { return .urgent }
     if let cut, lanes.hasWork(beyond: cut) {
-      if let work = pace?.bundleWork(in: lanes, beyond: cut, isLeader: consensus.leader == index) { return work }
+      if let work = pace?.bundleWork(in: lanes, beyond: cut, isLeader: isLeader) { return work }
       guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else {
         let pause: Instant = tuner.pause(at: now)
-        return pause > 0 && consensus.leader == index ? .paused(dueAt: consensus.viewEntryTime + pause) : .urgent
+        return pause > 0 && isLeader ? .paused(dueAt: consensus.viewEntryTime + pause) : .urgent
       }
       // TUNE-3: only a leader stops gathering. A voter's timer must allow for a leader with another profile.
-      if tuner.skipsGathering, consensus.leader == index || Mutant.has(.voterSkipsGathering) { return .urgent }
-      return .prices(isComplete: count == committee.n && consensus.leader == index)
+      if tuner.skipsGathering, isLeader || Mutant.has(.voterSkipsGathering) { return .urgent }
+      return .prices(isComplete: count == committee.n && isLeader)
     }
     if let cut, parent != consensus.lastFinalHash, !lanes.isOrdered(cut) || blocks.hasSpeculativeSealing {
       return .unfinalParent(dueAt: min(consensus.viewEntryTime + consensus.measuredDelay, closeTime ?? .max))
@@ -49,7 +51,7 @@ extension Replica {
     if let closeTime { return .paused(dueAt: closeTime) }
     // PACE-3: only the leader, so that nobody's timer depends on it.
     let isPauseOver: Bool = now - consensus.viewEntryTime >= BlockPacer.progressInterval
-    guard isPauseOver, consensus.leader == index else { return .none }
+    guard isPauseOver, isLeader else { return .none }
     return isProcedureUnderWay || pace?.countsBlocks(members: committee.keys, at: moment.wall) == true
       ? .progress : .none
   }

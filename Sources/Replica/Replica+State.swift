@@ -22,6 +22,8 @@ extension Replica {
   @inlinable public var system: SystemState { @inline(__always) _read { yield executor.system } }
   @inlinable public var tree: StateTree { @inline(__always) _read { yield executor.tree } }
 
+  public var fallback: FallbackStatus { ordering.fallback }
+
   /// How many records have to be durable before the next block can be final here; nil where none waits for the journal. The
   /// host begins a write, and steps again when it is done.
   public var journalWanted: UInt64? { journal.wanted }

@@ -102,6 +102,8 @@ extension Replica {
     // TUNE-5: the network is much the same as before.
     var timers: ConsensusSettings = settings.consensus
     timers.delayInitial = consensus.measuredDelay
+    let former: Ordering = ordering
+    defer { ordering.succeed(former) }
     ordering = Ordering(
       committee: committee, index: index, identity: identity, consensusSettings: timers, laneSettings: settings.lanes,
       recovered: Recovered(

@@ -60,7 +60,7 @@ import Wire
       (vote(.first, 1), vote(.first, 2)), (vote(.first, 1), vote(.first, nil)),
       (vote(.finalize, 1), vote(.finalize, 2)), (vote(.finalize, 1, root: 1), vote(.finalize, 1, root: 2)),
       (vote(.finalize, 1), vote(.first, 2)), (vote(.finalize, 1), vote(.first, nil)),
-      (vote(.finalize, 1), vote(.fallback, nil)), (vote(.finalize, 1), vote(.fallback, 1)),
+      (vote(.finalize, 1), vote(.fallback, nil)), (vote(.finalize, 1), vote(.fallback, 2)),
     ]
     for (a, b) in pairs {
       var guilty = guilty
@@ -141,6 +141,29 @@ import Wire
     forged = header(2)
     forged.header.leader = (forged.header.leader + 1) % 4
     #expect(judge(header(1), forged) == nil)
+  }
+
+  @Test(arguments: [1, 2] as [ProtocolVersion])
+  func `ASYNC-6: a fallback and a Finalize for one block are an offence only under version 1`(version: ProtocolVersion)
+  {
+    let committee = Committee(
+      chain: Self.chain, epoch: 2, keys: Self.keys, protocolRules: ProtocolRules(version: version))
+    let (a, b) = (vote(.fallback, 1, in: committee), vote(.finalize, 1, in: committee))
+    let expected = version == 1 ? EvidenceVerdict(offender: Self.keys[1], place: 9, versions: [1]) : nil
+    #expect(verdict(a, b) == expected && verdict(b, a) == expected)
+  }
+
+  @Test func `ASYNC-4: a candidate of the scheduled leader is never evidence`() {
+    func candidate(_ salt: UInt64) -> SignedHeader {
+      var header = header(salt).header
+      header.extensionSlot = Header.extensionSlot(under: .newest, isCandidate: true)
+      let bytes = Header.candidateSigningBytes(of: header.hash(chain: Self.chain))
+      return SignedHeader(header: header, signature: Signer.standIn(Self.keys[Int(header.leader)]).sign(bytes))
+    }
+    #expect(candidate(1).verify(committee: Self.committee, scheme: .standIn))
+    for (a, b) in [(candidate(1), candidate(2)), (candidate(1), header(2)), (header(1), candidate(1))] {
+      #expect(verdict(.doubleProposal, Evidence.headers(a, b).wireBytes) == nil)
+    }
   }
 
   @Test func `J6: two batches of one place in a lane`() {

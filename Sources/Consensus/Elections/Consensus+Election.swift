@@ -18,6 +18,11 @@ extension Consensus {
   /// The leader that the coin has named in the current view.
   public var electedLeader: ValidatorIndex? { elections[view]?.election.leader }
 
+  /// ASYNC-4: whether this is the first candidate of its proposer in the current view, the only one that may get a vote.
+  public func isInElection(_ hash: Digest) -> Bool {
+    header(hash).flatMap { elections[view]?.candidates(of: $0.leader).first?.hash } == hash
+  }
+
   /// ASYNC-1, ASYNC-7
   public var prefersElection: Bool { isInFallback && !elections.policy.isReserved(view) }
 

@@ -109,6 +109,8 @@ extension PeerMessage {
       }
     case .consensus(.certificate), .blocks, .certificate: .votes
     case .consensus(.evidence), .consensus(.getProposal), .consensus(.getCertificates): .none
+    // ASYNC-8: of an election, only the candidate and the votes are journaled.
+    case .consensus(.election): .none
     // They promise nothing, but wait so as to leave in one write with the vote that they follow.
     case .nonces: .votes
     case .lane(.getBatches), .lane(.getTip), .lane(.tip), .readProbe, .tip, .getBlocks,
@@ -130,6 +132,7 @@ extension PeerMessage {
   /// chain is at.
   public var minimumVersion: ProtocolVersion {
     switch self {
+    case .consensus(.candidate), .consensus(.election): 2
     case .consensus, .lane, .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .nonces, .certificate, .share,
       .transaction, .overlay, .getState, .state, .echo, .echoed:
       1

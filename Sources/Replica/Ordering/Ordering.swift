@@ -3,6 +3,7 @@
 public import Consensus
 import Execution
 public import Gossip
+import Ledger
 import Primitives
 import Tuning
 
@@ -21,6 +22,10 @@ import Tuning
   private(set) var nullifiedInARow: Int = 0
   /// From the ledger, for agreement when it starts.
   private var recentRoots: [(height: Height, root: Digest)]
+  /// What earlier committees counted.
+  private var formerFallback: FallbackStatus = FallbackStatus()
+  /// When this node last began or ended a view in fallback.
+  private var fallbackAt: Instant?
 
   init(
     committee: Committee, index: ValidatorIndex?, identity: NodeIdentity, consensusSettings: ConsensusSettings,
@@ -38,6 +43,15 @@ import Tuning
       suspended: isLaneSuspended, rules: committee.protocolRules)
     self.recentRoots = recentRoots
   }
+
+  /// Carries over what outlasts a committee.
+  mutating func succeed(_ former: borrowing Ordering) {
+    (formerFallback, fallbackAt) = (former.fallback, former.fallbackAt)
+  }
+
+  var fallback: FallbackStatus { FallbackStatus(of: consensus, after: formerFallback) }
+
+  func wasInFallback(since time: Instant) -> Bool { consensus.isInFallback || fallbackAt.map { $0 >= time } ?? false }
 
   /// `finalCut` is the cut of the ledger's last block, if it has one.
   mutating func start(after finalCut: LaneCut?, at now: Moment) {
@@ -66,6 +80,12 @@ import Tuning
   /// Tells the lanes that consensus entered `view` with `certificate`.
   mutating func enter(_ view: View, with certificate: Certificate?, leader: ValidatorIndex, at now: Moment) {
     nullifiedInARow = certificate?.kind == .nullification ? nullifiedInARow + 1 : 0
+    let isInFallback: Bool = consensus.isInFallback
+    if isInFallback || lanes.isInFallback { fallbackAt = now.monotonic }
+    lanes.isInFallback = isInFallback
+    // BOUND-5: others may need the data of a block that this node voted for, until Q validators have executed it or another.
+    let settled: View = consensus.lastStateFinalView
+    lanes.unpin { $0.view < view && ($0.view <= settled || !consensus.hasBallot(for: $0.block)) }
     stepLanes(
       .enteredView(view, leader: leader, nullifiedInARow: nullifiedInARow, delay: consensus.currentDelay), at: now)
   }
@@ -111,13 +131,38 @@ import Tuning
   // MARK: Batches
 
   /// CONS-3: judges the data of a proposed block. Returns nil, and fetches the data, if some is missing.
-  mutating func verdict(on block: Block, over parent: Block, at now: Instant) -> DataVerdict? {
-    switch lanes.verdict(block.cut, over: parent.cut, view: block.header.view, leader: block.header.leader) {
+  mutating func verdict(on block: Block, isCandidate: Bool, over parent: Block, at now: Instant) -> DataVerdict? {
+    let (view, leader): (View, ValidatorIndex) = (block.header.view, block.header.leader)
+    if view >= consensus.view || consensus.hasBallot(for: block.hash) {
+      lanes.pin(
+        ProposedCut(
+          block: block.hash, view: view, proposer: leader, isCandidate: isCandidate, cut: block.cut, parent: parent.cut)
+      )
+    }
+    switch lanes.verdict(block.cut, over: parent.cut, view: view, leader: leader) {
     case .available: return .available(omission: false)
-    case .omission: return .available(omission: true)
+    case .omission: return .available(omission: !isCandidate)
     case .invalid: return .invalid
     case .missing(let missing):
-      lanes.fetch(missing, from: block.header.leader, at: now, into: &laneEffects)
+      lanes.fetch(missing, from: leader, isVoteWaiting: !isCandidate, at: now, into: &laneEffects)
+      return nil
+    }
+  }
+
+  /// ASYNC-4: the same for a candidate of the current view, whose omissions are no objection.
+  mutating func verdict(on candidate: inout CandidateQueue.Entry, over parent: Block, at now: Instant) -> DataVerdict? {
+    let header: Header = candidate.header
+    guard header.historyRoot == parent.history.root else { return .invalid }
+    let proposed: ProposedCut = ProposedCut(
+      block: candidate.hash, view: header.view, proposer: header.leader, isCandidate: true, cut: candidate.cut,
+      parent: parent.cut)
+    lanes.pin(proposed)
+    switch lanes.verdict(candidate.cut, over: parent.cut, view: header.view, leader: header.leader) {
+    case .available, .omission: return .available(omission: false)
+    case .invalid: return .invalid
+    case .missing(let missing):
+      candidate.awaitedBatch = missing.first?.point.hash
+      lanes.fetch(missing, forCandidateOf: header.leader, at: now, into: &laneEffects)
       return nil
     }
   }

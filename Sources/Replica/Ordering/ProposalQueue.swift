@@ -4,12 +4,13 @@ import Primitives
 
 /// Holds the request for this node's own proposal (CONS-2) and the proposals of others that await a verdict (CONS-3).
 struct ProposalQueue {
-  /// Most verdicts that may wait for data: one per open view is the honest need.
+  /// Most verdicts that may wait for data, apart from `candidates`: one per open view is the honest need.
   private static let verdictsWaitingMax: Int = 64
 
   /// The proposal that agreement asked for and execution is not far enough to give (CONS-15).
   private(set) var wanted: (view: View, parent: Digest)?
   private var verdictsWaiting: [Digest] = []
+  var candidates: CandidateQueue = CandidateQueue()
   private var pacer: BlockPacer = BlockPacer()
   /// Whether consensus was last told that a block is due.
   private var workTold: Bool = false

@@ -40,6 +40,8 @@ struct RoundTrips: Sendable {
   static let interval: Instant = Duration64.second
   /// The latest answers of each validator that are remembered, and how many tell enough.
   private static let remembered = 16
+  /// How long a delay may show in them: until it is over, and they are all replaced.
+  static let memory: Instant = 2 * Instant(remembered) * interval
   private static let needed = 8
   private static let factor: Instant = 10
 

@@ -2,6 +2,7 @@
 // helps others (SHARE-1 to SHARE-4 of docs/spec/share-repair.md). The arithmetic is in `Threshold/Repair`.
 
 import Consensus
+import Election
 import Primitives
 import Sodium
 import Threshold
@@ -92,6 +93,8 @@ struct ShareRepair {
     switch message {
     case .consensus(.vote(let vote)) where vote.voter == peer && vote.kind != .attest:
       roster.note(voteIn: vote.view, from: peer, ownView: ownView, at: now)
+    // A slow election has no votes for a long time, and only validators that may vote take part.
+    case .consensus(.election(let message)): roster.note(voteIn: message.view, from: peer, ownView: ownView, at: now)
     case .nonces(let batch): roster.note(noncesOf: batch.keyEpoch, from: peer)
     default: break
     }
