@@ -93,6 +93,7 @@ public struct Bench: Sendable {
     if chosen.contains(.signatures) {
       progress("verifying signatures")
       figures.signatures = try SignatureSpeed.measure()
+      figures.coin = try CoinSpeed.measure(nodes: figures.nodes)
     }
     var phases: BenchPhases = BenchPhases(self, traders: try await fundedTraders())
     figures.reads = try await phases.reads()
@@ -110,7 +111,7 @@ public struct Bench: Sendable {
     }
     return BenchReport(
       chainId: network.chain.hex, nodes: network.sockets.count, isSealed: options.isSealed, machine: figures.machine,
-      signatures: figures.signatures,
+      signatures: figures.signatures, coin: figures.coin,
       loads: figures.loads, reads: figures.reads, speculation: phases.speculation, check: check,
       actions: phases.actions,
       memory: memory, kill: figures.kill,

@@ -8,6 +8,7 @@ struct BenchFigures {
   let isSealed: Bool
   var machine: MachineLimits?
   var signatures: SignatureSpeed?
+  var coin: CoinSpeed?
   var reads: BenchReport.Reads?
   var idle: BenchReport.Load?
   var saturated: BenchReport.Load?
@@ -55,6 +56,9 @@ struct BenchFigures {
             "verifications/s in batches of \(SignatureSpeed.batchSize), \(keys) keys (x libsodium)",
             "\(count(rate)) (\(decimal(rate / signatures.libsodiumPerSecond)))"))
       }
+    }
+    if let coin {
+      lines.append(time("coin of one election among \(coin.validators), per node", coin.electionMicroseconds / 1_000))
     }
     return lines
   }

@@ -100,6 +100,7 @@ public struct BenchReport: Codable, Sendable {
   /// The results of phases that did not run are left out.
   public var machine: MachineLimits?
   public var signatures: SignatureSpeed?
+  public var coin: CoinSpeed?
   public var loads: [Load]
   public var reads: Reads?
   public var speculation: [Speculation]
