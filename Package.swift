@@ -127,8 +127,9 @@ let tested: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Channel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives",
-      "Reliability", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "Threshold", "Tuning", "Wire",
+      "Channel", "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip", "Governance",
+      "Ledger", "Primitives", "Reliability", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage",
+      "Threshold", "Tuning", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
@@ -158,7 +159,8 @@ let tested: [Target] = [
   tests(of: "History", ["Clearing", "Governance", "Ledger", "Primitives", "Reference", "Wire"], settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
   .testTarget(name: "BarrierModelTests", dependencies: ["Sealing", "TestSupport"], swiftSettings: strict),
-  tests(of: "Consensus", ["Sodium", "Wire", "Primitives"]),
+  tests(of: "Election", ["Coin", "Sodium", "Wire", "Primitives"], settings: unoptimised),
+  tests(of: "Consensus", ["Coin", "Election", "Sodium", "Wire", "Primitives"]),
   tests(of: "Gossip", ["Sodium", "Wire", "Primitives"]),
   tests(
     of: "Replica",
