@@ -11,6 +11,8 @@ final class Adversary {
   private var blocks: [View: [Digest]] = [:]
   private var voted: Set<View> = []
   private var led: Set<View> = []
+  /// Set where the validator also takes part in elections.
+  var elections: ElectionAdversary?
 
   init(number: Int, world: World) {
     self.number = number
@@ -18,6 +20,7 @@ final class Adversary {
   }
 
   func entered(_ view: View) {
+    elections?.entered(view)
     guard world.committee.leader(of: view) == ValidatorIndex(number), led.insert(view).inserted else { return }
     let host = world.hosts[number]
     guard let parent = host.consensus.parentCandidate, let over = host.consensus.proposal(parent)?.header else {
@@ -45,7 +48,7 @@ final class Adversary {
     vote(in: view)
   }
 
-  private func executed(_ parent: Digest) -> (Height, Digest) {
+  func executed(_ parent: Digest) -> (Height, Digest) {
     // An honest node's knowledge is fair game.
     for host in world.honest {
       var current = parent
@@ -58,6 +61,7 @@ final class Adversary {
   }
 
   func hear(_ message: ConsensusMessage) {
+    elections?.hear(message)
     switch message {
     case .proposal(let proposal):
       let view = proposal.header.view

@@ -1,5 +1,6 @@
 // One real validator with hand-made peers, for tests that read as transcripts.
 
+import Coin
 import Consensus
 import Primitives
 import Sodium
@@ -14,6 +15,8 @@ struct Bench {
   var now = Moment(monotonic: 1_000_000_000, wall: 1_700_000_000_000_000_000)
   var log: [Consensus.Effect] = []
   var journal: [JournalEntry] = []
+  /// Every validator's coin, or none.
+  var coins: [ThresholdCoin] = []
 
   /// The validator under test leads none of the first `n - 1` views, unless asked for the leader of view 1.
   init(
@@ -55,6 +58,7 @@ struct Bench {
       committee: committee, index: index, signer: signers[Int(index)], scheme: .standIn,
       recovered: Recovered(entries: journal, amnesiac: amnesiac, genesisRoot: genesisRoot), bootId: 78)
     log = []
+    if !coins.isEmpty { step(.coin(coins[Int(index)])) }
     step(.start)
   }
 

@@ -2,6 +2,7 @@
 // restate the rules on their own. One seed is one run.
 
 import Consensus
+import Election
 import Primitives
 import Sodium
 import Wire
@@ -20,6 +21,16 @@ struct WorldOptions {
   var scheme: SignatureScheme = .standIn
   var working = true
   var omissionPercent: UInt64 = 0
+}
+
+extension ConsensusMessage {
+  var header: Header? {
+    switch self {
+    case .proposal(let proposal): proposal.header
+    case .candidate(let candidate): candidate.proposal.header
+    default: nil
+    }
+  }
 }
 
 struct TestHost {
@@ -42,6 +53,7 @@ final class World {
     case deliver(to: Int, from: Int, ConsensusMessage)
     case tick(Int)
     case restart(Int)
+    case input(Int, Consensus.Input)
   }
 
   let options: WorldOptions
@@ -66,6 +78,7 @@ final class World {
   var chainByHeight: [Height: Digest] = [:]
   var headers: [Digest: Header] = [:]
   var votes: [String: Vote] = [:]
+  var ballots: [String: Set<Digest?>] = [:]
   var finalizedIn: [String: Bool] = [:]
   /// Certificates of final blocks, for catch-up.
   var proofs: [Digest: Certificate] = [:]
@@ -78,6 +91,16 @@ final class World {
   var blocked: (Int, Int) -> Bool = { _, _ in false }
   /// Sees every message an honest node sends.
   var observe: (Int, ConsensusMessage) -> Void = { _, _ in }
+  /// Sees every step of an honest node, before its effects are performed.
+  var observeStep: (Int, Consensus.Input, [Consensus.Effect]) -> Void = { _, _, _ in }
+  /// Replaces the random latency of a message from one node to another. Nil loses the message.
+  var latency: ((Int, Int, ConsensusMessage) -> Instant?)?
+  /// Keeps a message from its receiver for another 200 ms.
+  var isHeld: (Int, ConsensusMessage) -> Bool = { _, _ in false }
+  /// When a node gets the data of a proposal. Nil is never.
+  var dataDelay: (Proposal) -> Instant? = { _ in 0 }
+  /// Asked when a node starts and after each of its final blocks.
+  var coin: (Int) -> (any LeaderCoin)? = { _ in nil }
 
   init(_ options: WorldOptions, configure: (inout ConsensusSettings) -> Void = { _ in }) {
     self.options = options
@@ -152,6 +175,7 @@ final class World {
 
   func start() {
     for number in hosts.indices {
+      step(number, .coin(coin(number)))
       step(number, .start)
       if options.working { step(number, .work(true)) }
     }
@@ -169,11 +193,16 @@ final class World {
       switch event {
       case .deliver(let to, let from, let message):
         guard hosts[to].up else { continue }
+        guard !isHeld(to, message) else {
+          schedule(event, at: now + 200 * millisecond)
+          continue
+        }
         step(to, .message(from: ValidatorIndex(from), message))
         catchUp(to, from: from)
         if adversaries[from] == nil { adversaries[to]?.hear(message) }
       case .tick(let number): if hosts[number].up { step(number, .tick) }
       case .restart(let number): restart(number, amnesiac: false)
+      case .input(let number, let input): if hosts[number].up { step(number, input) }
       }
       if options.crashes, !healed, random.below(400) == 0 { crashOne() }
     }
@@ -192,6 +221,7 @@ final class World {
     let entries = journal ?? (random.below(2) == 0 ? old.journal : old.up ? old.consensus.liveJournal() : old.journal)
     hosts[number] = makeHost(
       number, journal: entries, head: old.head, root: old.headRoot, boots: old.boots + 1, amnesiac: amnesiac)
+    step(number, .coin(coin(number)))
     step(number, .start)
     if options.working { step(number, .work(true)) }
     for peer in hosts.indices where peer != number { step(number, .connected(ValidatorIndex(peer))) }
@@ -210,6 +240,7 @@ final class World {
       next += 1
       var effects: [Consensus.Effect] = []
       hosts[number].consensus.step(input, at: moment, into: &effects)
+      if adversaries[number] == nil { observeStep(number, input, effects) }
       for effect in effects { perform(effect, of: number) }
       advance(number)
     }
@@ -227,15 +258,23 @@ final class World {
     case .validate(let hash, let proposal):
       hold(hash, proposal, by: number)
       let omission = random.below(100) < options.omissionPercent && !healed
-      step(number, .verdict(block: hash, .available(omission: omission)))
+      let verdict = Consensus.Input.verdict(block: hash, .available(omission: omission))
+      guard let delay = dataDelay(proposal) else { break }
+      if delay == 0 { step(number, verdict) } else { schedule(.input(number, verdict), at: now + delay) }
     case .notarized(let hash, let proposal): hold(hash, proposal, by: number)
-    case .final(let hash, let certificate): noteFinal(hash, certificate, by: number)
+    case .final(let hash, let certificate):
+      noteFinal(hash, certificate, by: number)
+      if let coin = coin(number) { step(number, .coin(coin)) }
     case .stateFinal(let height, let hash, let root, let certificate):
       noteState(height, hash, root, certificate, by: number)
     case .timer(let at): schedule(.tick(number), at: at)
     case .stateVote: break
     case .evidence: evidence += 1
-    case .report: reports += 1
+    case .report(let peer, let fault):
+      reports += 1
+      if adversaries[Int(peer)] == nil, adversaries[number] == nil, options.mutation == .none {
+        violations.append("node \(number) accuses honest \(peer) of \(fault)")
+      }
     case .diverged(let height, _, _): violations.append("node \(number) diverged at \(height)")
     case .needProposal, .enteredView: break
     }
@@ -297,11 +336,13 @@ final class World {
       hosts[number].finalHeight = height
     }
     step(number, .caughtUp(last, certificate))
+    if let coin = coin(number) { step(number, .coin(coin)) }
     advance(number)
     caughtUp += 1
   }
 
   func send(_ message: ConsensusMessage, from: Int, to: Int) {
+    if let header = message.header { headers[header.hash(chain: chain)] = header }
     if adversaries[from] == nil { check(message, from: from) }
     if adversaries[from] == nil { observe(from, message) }
     guard from != to, !blocked(from, to) else { return }
@@ -309,30 +350,38 @@ final class World {
     var copies = 1
     if !healed, random.below(100) < options.duplicatePercent { copies = 2 }
     for _ in 0..<copies {
-      let latency = millisecond + Instant(random.below(UInt64(options.latencyMax)))
-      schedule(.deliver(to: to, from: from, message), at: now + latency)
+      let usual = millisecond + Instant(random.below(UInt64(options.latencyMax)))
+      guard let delay = latency.map({ $0(from, to, message) }) ?? usual else { continue }
+      schedule(.deliver(to: to, from: from, message), at: now + delay)
     }
   }
 
   // MARK: Checkers, restated independently of the product
 
   private func check(_ message: ConsensusMessage, from: Int) {
-    if case .proposal(let proposal) = message { headers[proposal.header.hash(chain: chain)] = proposal.header }
     guard case .vote(let vote) = message, Int(vote.voter) == from else { return }
     let view = "\(from)/\(vote.view)"
+    let isForCandidate = vote.block.flatMap { headers[$0] }?.isCandidate == true
+    if vote.kind == .first || vote.kind == .fallback {
+      let isNew = ballots[view, default: []].insert(vote.block).inserted
+      if isNew, finalizedIn[view] == true { violations.append("ballot after finalize by \(from) in view \(vote.view)") }
+      if vote.kind == .first, isForCandidate { violations.append("first vote for a candidate by \(from)") }
+      if votes[view]?.block != nil || vote.kind == .first && vote.block != nil,
+        ballots[view, default: []].contains(where: { $0.flatMap { headers[$0] }?.isCandidate == true })
+      {
+        violations.append("\(from) voted for a candidate and first for a block in view \(vote.view)")
+      }
+    }
     if vote.kind == .first {
       if let old = votes[view], old != vote { violations.append("two first votes by \(from) in view \(vote.view)") }
       votes[view] = vote
     }
     if vote.kind == .finalize {
       finalizedIn[view] = true
-      if votes[view]?.block != vote.block { violations.append("finalize of another block by \(from)") }
-      if votes[view + "f"] != nil { violations.append("finalize after fallback by \(from) in view \(vote.view)") }
+      if ballots[view] != [vote.block] { violations.append("impure finalize by \(from) in view \(vote.view)") }
     }
-    if vote.kind == .fallback {
-      votes[view + "f"] = vote
-      if finalizedIn[view] == true { violations.append("fallback after finalize by \(from) in view \(vote.view)") }
-      if votes[view] == nil { violations.append("fallback before first by \(from) in view \(vote.view)") }
+    if vote.kind == .fallback, !isForCandidate, votes[view] == nil {
+      violations.append("fallback before first by \(from) in view \(vote.view)")
     }
   }
 
