@@ -32,6 +32,7 @@ extension Replica {
     if keyring.follow(schedules, seeds: isNearTip ? certifier.source : nil) {
       effects.append(.keepSecrets(certifier.keeper.contents))
     }
+    if keyring.isCoinOutdated(by: schedules[.coin].active) { giveCoin(at: now) }
     guard !ordering.isLaneSuspended, !isCommitteeOver else { return }
     let entries: [CommitteeKeyEntry] = keyring.entries(
       in: schedules, at: ChainMoment(height: header.height, time: header.timestamp), maySpeak: isNearTip,
@@ -43,6 +44,13 @@ extension Replica {
         ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
       }
     }
+  }
+
+  /// ASYNC-5: to each new `Consensus`, and whenever the final state has another coin key.
+  mutating func giveCoin(at now: Moment) {
+    let active: ThresholdKey? = coinKey
+    let coin: (any LeaderCoin)? = keyring.makeCoin(of: active, for: committee)
+    ordering.stepConsensus(.coin(coin.map { settings.wrapCoin?($0) ?? $0 }), at: now)
   }
 
   /// Whether this is a message that a running ceremony awaits from a successor, who has no lane yet.

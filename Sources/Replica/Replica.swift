@@ -236,6 +236,7 @@ public struct Replica {
   mutating func start(at now: Moment) {
     repair.begin(index: index, validators: committee.n)
     ordering.apply(tuner.profile)
+    giveCoin(at: now)
     ordering.start(after: finalView > 0 ? blocks[blocks.finalTip.hash]?.cut : nil, at: now)
   }
 
