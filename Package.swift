@@ -107,7 +107,8 @@ let cores: [Target] = [
   module(
     "Simulator",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Curve", "Execution", "Gossip", "Governance", "Ledger", "Outage",
+      "Clearing", "CommitteeKey", "Consensus", "Curve", "Election", "Execution", "Gossip", "Governance", "Ledger",
+      "Outage",
       "Pricing", "Primitives", "Reference", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage",
       "Threshold", "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),

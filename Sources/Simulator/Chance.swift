@@ -8,6 +8,7 @@ enum Purpose: UInt64 {
   case mix, traders, house, version, upgrade, rollout, governance, stateSync, absences
   case keyLoss, trial, tuning
   case sealing, sealedClients, envelopes
+  case scheduler
 }
 
 extension SeededRandom {

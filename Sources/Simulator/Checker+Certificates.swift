@@ -75,6 +75,7 @@ extension Checker {
     guard !headers.contains(hash) else { return }
     if headers.count > 8192 { headers.removeAll(keepingCapacity: true) }
     headers.insert(hash)
+    learns(header.header)
     guard let committee = committees[header.header.epoch], header.verify(committee: committee, scheme: scheme) else {
       return simulation.violate("headers are signed", "node \(host.number), view \(header.header.view)")
     }

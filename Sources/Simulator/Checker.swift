@@ -9,6 +9,7 @@ import Ledger
 import Primitives
 import Replica
 import Sodium
+import Wire
 
 /// Where a block was seen; put into words only when a rule is broken.
 struct Witness: CustomStringConvertible {
@@ -24,6 +25,7 @@ struct Checker {
     let root: Digest
     let epoch: Epoch
     let view: View
+    let isCandidate: Bool
     let timestamp: Timestamp
     let transactions: [Digest]
     let statuses: [TransactionStatus]
@@ -82,6 +84,10 @@ struct Checker {
   var finals: [FinalEntry] = []
   private(set) var ballots: [Slot: Ballots] = [:]
   private var proposals: [Slot: Digest] = [:]
+  private var ownCandidates: [Slot: Digest] = [:]
+  /// The views of all candidates that anybody has sent or journaled, and the views in which an honest validator proposed one.
+  private var candidates: [Digest: View] = [:]
+  private var elections: Set<ViewKey> = []
   private var batches: [Link: Digest] = [:]
   /// Last sequence that the owner of a lane may have forgotten.
   private var lanesForgotten: [ValidatorIndex: UInt64] = [:]
@@ -179,18 +185,32 @@ struct Checker {
       requireWritten(votesIn: certificate, by: host, simulation)
       sees(certificate, from: host, simulation)
     case .consensus(.evidence(let evidence)): sees(evidence, from: host, simulation)
-    case .consensus(.proposal(let proposal)):
-      sees(proposal.signedHeader, from: host, simulation)
-      if identity(of: proposal.header.leader, in: proposal.header.epoch) == host.identity {
-        sees(proposal, from: host, simulation)
-      }
+    case .consensus(.proposal(let proposal)): sees(proposal, from: host, simulation)
+    case .consensus(.candidate(let candidate)): sees(candidate.proposal, from: host, simulation)
     case .lane(.batch(let batch)):
       if identity(of: batch.lane, in: epoch) == host.identity { sees(batch, of: epoch, from: host, simulation) }
     default: break
     }
   }
 
-  /// CONS-3, CONS-9, CONS-10 as far as they show on the wire, across restarts.
+  /// What a Byzantine validator sends is not judged, but honest ones may vote for a candidate in it.
+  mutating func reads(byzantine bytes: [UInt8]) {
+    let message: PeerMessage? = try? WireReader.decode(PeerMessage.self, from: bytes)
+    if let header: Header = message?.consensusContent?.message.proposedHeader { learns(header) }
+  }
+
+  mutating func learns(_ header: Header) {
+    if isCandidate(header) { candidates[header.hash(chain: chain)] = header.view }
+  }
+
+  /// A faulty leader of version 1 can forge the mark.
+  private func isCandidate(_ header: Header) -> Bool {
+    header.isCandidate(under: committees[header.epoch]?.protocolRules ?? .newest)
+  }
+
+  func isCandidate(_ block: Digest?) -> Bool { block.map { candidates[$0] != nil } ?? false }
+
+  /// CONS-3, CONS-9, CONS-10 and ASYNC-6 as far as they show on the wire, across restarts.
   private mutating func sees(_ vote: Vote, from host: SimulatedHost, _ simulation: Simulation) {
     host.noteVote(in: vote.view, of: vote.epoch)
     requireWritten(vote, by: host, simulation)
@@ -211,17 +231,32 @@ struct Checker {
       if let first = known.first, first.block != vote.block {
         simulation.violate("CONS-10: one first vote per view", who)
       }
+      if isCandidate(vote.block) { simulation.violate("ASYNC-6: no first vote for a candidate", who) }
+      if vote.block != nil, known.fallbacks.contains(where: { isCandidate($0.block) }) {
+        simulation.violate(Self.votesExcludeEachOther, who)
+      }
+      if known.finalize != nil, known.first == nil { simulation.violate("CONS-10: no first vote after Finalize", who) }
       known.first = vote
     case .fallback:
-      checkThreshold(of: vote, who, simulation)
-      if known.first == nil { simulation.violate("CONS-9: fallback only after the first vote", who) }
-      if known.first?.block == vote.block { simulation.violate("CONS-9: a fallback differs from the first vote", who) }
+      if isCandidate(vote.block) {
+        if known.first?.block != nil { simulation.violate(Self.votesExcludeEachOther, who) }
+      } else {
+        checkThreshold(of: vote, who, simulation)
+        if known.first == nil { simulation.violate("CONS-9: fallback only after the first vote", who) }
+        if known.first?.block == vote.block {
+          simulation.violate("CONS-9: a fallback differs from the first vote", who)
+        }
+      }
       if let finalize = known.finalize, !known.holds(vote) {
         simulation.violate("CONS-10: no fallback after Finalize", "\(who) of \(finalize.stateRoot)")
       }
       if !known.holds(vote) { known.fallbacks.append(vote) }
     case .finalize:
-      if known.first?.block != vote.block || !known.fallbacks.isEmpty {
+      if isCandidate(vote.block) {
+        if known.first != nil || known.fallbacks.map(\.block) != [vote.block] {
+          simulation.violate("ASYNC-6: Finalize only after a vote for the candidate and nothing else", who)
+        }
+      } else if known.first?.block != vote.block || !known.fallbacks.isEmpty {
         simulation.violate("CONS-5: Finalize only after a first notarize and nothing else", who)
       }
       if let other = known.finalize, other.stateRoot != vote.stateRoot {
@@ -236,6 +271,8 @@ struct Checker {
     }
     ballots[slot] = known
   }
+
+  private static let votesExcludeEachOther: String = "ASYNC-6: no vote for a candidate beside a first vote for a block"
 
   /// ASYNC-10: the one vote that is allowed below the vote floor.
   private func attestsLastBlock(_ vote: Vote, _ host: SimulatedHost) -> Bool {
@@ -268,17 +305,30 @@ struct Checker {
     }
   }
 
-  /// CONS-2.
+  /// CONS-2, ASYNC-8.
   private mutating func sees(_ proposal: Proposal, from host: SimulatedHost, _ simulation: Simulation) {
+    sees(proposal.signedHeader, from: host, simulation)
+    guard identity(of: proposal.header.leader, in: proposal.header.epoch) == host.identity else { return }
     let view = proposal.header.view
     host.noteVote(in: view, of: proposal.header.epoch)
     if view <= host.forgotten { return }
     let hash = proposal.header.hash(chain: chain)
     let slot = Slot(voter: host.identity, epoch: proposal.header.epoch, number: view)
+    if isCandidate(proposal.header) { return sees(candidate: hash, in: slot, simulation) }
     if let known = proposals[slot], known != hash {
       simulation.violate("CONS-2: one proposal per view", "leader \(host.identity) in view \(view)")
     }
     proposals[slot] = hash
+  }
+
+  private mutating func sees(candidate hash: Digest, in slot: Slot, _ simulation: Simulation) {
+    candidates[hash] = slot.number
+    if let known = ownCandidates.updateValue(hash, forKey: slot), known != hash {
+      simulation.violate("ASYNC-8: one candidate per view", "validator \(slot.voter) in view \(slot.number)")
+    }
+    if elections.insert(ViewKey(epoch: slot.epoch, view: slot.number)).inserted {
+      simulation.noteElection(at: ViewPosition(epoch: slot.epoch, view: slot.number))
+    }
   }
 
   /// D1: no batch has two successors. So a lane that never forgot anything has one batch a place, and one that did forks
@@ -322,6 +372,11 @@ struct Checker {
     if let parent, block.header.timestamp <= parent.timestamp || block.header.view <= parent.view {
       simulation.violate("CONS-14: time and views grow along the chain", who)
     }
+    if let committee = committees[block.header.epoch], block.header.leader != committee.leader(of: block.header.view),
+      !isCandidate(block.header)
+    {
+      simulation.violate("CONS-12: an ordinary block is the scheduled leader's", who)
+    }
     let stated = block.header.executedHeight
     if let executed = entry(at: stated), executed.root != block.header.executedRoot {
       simulation.violate("CONS-15: headers state true roots", "\(who): \(block.header.executedRoot) at \(stated)")
@@ -334,7 +389,7 @@ struct Checker {
     finals.append(
       FinalEntry(
         hash: block.hash, root: block.executed.stateRoot, epoch: block.header.epoch, view: block.header.view,
-        timestamp: block.header.timestamp,
+        isCandidate: isCandidate(block.header), timestamp: block.header.timestamp,
         transactions: outcomes.map(\.hash), statuses: outcomes.map(\.status)))
     if let parent, block.header.epoch < parent.epoch || block.header.epoch > parent.epoch + 1 {
       simulation.violate("RECONF-1: committees order blocks in sequence", who)
@@ -359,6 +414,9 @@ struct Checker {
     let limit = prunedBelow
     ballots = ballots.filter { $0.key.number >= limit }
     proposals = proposals.filter { $0.key.number >= limit }
+    ownCandidates = ownCandidates.filter { $0.key.number >= limit }
+    candidates = candidates.filter { $0.value >= limit }
+    elections = elections.filter { $0.view >= limit }
     facts = facts.filter { $0.key.view >= limit }
   }
 

@@ -67,6 +67,9 @@ enum Happening {
   case visit
   /// The periodic turn of an upgrade and of state sync, and a fault that is aimed at the activation block.
   case maintain, strike
+  /// The scheduler's periodic turn, and the end of a message's flight that it has taken over.
+  case schedulerTick
+  indirect case arrival(Scheduler.Parcel)
 }
 
 struct EventQueue {

@@ -43,7 +43,8 @@ struct Identities {
         GenesisValidator(
           name: "v\($0.offset)", key: $0.element, host: options.joiners > 0 ? "v\($0.offset)" : "host", port: 1)
       }, market: market, keys: KeyScheduleSettings(epochBlocks: options.epochBlocks), version: options.version,
-      parameters: (options.keyLoss?.parameters ?? []) + (options.sealing?.parameters(at: options.version) ?? []))
+      parameters: (options.keyLoss?.parameters ?? []) + (options.sealing?.parameters(at: options.version) ?? [])
+        + options.fallbackParameters)
   }
 
   static func signer(_ number: UInt64, _ scheme: SignatureScheme) -> Signer {

@@ -108,6 +108,7 @@ extension Simulation {
   private func spread(_ lies: [Lie], instead message: PeerMessage, from host: SimulatedHost) {
     let envelope: CommitteeEnvelope = CommitteeEnvelope(epoch: host.epoch)
     for lie in lies {
+      if options.epochBlocks > 0 { checker.reads(byzantine: lie.bytes) }
       for target in machines(numbered: Int(lie.to), at: host) {
         carry(envelope.seal(lie.bytes), message, from: host.number, to: target, after: lie.delay)
       }
@@ -122,7 +123,7 @@ extension Simulation {
       now: now, wall: host.clock.wall(at: now), view: host.process?.replica.consensus.view ?? 0,
       delay: victim?.process?.replica.consensus.currentDelay ?? Duration64.second,
       keys: system?.finalKeys.running,
-      sealingKeys: system?.finalSealingKeys.ceremony?.state)
+      sealingKeys: system?.finalSealingKeys.ceremony?.state, coinKeys: system?.finalCoinKeys.ceremony?.state)
   }
 
   /// `message` is what `bytes` encode, for scripts.
@@ -158,6 +159,7 @@ extension Simulation {
       let event = QueuedEvent(
         kind: .deliver, host: UInt16(to), from: hosts[from].identity, life: hosts[to].life,
         number: processors == nil ? 0 : UInt64(message.signatureCount), bytes: bytes)
+      if scheduler?.takes(event, message, from: hosts[from], arrival: at, self) == true { continue }
       queue.push(event, at: at)
     }
   }

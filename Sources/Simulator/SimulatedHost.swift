@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Election
 import Ledger
 import Primitives
 import Replica
@@ -117,6 +118,9 @@ final class SimulatedHost {
   var commit: LedgerCommit?
   /// The file of secrets.
   var secrets: SecretBytes?
+  let coinSlot: CoinSlot = CoinSlot()
+  /// The coin that its replica had last.
+  var coin: (any LeaderCoin)? { coinSlot.coin }
 
   /// The next wake-up in true time, and what was asked for by the machine's clock.
   var wake: (at: Instant, local: Instant)?

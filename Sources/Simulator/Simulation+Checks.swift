@@ -27,6 +27,10 @@ extension Simulation {
     }
     guard isNew else { return }
     report.unpaid += UInt64(block.executed.result.outcomes.count { $0.rejection == .unknownAccount })
+    if checker.finals.last?.isCandidate == true { report.fallback.finalised += 1 }
+    if scheduler?.attacks(ViewPosition(epoch: block.header.epoch, view: block.header.view)) == true {
+      report.fallback.attackBlocks += 1
+    }
     versionChecker.sees(block, from: host, self)
     oracle?.sees(block, under: versionChecker.rules(of: block.header.epoch))
     sealed?.sees(block, from: host, self)
@@ -37,6 +41,12 @@ extension Simulation {
       leaderCrashedIn = nil
     }
     noteEvents(block.executed.result.events)
+  }
+
+  /// An honest validator has proposed the first candidate of a view.
+  func noteElection(at position: ViewPosition) {
+    report.fallback.elections += 1
+    if scheduler?.attacks(position) == true { report.fallback.attackElections += 1 }
   }
 
   private func noteEvents(_ events: [Clearing.Event]) {

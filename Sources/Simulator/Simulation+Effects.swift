@@ -78,6 +78,7 @@ extension Simulation {
     for case .consensus(.certificate(let certificate)) in host.writing where host.adversary == nil && !isTrial {
       checker.sees(certificate, from: host, self)
     }
+    for case .consensus(.candidate(let candidate)) in host.writing { checker.learns(candidate.proposal.header) }
     report.largestJournal = max(report.largestJournal, host.journal.size)
     var ready: [Effect] = []
     host.gate.complete(into: &ready)

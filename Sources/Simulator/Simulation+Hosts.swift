@@ -34,6 +34,7 @@ extension Simulation {
     var (settings, recovery) = (settings, state.recovery(journal: journal, amnesiac: amnesiac))
     settings.newestVersion = host.newestVersion
     if let model = options.tuning?.model(of: host.number) { (settings.tuning, settings.measuresLinks) = (model, true) }
+    settings.wrapCoin = { [slot = host.coinSlot, coinMemory] in slot.take($0, memory: coinMemory) }
     stateSync?.prepare(host, &settings, &recovery)
     let replica = Replica(
       chain: chain, signer: host.signer, scheme: options.signatures, settings: settings, clearing: state.clearing,

@@ -54,7 +54,7 @@ extension Simulation {
   }
 
   /// Runs until nothing is `missing` any more, or reports the rule as broken.
-  private func require(_ rule: String, missing: () -> String?) {
+  func require(_ rule: String, missing: () -> String?) {
     let deadline: Instant = now + Self.maintenancePatience
     while report.violations.isEmpty, let detail = missing() {
       guard now < deadline else { return violate(rule, detail) }

@@ -45,6 +45,9 @@ public final class Simulation {
   let stateSync: StateSyncHosting?
   let keyLoss: KeyLoss?
   let sealed: SealedRun?
+  let scheduler: Scheduler?
+  /// Nil in runs with real signatures, where each host also verifies every share of the coin.
+  let coinMemory: CoinMemory?
   let keyScheduleChecker: KeyScheduleChecker = KeyScheduleChecker()
   /// Nil unless `options.costs` is set.
   private(set) var processors: Processors?
@@ -119,6 +122,8 @@ public final class Simulation {
     versionChecker = VersionChecker(committee)
     keyLoss = options.keyLoss.map { KeyLoss($0) }
     sealed = SealedRun(options, identities: identities, random: random)
+    scheduler = Scheduler(options, settings: settings.consensus, random: random)
+    coinMemory = options.signatures == .standIn ? CoinMemory() : nil
     rollout = options.upgrade.map { Rollout($0, random: random) }
     stateSync = options.stateSync.map { StateSyncHosting($0, random: random) }
     oracle = options.hasOracle ? Oracle(genesis, scheme: options.signatures) : nil
@@ -159,6 +164,7 @@ public final class Simulation {
     begin()
     advance(until: options.duration) { [self] in report.history.answered >= options.clients.operations }
     runEpilogue()
+    if let scheduler { AttackEpilogue(scheduler, self).run() }
     return finish()
   }
 
@@ -170,6 +176,7 @@ public final class Simulation {
     if !visitors.isEmpty { schedule(.visit, after: Self.visitPause) }
     if options.changeEvery > 0 { schedule(.change, after: options.changeEvery) }
     maintain()
+    scheduler?.tick(self)
     schedule(.audit, after: Duration64.second)
   }
 
@@ -257,6 +264,8 @@ public final class Simulation {
     case .visit: visit()
     case .maintain: maintain()
     case .strike: rollout?.strike(self)
+    case .schedulerTick: scheduler?.tick(self)
+    case .arrival(let parcel): scheduler?.arrives(parcel, self)
     case nil: break
     }
   }

@@ -79,6 +79,10 @@ public struct SimulationOptions: Sendable {
   public var keyLoss: KeyLossOptions?
   /// Sealed orders. Without them sealing is off.
   public var sealing: SealingOptions?
+  /// The scheduler delays every known leader. It needs keys; see `underScheduler`.
+  public var isAsynchronous: Bool = false
+  /// The parameter `fallback`, if the run sets it; see `withFallback`.
+  public var fallback: Bool?
   /// A view may go by for each of these before finality has to return after healing, and one for each adversary.
   public var viewsToFinality: View
 
@@ -200,6 +204,7 @@ extension SimulationOptions: CustomStringConvertible {
     let versions: [String?] = [
       "protocol version \(version)", upgrade?.description, stateSync?.description, keyLoss?.description,
       costs?.description, tuning?.description, sealing?.description,
+      isAsynchronous ? "the scheduler delays known leaders" : nil, fallback.map { "fallback \($0 ? "on" : "off")" },
     ]
     return (lines + versions.compactMap { $0 }).joined(separator: "\n")
   }

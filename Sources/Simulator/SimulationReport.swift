@@ -93,6 +93,7 @@ public struct SimulationReport: Sendable {
   public var firstKeyHeight: Height = 0
   /// The most blocks that a running validator executed one after the other without a share that signs.
   public var longestLockout: Height = 0
+  public var fallback: FallbackReport = FallbackReport()
   /// By host; empty unless `options.costs` is set.
   public var usage: [HostUsage] = []
   public var largestQueue = 0
@@ -124,6 +125,7 @@ extension SimulationOptions {
     if clients.count > 0 { return "novation simulate --seed \(seed) --operations \(clients.operations)" }
     return
       "novation simulate --seed \(seed) --validators \(validators) --duration \(requestedDuration / Duration64.second)"
-      + (family == .swarm ? "" : " --\(family.rawValue)")
+      + (family == (isAsynchronous ? .calm : .swarm) ? "" : " --\(family.rawValue)")
+      + (isAsynchronous ? " --asynchronous" : "") + (fallback.map { $0 ? " --fallback" : " --no-fallback" } ?? "")
   }
 }

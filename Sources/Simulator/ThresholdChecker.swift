@@ -33,11 +33,8 @@ struct ThresholdChecker {
   mutating func sees(_ message: PeerMessage, from host: SimulatedHost, _ simulation: Simulation) {
     switch message {
     case .bound(_, let inner): sees(inner, from: host, simulation)
-    case .consensus(.proposal(let proposal)):
-      guard !proposal.frostPlan.isEmpty, proposal.planMatchesHeader else { return }
-      if let plan = try? WireReader.decode(SigningPlan.self, from: proposal.frostPlan) {
-        plans[proposal.header.hash(chain: chain)] = plan
-      }
+    case .consensus(.proposal(let proposal)): learnPlan(of: proposal)
+    case .consensus(.candidate(let candidate)): learnPlan(of: candidate.proposal)
     case .consensus(.vote(let vote)):
       guard host.isHonest, !vote.frostShare.isEmpty, let block = vote.block,
         simulation.checker.identity(of: vote.voter, in: vote.epoch) == host.identity
@@ -50,6 +47,13 @@ struct ThresholdChecker {
       collect(late.share, late.stateRoot, of: late.block, in: late.view, by: index, simulation)
     default: return
     }
+  }
+
+  private mutating func learnPlan(of proposal: Proposal) {
+    guard !proposal.frostPlan.isEmpty else { return }
+    let hash: Digest = proposal.header.hash(chain: chain)
+    guard plans[hash] == nil, proposal.planMatchesHeader else { return }
+    plans[hash] = try? WireReader.decode(SigningPlan.self, from: proposal.frostPlan)
   }
 
   /// Of a dishonest leader's proposal, which was not seen leaving.

@@ -24,6 +24,21 @@ extension NetworkTests {
       #expect(Program.run(again + ["--json"]).output == first.output)
     }
 
+    @Test func theSchedulerIsBeatenOnlyWithTheFallback() {
+      defer { folder.remove() }
+      let attack = ["simulate", "--asynchronous", "--duration", "10", "--json"]
+      let one = Program.run(attack)
+      #expect(one.code == 0 && one.json["fallback"]["finalised"].integer > 0, one.summary)
+      let again = one.json["command"].text.split(separator: " ").dropFirst().map(String.init)
+      #expect(Program.run(again + ["--json"]).output == one.output)
+      let two = Program.run(attack + ["--seeds", "2"])
+      #expect(two.json["fallback"]["elections"].integer > one.json["fallback"]["elections"].integer, two.summary)
+      let without = Program.run(attack + ["--no-fallback"])
+      #expect(without.code == 0 && without.json["fallback"]["attackBlocks"].integer == 0, without.summary)
+      let refused = Program.run(attack + ["--twins", "1"])
+      #expect(refused.code != 0 && refused.error.contains("cannot be combined"), refused.summary)
+    }
+
     @Test func aCampaignRunsWhatItsFileLacks() {
       defer { folder.remove() }
       #expect(campaign("--duration", "3", "--seeds", "2").code == 0)

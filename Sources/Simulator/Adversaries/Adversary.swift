@@ -115,11 +115,12 @@ struct AdversaryView {
   let delay: Instant
   /// The key generation under way in its own replica's final state.
   @Boxed var keys: KeyGeneration?
-  /// The same for the sealing key.
+  /// The same for the sealing key and the coin key.
   @Boxed var sealingKeys: KeyGeneration?
+  @Boxed var coinKeys: KeyGeneration?
 
   func generation(of ceremony: Digest) -> KeyGeneration? {
-    [keys, sealingKeys].first { $0?.ceremony.id == ceremony } ?? nil
+    [keys, sealingKeys, coinKeys].first { $0?.ceremony.id == ceremony } ?? nil
   }
 }
 

@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Election
 import Gossip
 import Primitives
 import Replica
@@ -12,6 +13,8 @@ struct Turn {
   private static let longCheckBytes: Int = 8 << 10
   /// Answers share an event, which keeps large blocks cheap to simulate.
   private static let answersAtOnce: Int = 8
+  /// A validator makes one share of a coin and checks f + 1. In units of threshold signing, as measured.
+  private static let coinShareWork: (made: Int, checked: Int) = (8, 4)
 
   private let machine: Machine
   private let simulation: Simulation
@@ -169,6 +172,10 @@ struct Turn {
     }
     guard !effects.isEmpty else { return }
     charge(.signatureMade, effects.count(where: \.carriesNewSignature))
+    if effects.contains(where: \.releasesCoinShare) {
+      let checked: Int = process.replica.committee.f + 1
+      charge(.thresholdSigner, Self.coinShareWork.made + checked * Self.coinShareWork.checked)
+    }
     simulation.perform(effects, host)
   }
 
@@ -224,12 +231,21 @@ extension Effect {
     default: false
     }
   }
+
+  fileprivate var releasesCoinShare: Bool {
+    guard case .broadcast(let message) = self, case .election(let election)? = message.consensusContent?.message,
+      case .share = election.content
+    else { return false }
+    return true
+  }
 }
 
 extension PeerMessage {
   fileprivate var isSignedBySender: Bool {
     switch self {
     case .consensus(.vote), .consensus(.proposal), .lane(.batch), .lane(.ack): true
+    case .consensus(.candidate): true
+    case .consensus(.election(let election)): if case .call = election.content { true } else { false }
     case .bound(_, let message): message.isSignedBySender
     default: false
     }
@@ -239,6 +255,7 @@ extension PeerMessage {
   var signatureCount: Int {
     switch self {
     case .consensus(.certificate(let certificate)): certificate.entries.count
+    case .consensus(.candidate(let candidate)): 1 + candidate.calls.count
     case .lane(.proof(let proof)): proof.vouchers.count
     case .lane(.batches(let batches)): batches.count
     case .bound(_, let message): message.signatureCount

@@ -21,9 +21,11 @@ public struct Forecast: Sendable {
       report.latencies.isEmpty ? nil : Double(report.fastLatencies.count) / Double(report.latencies.count)
     }
 
-    /// Runs a network for `duration` of virtual nanoseconds, with some of its validators down.
+    /// Runs a network for `duration` of virtual nanoseconds, with some of its validators down. With `fallback` set
+    /// either way, the validators make their keys and sign blocks.
     public init(
-      _ topology: Topology, seed: UInt64 = 1, duration: Instant, without absent: Set<Int> = [], down: String? = nil
+      _ topology: Topology, seed: UInt64 = 1, duration: Instant, without absent: Set<Int> = [], down: String? = nil,
+      fallback: Bool? = nil
     ) {
       var options = SimulationOptions.calm(seed: seed, validators: topology.validators.count, duration: duration)
       options.measuresSpeed = true
@@ -37,7 +39,7 @@ public struct Forecast: Sendable {
       options.load.reads = 0
       options.absent = absent
       self.down = down
-      report = Simulation(options).run()
+      report = Simulation(fallback.map(options.withFallback) ?? options).run()
     }
 
     private static func rate(_ count: UInt64, _ report: SimulationReport) -> Double {
@@ -60,7 +62,7 @@ public struct Forecast: Sendable {
 
   /// Runs everybody up for `duration` of virtual nanoseconds and then each validator down. `progress` is told what runs.
   public init(
-    _ topology: Topology, seed: UInt64 = 1, duration: Instant = 60 * Duration64.second,
+    _ topology: Topology, seed: UInt64 = 1, duration: Instant = 60 * Duration64.second, fallback: Bool? = nil,
     progress: (String) -> Void = { _ in }
   ) {
     self.topology = topology
@@ -70,7 +72,8 @@ public struct Forecast: Sendable {
       let name = down.map { topology.validators[$0].name }
       progress(name.map { "without \($0)" } ?? "all up")
       scenarios.append(
-        Scenario(topology, seed: seed, duration: duration, without: down.map { [$0] } ?? [], down: name))
+        Scenario(
+          topology, seed: seed, duration: duration, without: down.map { [$0] } ?? [], down: name, fallback: fallback))
     }
     self.scenarios = scenarios
   }

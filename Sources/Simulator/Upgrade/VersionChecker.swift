@@ -46,7 +46,8 @@ final class VersionChecker {
   func sees(_ block: FinalizedBlock, from host: SimulatedHost, _ simulation: Simulation) {
     let rules: ProtocolRules = rules(of: block.header.epoch)
     let who: Witness = Witness(node: host.number, height: block.header.height)
-    if rules.marksHeaders, block.header.extensionSlot != Header.extensionSlot(under: rules) {
+    let isCandidate: Bool = block.header.isCandidate(under: rules)
+    if rules.marksHeaders, block.header.extensionSlot != Header.extensionSlot(under: rules, isCandidate: isCandidate) {
       simulation.violate("VER-4: a header states its committee's version", who)
     }
     guard simulation.options.upgrade != nil, let process = host.process else { return }

@@ -37,6 +37,8 @@ struct RunRecord: Codable, Sendable {
   var validatorsReplaced: UInt64
   var p50Milliseconds: Double?
   var p99Milliseconds: Double?
+  /// Older campaign files lack it.
+  var fallback: FallbackRecord?
   var faults: [String: UInt64]
   var marks: [String: UInt64]
   var options: [String]
@@ -71,6 +73,7 @@ struct RunRecord: Codable, Sendable {
     let milliseconds = { (time: Instant) in Double(time / Duration64.microsecond) / 1000 }
     p50Milliseconds = report.latency(perMille: 500).map(milliseconds)
     p99Milliseconds = report.latency(perMille: 990).map(milliseconds)
+    fallback = FallbackRecord(report.fallback)
     faults = Dictionary(uniqueKeysWithValues: report.faults.map { ($0.key.rawValue, $0.value) })
     marks = [:]
     for mark in Mark.allCases where report.marks[mark] > 0 { marks["\(mark)"] = report.marks[mark] }
@@ -113,6 +116,7 @@ extension RunRecord {
     memberChanges += run.memberChanges
     keysReplaced += run.keysReplaced
     validatorsReplaced += run.validatorsReplaced
+    fallback = (fallback ?? FallbackRecord()).adding(run.fallback ?? FallbackRecord())
     faults.merge(run.faults) { $0 + $1 }
     marks.merge(run.marks) { $0 + $1 }
   }
@@ -128,7 +132,7 @@ struct CampaignSummary: Encodable {
   enum CodingKeys: String, CodingKey {
     case seeds, violations, failed, clusterHours, events, messages, views, nullifiedViews, healings, restarts, receipts
     case reads, judged, committees, memberChanges, keysReplaced, validatorsReplaced, faults, marks, missingMarks
-    case accepted, acceptedShare, rejections, trades
+    case accepted, acceptedShare, rejections, trades, fallback
   }
 
   init(marks: [Mark]?) { self.marks = marks }
@@ -170,6 +174,7 @@ struct CampaignSummary: Encodable {
     try container.encode(total?.memberChanges ?? 0, forKey: .memberChanges)
     try container.encode(total?.keysReplaced ?? 0, forKey: .keysReplaced)
     try container.encode(total?.validatorsReplaced ?? 0, forKey: .validatorsReplaced)
+    try container.encode(total?.fallback ?? FallbackRecord(), forKey: .fallback)
     try container.encode(total?.faults ?? [:], forKey: .faults)
     try container.encode(total?.marks ?? [:], forKey: .marks)
     try container.encode(missingMarks, forKey: .missingMarks)
@@ -203,6 +208,7 @@ struct CampaignSummary: Encodable {
       add("of these rekeyed", total.keysReplaced)
       add("of these replaced as unhealthy", total.validatorsReplaced)
     }
+    for (name, value) in total.fallback?.rows ?? [] { table.add([.init(name), .init(value)]) }
     for (name, count) in total.faults.sorted(by: { $0.key < $1.key }) { add("fault: \(name)", count) }
     for (name, count) in total.marks.sorted(by: { $0.key < $1.key }) { add("reached: \(name)", count) }
     table.add([.init("violations"), .init("\(violations)", violations == 0 ? .green : .red)])

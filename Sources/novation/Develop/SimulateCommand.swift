@@ -22,11 +22,21 @@ struct SimulateCommand: AsyncParsableCommand {
     help:
       """
       Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, tuned, upgrade, sealed 60; \
-      state-sync, crisis, resharing, rekey, succession 120)
+      state-sync, crisis, resharing, rekey, succession 120; asynchronous alone 20)
       """
   )
   var duration: Int64?
-  @Flag(exclusivity: .exclusive) var family = SimulationFamily.swarm
+  @Flag(exclusivity: .exclusive) var family: SimulationFamily?
+  @Flag(
+    help: """
+      Add a scheduler that reads all traffic and delays every known leader beyond every timeout. Alone, it attacks a calm \
+      network with 50 ms links.
+      """)
+  var asynchronous: Bool = false
+  @Flag(
+    inversion: .prefixedNo, exclusivity: .exclusive,
+    help: "Make the validators' keys, and switch elections by coin on or off. (default: on in runs that have keys)")
+  var fallback: Bool?
   @Option(help: "File of finished seeds to resume from; created if missing.") var campaign: String?
   @Option(help: "Run until this many virtual hours are done, including those in the campaign file.") var hours: Double?
   @Option(help: "Run every Twins scenario of this many views instead, 1 to 3 (60 to that power).") var twins: Int?
@@ -74,12 +84,31 @@ struct SimulateCommand: AsyncParsableCommand {
     guard !frontRunning || (validators ?? 4 >= 4 && seeds ?? 1 <= 100_000) else {
       throw ValidationError("--front-running needs at least 4 validators, and at most 100000 seeds.")
     }
-    let isOtherKind: Bool = family != .swarm || twins != nil || operations != nil || topology != nil
+    try validateAsynchrony()
+    let isOtherKind: Bool = family ?? .swarm != .swarm || twins != nil || operations != nil || topology != nil
     guard !frontRunning || (!isOtherKind && campaign == nil && hours == nil && duration == nil) else {
       throw ValidationError("--front-running takes only --seed, --seeds, --validators, --jobs and --json.")
     }
     guard seeds == nil || hours == nil else { throw ValidationError("Give either --seeds or --hours.") }
   }
+
+  private func validateAsynchrony() throws {
+    let isSeeded: Bool = twins == nil && operations == nil && !frontRunning
+    guard !asynchronous || (isSeeded && topology == nil) else {
+      throw ValidationError(
+        "--asynchronous cannot be combined with --twins, --operations, --front-running or --topology.")
+    }
+    guard fallback == nil || isSeeded else {
+      throw ValidationError(
+        "--fallback and --no-fallback cannot be combined with --twins, --operations or --front-running.")
+    }
+    guard fallback != false || family != .upgrade else {
+      throw ValidationError(
+        "--no-fallback cannot be combined with --upgrade: a genesis of version 1 has no parameters.")
+    }
+  }
+
+  private var chosenFamily: SimulationFamily { family ?? (asynchronous ? .calm : .swarm) }
 
   func run() async throws {
     if frontRunning { return try measureFrontRunning() }
@@ -88,7 +117,7 @@ struct SimulateCommand: AsyncParsableCommand {
     let file = try campaign.map { try CampaignFile(path: $0) }
     let progress = Progress("simulate")
     let campaign = Campaign(
-      jobs: jobs ?? Campaign.processors, file: file, marks: family.marks,
+      jobs: jobs ?? Campaign.processors, file: file, marks: chosenFamily.marks,
       progress: { progress.update($0) })
     let summary: CampaignSummary
     if let twins {
@@ -115,10 +144,18 @@ struct SimulateCommand: AsyncParsableCommand {
   }
 
   private func options(seed: UInt64) -> SimulationOptions {
+    let drawn: SimulationOptions = familyOptions(seed: seed)
+    let options: SimulationOptions = asynchronous ? drawn.underScheduler() : drawn
+    return fallback.map(options.withFallback) ?? options
+  }
+
+  private func familyOptions(seed: UInt64) -> SimulationOptions {
     let duration = duration.map { $0 * Duration64.second }
     let minute = Duration64.minute
-    return switch family {
+    return switch chosenFamily {
     case .swarm: .swarm(seed: seed, validators: validators, duration: duration ?? 10 * minute)
+    case .calm where asynchronous:
+      .asynchronous(seed: seed, validators: validators ?? 4, duration: duration ?? 20 * Duration64.second)
     case .calm: .calm(seed: seed, validators: validators ?? 4, duration: duration ?? 10 * minute)
     case .storm: .storm(seed: seed, validators: validators, duration: duration ?? minute)
     case .strained: .strained(seed: seed, validators: validators, duration: duration ?? 10 * minute)
@@ -137,7 +174,7 @@ struct SimulateCommand: AsyncParsableCommand {
 extension SimulationFamily: EnumerableFlag {
   public static func help(for family: Self) -> ArgumentHelp? {
     switch family {
-    case .swarm: "Faults, adversaries, size and load drawn from the seed."
+    case .swarm: "Faults, adversaries, size and load drawn from the seed. (default)"
     case .calm: "No faults, no adversaries: a quiet network under load."
     case .storm: "A small network with several faults per second."
     case .strained: "Like --swarm, with permanently slow links, disks and processors."
