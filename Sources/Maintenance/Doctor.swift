@@ -245,9 +245,7 @@ public struct Doctor {
       if opens, let identity = try? node.loadIdentity() {
         let file: SecretsFile = SecretsFile(home: diagnosis.home, identity: identity, chain: node.genesis.chain)
         if let finding = ShareAudit.share(in: file, of: key, schedule: schedule) { diagnosis.findings.append(finding) }
-        if let finding = try SealingAudit.key(in: store).flatMap({ SealingAudit.share(in: file, of: key, key: $0) }) {
-          diagnosis.findings.append(finding)
-        }
+        diagnosis.findings += try CommitteeKeyAudit.shares(in: file, of: key, store: store)
       } else {
         add(
           "share", .warning, "not checked: the identity key cannot be opened without its password",

@@ -32,6 +32,7 @@ extension ProofVerifier {
       "height": JSONValue(ordinal: header.height), "hash": .string(header.hash(chain: chain).hex),
       "parent": .string(header.parentHash.hex), "timestamp": .string(ISO8601.format(header.timestamp)),
       "view": JSONValue(ordinal: header.view), "leader": .integer(Int64(header.leader)),
+      "leaderBy": .string(LeaderChoice(isElected: header.isCandidate).rawValue),
       "proof": ["certificate": certified.expected, "headers": .array(headers)],
     ]
     expected["stateRoot"] = root.map { .string($0.hex) }

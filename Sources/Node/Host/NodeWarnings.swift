@@ -25,7 +25,7 @@ public enum NodeWarnings {
       replica.stateProgress?.needsGroupKey == true
         ? "this node does not know the current validators or group key: set ledger.group_key to the network's group key"
         : nil,
-      replica.isBehind ? nil : clock(lead: host.clockLead),
+      replica.isBehind ? nil : clock(lead: host.clockLead, isInFallback: replica.fallback.active),
       disk(free: DiskSpace.left(home: home)), info.tuning.warning,
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in
@@ -93,15 +93,15 @@ public enum NodeWarnings {
   private static let clockTolerance = Duration64.second
 
   /// `lead`: nanoseconds by which this machine's clock was ahead of the newest block's time when that became final; nil
-  /// before the first.
-  public static func clock(lead: Int64?) -> String? {
+  /// before the first. An elected block is as old as its election is long, which says nothing about the clock.
+  public static func clock(lead: Int64?, isInFallback: Bool = false) -> String? {
     guard let lead else { return nil }
     let size = Decimal.format(Int64(clamping: lead.magnitude / UInt64(Duration64.millisecond)), scale: 3)
     // Blocks come a heartbeat or a few views after their time on a slow network, and never before it.
     if lead < -clockTolerance / 10 {
       return "this machine's clock is \(size) s behind the network's, which delays its votes; set the clock"
     }
-    if lead > 5 * clockTolerance {
+    if lead > 5 * clockTolerance, !isInFallback {
       return
         "the latest block arrived \(size) s after its timestamp: this machine's clock is ahead, or the network is slow; check the clock"
     }

@@ -668,8 +668,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       return Vitality(
         height: replica.finalHeight, view: replica.consensus.view, peers: connectedPeers,
         others: replica.committee.n - (replica.index == nil ? 0 : 1),
-        isBehind: replica.isBehind, isAmnesiac: replica.consensus.isAmnesiac, isWaiting: !isStarted,
-        isHalted: isHalted,
+        isBehind: replica.isBehind, isAmnesiac: replica.consensus.isAmnesiac,
+        isInFallback: replica.fallback.active, isWaiting: !isStarted, isHalted: isHalted,
         oldestWrite: oldest.map { Clock.monotonic - $0 } ?? 0)
     }.get()
   }

@@ -13,6 +13,7 @@ public struct Vitality: Sendable {
   var others: Int
   var isBehind: Bool
   var isAmnesiac: Bool
+  var isInFallback: Bool
   /// It has not been given the place of its key yet (DUP-3).
   var isWaiting: Bool
   var isHalted: Bool
@@ -33,6 +34,8 @@ public struct Vitality: Sendable {
       line += ", catching up"
     } else if isAmnesiac {
       line += ", votes withheld"
+    } else if isInFallback {
+      line += ", fallback active"
     }
     return line
   }

@@ -68,7 +68,8 @@ extension APIServer {
     var document = BlockDocument(
       height: stored.height, hash: stored.hash.hex, parent: proposal.header.parentHash.hex,
       stateRoot: stored.stateRoot.hex, timestamp: ISO8601.format(stored.timestamp), view: proposal.header.view,
-      leader: Int(proposal.header.leader), leaderBy: .rotation, transactions: stored.transactions.map(\.hex),
+      leader: Int(proposal.header.leader), leaderBy: LeaderChoice(isElected: proposal.header.isCandidate),
+      transactions: stored.transactions.map(\.hex),
       consistency: options.consistency.rawValue)
     if options.wantsProof { document.proof = try await offLoop { try await blockProof(height) } }
     return APIResponse.json(document)

@@ -11,7 +11,8 @@ extension APIServer {
   func keys(_ request: Request) async throws -> Response {
     APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
-        KeysDocument(replica.keySchedule, coinKey: nil, sealingKey: replica.system.sealingKeys.active, at: point)
+        KeysDocument(
+          replica.keySchedule, coinKey: replica.coinKey, sealingKey: replica.system.sealingKeys.active, at: point)
       })
   }
 }

@@ -22,6 +22,7 @@ extension APIServer {
       // These name the node's files, and tell an attacker when it is weakest.
       (status.shares, status.safeToStop, status.ledger, status.warnings) = (nil, nil, nil, [])
       status.sealing?.ownShare = nil
+      status.fallback?.ownShare = nil
     }
     return status
   }
@@ -36,8 +37,11 @@ extension APIServer {
       let behind = replica.isBehind || !host.isStarted
       let shares: ShareReport = ShareReport(replica, host)
       let sealing: SealingReport = SealingReport(replica, host)
-      let warnings =
-        NodeWarnings.all(replica, host, info) + shares.warnings + sealing.warnings + (outlook?.warnings ?? [])
+      let fallback: FallbackReport = FallbackReport(replica, host)
+      let warnings: [String] = [
+        NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
+        outlook?.warnings ?? [],
+      ].flatMap { $0 }
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
         height: replica.finalHeight, view: replica.consensus.view, epoch: replica.keyEpoch ?? 0,
@@ -66,8 +70,7 @@ extension APIServer {
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
         shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
-        warnings: warnings,
-        consistency: "local")
+        fallback: fallback.document, warnings: warnings, consistency: "local")
     }
   }
 

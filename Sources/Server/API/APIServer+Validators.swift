@@ -38,7 +38,7 @@ extension APIServer {
         let votes = host.recent.voted(by: count)
         let traffic = host.traffic
         let roundTrips = !isPublic && measured.numbering == replica.committee.epoch ? measured.times : []
-        let leader = replica.committee.leader(of: replica.consensus.view)
+        let leader = replica.consensus.electedLeader ?? replica.committee.leader(of: replica.consensus.view)
         let keys = replica.keySchedule
         let shares: [ShareState]? = isPublic ? nil : replica.readiness(at: now).active?.states
         return ValidatorsDocument(

@@ -42,6 +42,7 @@ struct NodeFigures: Sendable {
   private let journalBytes: Int
   private let shares: ShareReport
   private let sealing: SealingReport
+  private let fallback: FallbackReport
   private let tuning: TuningFigures
   private let now = Clock.wall
 
@@ -76,11 +77,13 @@ struct NodeFigures: Sendable {
     journalBytes = host.journalBytes
     shares = ShareReport(replica, host)
     sealing = SealingReport(replica, host)
+    fallback = FallbackReport(replica, host)
     tuning = TuningFigures(replica)
   }
 
   func render(into text: inout PrometheusText) {
     renderConsensus(&text)
+    fallback.render(into: &text)
     shares.render(into: &text)
     sealing.render(into: &text)
     tuning.render(into: &text)

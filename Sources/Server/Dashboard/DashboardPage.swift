@@ -45,7 +45,8 @@ struct DashboardPage {
     let status = data.status
     let role = status.index.map { "validator \($0)" } ?? "observer"
     let state = status.syncing ? "<b class=warn>catching up</b>" : "<b class=good>in sync</b>"
-    return "\(escaped(status.network)) network, seen by \(role), <span id=state>\(state)</span> "
+    let fallback: String = status.fallback?.active == true ? ", <b class=warn>fallback active</b>" : ""
+    return "\(escaped(status.network)) network, seen by \(role), <span id=state>\(state)\(fallback)</span> "
       + "<span id=live class=quiet role=status></span>"
   }
 
@@ -65,6 +66,7 @@ struct DashboardPage {
         "p99 \(milliseconds(status.finality.p99Milliseconds))"
       ),
       ("Validators", "\(up) of \(data.peers.count)", "quorum \(status.quorum)"),
+      fallbackTile,
       (
         "Trades", HumanText.count(Int64(status.totals.trades)), "\(HTML.contracts(Int64(data.totals.volume))) contracts"
       ),
@@ -74,6 +76,12 @@ struct DashboardPage {
     return "<div id=tiles class=tiles>"
       + tiles.map { "<div><span>\($0.0)</span><strong>\(escaped($0.1))</strong><small>\(escaped($0.2))</small></div>" }
       .joined() + "</div>"
+  }
+
+  private var fallbackTile: (String, String, String) {
+    guard let fallback = data.status.fallback else { return ("Fallback", "unknown", "") }
+    if !fallback.active, let reason = fallback.reason { return ("Fallback", "unavailable", reason.explanation) }
+    return ("Fallback", fallback.active ? "active" : "ready", fallback.tally)
   }
 
   private var validators: String {

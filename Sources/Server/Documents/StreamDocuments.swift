@@ -49,6 +49,7 @@ struct BlockEventDocument: Codable, Sendable {
   var hash: String
   var stateRoot: String
   var view: UInt64
+  var leaderBy: LeaderChoice
   var transactions: Int
   var timestamp: String
 }

@@ -49,6 +49,7 @@ struct Heartbeat: Service {
       var saidAt = Clock.monotonic
       var shareLog: ShareLog = ShareLog()
       var sealingLog: SealingLog = SealingLog()
+      var fallbackLog: FallbackLog = FallbackLog()
       var trimmer: HeapTrimmer = HeapTrimmer()
       while !Task.isCancelled {
         if !isReadySent { isReadySent = notifier.send(ready, isRepeated: true) }
@@ -57,6 +58,9 @@ struct Heartbeat: Service {
         }
         if let report = try? await host.readSpeculative({ [host] in SealingReport($0, host) }) {
           sealingLog.note(report, in: log)
+        }
+        if let report = try? await host.readSpeculative({ [host] in FallbackReport($0, host) }) {
+          fallbackLog.note(report, in: log)
         }
         if let vitality = try? await host.vitality() {
           notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line, isRepeated: true)

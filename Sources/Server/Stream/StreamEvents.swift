@@ -59,7 +59,8 @@ struct StreamEvents {
         "block", "\(block.height)",
         BlockEventDocument(
           height: block.height, hash: block.hash.hex, stateRoot: block.stateRoot.hex, view: block.header.view,
-          transactions: block.transactions, timestamp: ISO8601.format(block.header.timestamp)), to: &list)
+          leaderBy: LeaderChoice(isElected: block.header.isCandidate), transactions: block.transactions,
+          timestamp: ISO8601.format(block.header.timestamp)), to: &list)
     }
     return list
   }

@@ -1,4 +1,4 @@
-// `novation query keys`: the group key and its successions.
+// `novation query keys`: the group key, its successions, and the committee keys.
 
 import ArgumentParser
 import Client
@@ -6,7 +6,7 @@ import Platform
 
 struct KeysQuery: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "keys", abstract: "Show the group key and the history of its replacements.",
+    commandName: "keys", abstract: "Show the group key, its replacements, and the coin and sealing keys.",
     discussion: "The --json output is the input for `novation verify --successions`.")
 
   @OptionGroup var query: QueryOptions
@@ -18,6 +18,8 @@ struct KeysQuery: AsyncParsableCommand {
     facts.add("group key", keys["groupKey"]?.string)
     facts.add("generation", keys.text("generation"))
     facts.add("state", keys.text("state"))
+    addCommitteeKey(keys["coinKey"], named: "coin", to: &facts)
+    addCommitteeKey(keys["sealingKey"], named: "sealing", to: &facts)
     let successions: [JSONValue] = keys["successions"]?.array ?? []
     guard !successions.isEmpty else { return facts.render(style: style) }
     var table: TextTable = TextTable([
@@ -34,5 +36,13 @@ struct KeysQuery: AsyncParsableCommand {
       table.add(cells.map { TextTable.Cell($0) })
     }
     return facts.render(style: style) + "\n" + table.render(style: style)
+  }
+
+  private static func addCommitteeKey(_ key: JSONValue?, named name: String, to facts: inout Facts) {
+    guard let key, let hex: String = key["key"]?.string else { return }
+    facts.add("\(name) key", hex)
+    facts.add(
+      "\(name) shares",
+      "\(key.text("holders")) holders, \(key.text("threshold")) needed; generation \(key.text("generation"))")
   }
 }

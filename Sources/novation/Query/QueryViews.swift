@@ -342,7 +342,7 @@ enum ChainView {
     var facts = Facts()
     for (name, key) in [
       ("height", "height"), ("hash", "hash"), ("parent", "parent"), ("state root", "stateRoot"), ("time", "timestamp"),
-      ("view", "view"), ("leader", "leader"),
+      ("view", "view"), ("leader", "leader"), ("leader by", "leaderBy"),
     ] { facts.add(name, block[key]?.scalarText) }
     let transactions = block["transactions"]?.array ?? []
     facts.add("transactions", "\(transactions.count)")

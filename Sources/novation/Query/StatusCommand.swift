@@ -40,6 +40,7 @@ enum StatusView {
     facts.add("key generation", status["groupKeyGeneration"]?.integer.flatMap { $0 > 0 ? String($0) : nil })
     facts.add("shares", shares(status["shares"]))
     facts.add("sealing", sealing(status["sealing"]))
+    if let fallback: TextTable.Cell = fallback(status["fallback"]) { facts.add("fallback", fallback) }
     facts.add("peers", peers(status))
     facts.add("finality", finality(status))
     addTotals(status, to: &facts)
@@ -84,6 +85,13 @@ enum StatusView {
       parts.append("locked for \(HumanText.duration(span)), \(sealing["held"]?.integer ?? 0) held")
     }
     return parts.joined(separator: "; ")
+  }
+
+  /// Nil for a node of a release that does not tell.
+  private static func fallback(_ fallback: JSONValue?) -> TextTable.Cell? {
+    fallback.flatMap { JSONText.parse(FallbackDocument.self, Array(JSONText.render($0).utf8)) }.map {
+      TextTable.Cell($0.summary, $0.active ? .yellow : nil)
+    }
   }
 
   private static func role(_ status: JSONValue) -> String {

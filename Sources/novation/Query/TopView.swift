@@ -54,12 +54,15 @@ struct TopView {
     ("skipped views", "viewsSkipped", ["totals", "viewsSkipped"]),
   ]
 
+  private static let elected: [String] = ["fallback", "finalised"]
+
   // MARK: Parts
 
   private func head(_ status: JSONValue, _ style: Style) -> String {
     let role = status["index"]?.integer.map { "validator \($0)" } ?? "observer"
     let isBehind = status["syncing"]?.bool == true
-    let state = isBehind ? style(.yellow, "catching up") : style(.green, "in sync")
+    var state = isBehind ? style(.yellow, "catching up") : style(.green, "in sync")
+    if status["fallback"]?["active"]?.bool == true { state += ", " + style(.yellow, "fallback active") }
     let up = HumanText.duration((status["uptimeSeconds"]?.integer ?? 0).multiplied(by: Duration64.second) ?? 0)
     var text = style(.bold, printable(status.text("name"))) + "  \(role), \(state), up \(up)\n"
     // Without separators, as commands take them.
@@ -72,12 +75,10 @@ struct TopView {
   private func rates(_ style: Style) -> String {
     var table = TextTable([.init(""), .init("per second", .right), .init("total", .right), .init("trend")])
     let bars: Int = max(10, style.width - 46)
-    for (name, _, path) in Self.counters {
-      let rates = rates(path)
-      table.add([
-        .init(name), .init(rates.last.map(tenths) ?? "-"), .init(count(value(path))),
-        .init(Self.spark(rates.suffix(bars)), .cyan),
-      ])
+    for (name, _, path) in Self.counters { table.add(row(name, path, bars: bars)) }
+    // The screen is short, so this row appears only once there has been an elected block.
+    if value(Self.elected)?.integer ?? 0 > 0 {
+      table.add(row("elected blocks", Self.elected, bars: bars))
     }
     let finality = looks.compactMap { number($0.status["finality"]?["p50Milliseconds"]) }
     let last = looks.last?.status["finality"]
@@ -85,6 +86,14 @@ struct TopView {
     let p99 = number(last?["p99Milliseconds"]).map { "p99 " + tenths($0) + " ms" } ?? ""
     table.add([.init("finality p50"), .init(p50), .init(p99), .init(Self.spark(finality.suffix(bars)), .cyan)])
     return table.render(style: style)
+  }
+
+  private func row(_ name: String, _ path: [String], bars: Int) -> [TextTable.Cell] {
+    let rates: [Double] = rates(path)
+    return [
+      .init(name), .init(rates.last.map(tenths) ?? "-"), .init(count(value(path))),
+      .init(Self.spark(rates.suffix(bars)), .cyan),
+    ]
   }
 
   private func validators(_ look: Look, _ style: Style) -> String {
