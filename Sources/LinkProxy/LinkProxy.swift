@@ -76,6 +76,9 @@ public final class LinkProxy: Sendable {
     change([link(one, other)]) { ($0.delay, $0.jitter) = (delay, max(jitter, 0)) }
   }
 
+  /// The same one-way delay on every link.
+  public func delayAll(by delay: Instant) { change(allLinks) { ($0.delay, $0.jitter) = (delay, 0) } }
+
   /// Nothing passes, and neither end is told.
   public func silence(_ one: Int, _ other: Int) { change([link(one, other)]) { $0.isSilent = true } }
 

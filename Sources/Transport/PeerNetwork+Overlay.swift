@@ -44,7 +44,7 @@ extension PeerNetwork {
     }
   }
 
-  /// Two observers that dial each other at one time have two sessions: both sides keep the one that the lower key dialled.
+  /// Two nodes that dial each other at one time have two sessions: both sides keep the one that the lower key dialled.
   func isCrossed(_ old: PeerSession, by new: PeerSession) -> Bool {
     guard let key = new.remoteKey, (old.dialled == nil) != (new.dialled == nil), old.other.life == new.other.life else {
       return false

@@ -42,6 +42,7 @@ public struct PeerNetworkConfiguration {
   public var life: Life?
   /// V15: of the protocol.
   public var newestVersion: ProtocolVersion
+  public var timeouts: SessionTimeouts = SessionTimeouts()
 
   public init(
     chain: Digest, identity: SigningKey, addresses: [PublicKey: (host: String, port: Int)] = [:],
@@ -88,7 +89,6 @@ extension PeerNetworkDelegate {
 public final class PeerNetwork: @unchecked Sendable {
   /// Of the handshake itself; what nodes say after it is agreed on in their greetings.
   private static let handshakeVersion: UInt32 = 1
-  static let handshakeSeconds: Int64 = 5
   /// Largest message that an observer may send, and what may wait to go to one: above a transaction, and above the
   /// answers that may be under way to it.
   static let observerMessageBytesMax = TransactionCheck.bytesMax + 64
@@ -122,6 +122,8 @@ public final class PeerNetwork: @unchecked Sendable {
   private var isOverdue = false
   /// Whose sessions are on their way.
   var dialling: Set<AgreementPublicKey> = []
+  /// ASYNC-11: validators to which a slow dial is under way, with the timer after which ordinary dials go on beside it.
+  private var slowDials: [AgreementPublicKey: Scheduled<Void>] = [:]
   /// Who is dialled again after a pause.
   private var resting: Set<AgreementPublicKey> = []
   /// Validators that had no place for this observer.
@@ -178,13 +180,13 @@ public final class PeerNetwork: @unchecked Sendable {
   var ownKey: AgreementPublicKey { agreementKey.publicKey }
   var validatorCount: Int { members.count }
   /// Validators with whom there is a session.
-  public var connectedCount: Int { sessions.prefix(validatorCount).count { $0 != nil } }
+  public var connectedCount: Int { members.indices.count(where: isConnected) }
   /// Those of them that speak: a session with a machine that has stopped stays open.
   public var heardCount: Int {
     let since = Clock.monotonic - LifeGuard.lease
     return sessions.prefix(validatorCount).count { $0.map { $0.heardAt > since } ?? false }
   }
-  public func isConnected(_ peer: Int) -> Bool { sessions.indices.contains(peer) && sessions[peer] != nil }
+  public func isConnected(_ peer: Int) -> Bool { sessions.indices.contains(peer) && sessions[peer]?.isSilent == false }
   /// The newest version of the protocol that a peer runs; nil without a session.
   public func newestVersion(of peer: Int) -> ProtocolVersion? {
     sessions.indices.contains(peer) ? sessions[peer]?.newestVersion : nil
@@ -215,7 +217,7 @@ public final class PeerNetwork: @unchecked Sendable {
   /// would count as not connected for as long as it lasts.
   public func start(reportingTo delegate: any PeerNetworkDelegate) -> EventLoopFuture<Void> {
     self.delegate = delegate
-    endSilentSessions(lookedAt: Clock.monotonic)
+    watchSessions(lookedAt: Clock.monotonic)
     guard index != nil else {
       beginLife()
       dialMissing()
@@ -234,13 +236,10 @@ public final class PeerNetwork: @unchecked Sendable {
     }
   }
 
-  /// Validators say something each second. Where a link was cut without a word, TCP sends again what was lost only after as long
-  /// a pause as the cut lasted, up to two minutes: a new session is there sooner.
-  private static let silenceMax: Instant = 10 * Duration64.second
   /// For an observer's session until its node is at work.
   private static let beginningMax: Instant = Duration64.minute
 
-  private func endSilentSessions(lookedAt: Instant) {
+  private func watchSessions(lookedAt: Instant) {
     guard !stopped else { return }
     let now = Clock.monotonic
     for (peer, session) in sessions.enumerated() {
@@ -251,14 +250,29 @@ public final class PeerNetwork: @unchecked Sendable {
       } else if index == nil, session.isUp, now / Duration64.second % 4 == 0 {
         // Whoever catches up as an observer is a validator to others, and says nothing to most of them.
         session.say(.taken(lives.own.standing))
-      } else if session.isUp, now - max(session.heardAt, session.restsUntil) > Self.silenceMax,
+      } else if session.isReported, session.silence(at: now) > configuration.timeouts.silence,
         // While this loop was held up it heard nobody.
         now - lookedAt < 2 * Duration64.second
       {
-        session.fail("timed out waiting for a message")
+        suspend(session, as: peer)
       }
     }
-    loop.scheduleTask(in: .seconds(1)) { [self] in endSilentSessions(lookedAt: now) }
+    loop.scheduleTask(in: .seconds(1)) { [self] in watchSessions(lookedAt: now) }
+  }
+
+  /// ASYNC-11: the link may only be slow, so the session stays open and messages are still sent in it. It ends when a new one
+  /// replaces it, or when its backlog is full.
+  private func suspend(_ session: PeerSession, as peer: Int) {
+    log.info("peer is silent; dialling it again", metadata: ["peer": "\(name(peer))"])
+    session.isSilent = true
+    delegate?.peerDisconnected(ValidatorIndex(peer))
+    if let key: AgreementPublicKey = session.remoteKey { redial(key) }
+  }
+
+  /// A silent session speaks again.
+  func resume(_ session: PeerSession) {
+    session.isSilent = false
+    if let peer: Int = session.peer, session.isUp { tellUp(session, as: peer) }
   }
 
   /// Another committee, or other addresses: on the loop. Sessions stay with their keys, and the delegate hears of each
@@ -290,7 +304,8 @@ public final class PeerNetwork: @unchecked Sendable {
       isListening = false
     }
     for session in open {
-      guard let peer = place(of: session), peer != index else {
+      let isSilentStranger: Bool = session.isSilent && !keys.contains(session.remoteKey)
+      guard !isSilentStranger, let peer = place(of: session), peer != index else {
         session.peer = nil
         session.fail("not in the current committee")
         continue
@@ -301,7 +316,7 @@ public final class PeerNetwork: @unchecked Sendable {
     dialMissing()
     dialOverdue()
     for (peer, session) in sessions.enumerated() {
-      if let session, session.isUp { tellUp(session, as: peer) }
+      if let session, session.isReported { tellUp(session, as: peer) }
     }
     judge()
   }
@@ -439,7 +454,7 @@ public final class PeerNetwork: @unchecked Sendable {
     let secure = SecureChannel.responder(
       identity: agreementKey, ephemeral: AgreementKey.generate(), prologue: prologue, limits: limits, allow: allowed,
       payload: greeting.wireBytes)
-    let session = PeerSession(network: self, channel: channel, secure: secure, dialled: nil)
+    let session = PeerSession(network: self, channel: channel, secure: secure, dialled: nil, isSlowDial: false)
     let former = guests[place]
     guests[place] = session
     former?.fail("evicted to make room for another handshake")
@@ -478,17 +493,34 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   private func dial(_ remote: AgreementPublicKey) {
-    guard !stopped, let peer = keys.firstIndex(of: remote), isDialled(peer), sessions[peer] == nil,
+    guard !stopped, let peer = keys.firstIndex(of: remote), isDialled(peer), !isConnected(peer),
       !dialling.contains(remote)
     else { return }
     let member = members[peer]
     let target = configuration.addresses[member.key] ?? (member.host, Int(member.port))
     dialling.insert(remote)
-    connect(remote, target) { [self] error in
-      dialling.remove(remote)
+    let isSlow: Bool = slowDials[remote] == nil
+    if isSlow {
+      slowDials[remote] = loop.scheduleTask(in: .nanoseconds(configuration.timeouts.handshake)) { [self] in
+        dialling.remove(remote)
+        redial(remote)
+      }
+    }
+    connect(remote, target, isSlow: isSlow) { [self] error in
+      endDial(remote, isSlow: isSlow)
       notReached(remote, member.name, target, error)
       redial(remote)
     }
+  }
+
+  private func endDial(_ remote: AgreementPublicKey, isSlow: Bool) {
+    dialling.remove(remote)
+    if isSlow { slowDials.removeValue(forKey: remote)?.cancel() }
+  }
+
+  /// For connecting and for the handshake together.
+  func dialTimeout(isSlow: Bool) -> TimeAmount {
+    .nanoseconds(isSlow ? configuration.timeouts.slowHandshake : configuration.timeouts.handshake)
   }
 
   /// A wrong address has to show. That somebody is not up yet, or starts again, has not.
@@ -507,17 +539,15 @@ public final class PeerNetwork: @unchecked Sendable {
 
   /// Connects and begins the handshake; `failed` where there is no connection.
   func connect(
-    _ remote: AgreementPublicKey, _ target: (host: String, port: Int), failed: @escaping @Sendable (any Error) -> Void
+    _ remote: AgreementPublicKey, _ target: (host: String, port: Int), isSlow: Bool = false,
+    failed: @escaping @Sendable (any Error) -> Void
   ) {
     resolver.resolve(target.host, port: target.port).whenComplete { [self] result in
       guard !stopped else { return }
       // A validator may have dialled this node during the lookup. A second session would replace that one.
-      if let peer = keys.firstIndex(of: remote), sessions[peer] != nil {
-        dialling.remove(remote)
-        return
-      }
+      if let peer = keys.firstIndex(of: remote), isConnected(peer) { return endDial(remote, isSlow: isSlow) }
       switch result {
-      case .success(let addresses): connect(remote, target, at: addresses, failed: failed)
+      case .success(let addresses): connect(remote, target, at: addresses, isSlow: isSlow, failed: failed)
       case .failure(let error): failed(error)
       }
     }
@@ -525,7 +555,7 @@ public final class PeerNetwork: @unchecked Sendable {
 
   /// The timeout starts here, after the lookup, which may have needed as long to get past a dead name server.
   private func connect(
-    _ remote: AgreementPublicKey, _ target: (host: String, port: Int), at addresses: [SocketAddress],
+    _ remote: AgreementPublicKey, _ target: (host: String, port: Int), at addresses: [SocketAddress], isSlow: Bool,
     failed: @escaping @Sendable (any Error) -> Void
   ) {
     let secure = SecureChannel.initiator(
@@ -533,12 +563,12 @@ public final class PeerNetwork: @unchecked Sendable {
       payload: greeting.wireBytes)
     ClientBootstrap(group: loop)
       .resolver(ResolvedAddresses(addresses: addresses, loop: loop))
-      .connectTimeout(.seconds(5))
+      .connectTimeout(dialTimeout(isSlow: isSlow))
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
       .channelOption(.maxMessagesPerRead, value: 16)
       .channelOption(.recvAllocator, value: Self.receiveBuffers)
       .channelInitializer { [self] channel in
-        install(PeerSession(network: self, channel: channel, secure: secure, dialled: remote))
+        install(PeerSession(network: self, channel: channel, secure: secure, dialled: remote, isSlowDial: isSlow))
       }
       .connect(host: target.host, port: target.port)
       .whenFailure(failed)
@@ -553,7 +583,7 @@ public final class PeerNetwork: @unchecked Sendable {
   /// One pause at a time for each: whoever replays the first message of somebody's handshake closes connections in his
   /// name, and each would begin a row of dials of its own.
   func redial(_ key: AgreementPublicKey) {
-    guard !stopped, let peer = keys.firstIndex(of: key), isDialled(peer), sessions[peer] == nil,
+    guard !stopped, let peer = keys.firstIndex(of: key), isDialled(peer), !isConnected(peer),
       !dialling.contains(key), resting.insert(key).inserted
     else { return }
     let attempt = min(attempts[key, default: 0] + 1, 6)
@@ -575,14 +605,28 @@ public final class PeerNetwork: @unchecked Sendable {
 
   // MARK: What sessions report
 
+  /// Whether an inbound connection that has not said whose it is could be that of a validator behind a slow link.
+  var lacksValidator: Bool { index != nil && connectedCount < validatorCount - 1 }
+
+  /// Whether a validator has a session that works. Completing a dial to it would replace that one.
+  func hasLiveSession(with key: AgreementPublicKey) -> Bool {
+    keys.firstIndex(of: key).flatMap { sessions[$0] }?.isLive == true
+  }
+
   func handshakeEnded(_ session: PeerSession) {
     guard let place = guests.firstIndex(where: { $0 === session }) else { return }
     guests[place] = nil
     gate.leave(place)
   }
 
+  private func endDial(of session: PeerSession) {
+    guard let dialled: AgreementPublicKey = session.dialled else { return }
+    endDial(dialled, isSlow: session.isSlowDial)
+    session.isSlowDial = false
+  }
+
   func established(_ session: PeerSession) {
-    if let dialled = session.dialled { dialling.remove(dialled) }
+    endDial(of: session)
     if let key = session.remoteKey {
       unreached[key] = nil
       if let address = NodeAddress(session.channel.remoteAddress, port: 0) { gate.welcome(address.origin, as: key) }
@@ -598,14 +642,14 @@ public final class PeerNetwork: @unchecked Sendable {
     guard let peer = place(of: session), peer != index else { return session.fail("no free observer slot") }
     let old = sessions[peer]
     if let old, peer < validatorCount, keepsPlace(old, against: session) { return }
-    if let old, peer >= validatorCount, isCrossed(old, by: session) {
+    if let old, peer >= validatorCount || old.isLive, isCrossed(old, by: session) {
       return session.fail("duplicate connection: both nodes dialled")
     }
     // The newest session of a life wins: the old one of a peer that crashed may look open for minutes.
     take(session, as: peer)
     if let old {
       // TSS-4 counts the sessions that are lost, those that another one replaces among them.
-      if old.isUp { delegate?.peerDisconnected(ValidatorIndex(peer)) }
+      if old.isReported { delegate?.peerDisconnected(ValidatorIndex(peer)) }
       old.peer = nil
       old.isUp = false
       old.channel.close(promise: nil)
@@ -680,7 +724,7 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   func closed(_ session: PeerSession, reason: String?) {
-    if let dialled = session.dialled { dialling.remove(dialled) }
+    endDial(of: session)
     let peer = session.peer ?? session.dialled.flatMap { keys.firstIndex(of: $0) }
     if let reason, let unsaid = closings.next(at: Clock.monotonic) {
       let name = peer.map(name) ?? "unknown"
@@ -698,7 +742,7 @@ public final class PeerNetwork: @unchecked Sendable {
     guard let peer = session.peer, sessions[peer] === session else { return }
     sessions[peer] = nil
     if peer >= validatorCount { observerKeys[peer - validatorCount] = nil }
-    if session.isUp {
+    if session.isReported {
       delegate?.peerDisconnected(ValidatorIndex(peer))
     } else if peer >= validatorCount, let dialled = session.dialled {
       delegate?.unreachable(dialled)

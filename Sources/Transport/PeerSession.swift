@@ -18,6 +18,8 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   let channel: any NIOCore.Channel
   /// The key of the validator this side dialled; nil for an accepted connection.
   let dialled: AgreementPublicKey?
+  /// ASYNC-11: it is the slow dial to a validator, and has not led to a session yet.
+  var isSlowDial: Bool
   var peer: Int?
   var pending: [[UInt8]] = []
   /// Whose session it is on the other side, and what was heard of it last; set when the handshake is over.
@@ -31,7 +33,11 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   var isTaken = false
   /// The delegate knows of it, and may be sent what comes.
   var isUp = false
+  /// ASYNC-11: the delegate was told that the validator is gone, although the session is open.
+  var isSilent: Bool = false
   let openedAt = Clock.monotonic
+  /// The other side's first message is a round trip away when the handshake ends, so its silence counts from then.
+  private var firstMessageDue: Instant = 0
   /// Life messages never reach the replica, which judges all others: an honest side says a few when something changes.
   private var lifeMessages = Allowance(perSecond: 4, burst: 32, at: 0)
   /// Twice what OBS-1 lets pass before the replica, which hears of it a turn later, ends the session.
@@ -48,22 +54,37 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   private var inHandshake = true
   private var reason: String?
 
-  init(network: PeerNetwork, channel: any NIOCore.Channel, secure: SecureChannel, dialled: AgreementPublicKey?) {
+  init(
+    network: PeerNetwork, channel: any NIOCore.Channel, secure: SecureChannel, dialled: AgreementPublicKey?,
+    isSlowDial: Bool
+  ) {
     self.network = network
     self.channel = channel
     self.secure = secure
     self.dialled = dialled
+    self.isSlowDial = isSlowDial
   }
 
   var remoteKey: AgreementPublicKey? { secure.remoteKey }
   var remotePayload: [UInt8] { secure.remotePayload }
 
+  /// The delegate takes the peer for connected.
+  var isReported: Bool { isUp && !isSilent }
+  var isLive: Bool { silence(at: Clock.monotonic) < LifeGuard.lease && !isSilent && !isOver }
+
+  func silence(at now: Instant) -> Instant { now - max(heardAt, restsUntil, firstMessageDue) }
+
   func limitReceived(to bytes: Int) { secure.limitReceived(to: bytes) }
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
-    deadline = context.eventLoop.scheduleTask(in: .seconds(PeerNetwork.handshakeSeconds)) { [self] in
-      fail("handshake timed out")
+    deadline = context.eventLoop.scheduleTask(in: network.dialTimeout(isSlow: isSlowDial)) { [self] in
+      // OBS-7: a slow inbound handshake keeps nobody out, because newer ones evict it.
+      guard dialled == nil, secure.isEstablished || network.lacksValidator else { return fail("handshake timed out") }
+      let end: Instant = openedAt + network.configuration.timeouts.slowHandshake
+      deadline = network.loop.scheduleTask(in: .nanoseconds(end - Clock.monotonic)) { [self] in
+        fail("handshake timed out")
+      }
     }
     if context.channel.isActive { begin() }
   }
@@ -91,13 +112,19 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
     } catch {
       return fail("\(error)")
     }
+    // Before the last message of the handshake, on which the other side would give up the session that works.
+    if inHandshake, let dialled, network.hasLiveSession(with: dialled) {
+      return fail("duplicate connection: another session came up first")
+    }
     if secure.isConfirmed { heardAt = Clock.monotonic }
     if !output.isEmpty { write(output) }
     // Only now is it certain that the other side is alive and no replay: an older session may give way.
     if inHandshake, secure.isConfirmed {
       endHandshake()
+      firstMessageDue = heardAt + (heardAt - openedAt)
       network.established(self)
     }
+    if isSilent { network.resume(self) }
     for message in messages {
       guard let peer, !isOver else { return }
       if let kind = message.first, LifeMessage.kinds.contains(kind) {

@@ -2,6 +2,7 @@
 
 import Clearing
 import Governance
+import LinkProxy
 import Logging
 import NIOCore
 import NIOPosix
@@ -32,16 +33,17 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   init(
     _ key: SigningKey, _ members: [Validator], port: Int = 0, observersMax: Int = 4,
     addresses: [PublicKey: (host: String, port: Int)] = [:], fed: Set<PublicKey> = [], life: Life? = nil,
-    version: ProtocolVersion = 1
+    version: ProtocolVersion = 1, timeouts: SessionTimeouts = SessionTimeouts()
   ) {
     self.key = key
     loop = MultiThreadedEventLoopGroup.singleton.next()
+    var configuration = PeerNetworkConfiguration(
+      chain: Digest(words: (1, 2, 3, 4)), identity: key, addresses: addresses, fed: fed, observersMax: observersMax,
+      listenHost: "127.0.0.1", listenPort: port, messageBytesMax: 1 << 20, backlogBytesMax: 1 << 20, life: life,
+      newestVersion: version)
+    configuration.timeouts = timeouts
     network = PeerNetwork(
-      configuration: PeerNetworkConfiguration(
-        chain: Digest(words: (1, 2, 3, 4)), identity: key, addresses: addresses, fed: fed, observersMax: observersMax,
-        listenHost: "127.0.0.1", listenPort: port, messageBytesMax: 1 << 20, backlogBytesMax: 1 << 20, life: life,
-        newestVersion: version),
-      members: members, index: Self.place(of: key, members), loop: loop,
+      configuration: configuration, members: members, index: Self.place(of: key, members), loop: loop,
       log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
   }
 
@@ -143,6 +145,105 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     for (place, station) in stations.enumerated() {
       for other in stations.indices where other != place { #expect(try await station.sees(.up(other))) }
     }
+  }
+
+  /// Two validators behind the proxy, which are not started.
+  private func pair(_ adjust: (inout SessionTimeouts) -> Void) throws -> (stations: [Station], links: LinkProxy) {
+    let keys = [SigningKey.generate(), SigningKey.generate()]
+    let ports = try freePorts(2)
+    let members = keys.indices.map { validator("v\($0)", keys[$0], ports[$0]) }
+    let links = try #require(LinkProxy(ports: ports.map { UInt16($0) }))
+    var timeouts = SessionTimeouts()
+    adjust(&timeouts)
+    let stations = try keys.indices.map { own in
+      let port = try #require(links.peers(of: own).first?.split(separator: ":").last.flatMap { Int($0) })
+      return Station(
+        keys[own], members, port: ports[own], addresses: [keys[1 - own].publicKey: (host: "127.0.0.1", port: port)],
+        timeouts: timeouts)
+    }
+    return (stations, links)
+  }
+
+  /// Whether a message gets through each way. It is repeated, because a session may still be replaced.
+  private func talk(_ stations: [Station], _ text: String) async throws -> Bool {
+    for _ in 0..<200 {
+      var heard = 0
+      for (own, station) in stations.enumerated() {
+        try await station.say(text, to: 1 - own)
+        if try await station.events().contains(.heard(1 - own, text)) { heard += 1 }
+      }
+      if heard == 2 { return true }
+      try await Task.sleep(for: .milliseconds(100))
+    }
+    return false
+  }
+
+  @Test func `ASYNC-11: a session comes up over a link that is slower than the handshake timeout`() async throws {
+    let (stations, links) = try pair { $0.handshake = 100 * Duration64.millisecond }
+    defer {
+      for station in stations { station.stop() }
+      links.stop()
+    }
+    links.delayAll(by: 300 * Duration64.millisecond)
+    for station in stations.reversed() { try await station.start() }
+    #expect(try await talk(stations, "hello"))
+  }
+
+  @Test func `ASYNC-11: validators that dial each other at once keep one of the two sessions`() async throws {
+    let (stations, links) = try pair { $0.silence = Duration64.minute }
+    defer {
+      for station in stations { station.stop() }
+      links.stop()
+    }
+    links.delayAll(by: 300 * Duration64.millisecond)
+    links.silence(0, 1)
+    for station in stations { try await station.start() }
+    // The second validator dials after three seconds. Then both handshakes start together.
+    try await Task.sleep(for: .milliseconds(3500))
+    links.heal()
+    #expect(try await talk(stations, "hello"))
+  }
+
+  @Test func `ASYNC-11: a silent validator counts as disconnected, and nothing sent meanwhile is lost`() async throws {
+    let (stations, links) = try pair { $0.silence = 2 * Duration64.second }
+    defer {
+      for station in stations { station.stop() }
+      links.stop()
+    }
+    try await meet(stations)
+    links.silence(0, 1)
+    for (own, station) in stations.enumerated() { #expect(try await station.sees(.down(1 - own))) }
+    for (own, station) in stations.enumerated() { try await station.say("late", to: 1 - own) }
+    // The old session's bytes take one delay, and a new handshake takes two.
+    links.delayAll(by: 500 * Duration64.millisecond)
+    links.heal()
+    for (own, station) in stations.enumerated() {
+      #expect(try await station.sees(.heard(1 - own, "late")))
+      let events = try await station.events().prefix { $0 != .heard(1 - own, "late") }
+      #expect(events.suffix(2) == [.down(1 - own), .up(1 - own)])
+    }
+    #expect(try await talk(stations, "again"))
+  }
+
+  @Test func `ASYNC-11: a session that stays silent is replaced`() async throws {
+    let (members, stations) = try network(2)
+    var timeouts = SessionTimeouts()
+    timeouts.silence = Duration64.second
+    let links = try #require(LinkProxy(ports: members.map(\.port)))
+    let port = try #require(links.peers(of: 0).first?.split(separator: ":").last.flatMap { Int($0) })
+    let proxied = [members[0], validator("v1", stations[1].key, port)]
+    let first = Station(stations[0].key, proxied, port: Int(members[0].port), timeouts: timeouts)
+    defer {
+      for station in [first, stations[1]] { station.stop() }
+      links.stop()
+    }
+    try await stations[1].start()
+    try await first.start()
+    #expect(try await first.sees(.up(1)))
+    // The proxied connection stands still for good, and the next dial goes past it.
+    links.silence(0, 1)
+    try await first.become(members)
+    #expect(try await talk([first, stations[1]], "hello"))
   }
 
   @Test func whoStaysKeepsItsSessionUnderItsNewNumber() async throws {
