@@ -53,6 +53,14 @@ class TableTests(unittest.TestCase):
                 samples = {(f"{figure}On", "new"): [value], (f"{figure}Off", "new"): [1000]}
                 self.assertEqual(table.judge(target(f"{figure}On"), samples).is_met, is_met)
 
+    def test_the_fallback_may_cost_a_calm_network_five_percent(self) -> None:
+        targets = [target for target in table.TARGETS if target.row == "fallback"]
+        for values, is_met in (((950, 1050, 1050), True), ((949, 1051, 1051), False)):
+            samples: dict[table.Key, list[int]] = {}
+            for figure, value in zip(("single", "p50", "p99"), values, strict=True):
+                samples |= {(f"{figure}On", "new"): [value], (f"{figure}NoFallback", "new"): [1000]}
+            self.assertEqual([table.judge(target, samples).is_met for target in targets], [is_met] * 3)
+
     def test_a_missing_or_zero_sample_is_an_error(self) -> None:
         for new in ([], [3, 0, 3], [float("nan")]):
             with self.assertRaises(ValueError):

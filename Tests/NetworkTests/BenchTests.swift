@@ -51,6 +51,7 @@ extension NetworkTests {
       #expect(report["loads"][0]["sent"].integer == 100 && report["check"]["readAgain"].integer == 100, result.summary)
       #expect(report["loads"][0].keys.contains("allNodeCores") && report["warnings"].list.isEmpty, result.summary)
       #expect(report["speculation"][0]["trades"].integer > 0, result.summary)
+      #expect(report["fallback"]["available"].flag && report["fallback"]["elections"].integer == 0, result.summary)
 
       #expect(bench(devnet, ["--only", "held"]).code == 2)
       #expect(bench(devnet, ["--only", "single,nothing"]).code == 2)

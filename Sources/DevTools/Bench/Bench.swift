@@ -96,6 +96,8 @@ public struct Bench: Sendable {
       figures.coin = try CoinSpeed.measure(nodes: figures.nodes)
     }
     var phases: BenchPhases = BenchPhases(self, traders: try await fundedTraders())
+    let elections: ElectionWatch = try await ElectionWatch(sockets: network.sockets, progress: progress)
+    if elections.isKeyMissing { phases.warnings.append("the validators were still generating the coin key") }
     figures.reads = try await phases.reads()
     if chosen.contains(.idle) { figures.idle = try await phases.idle() }
     if chosen.contains(.single) { figures.saturated = try await phases.saturate(size: 1) }
@@ -104,6 +106,7 @@ public struct Bench: Sendable {
     if chosen.contains(.batch) { figures.batched = try await phases.saturate(size: options.batch) }
     if chosen.contains(.memory) { try await phases.fill(to: options.actions) }
     if options.kills, let devnet { figures.kill = try await phases.kill(devnet, rate: max(1, rate / 2)) }
+    figures.fallback = await elections.report()
     let check: BenchReport.Check = await check(phases)
     let memory: [BenchReport.Memory] = memory()
     if check.acknowledged > 0, check.readAgain == 0 {
@@ -114,7 +117,7 @@ public struct Bench: Sendable {
       signatures: figures.signatures, coin: figures.coin,
       loads: figures.loads, reads: figures.reads, speculation: phases.speculation, check: check,
       actions: phases.actions,
-      memory: memory, kill: figures.kill,
+      memory: memory, kill: figures.kill, fallback: figures.fallback,
       lines: figures.lines(check, memory, actions: phases.actions) + phases.speculation.compactMap(\.line),
       warnings: phases.warnings)
   }

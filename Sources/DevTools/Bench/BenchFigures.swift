@@ -15,6 +15,7 @@ struct BenchFigures {
   var held: BenchReport.Load?
   var batched: BenchReport.Load?
   var kill: BenchReport.Kill?
+  var fallback: BenchReport.Fallback?
 
   private typealias Line = BenchReport.Line
 
@@ -22,6 +23,9 @@ struct BenchFigures {
 
   func lines(_ check: BenchReport.Check, _ memory: [BenchReport.Memory], actions: Int) -> [BenchReport.Line] {
     var lines: [Line] = limitLines + loadLines
+    if let fallback {
+      lines.append(Line("elections of the asynchronous fallback", fallback.available ? "\(fallback.elections)" : "off"))
+    }
     lines += losses("acknowledged transactions lost", check.lost, of: check.readAgain, pruned: check.notCheckable)
     lines.append(
       Line(

@@ -93,6 +93,13 @@ public struct BenchReport: Codable, Sendable {
     public var votesAgainMilliseconds: Double?
   }
 
+  public struct Fallback: Codable, Sendable {
+    /// The validators had a coin key when the loads began.
+    public var available: Bool
+    /// The most that a node joined during the loads; 0 on a calm network.
+    public var elections: UInt64
+  }
+
   public var chainId: String
   public var nodes: Int
   /// Whether the orders of all loads travelled in envelopes.
@@ -109,6 +116,8 @@ public struct BenchReport: Codable, Sendable {
   public var actions: Int
   public var memory: [Memory]
   public var kill: Kill?
+  /// Left out for a release without the asynchronous fallback.
+  public var fallback: Fallback?
   public var lines: [Line]
   public var warnings: [String]
 

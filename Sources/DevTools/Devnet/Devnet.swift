@@ -36,6 +36,8 @@ public struct DevnetOptions: Sendable {
   public var protocolVersion: ProtocolVersion = newestProtocolVersion
   /// Enable sealed orders at genesis, if the protocol version has them.
   public var allowsSealing: Bool = true
+  /// The parameter `fallback` at genesis, if the protocol version has it.
+  public var allowsFallback: Bool = true
   /// List options and futures of the synthetic market at genesis.
   public var listInstruments = true
   /// Accounts besides those of the traders, with money and with keys that trade for them: some 600 bytes of state each.
@@ -146,6 +148,9 @@ public struct Devnet: Sendable {
     // EPOCH-1: a length that was given in blocks has no minimum in time, even where it equals the default.
     if options.epochBlocks != nil, ProtocolRules(version: options.protocolVersion).epochsHaveMinimumLength {
       file.parameters = [Parameter.epochSeconds.name: 0]
+    }
+    if !options.allowsFallback, ProtocolRules(version: options.protocolVersion).electsLeaders {
+      file.parameters = (file.parameters ?? [:]).merging([Parameter.fallback.name: 0]) { $1 }
     }
     if options.allowsSealing, ProtocolRules(version: options.protocolVersion).allowsSealedOrders {
       file.sealing = GenesisFile.Sealing()

@@ -62,6 +62,7 @@ struct DevnetCommand: AsyncParsableCommand {
     var accounts: Int?
     @Flag(help: "List no instruments at genesis.") var noInstruments = false
     @Flag(help: "Do not enable sealed orders on a new network.") var noSealing: Bool = false
+    @Flag(help: "Disable the asynchronous fallback on a new network.") var noFallback: Bool = false
     @Flag(help: "Enable production safeguards: price bands, fitted volatility surfaces and an insurance fund.")
     var protected = false
     @Flag(help: "Give each node of a new network a dashboard on a free port.") var dashboard = false
@@ -123,7 +124,7 @@ struct DevnetCommand: AsyncParsableCommand {
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
         || protocolVersion != nil || heartbeat != nil || tuning != nil || tuningModel != nil
-        || protected || noSealing
+        || protected || noSealing || noFallback
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || (trading && devnet.document.nodes.allSatisfy { $0.url == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
@@ -155,6 +156,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.accounts = accounts ?? options.accounts
       options.listInstruments = !noInstruments
       options.allowsSealing = !noSealing
+      options.allowsFallback = !noFallback
       options.isProtected = protected
       options.hasDashboard = dashboard
       options.hasTradingListener = trading

@@ -96,20 +96,21 @@ SEALED: Network = Network(
 )
 
 
-def plain_orders(sealing: str, options: str) -> Network:
-    """Plain orders on a fresh devnet with sealing On or Off, while nobody seals."""
+def plain_orders(title: str, suffix: str, options: str, *percentiles: str) -> Network:
+    """Plain orders on a fresh devnet, to compare with another one that has a feature switched off."""
     return Network(
-        f"plain orders, sealing {sealing.lower()}",
+        f"plain orders, {title}",
         options,
         (
-            Phase("single actions", "--only single", {f"single{sealing}": load("transactionsPerSecond")}),
-            Phase("1,000 tx/s", "--only held --rate 1000", {f"p50{sealing}": latency("p50")}),
+            Phase("single actions", "--only single", {f"single{suffix}": load("transactionsPerSecond")}),
+            Phase("1,000 tx/s", "--only held --rate 1000", {f"{name}{suffix}": latency(name) for name in percentiles}),
         ),
     )
 
 
-SEALING_ON: Network = plain_orders("On", "")
-SEALING_OFF: Network = plain_orders("Off", "--no-sealing")
+ALL_ON: Network = plain_orders("sealing and fallback on", "On", "", "p50", "p99")
+SEALING_OFF: Network = plain_orders("sealing off", "Off", "--no-sealing", "p50")
+FALLBACK_OFF: Network = plain_orders("fallback off", "NoFallback", "--no-fallback", "p50", "p99")
 # The load after which release 0.1.0 had 258 MB.
 FILLED: Network = Network(
     "memory",
@@ -159,7 +160,8 @@ class Session:
             partial(self.measure_network, THIRTEEN, "old"),
             partial(self.measure_network, THIRTEEN, "new"),
             partial(self.measure_network, SEALED, "new"),
-            partial(self.measure_network, SEALING_ON, "new"),
+            partial(self.measure_network, FALLBACK_OFF, "new"),
+            partial(self.measure_network, ALL_ON, "new"),
             partial(self.measure_network, SEALING_OFF, "new"),
         ]
         for step in reversed(steps) if index % 2 else steps:
@@ -188,6 +190,8 @@ class Session:
         command = [str(self.executables["new"]), "bench", "--json", f"--seconds={self.seconds}", *arguments]
         report: Report = json.loads(systems.run(command, 900))
         self.reports.append({"run": name, "report": report})
+        if elections := report.get("fallback", {}).get("elections"):
+            say(f"    the validators held {elections} elections")
         if found := faults(report):
             raise BenchError(f"{name}: " + "; ".join(found))
         return report

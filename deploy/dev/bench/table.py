@@ -27,6 +27,10 @@ def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="
     return Target(row, title, (figure, "new"), (figure, "old"), bound, limit)
 
 
+def against_no_fallback(title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
+    return Target("fallback", title, (f"{figure}On", "new"), (f"{figure}NoFallback", "new"), bound, limit)
+
+
 THIRD: Fraction = Fraction(1, 3)
 TARGETS: tuple[Target, ...] = (
     against_release("single", "single-action transactions/s", "single", ">=", Fraction(3)),
@@ -56,6 +60,9 @@ TARGETS: tuple[Target, ...] = (
         Fraction(95, 100),
     ),
     Target("sealing", "  p50 at 1,000 tx/s, ms", ("p50On", "new"), ("p50Off", "new"), "<=", Fraction(105, 100)),
+    against_no_fallback("tx/s, fallback on against off", "single", ">=", Fraction(95, 100)),
+    against_no_fallback("  p50 at 1,000 tx/s, ms", "p50", "<=", Fraction(105, 100)),
+    against_no_fallback("  p99 at 1,000 tx/s, ms", "p99", "<=", Fraction(105, 100)),
 )
 ROWS: tuple[str, ...] = tuple(dict.fromkeys(target.row for target in TARGETS))
 
