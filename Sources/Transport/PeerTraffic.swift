@@ -9,12 +9,12 @@ public enum MessageKind: Int, CaseIterable, Sendable {
   case batch, solicit, ack, proof, getBatches, batches, laneEvidence, getTip, laneTip
   case readProbe, readAnswer, tip, getBlocks, blocks, nonces, groupCertificate, share
   case transaction, echo, echoed, overlay
-  case repair
+  case repair, candidate, election
   case other
 
   private static let consensus: [MessageKind] = [
     .other, .proposal, .vote, .certificate, .evidence, .status, .getProposal, .getCertificates, .recoveryQuery,
-    .recoveryAnswer,
+    .recoveryAnswer, .candidate, .election,
   ]
   private static let lane: [MessageKind] = [
     .batch, .solicit, .ack, .proof, .getBatches, .batches, .laneEvidence, .getTip, .laneTip,
