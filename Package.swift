@@ -160,6 +160,9 @@ let tested: [Target] = [
   tests(of: "History", ["Clearing", "Governance", "Ledger", "Primitives", "Reference", "Wire"], settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
   .testTarget(name: "BarrierModelTests", dependencies: ["Sealing", "TestSupport"], swiftSettings: strict),
+  .testTarget(
+    name: "ElectionModelTests", dependencies: ["Consensus", "Election", "Primitives", "Sodium", "TestSupport"],
+    swiftSettings: strict),
   tests(of: "Election", ["Coin", "Sodium", "Wire", "Primitives"], settings: unoptimised),
   tests(of: "Consensus", ["Coin", "Election", "Sodium", "Wire", "Primitives"]),
   tests(of: "Gossip", ["Sodium", "Wire", "Primitives"]),
