@@ -48,6 +48,9 @@ struct AttackedView {
   private var revealed: Set<PublicKey> = []
   /// When a validator that is not silenced first voted or called.
   private var busySince: Instant?
+  /// An honest validator other than the scheduled leader has entered the view. Before that, the leader's last vote may be what
+  /// the others need to follow it.
+  private var hasBegun: Bool = false
   private var hasYielded: Bool = false
 
   init(_ position: ViewPosition, committee: Committee, random: inout SeededRandom, _ simulation: Simulation) {
@@ -68,7 +71,7 @@ struct AttackedView {
 
   // MARK: Decisions
 
-  func silences(_ host: Int) -> Bool { !hasYielded && silenced.contains(host) }
+  func silences(_ host: Int) -> Bool { hasBegun && !hasYielded && silenced.contains(host) }
 
   func isOfKnownLeader(_ block: ProposedBlock) -> Bool {
     block.position == position && (!block.isCandidate || elected.contains(block.proposer))
@@ -94,6 +97,10 @@ struct AttackedView {
   }
 
   // MARK: Reading
+
+  mutating func noteEntry(of host: SimulatedHost) {
+    if host.isHonest, !silenced.contains(host.number) { hasBegun = true }
+  }
 
   /// Takes a message of this committee. Returns true if a decision may have changed.
   mutating func read(_ message: ConsensusMessage, from sender: SimulatedHost, _ simulation: Simulation) -> Bool {

@@ -109,12 +109,13 @@ final class Scheduler {
 
   /// A view is over for the scheduler as soon as any node has left it.
   private func follow(_ sender: SimulatedHost, _ simulation: Simulation) {
-    guard let position: ViewPosition = sender.position, attacks(position),
-      current.map({ position > $0.position }) ?? true, let committee: Committee = sender.process?.replica.committee
-    else { return }
-    previous = current
-    current = AttackedView(position, committee: committee, random: &random, simulation)
-    review(simulation)
+    guard let position: ViewPosition = sender.position, attacks(position) else { return }
+    if current.map({ position > $0.position }) ?? true, let committee: Committee = sender.process?.replica.committee {
+      previous = current
+      current = AttackedView(position, committee: committee, random: &random, simulation)
+      review(simulation)
+    }
+    if position == current?.position { current?.noteEntry(of: sender) }
   }
 
   private func holds(_ parcel: Parcel, at now: Instant) -> Bool {
