@@ -256,7 +256,8 @@ final class World {
       for peer in hosts.indices where peer != number { send(message, from: number, to: peer) }
     case .wantProposal(let view, _, let parent): propose(view, parent, by: number)
     case .validate(let hash, let proposal):
-      hold(hash, proposal, by: number)
+      // Consensus forgets a losing candidate with its root, so a candidate is executed only once it is notarised.
+      if !proposal.header.isCandidate { hold(hash, proposal, by: number) }
       let omission = random.below(100) < options.omissionPercent && !healed
       let verdict = Consensus.Input.verdict(block: hash, .available(omission: omission))
       guard let delay = dataDelay(proposal) else { break }
