@@ -175,6 +175,8 @@ public struct CommitteeKeySchedule: Sendable {
     case (.failed, false): record.successorsBackoff.noteFailure(at: time)
     case (.made(let keys), false):
       record.upcoming = ThresholdKey(keys: keys, members: running.members.keys, createdAt: time)
+    case (.made, true) where purpose.renewalKeepsHolders && leavesOutHolder(running.state):
+      record.membersBackoff.noteFailure(at: time)
     case (.made(let keys), true):
       if record.active?.lostShares.isEmpty == true { record.earlyLosses = 0 }
       if record.active?.lostShares.isEmpty == false {
@@ -185,17 +187,26 @@ public struct CommitteeKeySchedule: Sendable {
     }
   }
 
-  /// A missing key comes first, and cancels the successors' ceremony. Then comes their key, and then a renewal.
+  /// Whether a member that holds a share of the active key, as far as the chain knows, has not proven one of `renewal`.
+  private func leavesOutHolder(_ renewal: KeyGeneration) -> Bool {
+    guard let key = record.active, !key.isLost else { return false }
+    return (1...key.members.count).map { Participant(truncatingIfNeeded: $0) }.contains {
+      key.keys.publicShare(of: $0) != nil && !key.lostShares.contains($0) && !renewal.isAlive($0)
+    }
+  }
+
+  /// A missing key comes first, and cancels the successors' ceremony. Then comes their key, which cancels a renewal that has
+  /// failed before, and then a renewal.
   private mutating func startIfDue(_ members: KeyMembers, successors: KeyMembers?, at now: ChainMoment) {
     let mayMembersStart: Bool = now.time >= record.membersBackoff.retryAt
     if record.active == nil {
       if mayMembersStart, ceremony?.members != members { start(for: members, record.membersBackoff, at: now) }
       return
     }
-    guard ceremony == nil else { return }
+    guard ceremony == nil || (ceremony?.members == members && record.membersBackoff.failures > 0) else { return }
     if let successors, record.upcoming == nil, now.time >= record.successorsBackoff.retryAt {
       start(for: successors, record.successorsBackoff, at: now)
-    } else if mayMembersStart, isRenewalDue(at: now.time) {
+    } else if ceremony == nil, mayMembersStart, isRenewalDue(at: now.time) {
       start(for: members, record.membersBackoff, at: now)
     }
   }

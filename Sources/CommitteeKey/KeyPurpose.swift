@@ -18,6 +18,10 @@ public enum KeyPurpose: UInt8, CaseIterable, TableKey {
     }
   }
 
+  /// Whether a renewal fails unless every holder of the active key takes part. An election needs every correct validator, and
+  /// opening a batch only f + 1.
+  var renewalKeepsHolders: Bool { self == .coin }
+
   public var tableHash: Int { Int(rawValue) }
 
   public func encode(to writer: inout WireWriter) { writer.write(rawValue) }

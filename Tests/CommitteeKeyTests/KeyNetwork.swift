@@ -18,17 +18,17 @@ final class KeyNetwork {
     /// Blocks by which its lane is late.
     var delay: UInt64 = 0
 
-    init(_ number: Int) {
+    init(_ number: Int, purpose: KeyPurpose) {
       let bytes = [UInt8](repeating: UInt8(number + 1), count: 32)
       signer = .standIn(PublicKey(words: (UInt64(number + 1), 7, 7, 7)))
       seeds = SeedSource(SecretBytes(copying: bytes))
-      holder = CommitteeKeyHolder(purpose: .sealing, signer: signer, keeper: keeper)
+      holder = CommitteeKeyHolder(purpose: purpose, signer: signer, keeper: keeper)
     }
 
     func restart(losingFile: Bool = false) {
       if losingFile { file = nil }
       keeper = file.flatMap { ShareKeeper(contents: $0) } ?? ShareKeeper()
-      holder = CommitteeKeyHolder(purpose: .sealing, signer: signer, keeper: keeper)
+      holder = CommitteeKeyHolder(purpose: holder.purpose, signer: signer, keeper: keeper)
     }
 
     var stored: [CeremonySecrets.Label] { file.flatMap { ShareKeeper(contents: $0) }?.committee.labels ?? [] }
@@ -38,7 +38,7 @@ final class KeyNetwork {
   static let millisecond = Duration64.millisecond
 
   let nodes: [Node]
-  var schedule = CommitteeKeySchedule(purpose: .sealing, chain: chain, scheme: .standIn)
+  var schedule: CommitteeKeySchedule
   private(set) var tables = CommitteeKeyTables()
   /// The stored records by table and key.
   private(set) var records: [[UInt8]: RecordChange] = [:]
@@ -53,8 +53,9 @@ final class KeyNetwork {
   private var messages: [(due: Height, said: LaneKeyMessage)] = []
   var reports: [(sender: PublicKey, report: LostShareReport)] = []
 
-  init(members: Int, nodes: Int? = nil) {
-    self.nodes = (0..<(nodes ?? members)).map { Node($0) }
+  init(members: Int, nodes: Int? = nil, purpose: KeyPurpose = .sealing) {
+    schedule = CommitteeKeySchedule(purpose: purpose, chain: Self.chain, scheme: .standIn)
+    self.nodes = (0..<(nodes ?? members)).map { Node($0, purpose: purpose) }
     self.members = Array(0..<members)
   }
 
@@ -71,7 +72,7 @@ final class KeyNetwork {
   /// Puts a report in the node's lane, true or not.
   func report(_ key: ThresholdKey, by node: Int) {
     reports.append(
-      (identity(node), LostShareReport(purpose: .sealing, key: key.publicKey, signedBy: nodes[node].signer)))
+      (identity(node), LostShareReport(purpose: schedule.purpose, key: key.publicKey, signedBy: nodes[node].signer)))
   }
 
   func step() {
@@ -119,7 +120,7 @@ final class KeyNetwork {
       tables.visit(&loader)
       precondition(loader.isTaken && loader.error == nil)
     }
-    var schedule = CommitteeKeySchedule(purpose: .sealing, chain: Self.chain, scheme: .standIn)
+    var schedule = CommitteeKeySchedule(purpose: self.schedule.purpose, chain: Self.chain, scheme: .standIn)
     tables.load(into: &schedule)
     return schedule
   }
