@@ -8,7 +8,7 @@ enum Purpose: UInt64 {
   case mix, traders, house, version, upgrade, rollout, governance, stateSync, absences
   case keyLoss, trial, tuning
   case sealing, sealedClients, envelopes
-  case scheduler
+  case scheduler, elections, electionScripts
 }
 
 extension SeededRandom {

@@ -27,6 +27,7 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case crashDuringFetch, fetchResumed, stateLieReported
   case healed
   case groupKeyReplaced
+  case electionNullified, electionBesideHeader, faultyLeaderElected, candidateMissed, waitingAbandoned, twoCoinsInView
   // Sealed orders. They stay last: see `ofSealing`.
   case envelopeOpened, envelopeRefused, envelopeExpired, envelopeRefunded, envelopeAbandoned
   case forgeryRefused, forgeryOpened, sealedOrderFilled, finalBatchRead
@@ -48,6 +49,11 @@ extension SimulationFamily {
     case .resharing: ofKeys
     case .tuned: [.fastFinal, .committeeTookOver]
     case .rekey: [.groupKeyReplaced]
+    case .elections:
+      [
+        .electionNullified, .electionBesideHeader, .faultyLeaderElected, .candidateMissed, .waitingAbandoned,
+        .twoCoinsInView,
+      ]
     case .sealed:
       [
         .envelopeOpened, .envelopeRefused, .envelopeExpired, .forgeryRefused, .forgeryOpened, .sealedOrderFilled,
@@ -63,7 +69,7 @@ extension SimulationFamily {
       [.stateAdopted, .stateOfLaterCommitteeAdopted, .crashDuringFetch, .fetchResumed, .stateLieReported]
     case .swarm, .strained:
       Mark.allCases.filter { mark in
-        ![Self.succession, .crisis, .upgrade, .stateSync, .rekey].contains { $0.marks.contains(mark) }
+        ![Self.succession, .crisis, .upgrade, .stateSync, .rekey, .elections].contains { $0.marks.contains(mark) }
           && !Mark.ofSealing.contains(mark)
       }
     case .storm: Self.swarm.marks.filter { !ofKeys.contains($0) }

@@ -72,6 +72,7 @@ extension Simulation {
     guard !isTrial else { return }
     checker.sees(message, from: host, self)
     thresholdChecker.sees(message, from: host, self)
+    if options.epochBlocks > 0 { electionChecker.sees(message, from: host, self) }
   }
 
   private func deliver(_ message: PeerMessage, from host: SimulatedHost, to peer: Int) {
@@ -142,6 +143,7 @@ extension Simulation {
     // VER-9
     guard message.minimumVersion <= hosts[to].newestVersion else { return }
     if let isBlocked, isBlocked(from, to, message) { return }
+    if options.epochBlocks > 0, !isTrial { electionChecker.sees(bytes, message, from: hosts[from], to: to) }
     var copies = 1
     if !isHealed {
       if options.network.loss > 0, networkRandom.chance(perMille: options.network.loss) { return }

@@ -31,6 +31,7 @@ extension Simulation {
     if scheduler?.attacks(ViewPosition(epoch: block.header.epoch, view: block.header.view)) == true {
       report.fallback.attackBlocks += 1
     }
+    electionChecker.prune(below: block.header.view)
     versionChecker.sees(block, from: host, self)
     oracle?.sees(block, under: versionChecker.rules(of: block.header.epoch))
     sealed?.sees(block, from: host, self)

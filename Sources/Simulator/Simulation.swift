@@ -41,6 +41,7 @@ public final class Simulation {
   var checker: Checker
   var thresholdChecker: ThresholdChecker
   let versionChecker: VersionChecker
+  let electionChecker: ElectionChecker
   let rollout: Rollout?
   let stateSync: StateSyncHosting?
   let keyLoss: KeyLoss?
@@ -87,7 +88,9 @@ public final class Simulation {
   /// Whether a message from one host to another is lost: the scripts of Twins. Nil is never.
   var isBlocked: ((_ from: Int, _ to: Int, _ message: PeerMessage) -> Bool)?
 
-  public convenience init(_ options: SimulationOptions) { self.init(options) { _ in [] } }
+  public convenience init(_ options: SimulationOptions) {
+    self.init(options) { _ in options.electionScenario == .twins ? [1] : [] }
+  }
 
   /// `twins`: validators of the first committee whose identity runs on two machines.
   init(_ options: SimulationOptions, twins: (Committee) -> [Int]) {
@@ -120,6 +123,7 @@ public final class Simulation {
     checker = Checker(
       committee: committee, people: identities.validators.map(\.publicKey), scheme: options.signatures, chain: chain)
     versionChecker = VersionChecker(committee)
+    electionChecker = ElectionChecker(chain: chain)
     keyLoss = options.keyLoss.map { KeyLoss($0) }
     sealed = SealedRun(options, identities: identities, random: random)
     scheduler = Scheduler(options, settings: settings.consensus, random: random)
@@ -162,7 +166,11 @@ public final class Simulation {
   /// Runs to the end, or to the first violation.
   public func run() -> SimulationReport {
     begin()
-    advance(until: options.duration) { [self] in report.history.answered >= options.clients.operations }
+    if let scenario = options.electionScenario {
+      scenario.play(in: self)
+    } else {
+      advance(until: options.duration) { [self] in report.history.answered >= options.clients.operations }
+    }
     runEpilogue()
     if let scheduler { AttackEpilogue(scheduler, self).run() }
     return finish()

@@ -83,6 +83,8 @@ public struct SimulationOptions: Sendable {
   public var isAsynchronous: Bool = false
   /// The parameter `fallback`, if the run sets it; see `withFallback`.
   public var fallback: Bool?
+  /// A script that replaces the run's fixed duration.
+  var electionScenario: ElectionScenario?
   /// A view may go by for each of these before finality has to return after healing, and one for each adversary.
   public var viewsToFinality: View
 
@@ -204,6 +206,7 @@ extension SimulationOptions: CustomStringConvertible {
     let versions: [String?] = [
       "protocol version \(version)", upgrade?.description, stateSync?.description, keyLoss?.description,
       costs?.description, tuning?.description, sealing?.description,
+      electionScenario.map { "scenario \($0.rawValue)" },
       isAsynchronous ? "the scheduler delays known leaders" : nil, fallback.map { "fallback \($0 ? "on" : "off")" },
     ]
     return (lines + versions.compactMap { $0 }).joined(separator: "\n")

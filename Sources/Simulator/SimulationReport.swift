@@ -122,10 +122,13 @@ extension [Instant] {
 extension SimulationOptions {
   /// The one command that runs this again, for options that a family made.
   public var command: String {
-    if clients.count > 0 { return "novation simulate --seed \(seed) --operations \(clients.operations)" }
+    if clients.count > 0, family != .elections {
+      return "novation simulate --seed \(seed) --operations \(clients.operations)"
+    }
     return
       "novation simulate --seed \(seed) --validators \(validators) --duration \(requestedDuration / Duration64.second)"
       + (family == (isAsynchronous ? .calm : .swarm) ? "" : " --\(family.rawValue)")
-      + (isAsynchronous ? " --asynchronous" : "") + (fallback.map { $0 ? " --fallback" : " --no-fallback" } ?? "")
+      + (isAsynchronous && family != .elections ? " --asynchronous" : "")
+      + (fallback.map { $0 ? " --fallback" : " --no-fallback" } ?? "")
   }
 }

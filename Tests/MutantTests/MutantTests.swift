@@ -68,6 +68,8 @@ enum Arena: Sendable {
   case linkLiars
   case outage(OutageScenario)
   case sealing(SealingScenario)
+  /// With four validators.
+  case election(ElectionScenario)
   /// Feeders that report smiles with arbitrage.
   case surfaces
   case market
@@ -79,7 +81,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
+    case .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .scripted: self
     }
@@ -107,6 +109,7 @@ enum Arena: Sendable {
     case .linkLiars: return LinkAttack.run(seed: seed).violations.first?.description
     case .outage(let scenario): return scenario.run(seed: seed).report.violations.first?.description
     case .sealing(let scenario): return scenario.run(seed: seed).violations.first?.description
+    case .election(let scenario): return violation(.elections(seed: scenario.seed(run: seed), validators: 4), .none)
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
     case .surfaces:
@@ -173,6 +176,13 @@ extension Mutant {
     case .sealFeeNotRefunded: .sealing(.lostShares)
     case .queuedCopyAnswered: .sealing(.duplicates)
     case .committeeKeyOutlivesMembers: .sealing(.handOver)
+    case .coinShareBeforeReady, .electionNeverPreferred, .noReservedViews: .election(.crashed)
+    case .nullifyOnFewMissing: .election(.missingCandidates)
+    case .losingCandidatesCounted, .candidateVoteAfterBlockVote: .election(.sharelessMinority)
+    case .electionAwaitedAlone: .election(.lostShares)
+    case .backdatedCandidateAccepted: .election(.backdatedCandidates)
+    case .coinShareUnchecked: .election(.falseShares)
+    case .candidateForgottenOnRestart: .election(.crashAtEachStep)
     default: .network(.none)
     }
   }

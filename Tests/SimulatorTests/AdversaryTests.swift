@@ -6,7 +6,9 @@ import Sodium
 import Testing
 
 @Suite struct AdversaryTests {
-  @Test(arguments: AdversaryKind.allCases) func isBorne(kind: AdversaryKind) {
+  /// `ElectionScenarioTests` has the adversaries that need elections.
+  @Test(arguments: AdversaryKind.allCases.filter { !AdversaryKind.ofElections.contains($0) })
+  func isBorne(kind: AdversaryKind) {
     for (seed, validators) in [(901, 4), (902, 4), (903, 7)] as [(UInt64, Int)] {
       var options = SimulationOptions.swarm(seed: seed, validators: validators, duration: 60 * Duration64.second)
       options.signatures = .standIn

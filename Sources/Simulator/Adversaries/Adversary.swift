@@ -27,7 +27,14 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case featureForger
   case frontRunner, bundleWithholder, bundleForger, laneOverflower
   case surfaceLiar
+  case candidateEquivocator, candidateBackdater, callForger, candidatePostdater, dataWithholder
+  case coinForger, coinWithholder, electionLiar, earlyNullifier, partialLeader, electionFlooder
 
+  /// They are honest except in elections.
+  public static let ofElections: [AdversaryKind] = [
+    .candidateEquivocator, .candidateBackdater, .callForger, .candidatePostdater, .dataWithholder, .coinForger,
+    .coinWithholder, .electionLiar, .earlyNullifier, .partialLeader, .electionFlooder,
+  ]
   static let ofSigning: [AdversaryKind] = [
     .badShareSigner, .silentSigner, .selectiveSigner, .commitmentForger, .badDealer, .falseComplainer, .staleDealer,
   ]
@@ -79,6 +86,17 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .bundleWithholder: BundleWithholder(tools)
     case .bundleForger: BundleForger(tools)
     case .laneOverflower: LaneOverflower(tools)
+    case .candidateEquivocator: CandidateForger(tools, .equivocation)
+    case .candidateBackdater: CandidateForger(tools, .backdated)
+    case .callForger: CandidateForger(tools, .falseCalls)
+    case .candidatePostdater: CandidateForger(tools, .postdated)
+    case .dataWithholder: CandidateForger(tools, .unavailable)
+    case .coinForger: CoinForger(tools)
+    case .coinWithholder: CoinWithholder()
+    case .electionLiar: ElectionLiar(tools)
+    case .earlyNullifier: EarlyNullifier(tools)
+    case .partialLeader: PartialLeader(tools)
+    case .electionFlooder: ElectionFlooder(tools)
     }
   }
 }
@@ -100,7 +118,10 @@ struct AdversaryTools {
     let hash = header.hash(chain: committee.chain)
     var other = proposal
     other.header = header
-    other.signature = signer.sign(Header.signingBytes(of: hash, under: committee.protocolRules))
+    let rules: ProtocolRules = committee.protocolRules
+    other.signature = signer.sign(
+      header.isCandidate(under: rules)
+        ? Header.candidateSigningBytes(of: hash) : Header.signingBytes(of: hash, under: rules))
     return other
   }
 }

@@ -1,4 +1,4 @@
-// The steps that scripted runs with sealed orders share: a market with depth, a client, and ways to wait and to insist.
+// The steps that scripted runs with sealed orders share: a market with depth, and a client.
 
 import Clearing
 import CommitteeKey
@@ -9,10 +9,7 @@ import Replica
 import SealQueue
 import Sodium
 
-/// A script has met a violation, which is in the report.
-struct ScriptEnded: Error {}
-
-final class SealingStage {
+final class SealingStage: ScriptedRun {
   /// Price levels are 100 USD apart, and hold a tenth of a contract.
   static let step: Price = 100_000_000
   static let levelQuantity: Quantity = 100
@@ -26,7 +23,6 @@ final class SealingStage {
   private(set) var centre: Price = 0
   private var purchases: Int = 0
 
-  var hosts: [SimulatedHost] { simulation.hosts }
   var maker: Signer { simulation.identities.traders[0] }
   var trader: Signer { simulation.identities.traders[1] }
 
@@ -55,38 +51,13 @@ final class SealingStage {
     return simulation.finish()
   }
 
-  // MARK: Waiting and insisting
-
-  func pass(milliseconds: Int64) throws {
-    simulation.advance(until: simulation.now + milliseconds * Duration64.millisecond)
-    if !simulation.report.violations.isEmpty { throw ScriptEnded() }
-  }
-
-  /// Runs until `isReached`, which is asked every 5 ms. Not reaching it in time violates `rule`.
-  func reach(_ rule: String, seconds: Int64 = 60, _ isReached: () -> Bool) throws {
-    let deadline: Instant = simulation.now + seconds * Duration64.second
-    while !isReached() {
-      try require(simulation.now < deadline, rule)
-      try pass(milliseconds: 5)
-    }
-  }
-
   /// The barrier checker sees a block when it is stored.
   func awaitCheckers() throws {
     let height: Height = simulation.checker.height
     try reach("final blocks are stored") { run.barrier?.height ?? 0 >= height }
   }
 
-  func require(_ holds: Bool, _ rule: String, _ detail: @autoclosure () -> String = "") throws {
-    guard !holds else { return }
-    simulation.violate(rule, "height \(simulation.checker.height), view \(simulation.highestView) \(detail())")
-    throw ScriptEnded()
-  }
-
   // MARK: The chain
-
-  /// The honest node that is furthest ahead.
-  var front: SimulatedHost { simulation.honest.filter(\.isUp).max { $0.toldHeight < $1.toldHeight } ?? hosts[0] }
 
   /// Waits until there is an active key other than `former`.
   func key(after former: PublicKey? = nil) throws -> PublicKey {

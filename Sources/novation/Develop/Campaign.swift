@@ -133,6 +133,11 @@ struct Campaign {
       merged = sum
     }
     var result = merged ?? RunRecord(SimulationReport(options: .calm(seed: 0)))
+    // Each thousand also has a run in which the twins take part in elections.
+    let seed: UInt64 = ElectionScenario.twins.seed(run: UInt64(numbers.lowerBound / 1_000))
+    var elections: RunRecord = RunRecord(Simulation(.elections(seed: seed)).run())
+    elections.violationList = elections.violationList.map { "\(elections.command): \($0)" }
+    result.add(elections)
     result.command = twinsCommand(rounds)
     result.seed = UInt64(numbers.lowerBound)
     return result

@@ -21,7 +21,7 @@ struct SimulateCommand: AsyncParsableCommand {
   @Option(
     help:
       """
-      Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, tuned, upgrade, sealed 60; \
+      Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, tuned, upgrade, sealed, elections 60; \
       state-sync, crisis, resharing, rekey, succession 120; asynchronous alone 20)
       """
   )
@@ -106,6 +106,9 @@ struct SimulateCommand: AsyncParsableCommand {
       throw ValidationError(
         "--no-fallback cannot be combined with --upgrade: a genesis of version 1 has no parameters.")
     }
+    guard family != .elections || (fallback != false && validators ?? 4 >= 4) else {
+      throw ValidationError("--elections needs the fallback and at least 4 validators.")
+    }
   }
 
   private var chosenFamily: SimulationFamily { family ?? (asynchronous ? .calm : .swarm) }
@@ -165,6 +168,7 @@ struct SimulateCommand: AsyncParsableCommand {
     case .rekey: .rekey(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     case .tuned: .tuned(seed: seed, validators: validators, duration: duration ?? minute)
     case .sealed: .sealed(seed: seed, validators: validators, duration: duration ?? minute)
+    case .elections: .elections(seed: seed, validators: validators, duration: duration ?? minute)
     case .upgrade: .upgrade(seed: seed, validators: validators, duration: duration ?? minute)
     case .stateSync: .stateSync(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     }
@@ -184,6 +188,8 @@ extension SimulationFamily: EnumerableFlag {
     case .rekey: "Too many validators lose their shares at once, so the group key has to be replaced."
     case .tuned: "Like --storm or --succession, with mixed and worst-case tuning profiles."
     case .sealed: "Sealed and forged orders under faults, with validators that read, withhold and forge shares."
+    case .elections:
+      "Elections under the scheduler, with a scripted fault for each seed: liars, crashes, lost shares, Twins."
     case .upgrade: "A network of protocol version 1 is upgraded node by node, with faults around the activation."
     case .stateSync:
       "State sync: ledgers are pruned, so nodes that were offline or lost their disks must fetch a checkpoint."

@@ -1,0 +1,150 @@
+// The scripts of `ElectionScenario` in which other systems have to work while blocks come from elections.
+
+import Clearing
+import Consensus
+import Governance
+import Ledger
+import Primitives
+import Replica
+import SealQueue
+import Sodium
+import Threshold
+
+struct ElectionWorkloads {
+  private let stage: ElectionStage
+  private var simulation: Simulation { stage.simulation }
+
+  init(_ stage: ElectionStage) { self.stage = stage }
+
+  /// The secrecy and barrier checkers watch. Only the workload's own envelopes would be too few while prices are stale.
+  func sealOrders() throws {
+    guard let run: SealedRun = simulation.sealed else { return }
+    let prober: Signer = simulation.identities.prober
+    for _ in 0..<4 {
+      try stage.reach("SEAL-1: the validators make a sealing key") { run.key(at: stage.front) != nil }
+      let plain: Transaction = simulation.unsigned(by: prober, [.cancel(.all)], lifetime: 2 * Duration64.minute)
+      let envelope: MadeEnvelope = run.envelopes.seal(plain, to: run.key(at: stage.front) ?? .zero, by: prober)
+      simulation.submit(envelope.bytes, to: stage.front)
+      try stage.reach("an envelope gets a receipt", seconds: ElectionStage.patience) {
+        run.chain.receipts[envelope.hash] != nil
+      }
+      let opened: Height? = run.chain.receipts[envelope.hash]?.sealed?.openedHeight
+      try stage.require(opened.flatMap(simulation.checker.entry)?.isCandidate == true, "a candidate opens a batch")
+    }
+    try stage.reach(.finalBatchRead)
+  }
+
+  /// The change is decided, the keys are made and the committee is handed over under attack.
+  func addValidator(withholdsFinality: Bool) throws {
+    let key: PublicKey = stage.hosts[stage.n].signer.publicKey
+    simulation.order(
+      .proposeChange(.add(Validator(name: "joiner", key: key, host: "joiner", port: 1))), by: stage.front)
+    try stage.reach("a change is proposed", seconds: ElectionStage.patience) {
+      stage.validators.allSatisfy { $0.process?.replica.clearing.changes.isEmpty == false }
+    }
+    for host in stage.validators { simulation.order(.approveChange(1), by: host) }
+    try advance("the successors get shares") {
+      let schedule: KeySchedule? = stage.front.process?.replica.keySchedule
+      return schedule?.successors != nil && schedule?.pending != nil
+    }
+    let epoch: Height = simulation.options.epochBlocks
+    let last: Height = (simulation.checker.height / epoch + 1) * epoch
+    if withholdsFinality {
+      ElectionFaults(stage).crashTolerated()
+      loseFinalize(at: last..<last + 1 + stage.random.below(20))
+    }
+    try advance("the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
+    stage.network = nil
+    guard let block: Checker.FinalEntry = simulation.checker.finals.last(where: { $0.epoch == 0 }) else { return }
+    try stage.require(block.isCandidate, "a committee's last block is a candidate")
+    if withholdsFinality {
+      let facts: ViewFacts? = simulation.checker.facts[Checker.ViewKey(epoch: 0, view: block.view)]
+      try stage.require(facts?.isFinalByItself == false, "the scenario meets a last block that is not final")
+      // The next committee may tolerate no more faults, and its coin key may still have to be made.
+      for host in stage.hosts { simulation.restart(host) }
+    }
+    try stage.reach("the next committee has a coin", seconds: ElectionStage.patience) {
+      stage.validators.count { $0.process?.replica.consensus.isFallbackAvailable == true } > stage.n
+    }
+  }
+
+  private func loseFinalize(at heights: Range<Height>) {
+    var blocks: Set<Digest> = []
+    stage.network = { [chain = simulation.chain] transit in
+      if let header: Header = transit.message.proposedHeader, header.epoch == 0, heights.contains(header.height) {
+        blocks.insert(header.hash(chain: chain))
+      }
+      guard case .vote(let vote) = transit.message, vote.kind == .finalize, let block: Digest = vote.block else {
+        return .passes
+      }
+      return blocks.contains(block) ? .lost : .passes
+    }
+  }
+
+  /// Waits for something that takes up to three epochs.
+  private func advance(_ rule: String, _ isReached: () -> Bool) throws {
+    let limit: Height = simulation.checker.height + 3 * simulation.options.epochBlocks
+    while !isReached() {
+      let height: Height = simulation.checker.height
+      try stage.require(height < limit, rule)
+      try stage.reach(rule, seconds: ElectionStage.patience) { simulation.checker.height > height || isReached() }
+    }
+  }
+
+  /// One validator hears everything a second after the others.
+  func upgrade() throws {
+    let slow: SimulatedHost = stage.hosts[stage.n - 1]
+    var lastViews: [Int: View] = [:]
+    stage.network = { $0.to === slow ? .delayed(Duration64.second) : .passes }
+    try stage.reach("the network is upgraded", seconds: ElectionStage.patience) {
+      for host in stage.hosts where host.isUp && !host.rules.electsLeaders {
+        lastViews[host.number] = host.process?.replica.consensus.view
+      }
+      return stage.hosts.allSatisfy(\.rules.electsLeaders)
+    }
+    stage.network = nil
+    try stage.require(Set(lastViews.values).count > 1, "the upgrade is learned in different views")
+  }
+
+  /// The observer follows, serves reads and passes transactions on. It also catches up after a pause.
+  func observe() throws {
+    let observer: SimulatedHost = stage.hosts[stage.n]
+    for isPaused in [false, true] {
+      if isPaused { simulation.crash(observer) }
+      try stage.elect(blocks: 8)
+      simulation.restart(observer)
+      let height: Height = simulation.checker.height
+      try stage.reach("an observer follows", seconds: ElectionStage.patience) { observer.toldHeight >= height }
+      let bytes: [UInt8] = simulation.transaction(by: simulation.identities.prober, [.cancel(.all)])
+      let hash: Digest = Blake2b.hash(bytes)
+      simulation.submit(bytes, to: observer)
+      try stage.reach("an observer's transaction becomes final", seconds: ElectionStage.patience) {
+        simulation.checker.finals.prefix(Int(observer.toldHeight)).suffix(4).contains { $0.transactions.contains(hash) }
+      }
+    }
+  }
+
+  /// A validator stays down until its next block is pruned, and adopts the state after a candidate.
+  func syncState() throws {
+    let absentee: SimulatedHost = stage.hosts[stage.n - 1]
+    simulation.crash(absentee)
+    let needed: Height = absentee.toldHeight + 1
+    try stage.reach("ledgers are pruned", seconds: 3 * ElectionStage.patience) {
+      stage.validators.allSatisfy { (try? $0.store.firstHeight()) ?? 0 > needed }
+    }
+    simulation.restart(absentee)
+    try stage.reach(.stateAdopted)
+    let adopted: Height = (try? absentee.store.head())?.height ?? 0
+    try stage.require(simulation.checker.entry(at: adopted)?.isCandidate == true, "an adopted state is a candidate's")
+    let height: Height = simulation.checker.height
+    try stage.reach("the validator catches up", seconds: ElectionStage.patience) { absentee.toldHeight > height }
+    // From here on the quorum needs it.
+    for host in stage.hosts[..<stage.f] { simulation.crash(host) }
+  }
+
+  /// The clients' history is judged at the end of the run.
+  func read() throws {
+    try stage.reach("clients are answered", more: 200) { UInt64(simulation.report.history.answered) }
+    try stage.reach(.readServed, times: 50)
+  }
+}
