@@ -152,6 +152,20 @@ struct ElectionFaults {
     try stage.awaitCoin(after: former)
   }
 
+  /// A renewal that left the unreachable validator out would let the reporter take two shares away.
+  func renewWithoutHolder() throws {
+    let slow: SimulatedHost = stage.hosts[0]
+    stage.isAttacking = false
+    simulation.lag(slow.number, by: 15 * Duration64.second)
+    stage.loseCoinShare(of: stage.hosts[stage.n - 1])
+    try stage.pass(milliseconds: 15_000)
+    simulation.lag(slow.number, by: 0)
+    let height: Height = simulation.checker.height
+    try stage.reach("a validator catches up") { slow.toldHeight >= height }
+    try stage.require(slow.coin?.hasShare == true, "ASYNC-9: a renewal leaves no holder out")
+    crashTolerated()
+  }
+
   // MARK: Validators that disagree
 
   /// A key with reports is renewed once an hour, so the second loss lasts.

@@ -23,6 +23,8 @@ public enum ElectionScenario: String, CaseIterable, Sendable {
   case renewal
   /// f validators stay down, and only f of the others keep their shares.
   case lostShares
+  /// A validator causes a renewal while another is out of reach, and f validators stop afterwards.
+  case hostileRenewal
 
   // Validators that disagree.
   /// f validators have no share, and propose ordinary headers during elections.
@@ -121,6 +123,7 @@ public enum ElectionScenario: String, CaseIterable, Sendable {
     case .restartBeforeReady: try faults.restartBeforeReady()
     case .renewal: try faults.renewInMidElection()
     case .lostShares: try faults.loseMostShares()
+    case .hostileRenewal: try faults.renewWithoutHolder()
     case .sharelessMinority: try faults.proposeWithoutShares()
     case .splitPreference: try faults.splitPreference()
     case .missingCandidates: try faults.delayCandidates()
