@@ -15,8 +15,8 @@ simulate() {
   local hours="${1:-2000}" share family part
   [ $# -eq 0 ] || shift
   [ -x .build/novation ] || refuse "no .build/novation: run make build first"
-  # Percent of the hours; those of the last eight cost four times as much.
-  for share in swarm:46 strained:46 storm:1 tuned:1 crisis:1 resharing:1 rekey:1 upgrade:1 state-sync:1 sealed:1; do
+  # Percent of the hours; those of the last nine cost four times as much.
+  for share in swarm:46 strained:45 storm:1 tuned:1 crisis:1 resharing:1 rekey:1 upgrade:1 state-sync:1 sealed:1 elections:1; do
     family="${share%:*}"
     part="$(awk -v hours="$hours" -v percent="${share#*:}" 'BEGIN { print hours * percent / 100 }')"
     say "simulated networks, $family, up to $part cluster-hours"
