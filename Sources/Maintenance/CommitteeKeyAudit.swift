@@ -24,7 +24,7 @@ enum CommitteeKeyAudit {
       return Finding(
         check: name, state: .warning, detail: "\(file.path) has no share of \(name) key \(key.generation)",
         advice: "Run the node. If the key is still in use, the node reports the loss and the validators renew the key "
-          + "within an hour.")
+          + "within an hour" + (purpose == .coin ? ", if all other holders are up." : "."))
     }
   }
 

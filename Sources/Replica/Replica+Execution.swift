@@ -161,6 +161,7 @@ extension Replica {
       guard journal.isDurable(orWaitFor: block.restsOn) else { return }
       blocks.release(block)
       executor.release()
+      ordering.noteFinal(block.header, under: committee.protocolRules)
       if let report = executed.barrier { sealing.noteFinal(report) }
       if executed.changesMembers, !executed.endsCommittee { tellMembers(into: &effects) }
       takePart(at: block.header.height, now, into: &effects)

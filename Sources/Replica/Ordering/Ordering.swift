@@ -22,7 +22,7 @@ import Tuning
   private(set) var nullifiedInARow: Int = 0
   /// From the ledger, for agreement when it starts.
   private var recentRoots: [(height: Height, root: Digest)]
-  /// What earlier committees counted.
+  /// What earlier committees counted, and the final blocks of all.
   private var formerFallback: FallbackStatus = FallbackStatus()
   /// When this node last began or ended a view in fallback.
   private var fallbackAt: Instant?
@@ -50,6 +50,10 @@ import Tuning
   }
 
   var fallback: FallbackStatus { FallbackStatus(of: consensus, after: formerFallback) }
+
+  mutating func noteFinal(_ header: Header, under rules: ProtocolRules) {
+    formerFallback.noteFinal(isElected: header.isCandidate(under: rules))
+  }
 
   func wasInFallback(since time: Instant) -> Bool { consensus.isInFallback || fallbackAt.map { $0 >= time } ?? false }
 

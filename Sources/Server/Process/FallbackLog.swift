@@ -45,7 +45,8 @@ public struct FallbackLog {
         level: report.isEnabled ? .warning : .notice, "the asynchronous fallback is unavailable: \(reason.explanation)")
     }
     if report.isShareMissing, last?.isShareMissing != true {
-      log.warning("this validator has no share of the coin key: the validators renew the key within an hour")
+      log.warning(
+        "this validator has no share of the coin key: it is renewed within an hour if all other holders are up")
     }
   }
 }
