@@ -65,6 +65,7 @@ extension NetworkTests {
             api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [2, 2, 2, 1]
           }
           #expect(isKnown, result.summary)
+          #expect(api(0).status["fallback"]["reason"].text == "notActive")
           let early = try run(
             "novation validator propose parameter epochSeconds 60 --key $D/node0/identity.key --socket $D/node0/novation.sock"
           )
@@ -94,6 +95,7 @@ extension NetworkTests {
             }
           }
           #expect(isSet && result.output.contains("rekeySeconds"), result.summary)
+          #expect(Moment.wait(90) { api(0).status["fallback"]["available"].flag }, logs())
         default: break
         }
       }

@@ -151,7 +151,7 @@ extension ProofFixture {
       "height": .integer(Int64(height)), "hash": .string(block.hash(chain: genesis.chain).hex),
       "parent": .string(block.parentHash.hex), "stateRoot": .string(roots[place].hex),
       "timestamp": .string(ISO8601.format(block.timestamp)), "view": .integer(Int64(block.view)), "leader": 1,
-      "transactions": [], "consistency": "local",
+      "leaderBy": height == 4 ? "coin" : "rotation", "transactions": [], "consistency": "local",
       "proof": [
         "headers": .array(headers[place..<2].map { .string(Hex.encode($0.wireBytes)) }), "certificate": certificate(),
       ],

@@ -72,7 +72,8 @@ package struct ProofFixture: Sendable {
         Header(
           epoch: epoch, view: height + 4, height: height, parentHash: headers.last?.hash(chain: genesis.chain) ?? .zero,
           parentView: height + 3, cutHash: .zero, executedHeight: height == 5 ? 4 : 1, executedRoot: Self.rootAfter4,
-          timestamp: time + Duration64.second, validatorSetHash: committee.setHash, historyRoot: .zero, leader: 1))
+          timestamp: time + Duration64.second, validatorSetHash: committee.setHash,
+          extensionSlot: Header.extensionSlot(under: .newest, isCandidate: height == 4), historyRoot: .zero, leader: 1))
     }
     self.headers = headers
     header = headers[2]

@@ -117,7 +117,7 @@ import Wire
     #expect(report.stateRoot == (height == 3 ? nil : document["stateRoot"]?.string))
     for (field, value) in [
       ("height", 6), ("hash", .string(Digest.zero.hex)), ("parent", "00"), ("timestamp", "2026-01-05T08:00:02Z"),
-      ("view", 1), ("leader", 2),
+      ("view", 1), ("leader", 2), ("leaderBy", height == 4 ? "rotation" : "coin"),
     ] as [(String, JSONValue)] {
       #expect(verifier.refuses(document.replacing(field, with: value), "\(field) is printed as"))
     }
