@@ -153,7 +153,10 @@ struct AttackedView {
 
 extension SimulatedHost {
   /// Nil while it is down.
-  var position: ViewPosition? { process.map { ViewPosition(epoch: epoch, view: $0.replica.consensus.view) } }
+  var position: ViewPosition? {
+    guard let view: View = process?.replica.consensus.view else { return nil }
+    return ViewPosition(epoch: epoch, view: view)
+  }
 }
 
 extension PeerMessage {

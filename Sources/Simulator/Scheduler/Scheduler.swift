@@ -17,7 +17,7 @@ final class Scheduler {
     let block: ProposedBlock?
   }
 
-  private static let tickPause: Instant = 50 * Duration64.millisecond
+  private static let tickPause: Instant = 100 * Duration64.millisecond
 
   /// A script's switch. Everything that is held leaves at the next tick.
   var isSuspended: Bool = false
@@ -37,6 +37,8 @@ final class Scheduler {
   private var previous: AttackedView?
   private var held: [Parcel] = []
   private var lastTick: Instant = 0
+  /// A look at a replica copies it, so a sender is looked at once for all that it sends in one event.
+  private var lastLook: (event: UInt64, host: Int) = (0, 0)
 
   /// Nil for a run without the scheduler.
   init?(_ options: SimulationOptions, settings: ConsensusSettings, random: SeededRandom) {
@@ -82,11 +84,11 @@ final class Scheduler {
     _ event: QueuedEvent, _ message: PeerMessage, from sender: SimulatedHost, arrival: Instant, _ simulation: Simulation
   ) -> Bool {
     guard isAttacking else { return false }
-    follow(sender, simulation)
     // What a Byzantine validator sends need not be what its replica said.
     let sent: PeerMessage? = sender.isHonest ? message : try? WireReader.decode(PeerMessage.self, from: event.bytes)
     var block: ProposedBlock?
     if let (epoch, content) = sent?.consensusContent {
+      follow(sender, simulation)
       block = ProposedBlock(content, sentBy: sender, simulation)
       if epoch == current?.position.epoch, current?.read(content, from: sender, simulation) == true {
         review(simulation)
@@ -109,6 +111,8 @@ final class Scheduler {
 
   /// A view is over for the scheduler as soon as any node has left it.
   private func follow(_ sender: SimulatedHost, _ simulation: Simulation) {
+    guard lastLook != (simulation.report.events, sender.number) else { return }
+    lastLook = (simulation.report.events, sender.number)
     guard let position: ViewPosition = sender.position, attacks(position) else { return }
     if current.map({ position > $0.position }) ?? true, let committee: Committee = sender.process?.replica.committee {
       previous = current

@@ -9,6 +9,8 @@ extension SimulationOptions {
   {
     var options: Self = calm(seed: seed, validators: validators, duration: duration)
     options.network.latencyMin = 50 * Duration64.millisecond
+    // Enough for most views to have something to order. More load adds only processor time.
+    (options.load.rate, options.load.reads, options.load.oracleEvery) = (3_000, 200, 2 * Duration64.second)
     return options.underScheduler()
   }
 
