@@ -38,12 +38,13 @@ struct TopView {
   func render(_ size: (rows: Int, columns: Int), style: Style) -> String {
     guard let look = looks.last else { return "" }
     var text = head(look.status, style) + "\n" + rates(style) + "\n" + validators(look, style)
-    let left = size.rows - text.count { $0 == "\n" } - 1
-    if left > 4 { text += "\n" + prices(look, style) + funds(look, style) }
+    // Before the market's figures, which a short screen cuts off.
     for warning in look.status["warnings"]?.array ?? [] {
       text += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
     if let trouble { text += style(.red, "no response:") + " " + printable(trouble) + "\n" }
+    let left = size.rows - text.count { $0 == "\n" } - 1
+    if left > 4 { text += "\n" + prices(look, style) + funds(look, style) }
     return text
   }
 
