@@ -123,7 +123,8 @@ public final class PeerNetwork: @unchecked Sendable {
   /// Whose sessions are on their way.
   var dialling: Set<AgreementPublicKey> = []
   /// ASYNC-11: validators to which a slow dial is under way, with the timer after which ordinary dials go on beside it.
-  private var slowDials: [AgreementPublicKey: Scheduled<Void>] = [:]
+  /// Once that has fired, the slow dial no longer counts in `dialling`.
+  private var slowDials: [AgreementPublicKey: (timer: Scheduled<Void>, hasFired: Bool)] = [:]
   /// Who is dialled again after a pause.
   private var resting: Set<AgreementPublicKey> = []
   /// Validators that had no place for this observer.
@@ -265,6 +266,8 @@ public final class PeerNetwork: @unchecked Sendable {
   private func suspend(_ session: PeerSession, as peer: Int) {
     log.info("peer is silent; dialling it again", metadata: ["peer": "\(name(peer))"])
     session.isSilent = true
+    // DUP-3: the peer may give this node's lease to another incarnation meanwhile.
+    lives.left(members[peer].key)
     delegate?.peerDisconnected(ValidatorIndex(peer))
     if let key: AgreementPublicKey = session.remoteKey { redial(key) }
   }
@@ -272,7 +275,10 @@ public final class PeerNetwork: @unchecked Sendable {
   /// A silent session speaks again.
   func resume(_ session: PeerSession) {
     session.isSilent = false
-    if let peer: Int = session.peer, session.isUp { tellUp(session, as: peer) }
+    guard let peer: Int = session.peer, session.isUp else { return }
+    if members.indices.contains(peer) { lives.taken(by: members[peer].key) }
+    judge()
+    tellUp(session, as: peer)
   }
 
   /// Another committee, or other addresses: on the loop. Sessions stay with their keys, and the delegate hears of each
@@ -501,10 +507,12 @@ public final class PeerNetwork: @unchecked Sendable {
     dialling.insert(remote)
     let isSlow: Bool = slowDials[remote] == nil
     if isSlow {
-      slowDials[remote] = loop.scheduleTask(in: .nanoseconds(configuration.timeouts.handshake)) { [self] in
+      let timer: Scheduled<Void> = loop.scheduleTask(in: dialTimeout(isSlow: false)) { [self] in
+        slowDials[remote]?.hasFired = true
         dialling.remove(remote)
         redial(remote)
       }
+      slowDials[remote] = (timer, false)
     }
     connect(remote, target, isSlow: isSlow) { [self] error in
       endDial(remote, isSlow: isSlow)
@@ -514,8 +522,11 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   private func endDial(_ remote: AgreementPublicKey, isSlow: Bool) {
+    if isSlow, let slow = slowDials.removeValue(forKey: remote) {
+      slow.timer.cancel()
+      if slow.hasFired { return }
+    }
     dialling.remove(remote)
-    if isSlow { slowDials.removeValue(forKey: remote)?.cancel() }
   }
 
   /// For connecting and for the handshake together.
@@ -620,9 +631,9 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   private func endDial(of session: PeerSession) {
-    guard let dialled: AgreementPublicKey = session.dialled else { return }
+    guard let dialled: AgreementPublicKey = session.dialled, !session.hasEndedDial else { return }
+    session.hasEndedDial = true
     endDial(dialled, isSlow: session.isSlowDial)
-    session.isSlowDial = false
   }
 
   func established(_ session: PeerSession) {

@@ -18,8 +18,10 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   let channel: any NIOCore.Channel
   /// The key of the validator this side dialled; nil for an accepted connection.
   let dialled: AgreementPublicKey?
-  /// ASYNC-11: it is the slow dial to a validator, and has not led to a session yet.
-  var isSlowDial: Bool
+  /// ASYNC-11: it is the slow dial to a validator.
+  let isSlowDial: Bool
+  /// The dial has led to a session, or failed.
+  var hasEndedDial: Bool = false
   var peer: Int?
   var pending: [[UInt8]] = []
   /// Whose session it is on the other side, and what was heard of it last; set when the handshake is over.
