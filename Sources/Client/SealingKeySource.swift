@@ -45,9 +45,23 @@ public struct SealingKeySource: Sendable {
 
   /// Nil while a key is being generated.
   private func provenKey(timeout: Duration) async throws(CommandFailure) -> PublicKey? {
+    let path: RequestPath = RequestPath("sealing")
+    do {
+      return try await provenKey(at: path, timeout: timeout)
+    } catch {
+      // An election can outlast a linearizable read. The proof limits the key's age without one.
+      guard error.code == .failed,
+        let status: JSONValue = try? await api.read(RequestPath("status"), timeout: .seconds(2)),
+        status["fallback"]?["active"] == .bool(true)
+      else { throw error }
+      return try await provenKey(at: path.with("consistency", "local"), timeout: timeout)
+    }
+  }
+
+  private func provenKey(at path: RequestPath, timeout: Duration) async throws(CommandFailure) -> PublicKey? {
     // A proof needs a certificate, which a network without sealing may never make. So ask without one first.
-    guard try Self.offersKey(try await api.read(RequestPath("sealing"), timeout: timeout)) else { return nil }
-    let document: JSONValue = try await api.read(RequestPath("sealing").with("proof", "true"), timeout: timeout)
+    guard try Self.offersKey(try await api.read(path, timeout: timeout)) else { return nil }
+    let document: JSONValue = try await api.read(path.with("proof", "true"), timeout: timeout)
     guard try Self.offersKey(document) else { return nil }
     let claimed: PublicKey? = document["proof"]?["certificate"]?["groupKey"]?.string.flatMap { PublicKey(hex: $0) }
     do throws(ProofFault) {
