@@ -1,5 +1,6 @@
 // What scripted runs share: ways to wait and to insist.
 
+import Election
 import Primitives
 
 /// A script has met a violation, which is in the report.
@@ -31,7 +32,11 @@ extension ScriptedRun {
 
   func require(_ holds: Bool, _ rule: String, _ detail: @autoclosure () -> String = "") throws {
     guard !holds else { return }
-    simulation.violate(rule, "height \(simulation.checker.height), view \(simulation.highestView) \(detail())")
+    let places: [String] = hosts.map { host in
+      guard let position: ViewPosition = host.position else { return "down" }
+      return "\(position.epoch)/\(position.view)/\(host.toldHeight)" + (host.coin?.hasShare == true ? "/share" : "")
+    }
+    simulation.violate(rule, "committee/view/height \(places.joined(separator: " ")) \(detail())")
     throw ScriptEnded()
   }
 }

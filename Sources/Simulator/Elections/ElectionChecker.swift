@@ -14,7 +14,8 @@ final class ElectionChecker {
     var haves: Set<ValidatorIndex> = []
     var readys: Set<ValidatorIndex> = []
     var missing: [ValidatorIndex: Set<ValidatorIndex>] = [:]
-    /// The life of the machine in which it last sent a Call.
+    var hasCalled: Bool = false
+    /// The life of the machine in which it last sent a Call before it had voted.
     var calledIn: UInt32?
     var hasNullified: Bool = false
   }
@@ -140,7 +141,9 @@ final class ElectionChecker {
     case .call(let call):
       checkReading(of: call, speaker)
       noteHonest(call, key)
-      update(host.number, key) { $0.calledIn = host.life }
+      // A Call may overtake a nullify that was cast outside the fallback and waits for the disk.
+      let hasVoted: Bool = host.process?.replica.consensus.highestVotedView ?? 0 >= speaker.view
+      update(host.number, key) { ($0.hasCalled, $0.calledIn) = (true, hasVoted ? $0.calledIn : host.life) }
     case .have: return
     case .ready:
       let count: Int = own.haves.union([host.identity]).count
@@ -158,7 +161,7 @@ final class ElectionChecker {
   private func checkReading(of call: Call, _ speaker: Speaker) {
     let host: SimulatedHost = speaker.host
     guard speaker.isStillInView, speaker.hasSteadyClock, let entry = host.process?.replica.consensus.viewEntryTime,
-      records[speaker.key]?.participants[host.number]?.calledIn == nil,
+      records[speaker.key]?.participants[host.number]?.hasCalled != true,
       call.clock + Duration64.microsecond < host.clock.wall(at: host.clock.time(of: entry))
     else { return }
     speaker.violates("ASYNC-3: a Call is not dated before its view")

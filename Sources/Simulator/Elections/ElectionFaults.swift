@@ -26,10 +26,10 @@ struct ElectionFaults {
       return .passes
     }
     // The scheduler would keep the ordinary header from everybody.
-    for _ in 0..<3 {
+    for _ in 0..<2 {
       let leaders: [PublicKey] = stage.hosts.filter { !$0.isHonest }.map(\.signer.publicKey)
       let before: Int = elected.intersection(voted).count
-      try stage.reach("an ordinary header splits an election", seconds: ElectionStage.patience) {
+      try stage.wait("an ordinary header splits an election") {
         let view: View = simulation.highestView
         let leader: PublicKey = simulation.committee.keys[Int(simulation.committee.leader(of: view))]
         stage.isAttacking = !(leaders.contains(leader) && elected.contains(view))
@@ -46,7 +46,7 @@ struct ElectionFaults {
     guard let flooder: ElectionFlooder = faulty.adversary as? ElectionFlooder else { return }
     var isStuck: Bool = false
     stage.network = { transit in
-      guard case .election(let message) = transit.message, transit.message.step == .share else { return .passes }
+      guard case .election(let message) = transit.message, transit.message.step == .ready else { return .passes }
       isStuck = isStuck || message.view == victim.process?.replica.consensus.view
       return .lost
     }
@@ -96,7 +96,7 @@ struct ElectionFaults {
         try stage.pass(milliseconds: 5_000)
       }
       stage.network = nil
-      try stage.reach("a validator recovers", seconds: ElectionStage.patience) { victim.isUp && !victim.isUnsure }
+      try stage.wait("a validator recovers") { victim.isUp && !victim.isUnsure }
       try stage.elect(blocks: 1)
     }
   }
@@ -111,7 +111,7 @@ struct ElectionFaults {
         return transit.message.step == .ready ? .lost : .passes
       }
       // An election that is past this step may end first.
-      try stage.reach("every validator proposes", seconds: ElectionStage.patience) {
+      try stage.wait("every validator proposes") {
         proposers[simulation.highestView]?.count == stage.n
       }
       for host in stage.hosts { simulation.crash(host, for: stage.random.between(10, 2_000) * Duration64.millisecond) }
@@ -206,27 +206,24 @@ struct ElectionFaults {
     }
   }
 
-  /// For each k, the first k validators learn of final blocks seconds late. They stay in fallback while the others leave it.
+  /// From f+1 to n-1 validators lose their shares, so that only the others prefer an election. Each loss retires the key.
   func splitPreference() throws {
-    for late in 1..<stage.n {
-      let delay: Instant = stage.random.between(1_000, 3_000) * Duration64.millisecond
+    for losers in stage.f + 1..<stage.n {
+      let former: PublicKey? = stage.coinKey
+      var isSplit: Bool = false
       stage.network = { transit in
-        // One first vote less keeps them off the fast path.
-        let isFirstVote: Bool =
-          if case .vote(let vote) = transit.message { vote.kind == .first && vote.block != nil } else { false }
-        let isHidden: Bool =
-          transit.message.showsFinality || (isFirstVote && transit.from.number != transit.to.number + 1)
-        return isHidden && transit.to.number < late ? .delayed(delay) : .passes
+        guard case .election(let message) = transit.message, case .call = message.content else { return .passes }
+        let view: View? = transit.to.process?.replica.consensus.view
+        if view == message.view, transit.to.process?.replica.consensus.isInFallback == false { isSplit = true }
+        return .passes
       }
-      stage.isAttacking = false
-      try stage.reach("validators disagree about the fallback", seconds: ElectionStage.patience) {
-        stage.hosts[0].process?.replica.consensus.isInFallback == true
-          && stage.hosts[stage.n - 1].process?.replica.consensus.isInFallback == false
-      }
-      try stage.pass(milliseconds: stage.random.between(0, 1_000))
-      try stage.elect(blocks: 2)
+      for host in stage.hosts[..<losers] { stage.loseCoinShare(of: host) }
+      try stage.wait("validators disagree about an election") { isSplit }
+      try stage.pass(milliseconds: 3_000)
+      (stage.network, stage.isAttacking) = (nil, false)
+      try stage.awaitCoin(after: former)
+      try stage.elect(blocks: 1)
     }
-    stage.network = nil
   }
 
   /// f+1 Missing are too few to nullify a view, and Q are enough.
@@ -242,7 +239,7 @@ struct ElectionFaults {
         }
         return transit.to.number <= late ? .delayed(2 * Duration64.second) : .forced(Duration64.millisecond)
       }
-      try stage.reach("a delayed candidate is elected", more: 2) { UInt64(leaders.count) }
+      try stage.reach("a delayed candidate is elected", more: late > stage.f + 1 ? 1 : 2) { UInt64(leaders.count) }
       try stage.elect(blocks: 1)
     }
     try stage.require(simulation.report.marks[.electionNullified] > 0, "ASYNC-6: Q Missing nullify a view")

@@ -29,7 +29,7 @@ public enum ElectionScenario: String, CaseIterable, Sendable {
   // Validators that disagree.
   /// f validators have no share, and propose ordinary headers during elections.
   case sharelessMinority
-  /// The attack comes and goes while some validators learn late which blocks are final.
+  /// Ever fewer validators have a share, and so prefer an election.
   case splitPreference
   /// One proposer's candidates reach f+1 validators late, or all of them.
   case missingCandidates
@@ -113,7 +113,7 @@ public enum ElectionScenario: String, CaseIterable, Sendable {
     case .equivocatingCandidates, .backdatedCandidates, .falseCalls, .postdatedCandidates, .unavailableCandidates,
       .withheldShares, .falseAnswers, .earlyNullify:
       try stage.reach(.faultyLeaderElected, times: 4)
-    case .falseShares: try stage.reach("ASYNC-5: false shares are counted") { stage.invalidMessages >= 12 }
+    case .falseShares: try stage.wait("ASYNC-5: false shares are counted") { stage.invalidMessages >= 12 }
     case .partialHeaders: try faults.awaitSplitBallots()
     case .flood: try faults.flood()
     case .twins: try ElectionTwins(stage).partition()

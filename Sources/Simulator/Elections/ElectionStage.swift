@@ -25,7 +25,9 @@ final class ElectionStage: ScriptedRun {
   }
 
   /// Virtual seconds. A reserved view under attack can take half a minute.
-  static let patience: Int64 = 600
+  private static let patience: Int64 = 600
+  /// While blocks come quickly, this limit ends a hopeless wait sooner.
+  private static let blocksMax: Height = 300
 
   let simulation: Simulation
   var random: SeededRandom
@@ -79,9 +81,16 @@ final class ElectionStage: ScriptedRun {
 
   // MARK: Waiting
 
+  /// `reach` with the time that an attack may take.
+  func wait(_ rule: String, _ isReached: () -> Bool) throws {
+    let limit: Height = simulation.checker.height + Self.blocksMax
+    try reach(rule, seconds: Self.patience) { isReached() || simulation.checker.height >= limit }
+    try require(isReached(), rule)
+  }
+
   /// Waits until every running honest validator has a share of one coin key, other than `former`.
   func awaitCoin(after former: PublicKey? = nil) throws {
-    try reach("ASYNC-9: the validators make a coin key", seconds: Self.patience) {
+    try wait("ASYNC-9: the validators make a coin key") {
       guard let key: PublicKey = coinKey, key != former else { return false }
       return validators.allSatisfy { $0.coin?.key == key && $0.coin?.hasShare == true }
     }
@@ -101,11 +110,11 @@ final class ElectionStage: ScriptedRun {
   func reach(_ rule: String, more: UInt64, _ count: () -> UInt64) throws {
     let goal: UInt64 = count() + more
     while case let reached = count(), reached < goal {
-      try reach(rule, seconds: Self.patience) { count() > reached }
+      try wait(rule) { count() > reached }
     }
   }
 
-  /// Like `reach`, but stops directly after the event that made `isReached` true.
+  /// Like `wait`, but stops directly after the event that made `isReached` true.
   func interrupt(_ rule: String, when isReached: () -> Bool) throws {
     simulation.advance(until: simulation.now + Self.patience * Duration64.second, done: isReached)
     try pass(milliseconds: 0)

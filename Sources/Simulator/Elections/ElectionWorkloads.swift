@@ -25,13 +25,13 @@ struct ElectionWorkloads {
       let plain: Transaction = simulation.unsigned(by: prober, [.cancel(.all)], lifetime: 2 * Duration64.minute)
       let envelope: MadeEnvelope = run.envelopes.seal(plain, to: run.key(at: stage.front) ?? .zero, by: prober)
       simulation.submit(envelope.bytes, to: stage.front)
-      try stage.reach("an envelope gets a receipt", seconds: ElectionStage.patience) {
+      try stage.wait("an envelope gets a receipt") {
         run.chain.receipts[envelope.hash] != nil
       }
       let opened: Height? = run.chain.receipts[envelope.hash]?.sealed?.openedHeight
       try stage.require(opened.flatMap(simulation.checker.entry)?.isCandidate == true, "a candidate opens a batch")
     }
-    try stage.reach(.finalBatchRead)
+    try stage.require(simulation.report.marks[.finalBatchRead] > 0, "the secrecy checker reads a final batch")
   }
 
   /// The change is decided, the keys are made and the committee is handed over under attack.
@@ -39,11 +39,11 @@ struct ElectionWorkloads {
     let key: PublicKey = stage.hosts[stage.n].signer.publicKey
     simulation.order(
       .proposeChange(.add(Validator(name: "joiner", key: key, host: "joiner", port: 1))), by: stage.front)
-    try stage.reach("a change is proposed", seconds: ElectionStage.patience) {
+    try stage.wait("a change is proposed") {
       stage.validators.allSatisfy { $0.process?.replica.clearing.changes.isEmpty == false }
     }
     for host in stage.validators { simulation.order(.approveChange(1), by: host) }
-    try advance("the successors get shares") {
+    try stage.wait("the successors get shares") {
       let schedule: KeySchedule? = stage.front.process?.replica.keySchedule
       return schedule?.successors != nil && schedule?.pending != nil
     }
@@ -53,7 +53,7 @@ struct ElectionWorkloads {
       ElectionFaults(stage).crashTolerated()
       loseFinalize(at: last..<last + 1 + stage.random.below(20))
     }
-    try advance("the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
+    try stage.wait("the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
     stage.network = nil
     guard let block: Checker.FinalEntry = simulation.checker.finals.last(where: { $0.epoch == 0 }) else { return }
     try stage.require(block.isCandidate, "a committee's last block is a candidate")
@@ -63,7 +63,7 @@ struct ElectionWorkloads {
       // The next committee may tolerate no more faults, and its coin key may still have to be made.
       for host in stage.hosts { simulation.restart(host) }
     }
-    try stage.reach("the next committee has a coin", seconds: ElectionStage.patience) {
+    try stage.wait("the next committee has a coin") {
       stage.validators.count { $0.process?.replica.consensus.isFallbackAvailable == true } > stage.n
     }
   }
@@ -81,22 +81,12 @@ struct ElectionWorkloads {
     }
   }
 
-  /// Waits for something that takes up to three epochs.
-  private func advance(_ rule: String, _ isReached: () -> Bool) throws {
-    let limit: Height = simulation.checker.height + 3 * simulation.options.epochBlocks
-    while !isReached() {
-      let height: Height = simulation.checker.height
-      try stage.require(height < limit, rule)
-      try stage.reach(rule, seconds: ElectionStage.patience) { simulation.checker.height > height || isReached() }
-    }
-  }
-
   /// One validator hears everything a second after the others.
   func upgrade() throws {
     let slow: SimulatedHost = stage.hosts[stage.n - 1]
     var lastViews: [Int: View] = [:]
     stage.network = { $0.to === slow ? .delayed(Duration64.second) : .passes }
-    try stage.reach("the network is upgraded", seconds: ElectionStage.patience) {
+    try stage.wait("the network is upgraded") {
       for host in stage.hosts where host.isUp && !host.rules.electsLeaders {
         lastViews[host.number] = host.process?.replica.consensus.view
       }
@@ -114,11 +104,11 @@ struct ElectionWorkloads {
       try stage.elect(blocks: 8)
       simulation.restart(observer)
       let height: Height = simulation.checker.height
-      try stage.reach("an observer follows", seconds: ElectionStage.patience) { observer.toldHeight >= height }
+      try stage.wait("an observer follows") { observer.toldHeight >= height }
       let bytes: [UInt8] = simulation.transaction(by: simulation.identities.prober, [.cancel(.all)])
       let hash: Digest = Blake2b.hash(bytes)
       simulation.submit(bytes, to: observer)
-      try stage.reach("an observer's transaction becomes final", seconds: ElectionStage.patience) {
+      try stage.wait("an observer's transaction becomes final") {
         simulation.checker.finals.prefix(Int(observer.toldHeight)).suffix(4).contains { $0.transactions.contains(hash) }
       }
     }
@@ -129,7 +119,7 @@ struct ElectionWorkloads {
     let absentee: SimulatedHost = stage.hosts[stage.n - 1]
     simulation.crash(absentee)
     let needed: Height = absentee.toldHeight + 1
-    try stage.reach("ledgers are pruned", seconds: 3 * ElectionStage.patience) {
+    try stage.wait("ledgers are pruned") {
       stage.validators.allSatisfy { (try? $0.store.firstHeight()) ?? 0 > needed }
     }
     simulation.restart(absentee)
@@ -137,7 +127,7 @@ struct ElectionWorkloads {
     let adopted: Height = (try? absentee.store.head())?.height ?? 0
     try stage.require(simulation.checker.entry(at: adopted)?.isCandidate == true, "an adopted state is a candidate's")
     let height: Height = simulation.checker.height
-    try stage.reach("the validator catches up", seconds: ElectionStage.patience) { absentee.toldHeight > height }
+    try stage.wait("the validator catches up") { absentee.toldHeight > height }
     // From here on the quorum needs it.
     for host in stage.hosts[..<stage.f] { simulation.crash(host) }
   }
