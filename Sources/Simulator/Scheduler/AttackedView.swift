@@ -29,7 +29,7 @@ struct ProposedBlock {
   }
 }
 
-/// A known leader's block is always held. Beyond that, the scheduler silences the known leaders and withholds candidates as far
+/// A known leader's block is held in any case. Beyond that, the scheduler silences the known leaders and withholds candidates as far
 /// as a quorum remains: holding up a quorum stops any protocol for as long as it lasts, and shows nothing.
 struct AttackedView {
   let position: ViewPosition
@@ -44,6 +44,8 @@ struct AttackedView {
   /// Hosts of which nothing is delivered.
   private var silenced: [Int] = []
   private var proposers: Set<ValidatorIndex> = []
+  /// Honest hosts whose first vote was nullify. More than n - Q keep the view from making an ordinary block final.
+  private var nullifiers: Set<Int> = []
   private var shares: [PublicKey: [(validator: ValidatorIndex, share: [UInt8])]] = [:]
   private var revealed: Set<PublicKey> = []
   /// When a validator that is not silenced first voted or called.
@@ -79,12 +81,12 @@ struct AttackedView {
 
   /// No candidate is delivered before Q exist, so a coin that leaks early finds them all undelivered.
   func holds(_ block: ProposedBlock) -> Bool {
-    if isOfKnownLeader(block) { return true }
+    if isOfKnownLeader(block) { return block.isCandidate || !hasYielded || nullifiers.count <= committee.n - quorum }
     guard elected.isEmpty, !hasYielded else { return false }
     return victims.contains(block.proposer) || proposers.count < quorum
   }
 
-  /// Other faults can leave the rest without a quorum. Then only the known leaders' blocks stay held.
+  /// Other faults can leave the rest without a quorum. Then only known leaders' blocks that could become final stay held.
   mutating func yieldIfStalled(since time: Instant) {
     if let busySince, busySince <= time { hasYielded = true }
   }
@@ -98,14 +100,17 @@ struct AttackedView {
 
   // MARK: Reading
 
+  /// `host` is honest.
   mutating func noteEntry(of host: SimulatedHost) {
-    if host.isHonest, !silenced.contains(host.number) { hasBegun = true }
+    if !silenced.contains(host.number) { hasBegun = true }
   }
 
   /// Takes a message of this committee. Returns true if a decision may have changed.
   mutating func read(_ message: ConsensusMessage, from sender: SimulatedHost, _ simulation: Simulation) -> Bool {
     switch message {
-    case .vote(let vote) where vote.view == position.view: noteActivity(of: sender, at: simulation.now)
+    case .vote(let vote) where vote.view == position.view:
+      noteActivity(of: sender, at: simulation.now)
+      if sender.isHonest, vote.kind == .first, vote.block == nil { nullifiers.insert(sender.number) }
     case .candidate(let candidate) where candidate.proposal.header.view == position.view:
       return proposers.insert(candidate.proposal.header.leader).inserted && proposers.count == quorum
     case .election(let election) where election.view == position.view:
@@ -171,6 +176,17 @@ extension PeerMessage {
 }
 
 extension ConsensusMessage {
+  /// A view that an honest sender of this message has reached.
+  var senderView: View? {
+    switch self {
+    case .vote(let vote): vote.kind == .first || vote.kind == .fallback ? vote.view : vote.view + 1
+    case .certificate(let certificate): certificate.view + 1
+    case .election(let election): election.view
+    case .status(let status): status.view
+    default: proposedHeader?.view
+    }
+  }
+
   var proposedHeader: Header? {
     switch self {
     case .proposal(let proposal): proposal.header

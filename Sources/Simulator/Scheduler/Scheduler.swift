@@ -37,8 +37,6 @@ final class Scheduler {
   private var previous: AttackedView?
   private var held: [Parcel] = []
   private var lastTick: Instant = 0
-  /// A look at a replica copies it, so a sender is looked at once for all that it sends in one event.
-  private var lastLook: (event: UInt64, host: Int) = (0, 0)
 
   /// Nil for a run without the scheduler.
   init?(_ options: SimulationOptions, settings: ConsensusSettings, random: SeededRandom) {
@@ -70,9 +68,11 @@ final class Scheduler {
   /// Progress is claimed only with a coin key. Without the fallback, the group key marks the same point of a run.
   private func shouldAttack(_ simulation: Simulation) -> Bool {
     guard !isSuspended, isConcluding || !(simulation.isEnding || simulation.isProbingLiveness) else { return false }
+    guard simulation.options.fallback != false else { return simulation.thresholdChecker.firstKeyHeight > 0 }
+    // Looking at every replica is costly, and keys seldom go away.
+    if isAttacking, !simulation.now.isMultiple(of: Duration64.second) { return true }
     let validators: [Process] = simulation.honest.compactMap(\.process).filter { $0.replica.index != nil }
     guard !validators.isEmpty else { return isAttacking }
-    guard simulation.options.fallback != false else { return simulation.thresholdChecker.firstKeyHeight > 0 }
     let ready: Int = validators.count { $0.replica.consensus.isFallbackAvailable }
     return isAttacking ? 2 * ready > validators.count : ready == validators.count
   }
@@ -88,7 +88,9 @@ final class Scheduler {
     let sent: PeerMessage? = sender.isHonest ? message : try? WireReader.decode(PeerMessage.self, from: event.bytes)
     var block: ProposedBlock?
     if let (epoch, content) = sent?.consensusContent {
-      follow(sender, simulation)
+      if sender.isHonest, let view: View = content.senderView {
+        follow(sender, to: ViewPosition(epoch: epoch, view: view), simulation)
+      }
       block = ProposedBlock(content, sentBy: sender, simulation)
       if epoch == current?.position.epoch, current?.read(content, from: sender, simulation) == true {
         review(simulation)
@@ -109,11 +111,9 @@ final class Scheduler {
     }
   }
 
-  /// A view is over for the scheduler as soon as any node has left it.
-  private func follow(_ sender: SimulatedHost, _ simulation: Simulation) {
-    guard lastLook != (simulation.report.events, sender.number) else { return }
-    lastLook = (simulation.report.events, sender.number)
-    guard let position: ViewPosition = sender.position, attacks(position) else { return }
+  /// A view is over for the scheduler as soon as a message shows that an honest validator has left it.
+  private func follow(_ sender: SimulatedHost, to position: ViewPosition, _ simulation: Simulation) {
+    guard attacks(position), position.epoch == sender.epoch else { return }
     if current.map({ position > $0.position }) ?? true, let committee: Committee = sender.process?.replica.committee {
       previous = current
       current = AttackedView(position, committee: committee, random: &random, simulation)
@@ -123,9 +123,11 @@ final class Scheduler {
   }
 
   private func holds(_ parcel: Parcel, at now: Instant) -> Bool {
-    guard let current, now - parcel.sentAt < holdMax else { return false }
-    if current.silences(parcel.sender) { return true }
-    guard let block: ProposedBlock = parcel.block else { return false }
+    guard now - parcel.sentAt < holdMax else { return false }
+    if current?.silences(parcel.sender) == true { return true }
+    guard let block: ProposedBlock = parcel.block, attacks(block.position) else { return false }
+    // A Byzantine leader may be ahead of everybody else.
+    guard let current, block.position <= current.position else { return !block.isCandidate }
     return block.position == current.position ? current.holds(block) : previous?.isOfKnownLeader(block) == true
   }
 
