@@ -16,6 +16,11 @@ struct ElectionWorkloads {
 
   init(_ stage: ElectionStage) { self.stage = stage }
 
+  /// Not every final block is a candidate: a reserved view's block may be notarised despite the attack.
+  private func hasCandidate(in heights: ClosedRange<Height>) -> Bool {
+    heights.contains { simulation.checker.entry(at: $0)?.isCandidate == true }
+  }
+
   /// The secrecy and barrier checkers watch. Only the workload's own envelopes would be too few while prices are stale.
   func sealOrders() throws {
     guard let run: SealedRun = simulation.sealed else { return }
@@ -29,7 +34,7 @@ struct ElectionWorkloads {
         run.chain.receipts[envelope.hash] != nil
       }
       let opened: Height? = run.chain.receipts[envelope.hash]?.sealed?.openedHeight
-      try stage.require(opened.flatMap(simulation.checker.entry)?.isCandidate == true, "a candidate opens a batch")
+      try stage.require(opened.map { hasCandidate(in: $0 - 2...$0) } == true, "a batch opens during elections")
     }
     try stage.require(simulation.report.marks[.finalBatchRead] > 0, "the secrecy checker reads a final batch")
   }
@@ -49,26 +54,23 @@ struct ElectionWorkloads {
     }
     let epoch: Height = simulation.options.epochBlocks
     let last: Height = (simulation.checker.height / epoch + 1) * epoch
-    if withholdsFinality {
-      ElectionFaults(stage).crashTolerated()
-      loseFinalize(at: last..<last + 1 + stage.random.below(20))
-    }
+    if withholdsFinality { try withholdFinality(from: last) }
     try stage.wait("the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
-    stage.network = nil
-    guard let block: Checker.FinalEntry = simulation.checker.finals.last(where: { $0.epoch == 0 }) else { return }
-    try stage.require(block.isCandidate, "a committee's last block is a candidate")
-    if withholdsFinality {
-      let facts: ViewFacts? = simulation.checker.facts[Checker.ViewKey(epoch: 0, view: block.view)]
-      try stage.require(facts?.isFinalByItself == false, "the scenario meets a last block that is not final")
-      // The next committee may tolerate no more faults, and its coin key may still have to be made.
-      for host in stage.hosts { simulation.restart(host) }
-    }
+    let blocks: Int = simulation.checker.finals.count { $0.epoch == 0 }
+    try stage.require(blocks == last, "the committee ends with its epoch")
+    try stage.require(hasCandidate(in: last - 3...last), "a committee ends in elections")
+    for host in stage.hosts { simulation.restart(host) }
     try stage.wait("the next committee has a coin") {
       stage.validators.count { $0.process?.replica.consensus.isFallbackAvailable == true } > stage.n
     }
   }
 
-  private func loseFinalize(at heights: Range<Height>) {
+  /// Finalize votes for the last block and up to 19 void ones are lost until a descendant has made it final. Its state
+  /// certificate needs them afterwards.
+  private func withholdFinality(from last: Height) throws {
+    try stage.wait("the epoch nears its end") { simulation.checker.height + 4 >= last }
+    ElectionFaults(stage).crashTolerated()
+    let heights: Range<Height> = last..<last + 1 + stage.random.below(20)
     var blocks: Set<Digest> = []
     stage.network = { [chain = simulation.chain] transit in
       if let header: Header = transit.message.proposedHeader, header.epoch == 0, heights.contains(header.height) {
@@ -79,6 +81,11 @@ struct ElectionWorkloads {
       }
       return blocks.contains(block) ? .lost : .passes
     }
+    try stage.wait("ASYNC-10: a void block makes the last block final") { simulation.checker.height >= last }
+    stage.network = nil
+    guard let block: Checker.FinalEntry = simulation.checker.entry(at: last) else { return }
+    let facts: ViewFacts? = simulation.checker.facts[Checker.ViewKey(epoch: 0, view: block.view)]
+    try stage.require(facts?.isFinalByItself == false, "the scenario meets a last block that is not final")
   }
 
   /// One validator hears everything a second after the others.
@@ -114,7 +121,7 @@ struct ElectionWorkloads {
     }
   }
 
-  /// A validator stays down until its next block is pruned, and adopts the state after a candidate.
+  /// A validator stays down until its next block is pruned, and adopts a state that candidates have led to.
   func syncState() throws {
     let absentee: SimulatedHost = stage.hosts[stage.n - 1]
     simulation.crash(absentee)
@@ -125,7 +132,7 @@ struct ElectionWorkloads {
     simulation.restart(absentee)
     try stage.reach(.stateAdopted)
     let adopted: Height = (try? absentee.store.head())?.height ?? 0
-    try stage.require(simulation.checker.entry(at: adopted)?.isCandidate == true, "an adopted state is a candidate's")
+    try stage.require(hasCandidate(in: needed...max(needed, adopted)), "a state sync skips candidates")
     let height: Height = simulation.checker.height
     try stage.wait("the validator catches up") { absentee.toldHeight > height }
     // From here on the quorum needs it.
