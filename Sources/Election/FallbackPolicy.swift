@@ -3,13 +3,13 @@
 public import Primitives
 
 public struct FallbackPolicy: Hashable, Sendable {
-  /// Views without finality that start the fallback. f dead leaders in a row and a block in flight are fewer.
+  /// Views without finality that start the fallback. Each costs a timeout, but f dead leaders in a row should not start it.
   public let patience: View
   /// The distance between reserved views. It shares no factor with n, so every validator leads them in turn.
   public let reservedPeriod: View
 
   public init(validators: Int, faults: Int) {
-    patience = View(min(faults + 3, 8))
+    patience = View(min(max(faults + 1, 4), 8))
     var period: Int = 4
     while (2...period).contains(where: { period.isMultiple(of: $0) && validators.isMultiple(of: $0) }) { period += 1 }
     reservedPeriod = View(period)

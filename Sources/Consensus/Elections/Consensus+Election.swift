@@ -9,10 +9,13 @@ extension Consensus {
 
   /// ASYNC-1
   public var isInFallback: Bool {
-    elections.holdsShare
-      && elections.policy.isInFallback(
-        in: view, highestFinalView: highestFinalView,
-        isLastFinalElected: lastFinal.$header.value.isCandidate(under: committee.protocolRules))
+    guard elections.holdsShare else { return false }
+    // A certificate does not tell whether its block was elected, so it counts only together with the header.
+    let newer: Header? = highestFinalView > lastFinal.view ? $highestFinal?.value.block.flatMap(header) : nil
+    let rules: ProtocolRules = committee.protocolRules
+    return elections.policy.isInFallback(
+      in: view, highestFinalView: newer?.view ?? lastFinal.view,
+      isLastFinalElected: newer?.isCandidate(under: rules) ?? lastFinal.$header.value.isCandidate(under: rules))
   }
 
   /// The leader that the coin has named in the current view.
