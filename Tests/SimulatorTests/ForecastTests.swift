@@ -44,6 +44,18 @@ import Testing
     #expect(Topology(of: ["a", "b"], roundTrips: [[nil, nil], []]) == nil)
   }
 
+  @Test func theFallbackCostsACalmNetworkNothing() throws {
+    let on = Forecast.Scenario(Self.topology, duration: 20 * Duration64.second, fallback: true)
+    let off = Forecast.Scenario(Self.topology, duration: 20 * Duration64.second, fallback: false)
+    #expect(on.report.violations.isEmpty && off.report.violations.isEmpty)
+    #expect(on.report.fallback.elections == 0)
+    let (with, without) = (
+      try #require(on.report.latency(perMille: 990)), try #require(off.report.latency(perMille: 990))
+    )
+    #expect(abs(with - without) < without / 20, "\(with) against \(without)")
+    #expect(abs(on.blockRate - off.blockRate) < off.blockRate / 20)
+  }
+
   @Test func theSlowValidatorDecidesWhenANearOneIsDown() throws {
     let forecast = Forecast(Self.topology, duration: 20 * Duration64.second)
     #expect(forecast.scenarios.map(\.down) == [nil, "node-a", "node-b", "node-c", "node-d"])

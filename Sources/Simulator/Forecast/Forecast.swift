@@ -1,6 +1,8 @@
 // What a network would be like: the replicas of the real node, run in virtual time over the latencies of a topology, with
 // everybody up and with each validator down in turn.
 
+import Consensus
+import Execution
 public import Primitives
 
 public struct Forecast: Sendable {
@@ -39,7 +41,21 @@ public struct Forecast: Sendable {
       options.load.reads = 0
       options.absent = absent
       self.down = down
-      report = Simulation(fallback.map(options.withFallback) ?? options).run()
+      report = Simulation(fallback.map { Self.setting(fallback: $0, in: options) } ?? options).run()
+    }
+
+    /// Another genesis draws another order of leaders, which moves the figures by a tenth where distances differ. So the
+    /// validators change places until the leaders visit the regions in the order of `plain`.
+    private static func setting(fallback: Bool, in plain: SimulationOptions) -> SimulationOptions {
+      var options: SimulationOptions = plain.withFallback(fallback)
+      let (before, after): (Committee, Committee) = (
+        Identities(plain).genesis.committee, Identities(options).genesis.committee
+      )
+      var former: [Int] = Array(0..<plain.validators)
+      for view in 0..<View(plain.validators) { former[Int(after.leader(of: view))] = Int(before.leader(of: view)) }
+      options.network.latencies = former.map { from in former.map { plain.network.latencies[from][$0] } }
+      options.absent = Set(former.indices.filter { plain.absent.contains(former[$0]) })
+      return options
     }
 
     private static func rate(_ count: UInt64, _ report: SimulationReport) -> Double {
