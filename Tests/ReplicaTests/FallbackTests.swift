@@ -188,7 +188,7 @@ extension Cluster {
     }
     #expect(hasRecovered && !spokeInAmnesia)
     // Its lane resumes once three others have answered (D1). After that, every quorum needs it.
-    try cluster.pay(through: 0)
+    #expect(cluster.run(for: 5 * second) { cluster.nodes[1].replica?.inPlace(\.lanes.remembersOwnLane) == true })
     cluster.crash(2)
     #expect(try cluster.pay(through: 1, within: 20 * second).isCandidate)
     cluster.expectNoFaults()
