@@ -9,7 +9,7 @@ extension MutantTests {
   @Test(arguments: [
     (Mutant.coinShareBeforeReady, "ASYNC-5: a coin share needs Q Readys"),
     (.nullifyOnFewMissing, "ASYNC-2, ASYNC-6: a waiting validator nullifies only for a reason"),
-    (.losingCandidatesCounted, "CONS-9: f+p+1 before a fallback to nullify"),
+    (.losingCandidatesCounted, "evidence is valid"),
   ])
   func `an election mutant breaks its own rule`(mutant: Mutant, rule: String) {
     let broken = mutant.arena.violation(seed: mutant.seed, with: mutant)

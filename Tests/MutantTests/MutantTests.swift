@@ -176,7 +176,7 @@ extension Mutant {
     case .sealFeeNotRefunded: .sealing(.lostShares)
     case .queuedCopyAnswered: .sealing(.duplicates)
     case .committeeKeyOutlivesMembers: .sealing(.handOver)
-    case .coinShareBeforeReady, .electionNeverPreferred, .noReservedViews: .election(.crashed)
+    case .coinShareBeforeReady, .electionNeverPreferred, .noReservedViews: .election(.falseShares)
     case .nullifyOnFewMissing: .election(.missingCandidates)
     case .losingCandidatesCounted, .candidateVoteAfterBlockVote: .election(.sharelessMinority)
     case .electionAwaitedAlone: .election(.lostShares)

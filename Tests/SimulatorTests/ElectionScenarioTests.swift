@@ -6,21 +6,17 @@ import TestSupport
 import Testing
 
 @Suite struct ElectionScenarioTests {
-  private func check(_ options: SimulationOptions) {
+  static let quick: [ElectionScenario] = [.equivocatingCandidates, .flood, .restartBeforeReady, .sealedOrders]
+  /// The others have four validators.
+  private static let sizes: [ElectionScenario: Int] = [.falseShares: 5, .falseAnswers: 6, .renewal: 7, .crashed: 10]
+
+  @Test(arguments: TestVolume.choose(quick: quick, full: ElectionScenario.allCases.filter { !quick.contains($0) }))
+  func `ASYNC-1 to ASYNC-8: elections make blocks final under each fault`(scenario: ElectionScenario) {
+    let options = SimulationOptions.elections(
+      seed: scenario.seed(run: 0), validators: Self.sizes[scenario], duration: 30 * Duration64.second)
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
-    #expect(report.fallback.elections >= report.fallback.finalised && report.fallback.finalised >= 2)
-  }
-
-  /// Four validators in the quick suite; five, six or seven in the full one.
-  @Test(arguments: ElectionScenario.allCases)
-  func `ASYNC-1 to ASYNC-8: elections make blocks final under each fault`(scenario: ElectionScenario) {
-    let run = TestVolume.choose(quick: 0, full: 1 + scenario.seed(run: 0) % 3)
-    check(.elections(seed: scenario.seed(run: run), duration: 30 * Duration64.second))
-  }
-
-  @Test(arguments: TestVolume.choose(quick: [ElectionScenario.crashed], full: [.equivocatingCandidates]))
-  func `ten validators elect despite three faulty ones`(scenario: ElectionScenario) {
-    check(.elections(seed: scenario.seed(run: 0), validators: 10))
+    #expect(report.fallback.elections > 2 && report.fallback.finalised > 2)
+    if scenario == .renewal { #expect(report.marks[.twoCoinsInView] > 0) }
   }
 }

@@ -136,8 +136,13 @@ public enum ElectionScenario: String, CaseIterable, Sendable {
     case .storm: try faults.storm()
     case .upgrade: break
     }
-    // Whatever happened, elections work afterwards.
-    if self != .storm { try stage.elect(blocks: 6) }
+    // A storm ends with the usual epilogues, which heal it first.
+    guard self != .storm else { return }
+    try stage.elect(blocks: 4)
+    stage.isAttacking = false
+    try stage.wait("ASYNC-7: a reserved view ends the fallback", blocks: 40) {
+      stage.simulation.checker.finals.last?.isCandidate == false
+    }
   }
 }
 

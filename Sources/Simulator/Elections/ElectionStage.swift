@@ -24,10 +24,8 @@ final class ElectionStage: ScriptedRun {
     case forced(Instant)
   }
 
-  /// Virtual seconds. A reserved view under attack can take half a minute.
-  private static let patience: Int64 = 600
-  /// While blocks come quickly, this limit ends a hopeless wait sooner.
-  private static let blocksMax: Height = 300
+  /// Virtual seconds without a final block. A reserved view under attack can take 20 of them.
+  private static let patience: Int64 = 240
 
   let simulation: Simulation
   var random: SeededRandom
@@ -81,11 +79,14 @@ final class ElectionStage: ScriptedRun {
 
   // MARK: Waiting
 
-  /// `reach` with the time that an attack may take.
-  func wait(_ rule: String, _ isReached: () -> Bool) throws {
-    let limit: Height = simulation.checker.height + Self.blocksMax
-    try reach(rule, seconds: Self.patience) { isReached() || simulation.checker.height >= limit }
-    try require(isReached(), rule)
+  /// Runs until `isReached`. It violates `rule` if that takes more than `blocks`, or if the chain stalls.
+  func wait(_ rule: String, blocks: Height = 300, _ isReached: () -> Bool) throws {
+    let limit: Height = simulation.checker.height + blocks
+    while !isReached() {
+      let height: Height = simulation.checker.height
+      try require(height < limit, rule)
+      try reach(rule, seconds: Self.patience) { isReached() || simulation.checker.height > height }
+    }
   }
 
   /// Waits until every running honest validator has a share of one coin key, other than `former`.
