@@ -8,7 +8,7 @@ import Testing
 @Suite struct ElectionScenarioTests {
   static let quick: [ElectionScenario] = [.equivocatingCandidates, .flood, .restartBeforeReady, .sealedOrders]
   /// The others have four validators.
-  private static let sizes: [ElectionScenario: Int] = [.falseShares: 5, .falseAnswers: 6, .renewal: 7, .crashed: 10]
+  private static let sizes: [ElectionScenario: Int] = [.falseShares: 5, .falseAnswers: 6, .earlyNullify: 7, .crashed: 10]
 
   @Test(arguments: TestVolume.choose(quick: quick, full: ElectionScenario.allCases.filter { !quick.contains($0) }))
   func `ASYNC-1 to ASYNC-8: elections make blocks final under each fault`(scenario: ElectionScenario) {
@@ -17,6 +17,15 @@ import Testing
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
     #expect(report.fallback.elections > 2 && report.fallback.finalised > 2)
-    if scenario == .renewal { #expect(report.marks[.twoCoinsInView] > 0) }
+  }
+
+  /// The new key may also arrive in a reserved view, which has no coin.
+  @Test func `ASYNC-5: validators agree although they elect under different keys`() {
+    let isReached = (1...12 as ClosedRange<UInt64>).contains { run in
+      let report = Simulation(.elections(seed: ElectionScenario.renewal.seed(run: run), validators: 4)).run()
+      #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
+      return report.marks[.twoCoinsInView] > 0
+    }
+    #expect(isReached)
   }
 }
