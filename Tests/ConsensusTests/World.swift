@@ -82,6 +82,8 @@ final class World {
   var finalizedIn: [String: Bool] = [:]
   /// Certificates of final blocks, for catch-up.
   var proofs: [Digest: Certificate] = [:]
+  /// Final blocks, which hosts keep across restarts.
+  private var ledger: [Digest: Proposal] = [:]
   var evidence = 0
   var caughtUp = 0
   var steps = 0
@@ -198,7 +200,13 @@ final class World {
           continue
         }
         step(to, .message(from: ValidatorIndex(from), message))
-        catchUp(to, from: from)
+        catchUp(to, from: from, beyond: 16)
+        // After a restart, a final block may be in the peer's ledger only.
+        if case .getProposal(let hash) = message, ledger[hash] != nil, hosts[to].consensus.proposal(hash) == nil,
+          hosts[from].up
+        {
+          catchUp(from, from: to, beyond: 0)
+        }
         if adversaries[from] == nil { adversaries[to]?.hear(message) }
       case .tick(let number): if hosts[number].up { step(number, .tick) }
       case .restart(let number): restart(number, amnesiac: false)
@@ -323,14 +331,14 @@ final class World {
   }
 
   /// What a host does for a node that is far behind: fetches final blocks from a peer and executes them.
-  private func catchUp(_ number: Int, from source: Int) {
+  private func catchUp(_ number: Int, from source: Int, beyond lag: Height) {
     guard adversaries[number] == nil, adversaries[source] == nil,
-      hosts[source].finalHeight > hosts[number].finalHeight + 16,
-      let top = hosts[source].finals.last(where: { proofs[$0] != nil }), let certificate = proofs[top],
-      let last = hosts[source].proposals[top], last.header.height > hosts[number].finalHeight
+      hosts[source].finalHeight > hosts[number].finalHeight + lag,
+      let top = (hosts[number].finalHeight + 1...hosts[source].finalHeight).compactMap({ chainByHeight[$0] })
+        .last(where: { proofs[$0] != nil }), let certificate = proofs[top], let last = ledger[top]
     else { return }
     for height in hosts[number].finalHeight + 1...last.header.height {
-      guard let hash = chainByHeight[height], let proposal = hosts[source].proposals[hash] else { return }
+      guard let hash = chainByHeight[height], let proposal = ledger[hash] else { return }
       hold(hash, proposal, by: number)
       hosts[number].finals.append(hash)
       hosts[number].lastFinal = hash
@@ -397,6 +405,7 @@ final class World {
       violations.append("two final blocks at height \(header.height)")
     }
     chainByHeight[header.height] = hash
+    ledger[hash] = proposal
     if header.height != hosts[number].finalHeight + 1 || header.parentHash != hosts[number].lastFinal {
       violations.append("node \(number): final block \(header.height) does not extend \(hosts[number].finalHeight)")
     }
