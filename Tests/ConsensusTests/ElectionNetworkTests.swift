@@ -69,15 +69,20 @@ extension World {
     #expect(world.violations == [] && world.highestView >= 20 && world.highestFinal == 0)
   }
 
-  @Test(arguments: [4, 7, 10], [false, true])
-  func `ASYNC-1: a calm network sends no election message, even with f dead leaders in a row`(n: Int, hasDead: Bool) {
+  /// With ten validators, three dead leaders and a block in flight are enough for a Call, but the ordinary proposal is faster.
+  @Test(arguments: [4, 7, 9, 10], [false, true])
+  func `ASYNC-1: a calm network elects nobody, even with f dead leaders in a row`(n: Int, hasDead: Bool) {
     let (world, checker) = network(n: n, isAttacked: false)
     let dead = (0..<(hasDead ? world.committee.f : 0)).map { Int(world.committee.leader(of: View($0 + 2))) }
     world.blocked = { from, to in dead.contains(from) || dead.contains(to) }
     world.start()
     for node in dead { world.hosts[node].up = false }
     world.run(for: minute) { $0.highestView > 2 * View(n) + 4 }
-    #expect(world.violations == [] && world.highestFinal > Height(n) && checker.electionViews.isEmpty)
+    #expect(world.violations == [] && world.highestFinal > Height(n) && world.finalCandidates.isEmpty)
+    #expect(checker.electionViews.isEmpty || hasDead && n == 10)
+    let finalViews = Set(world.chainByHeight.values.compactMap { world.headers[$0]?.view })
+    #expect(
+      (1...2 * View(n)).allSatisfy { finalViews.contains($0) != dead.contains(Int(world.committee.leader(of: $0))) })
   }
 
   @Test(arguments: [4, 7]) func `ASYNC-7: the network returns to the fast path at the next reserved view`(n: Int) {

@@ -10,8 +10,8 @@ import Testing
 @Suite struct WaitingTests {
   private let minute = Duration64.minute
 
-  @Test(arguments: [(4, 4), (7, 5), (10, 6), (19, 8)])
-  func `ASYNC-1: the fallback starts after f + 3 views without a final block, or eight`(n: Int, views: Int) {
+  @Test(arguments: [(4, 4), (10, 4), (13, 5), (25, 8)])
+  func `ASYNC-1: the fallback starts after f + 1 views without a final block, from four to eight`(n: Int, views: Int) {
     var bench = Bench(n: n)
     bench.deal()
     for _ in 0..<views {
@@ -19,6 +19,24 @@ import Testing
       bench.nullify()
     }
     #expect(bench.node.isInFallback)
+  }
+
+  @Test(arguments: [false, true])
+  func `ASYNC-1: the first final candidate does not end the waiting in the next view`(isHeld: Bool) throws {
+    var bench = Bench.electing()
+    var maker = bench
+    let view = bench.view
+    let winner = maker.elect()
+    for kind in [VoteKind.fallback, .finalize] {
+      for voter in maker.others { maker.hear(kind, voter, view, maker.hash(winner)) }
+    }
+    if isHeld { bench.deliver(winner) }
+    bench.step(.message(from: bench.rival, .certificate(try #require(maker.certificates(.notarization).first))))
+    bench.wait(minute)
+    try #require(bench.view == view + 1 && bench.node.isWaitingForElection)
+    bench.step(.message(from: bench.rival, .certificate(try #require(maker.certificates(.state).first))))
+    bench.wait(minute)
+    #expect(bench.finals.count == (isHeld ? 1 : 0) && bench.cast(in: view + 1).isEmpty)
   }
 
   @Test(arguments: [false, true]) func `ASYNC-1: without a share the timer runs`(hasCoin: Bool) {

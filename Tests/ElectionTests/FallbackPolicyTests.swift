@@ -5,8 +5,8 @@ import Testing
 @Suite struct FallbackPolicyTests {
   private func policy(_ n: Int) -> FallbackPolicy { FallbackPolicy(validators: n, faults: (n - 1) / 3) }
 
-  @Test(arguments: [(1, 3), (4, 4), (7, 5), (16, 8), (19, 8), (256, 8)] as [(Int, View)])
-  func `ASYNC-1: the fallback needs f + 3 views without a final block, or eight`(n: Int, views: View) {
+  @Test(arguments: [(1, 4), (4, 4), (12, 4), (13, 5), (22, 8), (256, 8)] as [(Int, View)])
+  func `ASYNC-1: the fallback needs f + 1 views without a final block, from four to eight`(n: Int, views: View) {
     #expect(!policy(n).isInFallback(in: 100 + views, highestFinalView: 100, isLastFinalElected: false))
     #expect(policy(n).isInFallback(in: 101 + views, highestFinalView: 100, isLastFinalElected: false))
   }
