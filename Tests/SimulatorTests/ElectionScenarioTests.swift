@@ -8,7 +8,9 @@ import Testing
 @Suite struct ElectionScenarioTests {
   static let quick: [ElectionScenario] = [.equivocatingCandidates, .flood, .restartBeforeReady, .sealedOrders]
   /// The others have four validators.
-  private static let sizes: [ElectionScenario: Int] = [.falseShares: 5, .falseAnswers: 6, .earlyNullify: 7, .crashed: 10]
+  private static let sizes: [ElectionScenario: Int] = [
+    .falseShares: 5, .falseAnswers: 6, .earlyNullify: 7, .crashed: 10,
+  ]
 
   @Test(arguments: TestVolume.choose(quick: quick, full: ElectionScenario.allCases.filter { !quick.contains($0) }))
   func `ASYNC-1 to ASYNC-8: elections make blocks final under each fault`(scenario: ElectionScenario) {
