@@ -91,16 +91,16 @@ struct ElectionWorkloads {
   /// One validator hears everything a second after the others.
   func upgrade() throws {
     let slow: SimulatedHost = stage.hosts[stage.n - 1]
-    var lastViews: [Int: View] = [:]
+    var isUneven: Bool = false
     stage.network = { $0.to === slow ? .delayed(Duration64.second) : .passes }
     try stage.wait("the network is upgraded") {
-      for host in stage.hosts where host.isUp && !host.rules.electsLeaders {
-        lastViews[host.number] = host.process?.replica.consensus.view
+      if !slow.rules.electsLeaders, let view: View = slow.position?.view {
+        isUneven = isUneven || stage.hosts.contains { $0.rules.electsLeaders && $0.position?.view != view }
       }
       return stage.hosts.allSatisfy(\.rules.electsLeaders)
     }
     stage.network = nil
-    try stage.require(Set(lastViews.values).count > 1, "the upgrade is learned in different views")
+    try stage.require(isUneven, "the upgrade is learned in different views")
   }
 
   /// The observer follows, serves reads and passes transactions on. It also catches up after a pause.
