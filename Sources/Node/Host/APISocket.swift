@@ -57,8 +57,11 @@ public final class APISocket: Sendable {
     guard bindPath != path else { return true }
     do throws(NodeError) {
       try Self.vacate(path)
-      guard rename(bindPath, path) == 0 else { throw Self.failure("create", path, code: errno) }
-      return true
+      if rename(bindPath, path) == 0 { return true }
+      let code: Int32 = errno
+      // The listener has closed already because another service failed, whose error is the one to report.
+      if code == ENOENT, Self.isOpen(path + ".lock", as: lock) { return false }
+      throw Self.failure("create", path, code: code)
     } catch {
       publishError.withLock { $0 = error }
       return false
