@@ -190,7 +190,9 @@ extension Cluster {
     // Its lane resumes once three others have answered (D1). After that, every quorum needs it.
     #expect(cluster.run(for: 5 * second) { cluster.nodes[1].replica?.inPlace(\.lanes.remembersOwnLane) == true })
     cluster.crash(2)
-    #expect(try cluster.pay(through: 1, within: 20 * second).isCandidate)
+    let elected = cluster.fallback(1).finalised
+    try cluster.pay(through: 1, within: 20 * second)
+    #expect(cluster.run(for: 30 * second) { cluster.fallback(1).finalised > elected + 2 })
     cluster.expectNoFaults()
   }
 

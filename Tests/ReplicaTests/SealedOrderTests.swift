@@ -184,6 +184,8 @@ import Wire
     cluster.run(for: Self.second)
     var tickets: [UInt64] = []
     for size in [Int](repeating: 127_000, count: 72) + [Int](repeating: 1_000, count: 20) + [0, 0, 0, 0, 0, 0] {
+      // Held bytes count twice until the ledger has them, which could leave room for one more large transaction.
+      if (69...71).contains(tickets.count) { cluster.run(for: 300 * Self.millisecond) }
       tickets.append(cluster.submit(cluster.bulkyTransaction(payloadBytes: size), to: lock.absent))
       cluster.run(for: 30 * Self.millisecond)
     }

@@ -234,6 +234,9 @@ extension Cluster {
 
   @Test func `SHARE-6 and SHARE-7 a missing share is seen by all and forbids the others to stop`() throws {
     let cluster = try Cluster.signing()
+    // No vote may be in flight when a node stops, so the coin key's ceremony has to be over.
+    cluster.run(for: 3 * Self.second)
+    cluster.runToJustAfterABlock()
     #expect((0..<4).allSatisfy { cluster.readiness($0)?.spareHolders == 1 })
     #expect((0..<4).allSatisfy { cluster.readiness($0)?.obstacleToStopping == nil })
     cluster.dropRepairMessages { message, _, _ in if case .answer = message { true } else { false } }
