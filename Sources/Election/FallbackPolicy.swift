@@ -3,7 +3,7 @@
 public import Primitives
 
 public struct FallbackPolicy: Hashable, Sendable {
-  /// Views without finality that start the fallback. Each costs a timeout, but f dead leaders in a row should not start it.
+  /// Views without finality that start the fallback. Each costs a timeout, but fewer than f dead leaders in a row should not start it.
   public let patience: View
   /// The distance between reserved views. It shares no factor with n, so every validator leads them in turn.
   public let reservedPeriod: View

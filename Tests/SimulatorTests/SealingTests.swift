@@ -57,7 +57,9 @@ import Testing
     }
     let (plain, sealed) = (sums.plain, sums.sealed)
     #expect(plain.orders == 4 * Int(count) && sealed.orders == plain.orders)
-    #expect(plain.profit > 0 && plain.victimLoss > plain.profit && plain.overtaken > plain.orders / 8, "\(plain)")
+    // Twenty orders are too few to measure the share that is overtaken.
+    let overtakenMin = TestVolume.choose(quick: 1, full: plain.orders / 8 + 1)
+    #expect(plain.profit > 0 && plain.victimLoss > plain.profit && plain.overtaken >= overtakenMin, "\(plain)")
     // It did read the envelopes before they executed, and used its other means.
     #expect(sealed.read > sealed.orders * 9 / 10 && sealed.censored + sealed.insertedBlocks > 0, "\(sealed)")
   }
