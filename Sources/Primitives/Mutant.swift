@@ -61,6 +61,17 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case coinShareBeforeReady, nullifyOnFewMissing, losingCandidatesCounted
   case electionNeverPreferred, electionAwaitedAlone, backdatedCandidateAccepted, coinShareUnchecked
   case candidateVoteAfterBlockVote, noReservedViews, candidateForgottenOnRestart
+  // Swaps.
+  case swapRefundedEarly, swapPreimageUnchecked
+  // Links.
+  case peerCertificateUnchecked, peerPathUnchecked, peerSuccessionUnchecked, peerConflictIgnored
+  case packetRepeatable, packetLinkUnchecked, packetDeadlineIgnored, arrivalUnaccepted
+  case answerNumberUnchecked, linkAllowanceIgnored
+  // Shards.
+  case shardAcceptsObservations, homeMessageRepeatable, claimUnderPostedRoot, claimRepeatable
+  case checkpointWithoutQuorum, postedWithoutQuorum, acceptedBeforeWindow, acceptedWhileChallenged
+  case verdictWithoutQuorum, signersNotSlashed, doubleCheckpointUnpunished, shardHaltIgnored
+  case replaySkipsSignatures, replaySkipsRoot, exitIgnoresShortfall
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

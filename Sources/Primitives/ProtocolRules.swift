@@ -87,4 +87,6 @@ public let newestProtocolVersion: ProtocolVersion = 2
   @inlinable public var chargesForOutages: Bool { includes(2) }
   /// SEAL-1 to SEAL-12: orders can be sealed. Under version 1 a share bundle is a malformed transaction, which gets a receipt.
   @inlinable public var allowsSealedOrders: Bool { includes(2) }
+  /// SWAP-1, LINK-1 and SHARD-1 with the rules after them: swaps, links and shards exist.
+  @inlinable public var connectsNetworks: Bool { includes(2) }
 }
