@@ -1,16 +1,18 @@
 // Logs when a problem begins, changes and ends, instead of in every pass.
 
-import Logging
-import Primitives
+public import Logging
+public import Primitives
 
-struct ProblemLog {
-  struct Problem {
+public struct ProblemLog: Sendable {
+  public struct Problem: Sendable {
     /// A change of reason is logged; a change of detail is not.
     var reason: String
     var detail: String
+
+    public init(reason: String, detail: String) { (self.reason, self.detail) = (reason, detail) }
   }
 
-  /// Shorter states are not logged. Sources differ for a moment at every start and after every jump of the market.
+  /// Shorter states are not logged: a node restarts, or price sources differ for a moment.
   private static let patience: Instant = 2 * Duration64.second
 
   private struct State {
@@ -22,9 +24,9 @@ struct ProblemLog {
   private let log: Logger
   private var states: [String: State] = [:]
 
-  init(log: Logger) { self.log = log }
+  public init(log: Logger) { self.log = log }
 
-  mutating func note(_ subject: String, _ problem: Problem?, now: Instant) {
+  public mutating func note(_ subject: String, _ problem: Problem?, now: Instant) {
     var state: State = states[subject] ?? State(since: now)
     defer { states[subject] = state }
     if problem?.reason != state.current { (state.current, state.since) = (problem?.reason, now) }
