@@ -48,6 +48,8 @@ public struct DevnetOptions: Sendable {
   public var hasDashboard = false
   /// Each node has a trading listener on a free port of the loopback interface.
   public var hasTradingListener: Bool = false
+  /// Another devnet, whose named keys, seed, market clock and instruments the new one takes over.
+  public var model: Devnet?
   public var logLevel = LogLevel.info
   /// Ports that the caller has reserved, and the entries of `network.peers`, for the first nodes.
   var ports: [UInt16] = []
@@ -101,6 +103,7 @@ public struct Devnet: Sendable {
         """
       )
     }
+    let modelGenesis: GenesisFile? = try options.model.map { try GenesisFile.load($0.layout.genesis) }
     try FileAccess.makeDirectory(layout.directory, mode: 0o700)
     if let model = options.tuningModel {
       try FileAccess.write(Array(model.text.utf8), to: layout.tuningModel, mode: 0o600)
@@ -109,9 +112,9 @@ public struct Devnet: Sendable {
     names += [DevnetLayout.custodian, DevnetLayout.authority]
     var keys: [String: PublicKey] = [:]
     for name in names {
-      let key = SigningKey.generate()
-      try layout.keys.add(.clear(key, name: name))
-      keys[name] = key.publicKey
+      let file: KeyFile = try options.model?.layout.keys.load(name).file ?? .clear(SigningKey.generate(), name: name)
+      try layout.keys.add(file)
+      keys[name] = file.publicKey
     }
     var validators: [GenesisFile.Validator] = []
     var ports: [UInt16] = []
@@ -160,6 +163,12 @@ public struct Devnet: Sendable {
         GenesisFile.Instrument(name: $0.name, tick: $0.tick, lot: $0.lot)
       }
     }
+    if let modelGenesis {
+      (file.time, file.clockStart, file.clockRate) = (
+        modelGenesis.time, modelGenesis.clockStart, modelGenesis.clockRate
+      )
+      file.instruments = modelGenesis.instruments
+    }
     let genesis = try file.genesis()
     try FileAccess.write(Array(file.render().utf8), to: layout.genesis, mode: 0o600, isNew: true)
     var listeners: [String?] = []
@@ -187,7 +196,7 @@ public struct Devnet: Sendable {
           url: trading[$0].map { "http://\($0)" })
       },
       keys: names.map { .init(name: $0, path: layout.keys.path(of: $0), account: keys[$0]?.hex ?? "") },
-      seed: options.seed)
+      seed: options.model?.document.seed ?? options.seed)
     try FileAccess.write(Array(JSONText.render(document).utf8), to: layout.document, mode: 0o600)
     return try Devnet(at: directory)
   }
@@ -247,23 +256,16 @@ public struct Devnet: Sendable {
 
   // MARK: Processes
 
-  public func pid(of node: Int) -> Int32? {
-    guard let bytes = try? FileAccess.read(layout.pidFile(node), limit: 64),
-      let pid = Int32(String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace })
-    else { return nil }
-    return pid
+  private func process(_ node: Int) -> DevnetProcess {
+    DevnetProcess(home: layout.home(node), marker: layout.configuration(node))
   }
 
-  public func isRunning(_ node: Int) -> Bool { runningPid(of: node) != nil }
+  public func pid(of node: Int) -> Int32? { process(node).recordedID }
+
+  public func isRunning(_ node: Int) -> Bool { process(node).runningID != nil }
 
   /// Does nothing if the node is not running.
-  func signal(_ signal: Int32, _ node: Int) { if let pid = runningPid(of: node) { kill(pid, signal) } }
-
-  /// Nil also where the process id has passed to another program since.
-  private func runningPid(of node: Int) -> Int32? {
-    let configuration = layout.configuration(node)
-    return pid(of: node).flatMap { ChildProcess.isRunning($0, argument: configuration) ? $0 : nil }
-  }
+  func signal(_ signal: Int32, _ node: Int) { if let pid = process(node).runningID { kill(pid, signal) } }
 
   public var nodeCount: Int { document.nodes.count }
   public var validatorCount: Int { document.validatorCount }
@@ -275,16 +277,7 @@ public struct Devnet: Sendable {
   }
   public var runningCount: Int { document.nodes.indices.count { isRunning($0) } }
 
-  /// What the node said last, for errors.
-  func lastLogLine(of node: Int) -> String? {
-    guard let bytes = try? FileAccess.readTail(layout.log(node), limit: 4096) else { return nil }
-    return bytes.split(separator: 0x0a).last.map { String(decoding: $0, as: UTF8.self) }
-  }
-
-  private func stopped(_ node: Int) -> DevnetError {
-    let said = lastLogLine(of: node).map { ": \(printable($0))" } ?? ""
-    return DevnetError("\(layout.name(node)) stopped while starting\(said) (log: \(layout.log(node)))")
-  }
+  private func stopped(_ node: Int) -> DevnetError { process(node).endedWhileStarting(name: layout.name(node)) }
 
   /// Starts a node that is not running; nothing to do for one that is.
   public mutating func start(_ node: Int, clockAhead: Int32 = 0) throws {
@@ -293,13 +286,9 @@ public struct Devnet: Sendable {
     }
     guard !isRunning(node) else { return }
     let claim = document.nodes[node].protocolVersion.map { ["--claimed-version", String($0)] } ?? []
-    let pid = try ChildProcess.start(
-      ChildProcess.ownProgram(),
+    document.nodes[node].pid = try process(node).start(
       ["start", "--config", layout.configuration(node), "--synthetic-seed", String(document.seed)] + claim
-        + (clockAhead == 0 ? [] : ["--clock-ahead=\(clockAhead)"]),
-      log: layout.log(node))
-    try FileAccess.write(Array("\(pid)\n".utf8), to: layout.pidFile(node), mode: 0o600)
-    document.nodes[node].pid = pid
+        + (clockAhead == 0 ? [] : ["--clock-ahead=\(clockAhead)"]))
     try FileAccess.write(Array(JSONText.render(document).utf8), to: layout.document, mode: 0o600)
   }
 
@@ -352,20 +341,9 @@ public struct Devnet: Sendable {
   }
 
   @discardableResult private func stop(_ nodes: [Int], progress: (String) -> Void = { _ in }) async -> Int {
-    let running = nodes.compactMap { runningPid(of: $0) }
-    for pid in running { kill(pid, SIGTERM) }
-    for attempt in 0..<200 {
-      let left = running.filter(ChildProcess.isRunning)
-      if left.isEmpty { break }
-      if attempt % 20 == 10 { progress("waiting for \(left.count) of \(running.count) nodes to stop") }
-      try? await Task.sleep(for: .milliseconds(50))
-    }
-    for pid in running where ChildProcess.isRunning(pid) { kill(pid, SIGKILL) }
-    for node in nodes {
-      unlink(layout.pidFile(node))
-      APISocket.removeIfStale(layout.socket(node))
-    }
-    return running.count
+    let count: Int = await DevnetProcess.stop(nodes.map(process), called: "nodes", progress: progress)
+    for node in nodes { APISocket.removeIfStale(layout.socket(node)) }
+    return count
   }
 
   public func status(of node: Int) async -> StatusDocument? {

@@ -68,8 +68,17 @@ struct DevnetCommand: AsyncParsableCommand {
     @Flag(help: "Give each node of a new network a dashboard on a free port.") var dashboard = false
     @Flag(help: "Give each node of a new network a trading listener on a free port, for --node.")
     var trading: Bool = false
+    @Option(
+      help: ArgumentHelp(
+        "Give a new network the traders' keys, clock, prices and instruments of this devnet, so that the two can be linked.",
+        valueName: "dir"), completion: .directory)
+    var like: String?
 
     func validate() throws {
+      if like != nil, clockStart != nil || clockRate != nil || seed != nil || noInstruments || accounts != nil {
+        throw ValidationError(
+          "--like cannot be combined with --clock-start, --clock-rate, --seed, --no-instruments or --accounts.")
+      }
       if let validators, !(1...31).contains(validators) {
         throw ValidationError("--validators is \(validators), but must be from 1 to 31.")
       }
@@ -124,7 +133,7 @@ struct DevnetCommand: AsyncParsableCommand {
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
         || protocolVersion != nil || heartbeat != nil || tuning != nil || tuningModel != nil
-        || protected || noSealing || noFallback
+        || protected || noSealing || noFallback || like != nil
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || (trading && devnet.document.nodes.allSatisfy { $0.url == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
@@ -160,6 +169,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.isProtected = protected
       options.hasDashboard = dashboard
       options.hasTradingListener = trading
+      options.model = try like.map(Devnet.init(at:))
       return try Devnet.create(at: directory.dir, options: options)
     }
 

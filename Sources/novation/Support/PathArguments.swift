@@ -6,8 +6,8 @@ enum PathArguments {
   private static let options: Set<String> = [
     "--ca-file", "--campaign", "--config", "--custodian", "--dir", "--former", "--from", "--from-password-file",
     "--genesis",
-    "--home", "--html", "--into", "--key", "--keystore", "--model", "--out", "--password-file", "--socket", "--sockets",
-    "--state",
+    "--home", "--html", "--into", "--key", "--keystore", "--like", "--model", "--out", "--password-file", "--socket",
+    "--sockets", "--state",
     "--successions", "--to", "--topology", "--trust", "--tuning-model", "--what-if",
   ]
 

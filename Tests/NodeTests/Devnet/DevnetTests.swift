@@ -41,6 +41,21 @@ import Testing
     #expect((try GenesisFile.load(devnet.layout.genesis).sealing != nil) == isOn)
   }
 
+  @Test func aNetworkLikeAnotherSharesItsTradersAndMarketButNotItsChain() throws {
+    let directory = TemporaryDirectory()
+    var options = DevnetOptions()
+    (options.seed, options.clockRate, options.clockStart) = (7, 60, 1_774_429_200 * Duration64.second)
+    let first = try Devnet.create(at: directory.path + "/a", options: options)
+    options = DevnetOptions()
+    options.model = first
+    let second = try Devnet.create(at: directory.path + "/b", options: options)
+    #expect(second.document.keys.map(\.account) == first.document.keys.map(\.account))
+    #expect(second.document.seed == 7 && second.document.chainId != first.document.chainId)
+    let (one, other) = (try GenesisFile.load(first.layout.genesis), try GenesisFile.load(second.layout.genesis))
+    #expect(other.time == one.time && other.clockStart == one.clockStart && other.clockRate == 60)
+    #expect(other.instruments.map(\.name) == one.instruments.map(\.name))
+  }
+
   @Test func whatIsThereIsNotOverwritten() throws {
     let directory = TemporaryDirectory()
     #expect(throws: DevnetError.self) { try Devnet(at: directory.path) }
