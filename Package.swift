@@ -84,11 +84,15 @@ let cores: [Target] = [
   module("Coin", ["Curve", "Election", "Threshold", "Wire", "Sodium", "Primitives"]),
   module("Consensus", ["Election", "Wire", "Sodium", "Primitives"]),
   module("Gossip", ["Wire", "Sodium", "Primitives"]),
+  module("Interchain", ["Clearing", "Consensus", "Governance", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+  module("Swaps", ["Clearing", "Interchain", "Ledger", "Primitives", "Sodium", "Wire"]),
+  module("Links", ["Clearing", "Governance", "Interchain", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+  module("Shards", ["Clearing", "Governance", "Interchain", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
   module(
     "Execution",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Gossip", "Governance", "Ledger", "Primitives", "SealQueue", "Sealing",
-      "Sodium", "Threshold", "Wire",
+      "Clearing", "CommitteeKey", "Consensus", "Gossip", "Governance", "Interchain", "Ledger", "Links", "Primitives",
+      "SealQueue", "Sealing", "Shards", "Sodium", "Swaps", "Threshold", "Wire",
     ]),
   module(
     "StateSync",

@@ -187,6 +187,8 @@ public struct BlockResult: Sendable {
   public var events: [Event] = []
   /// For the state tree and the store.
   public var changes: [RecordChange] = []
+  /// SHARD-5: 32 for each event and action, plus what was rolled back and what cancels looked at.
+  public var work: Int = 0
 
   public init() {}
 

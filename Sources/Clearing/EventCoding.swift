@@ -257,6 +257,7 @@ extension EventKind: WireCodable {
       writer.write(state)
       writer.write(fee)
       writer.write(refund)
+    case .interchain(let event): writer.write(event)
     }
   }
 
@@ -352,6 +353,7 @@ extension EventKind: WireCodable {
       self = .sealResolved(
         transaction: try reader.readBytes32(), account: try reader.readBytes32(), state: try SealState(from: &reader),
         fee: try reader.read(), refund: try reader.read())
+    case .interchain: self = .interchain(try InterchainEvent(from: &reader))
     case .subAccountOpened:
       self = .subAccountOpened(
         owner: try reader.readBytes32(), number: try reader.read(), account: try reader.readBytes32())

@@ -50,6 +50,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case sealOpened = 49
   case sealAbandoned = 50
   case sealResolved = 51
+  case interchain = 52
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -60,7 +61,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
       .auctionCalled, .auctionEnded, .comboCreated, .comboRetired, .comboTrade, .negotiatedTrade, .triggerFired,
       .triggerRejected, .triggerCancelled, .subAccountOpened, .positionsTransferred, .gainPaid, .bond, .offence:
       1
-    case .outageAddOn, .sealQueued, .sealClosed, .sealOpened, .sealAbandoned, .sealResolved: 2
+    case .outageAddOn, .sealQueued, .sealClosed, .sealOpened, .sealAbandoned, .sealResolved, .interchain: 2
     }
   }
 }
@@ -111,6 +112,7 @@ extension EventKind {
     case .sealOpened: .sealOpened
     case .sealAbandoned: .sealAbandoned
     case .sealResolved: .sealResolved
+    case .interchain: .interchain
     }
   }
 }

@@ -226,4 +226,5 @@ public enum EventKind: Hashable, Sendable {
   /// An envelope's `fee` went to the insurance fund, or its `refund` to its account. The money comes from `AccountID.sealFees`,
   /// or from the account if the envelope was refused. If it was opened, the events of its actions follow.
   case sealResolved(transaction: Digest, account: AccountID, state: SealState, fee: Amount, refund: Amount)
+  indirect case interchain(InterchainEvent)
 }

@@ -79,6 +79,33 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
   case sealKeyChanged = 131
   case sealQueueFull = 132
   case sealingUnavailable = 133
+  case badProof = 140
+  case wrongPeer = 141
+  case alreadyRelayed = 142
+  case outOfSequence = 143
+  case alreadyExists = 144
+  case alreadyVoted = 145
+  case alreadyDecided = 146
+  case tooEarly = 147
+  case overAllowance = 148
+  case unknownLock = 149
+  case badPreimage = 150
+  case unknownLink = 151
+  case linkNotReady = 152
+  case linkStopped = 153
+  case linkFull = 154
+  case unknownPacket = 155
+  case packetExpired = 156
+  case stalePin = 157
+  case badSuccession = 158
+  case unknownShard = 159
+  case shardClosed = 160
+  case shardFull = 161
+  case notOnShard = 162
+  case notBonded = 163
+  case unknownCheckpoint = 164
+  case badCheckpoint = 165
+  case nothingToClaim = 166
 
   /// The stable name in receipts and API answers.
   public var name: String { String(describing: self) }
@@ -113,7 +140,8 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .badTerms: "The action's parameters are invalid or out of range."
     case .badRound: "The oracle round is not newer than the last one, or is too far from the current round."
     case .badObservation: "The observation contains an invalid price, volatility or expiry."
-    case .mixedActions: "Oracle observations and sealed envelopes cannot share a transaction with other actions."
+    case .mixedActions:
+      "Observations, sealed envelopes, and swap, link and shard actions cannot share a transaction with others."
     case .allOrNothing: "This action was rolled back because another action in the transaction was rejected."
     case .marginCall: "The account is in a margin call: only reducing orders are accepted."
     case .selfTrade: "Self-trade prevention: the order would have matched another order of the same account."
@@ -165,6 +193,33 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .sealKeyChanged: "The envelope was sealed to a key that is no longer in use; seal it again."
     case .sealQueueFull: "The queue of sealed orders is full, or the owner already has 16 envelopes in it."
     case .sealingUnavailable: "Sealed orders are turned off, or the validators have no usable sealing key."
+    case .badProof: "The certificate or a path to its state root is invalid, or a needed record is missing."
+    case .wrongPeer: "The proof or request belongs to another network, key, link or shard."
+    case .alreadyRelayed: "Everything in this delivery has been relayed already."
+    case .outOfSequence: "An earlier packet, message or checkpoint must come first."
+    case .alreadyExists: "This lock, link or shard already exists."
+    case .alreadyVoted: "This key has already signed, attested or approved the same thing."
+    case .alreadyDecided: "The outcome has already been decided."
+    case .tooEarly: "The time for this action has not come yet."
+    case .overAllowance: "The amount exceeds what is left of the daily allowance."
+    case .unknownLock: "There is no such open swap lock."
+    case .badPreimage: "The secret's SHA-256 hash is not the lock's."
+    case .unknownLink: "The link does not exist."
+    case .linkNotReady: "The peer's side of the link has not been proven yet."
+    case .linkStopped: "The link has stopped, and carries no more packets."
+    case .linkFull: "The link has too many unsettled packets, or its fee exceeds the limit that was signed."
+    case .unknownPacket: "There is no such unsettled packet or uncollected parcel."
+    case .packetExpired: "The packet arrived after its deadline."
+    case .stalePin: "The last proof of the peer's validators is more than a day old."
+    case .badSuccession: "The peer's pinned validators did not sign this replacement of its key."
+    case .unknownShard: "The shard does not exist."
+    case .shardClosed: "The shard has closed."
+    case .shardFull: "The shard or its message queue is at its size limit."
+    case .notOnShard: "This action is not available on a shard, which gets its prices and money from its anchor."
+    case .notBonded: "The key is not a bonded member of the shard's committee."
+    case .unknownCheckpoint: "There is no such checkpoint in the state that this action needs."
+    case .badCheckpoint: "The checkpoint does not follow its predecessor, or a field is out of range."
+    case .nothingToClaim: "The owner has already been paid everything that this claim proves."
     }
   }
 }

@@ -57,7 +57,7 @@ public struct BlockExecutor {
     }
     let passage: SealBarrier.Passage? = passBarrier(block, orderedBy: committee, into: &input)
     var result: BlockResult = BlockResult()
-    clearing.apply(input, into: &result)
+    clearing.apply(input, into: &result) { step, house throws(Rejection) in try system.perform(step, house) }
     let receipts: [[UInt8]] = result.outcomes.map { $0.wireBytes }
     let events: [UInt8] = system.seal(
       height: height, timestamp: timestamp, receipts: receipts, events: result.events, into: &result.changes)
@@ -140,7 +140,16 @@ public struct BlockExecutor {
     if height.isMultiple(of: max(1, sumsEvery)), let broken = clearing.checkSums().first {
       return "invariant INV-\(broken.invariant) is violated at height \(height): \(broken.detail)"
     }
+    if height.isMultiple(of: max(1, sumsEvery)), let fault = escrowFault { return "at height \(height), \(fault)" }
     return prematureRecords(at: height)
+  }
+
+  private var escrowFault: String? {
+    guard system.tables.interchain.isInUse else { return nil }
+    let held: Amount = clearing.tables.accounts[AccountKey(.escrow)]?.cash ?? 0
+    let owed: Int128 = system.tables.interchain.escrowed
+    return Int128(held) == owed
+      ? nil : "the escrow account holds \(held), but swaps, links and shards account for \(owed)"
   }
 
   /// VER-7: why the executed state must not be voted for or stored; nil if every table that holds records is active. A node

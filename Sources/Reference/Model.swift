@@ -347,6 +347,8 @@ public struct Model: Sendable {
     case .withdrawChange(let id): try withdrawMotion(id, signer, account)
     // An envelope is queued and never run, and a body cannot hold one.
     case .sealed: throw Rejection(.badSeal)
+    // The model has no swaps, links or shards.
+    case .interchain: throw Rejection(.notAuthorized)
     // What validators do to each other is not modelled.
     case .standby, .report, .postBond, .releaseBond, .reportEvidence:
       throw Rejection(.malformed)

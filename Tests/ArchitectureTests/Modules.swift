@@ -45,7 +45,13 @@ struct Module {
     Module("Coin", layer: 3, ["Curve", "Election", "Threshold", "Wire", "Sodium"]),
     Module("Consensus", layer: 3, ["Election", "Wire", "Sodium", "Threshold"]),
     Module("Gossip", layer: 3, ["Wire", "Sodium"]),
+    Module("Interchain", layer: 3, ["Clearing", "Consensus", "Governance", "Ledger", "Sodium", "Threshold", "Wire"]),
+    Module("Swaps", layer: 3, ["Clearing", "Interchain", "Ledger", "Sodium", "Wire"]),
+    Module("Links", layer: 3, ["Clearing", "Governance", "Interchain", "Ledger", "Sodium", "Threshold", "Wire"]),
+    Module("Shards", layer: 3, ["Clearing", "Governance", "Interchain", "Ledger", "Sodium", "Threshold", "Wire"]),
     Module("Execution", layer: 4, machines),
+    Module("Segments", layer: 4, machines.union(["Execution"])),
+    Module("InterchainSimulator", layer: 4, machines.union(["Execution", "Segments"])),
     Module("StateSync", layer: 4, machines.union(["Execution"])),
     Module("Replica", layer: 4, machines.union(["Execution", "StateSync"])),
     Module("Reliability", layer: 5, ["Consensus", "Governance", "Sodium", "Wire"]),
@@ -72,18 +78,20 @@ struct Module {
     Module("NovationClient", layer: 8, shell.union(["Client", "NovationTypes"])),
     Module("Server", layer: 8, host.union(server).union(["History", "HostNames", "Node"])),
     Module("Feeder", layer: 8, host.union(server).union(["Client", "Node"])),
+    Module("Relay", layer: 8, shell.union(networking).union(["APIModel", "Client"])),
+    Module("ShardServices", layer: 8, host.union(server).union(["Client", "Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
     Module(
       "DevTools", layer: 8,
       host.union([
         "Client", "CPoll", "CSV", "LinkProxy", "Node", "OptionChains", "Simulator", "Training", "UnixSignals",
+        "InterchainSimulator", "Relay", "ShardServices",
       ])),
     Module(
       "novation", layer: 9,
       host.union([
         "ArgumentParser", "Client", "DevTools", "Feeder", "Maintenance", "Node", "OptionChains", "Server", "Simulator",
-        "Training",
-        "Verifier",
+        "InterchainSimulator", "Relay", "ShardServices", "Training", "Verifier",
       ])),
   ]
 
@@ -102,10 +110,11 @@ struct Module {
   /// Layers 1 to 3.
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
-    "Coin", "CommitteeKey", "Election", "Gossip", "Outage", "SealQueue", "Sealing", "Tuning",
+    "Coin", "CommitteeKey", "Election", "Gossip", "Outage", "SealQueue", "Sealing", "Tuning", "Interchain", "Links",
+    "Shards", "Swaps",
   ]
 
-  private static let cores: Set = machines.union(["Execution", "StateSync", "Replica"])
+  private static let cores: Set = machines.union(["Execution", "Segments", "StateSync", "Replica"])
 
   private static let system: Set = [
     "CLinux", "Glibc", "Dispatch", "Foundation", "FoundationEssentials", "Synchronization",

@@ -54,10 +54,14 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     for reason in reasons {
       #expect(report.cancels[reason] ?? 0 > 0, "\(reason)")
     }
-    for code in RejectionCode.allCases where !Self.unreachable.contains(code) {
+    for code in RejectionCode.allCases
+    where !Self.unreachable.contains(code) && !Self.interchain.contains(code.rawValue) {
       #expect(report.refusals[code] ?? 0 > 0, "\(code)")
     }
   }
+
+  /// The model has no swaps, links or shards.
+  private static let interchain = RejectionCode.badProof.rawValue...RejectionCode.nothingToClaim.rawValue
 
   /// Not by commands of this size, not by those that the model knows, or only in `SealingDifferentialTests`.
   private static let unreachable: Set<RejectionCode> = [

@@ -227,6 +227,17 @@ public struct GenesisFile: Codable, Sendable {
     public var committee: UInt64
   }
 
+  /// SHARD-1: the network that holds a shard's money.
+  public struct Anchor: Codable, Sendable {
+    public var chain: String
+    public var groupKey: String
+
+    public init(chain: String, groupKey: String) {
+      self.chain = chain
+      self.groupKey = groupKey
+    }
+  }
+
   public var name: String
   /// "test" allows a market clock of its own.
   public var network: String
@@ -252,6 +263,7 @@ public struct GenesisFile: Codable, Sendable {
   /// VER-8: by name, those that start at another value than their initial one.
   public var parameters: [String: Int64]?
   public var sealing: Sealing?
+  public var anchor: Anchor?
 
   public init(
     name: String, network: String, time: String, clockStart: String? = nil, clockRate: Int64? = nil,
@@ -336,6 +348,12 @@ public struct GenesisFile: Codable, Sendable {
     if let liquidation { market.liquidation = try parameters(liquidation) }
     if let trading { market.trading = try rules(trading) }
     market.custody = try custody.map(custodyTerms)
+    if let anchor {
+      guard let chain = Digest(hex: anchor.chain), let key = PublicKey(hex: anchor.groupKey) else {
+        throw fault("anchor", "chain or groupKey is not 64 hex digits")
+      }
+      market.anchor = AnchorTerms(chain: chain, groupKey: key)
+    }
     let window = keys?.windowBlocks ?? 8
     let schedule = KeyScheduleSettings(
       epochBlocks: keys?.epochBlocks ?? 200,

@@ -50,7 +50,7 @@ extension ClearingHouse {
   }
 
   /// P3: nobody in trouble takes part, on either side, and all that either holds is priced afresh.
-  private mutating func checkHealth(_ account: Int32) throws(Rejection) {
+  mutating func checkHealth(_ account: Int32) throws(Rejection) {
     let party = live.accounts[Int(account)]
     guard !tables.accounts.read(slot: party.slot, { $0.marginCall }),
       !tables.liquidations.contains(AccountKey(party.id))

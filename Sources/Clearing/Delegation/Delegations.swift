@@ -103,7 +103,7 @@ extension ClearingHouse {
     case .deposit, .closeWithdrawal, .observe, .list, .setState, .bid, .backstop, .fund, .delegate, .revoke,
       .proposeChange,
       .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence, .openSubAccount,
-      .transferPositions, .acceptPositions, .setMarginMode, .attest, .setListingRule, .sealed:
+      .transferPositions, .acceptPositions, .setMarginMode, .attest, .setListingRule, .sealed, .interchain:
       throw Rejection(.notAuthorized)
     }
   }

@@ -132,23 +132,30 @@ extension ClearingHouse {
   ) -> Bool {
     guard lots > 0, let held = holding(giver, number), held.quantity != 0 else { return true }
     guard hasRoom(giver), hasRoom(taker), hasRoom(self.number(of: .variation)) else { return false }
-    let instrument = live.instruments[Int(number)]
     let sign = held.quantity.signum()
-    let mark = instrument.mark ?? 0
+    let mark = live.instruments[Int(number)].mark ?? 0
     let worth = sign * mark * lots
     let entry = keepsEntry ? Int64(Int128(held.entry) * Int128(lots) / Int128(held.quantity.magnitude)) : worth
-    move(instrument.kind.isOption ? worth : worth - entry, from: taker, to: giver)
-    let interest =
-      changePosition(giver, number, lots: -sign * lots, premium: sign * entry, instrument.kind)
-      + changePosition(taker, number, lots: sign * lots, premium: sign * entry, instrument.kind)
+    exchange(number, signedLots: sign * lots, entry: entry, from: giver, to: taker)
+    return true
+  }
+
+  /// The taker gets `lots` with this entry value, and pays for them at the mark. The caller has checked the room.
+  mutating func exchange(_ number: Int32, signedLots lots: Quantity, entry: Amount, from giver: Int32, to taker: Int32)
+  {
+    let instrument: LiveInstrument = live.instruments[Int(number)]
+    let (mark, premium): (Amount, Amount) = (instrument.mark ?? 0, lots.signum() * entry)
+    move(instrument.kind.isOption ? mark * lots : mark * lots - entry, from: taker, to: giver)
+    let interest: Quantity =
+      changePosition(giver, number, lots: -lots, premium: premium, instrument.kind)
+      + changePosition(taker, number, lots: lots, premium: premium, instrument.kind)
     tables.instruments.update(slot: instrument.slot) { $0.openInterest &+= interest }
     live.accounts[Int(giver)].coveredEpoch = 0
     live.accounts[Int(taker)].coveredEpoch = 0
     emit(
       .positionMoved(
         from: live.accounts[Int(giver)].id, to: live.accounts[Int(taker)].id, instrument: instrument.id,
-        quantity: sign * lots, price: mark * Limits.pricePerLot, entry: entry))
-    return true
+        quantity: lots, price: mark * Limits.pricePerLot, entry: entry))
   }
 
   // MARK: Backstop

@@ -142,7 +142,9 @@ extension ClearingHouse {
       throw Rejection(.noMark)
     }
     let reducing = isReducing(order, account, number)
-    guard age <= (reducing ? Limits.cancelOnlyAfter : Limits.freshFor) else { throw Rejection(.stalePrice) }
+    guard age - transaction.priceDelay <= (reducing ? Limits.cancelOnlyAfter : Limits.freshFor) else {
+      throw Rejection(.stalePrice)
+    }
     guard reducing || !order.reduceOnly && !reducingOnly else { throw Rejection(.notReducing) }
     guard hasRoom(account) else { throw Rejection(.tooLarge) }
     if !reducing {
@@ -334,6 +336,7 @@ extension ClearingHouse {
     var ids: [OrderID] = []
     let looks = looks(selector, account)
     guard transaction.spendLooks(looks) else { throw Rejection(.limitReached) }
+    block.charge(work: looks)
     switch selector {
     case .order(let id): return cancel(try find(.order(id), account), at: place)
     case .client(let id): return cancel(try find(.client(id), account), at: place)

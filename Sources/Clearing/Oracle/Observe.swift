@@ -21,7 +21,7 @@ extension ClearingHouse {
     for quote in observation.surfaces {
       guard Int(quote.underlying) < genesis.underlyings.count, isPrice(quote.forward),
         quote.volatilities.count == SurfaceQuote.pillars.count,
-        quote.volatilities.allSatisfy({ (10_000...20_000_000).contains($0) })
+        quote.volatilities.allSatisfy(Self.volatilityRange.contains)
       else { throw Rejection(.badObservation) }
     }
     var taken = false
@@ -40,7 +40,9 @@ extension ClearingHouse {
     guard taken else { throw Rejection(.badRound) }
   }
 
-  private func isPrice(_ price: Price) -> Bool { price >= Limits.pricePerLot && price <= Limits.maxPrice }
+  static let volatilityRange: ClosedRange<Int64> = 10_000...20_000_000
+
+  func isPrice(_ price: Price) -> Bool { price >= Limits.pricePerLot && price <= Limits.maxPrice }
 
   /// False if the validator has spoken of this or a later round before.
   private mutating func note(_ feed: FeedKey, _ record: ObservationRecord, _ validator: ValidatorIndex) -> Bool {
@@ -77,16 +79,26 @@ extension ClearingHouse {
     if feed.expiry == 0 {
       // In steps of 0.001 USD, so that payoffs are whole numbers.
       record.price = record.price / Limits.pricePerLot * Limits.pricePerLot
-      remember(record, of: feed.underlying)
-      noteOutage(record, of: feed)
     } else {
       for pillar in SurfaceQuote.pillars.indices {
         record.volatilities.append(median(observations.map { $0.volatilities[pillar] }))
       }
     }
     record.confidence = Confidence.of(observations, seats: validators.count, record)
-    if feed.expiry == 0, record.confidence >= Confidence.least { followRange(middle, at: record.marketTime, of: feed) }
-    judgeObservations(of: feed, round: round, median: record.price)
+    adopt(record, of: feed, observedMedian: middle)
+  }
+
+  /// A feed's next round, from this network's validators or, without `observedMedian`, from its anchor (SHARD-2).
+  mutating func adopt(_ record: FeedRecord, of feed: FeedKey, observedMedian: Price? = nil) {
+    let round: Round = record.round
+    if feed.expiry == 0 {
+      remember(record, of: feed.underlying)
+      noteOutage(record, of: feed)
+      if record.confidence >= Confidence.least {
+        followRange(observedMedian ?? record.price, at: record.marketTime, of: feed)
+      }
+    }
+    if observedMedian != nil { judgeObservations(of: feed, round: round, median: record.price) }
     let last: FeedRecord? = tables.feeds[feed]
     tables.feeds.put(record, for: feed)
     fitSurface(feed, record)

@@ -45,10 +45,28 @@ extension ClearingHouse {
 
   /// Settles every expiry whose final price is known.
   mutating func settleExpiries() {
+    guard !isShard else { return }
     for expiry in expired(where: { $0 == .settling }) {
       guard isFinal(expiry.key), let mean = settlementPrice(expiry.key) else { continue }
       settle(expiry.key, expiry.instruments, mean)
     }
+  }
+
+  /// SHARD-2: a shard settles at its anchor's price, even if its own clock is a moment behind.
+  mutating func settle(_ key: FeedKey, at price: Price) {
+    guard isPrice(price), price.isMultiple(of: Limits.pricePerLot),
+      let group = live.groups.first(where: { $0.key == key })
+    else { return }
+    var unsettled: [(id: InstrumentID, number: Int32)] = []
+    for number in group.instruments {
+      let id: InstrumentID = live.instruments[Int(number)].id
+      if tables.instruments[id]?.state != .settled { unsettled.append((id, number)) }
+    }
+    guard !unsettled.isEmpty else { return }
+    unsettled.sort { $0.id < $1.id }
+    for (id, number) in unsettled where tables.instruments[id]?.state != .settling { expire(number) }
+    retireCombos()
+    settle(key, unsettled.map(\.number), Mean(price: price, observations: 0))
   }
 
   /// A round at or after the expiry is complete, or none has come for a minute of real time.

@@ -116,13 +116,15 @@ public struct MarketGenesis: Hashable, Sendable {
   public var trading: TradingRules
   /// CUSTODY-1: nil where the custodian alone says what came in.
   public var custody: CustodyTerms?
+  /// SHARD-1: nil unless the network is a shard.
+  public var anchor: AnchorTerms?
 
   public init(
     network: String, time: Timestamp, clockStart: Timestamp? = nil, clockRate: Int64 = 1,
     underlyings: [UnderlyingTerms], listings: [Listing] = [], custodian: PublicKey, listingAuthority: PublicKey,
     validators: [PublicKey], accounts: [FundedAccount] = [], risk: RiskParameters = RiskParameters(),
     fees: FeeSchedule = FeeSchedule(), liquidation: LiquidationParameters = LiquidationParameters(),
-    trading: TradingRules = TradingRules(), custody: CustodyTerms? = nil
+    trading: TradingRules = TradingRules(), custody: CustodyTerms? = nil, anchor: AnchorTerms? = nil
   ) {
     self.network = network
     self.time = time
@@ -139,13 +141,15 @@ public struct MarketGenesis: Hashable, Sendable {
     self.liquidation = liquidation
     self.trading = trading
     self.custody = custody
+    self.anchor = anchor
   }
 }
 
 extension MarketGenesis: WireCodable {
   public func encode(to writer: inout WireWriter) {
     // No network is without a name, so an empty one in front says that terms of custody follow at the end.
-    if custody != nil { writer.write("") }
+    // Two say the same of an anchor, which excludes custody.
+    for _ in 0..<(anchor != nil ? 2 : custody != nil ? 1 : 0) { writer.write("") }
     writer.write(network)
     writer.write(time)
     writer.write(clockStart)
@@ -160,12 +164,13 @@ extension MarketGenesis: WireCodable {
     writer.write(fees)
     writer.write(liquidation)
     writer.write(trading)
-    if let custody { writer.write(custody) }
+    if let anchor { writer.write(anchor) } else if let custody { writer.write(custody) }
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
     let first = try reader.readString(limit: 64)
-    network = first.isEmpty ? try reader.readString(limit: 64) : first
+    let second: String = first.isEmpty ? try reader.readString(limit: 64) : first
+    network = second.isEmpty ? try reader.readString(limit: 64) : second
     time = try reader.read()
     clockStart = try reader.read()
     clockRate = try reader.read()
@@ -179,7 +184,8 @@ extension MarketGenesis: WireCodable {
     fees = try FeeSchedule(from: &reader)
     liquidation = try LiquidationParameters(from: &reader)
     trading = try TradingRules(from: &reader)
-    custody = first.isEmpty ? try CustodyTerms(from: &reader) : nil
+    custody = first.isEmpty && !second.isEmpty ? try CustodyTerms(from: &reader) : nil
+    anchor = second.isEmpty ? try AnchorTerms(from: &reader) : nil
   }
 
   /// What is wrong with it, as a sentence; nil if nothing is. The engine starts only from a genesis without fault.
@@ -210,7 +216,16 @@ extension MarketGenesis: WireCodable {
       return "validator \(key) appears twice"
     }
     return faultInListings() ?? risk.fault() ?? fees.fault() ?? liquidation.fault() ?? trading.fault()
-      ?? custody?.fault() ?? faultInMoney()
+      ?? custody?.fault() ?? faultInMoney() ?? faultInShard()
+  }
+
+  private func faultInShard() -> String? {
+    guard anchor != nil else { return nil }
+    if custody != nil || !listings.isEmpty {
+      return "a shard takes its instruments and money from its anchor: remove the listings and the custody section"
+    }
+    let hasMoney: Bool = liquidation.insurance + liquidation.houseCapital != 0 || accounts.contains { $0.amount != 0 }
+    return hasMoney ? "a shard starts without money: set its balances, insurance and house capital to 0" : nil
   }
 
   private func faultInListings() -> String? {

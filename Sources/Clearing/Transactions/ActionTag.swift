@@ -47,6 +47,10 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   case attest = 212
   case setListingRule = 213
   case sealed = 214
+  case swap = 215
+  case link = 216
+  case shard = 217
+  case delivery = 218
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
   /// in its decoder, with `WireReader.require(version:)`.
@@ -58,7 +62,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
       .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .placeInVolatility, .withdrawFromSource,
       .cancelWithdrawal, .attest, .setListingRule:
       1
-    case .sealed: 2
+    case .sealed, .swap, .link, .shard, .delivery: 2
     }
   }
 }
@@ -105,6 +109,13 @@ extension Action {
     case .attest: .attest
     case .setListingRule: .setListingRule
     case .sealed: .sealed
+    case .interchain(let request):
+      switch request.system {
+      case .swap: .swap
+      case .link: .link
+      case .shard: .shard
+      case .delivery: .delivery
+      }
     }
   }
 }

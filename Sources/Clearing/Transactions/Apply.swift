@@ -11,26 +11,35 @@ extension ClearingHouse {
   /// Order (rule 8): a locked batch of sealed orders; what time alone brings about (ends of orders, expiries, auctions), and
   /// liquidation on the prices of the block before; class 0 (prices, money, cancels); completed rounds with their marks,
   /// settlements and margin calls; class 1 (post-only); triggers; class 2 (the rest); the close of the next batch.
-  public mutating func apply(_ input: BlockInput, into result: inout BlockResult) {
+  ///
+  /// `interchain` runs swaps, links and shards. Without it their requests are refused.
+  public mutating func apply(
+    _ input: BlockInput, into result: inout BlockResult,
+    interchain: InterchainHandler = { _, _ throws(Rejection) in throw Rejection(.notAuthorized) }
+  ) {
     result.removeAll()
     let time: Timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
     block.open(height: input.height, time: time, parent: totals.height, sealingKey: input.sealing.key)
+    (block.timeBefore, block.roundsBefore) = (totals.timestamp, totals.rounds)
     result.outcomes.reserveCapacity(input.transactions.count)
     totals.height = input.height
     let lock: SealLock? = tables.seals.lock
     if lock != nil, input.sealing.verdict == .waiting {
-      wait(input, into: &result.outcomes)
+      wait(input, interchain, into: &result.outcomes)
     } else {
-      advance(input, ending: lock, into: &result.outcomes)
+      advance(input, ending: lock, interchain, into: &result.outcomes)
     }
     storeCommands()
     invariant(!transaction.isOpen && !live.hasSavepoint, "a transaction is still open at the end of the block")
     seal(into: &result.changes)
+    result.work = block.work
     block.close(copyingEventsTo: &result.events)
   }
 
   /// SEAL-8: time stands still, and only governance goes on. It changes nothing that an order or a cancel reads.
-  private mutating func wait(_ input: BlockInput, into outcomes: inout [TransactionOutcome]) {
+  private mutating func wait(
+    _ input: BlockInput, _ interchain: InterchainHandler, into outcomes: inout [TransactionOutcome]
+  ) {
     beginGovernance(input)
     block.firstOfCommands = totals.nextEvent
     for (place, item) in input.transactions.enumerated() {
@@ -38,13 +47,14 @@ extension ClearingHouse {
         invariant(false, "a waiting block was given a valid transaction")
         continue
       }
-      if execute(item, place: place) { outcomes.append(transaction.outcome) }
+      if execute(item, place: place, interchain) { outcomes.append(transaction.outcome) }
     }
     endGovernance(input)
   }
 
   private mutating func advance(
-    _ input: BlockInput, ending lock: SealLock?, into outcomes: inout [TransactionOutcome]
+    _ input: BlockInput, ending lock: SealLock?, _ interchain: InterchainHandler,
+    into outcomes: inout [TransactionOutcome]
   ) {
     totals.timestamp = block.time
     if let lock, !Mutant.has(.pricesBeforeBatch) { endBatch(lock, input.sealing.verdict, into: &outcomes) }
@@ -59,11 +69,12 @@ extension ClearingHouse {
     retireCombos()
     endAuctions()
     liquidate()
+    pass(.begin, to: interchain)
     block.firstOfCommands = totals.nextEvent
     let classes = input.transactions.map { $0.transaction?.orderClass ?? .cancels }
     for orderClass in OrderClass.allCases {
       for place in classes.indices where classes[place] == orderClass {
-        if execute(input.transactions[place], place: place) { outcomes.append(transaction.outcome) }
+        if execute(input.transactions[place], place: place, interchain) { outcomes.append(transaction.outcome) }
       }
       if orderClass == .cancels {
         endOfPrices()
@@ -72,6 +83,7 @@ extension ClearingHouse {
       }
       if orderClass == .postOnly { fireTriggers() }
     }
+    pass(.end, to: interchain)
     sweepCombos()
     endGovernance(input)
     if !tables.seals.isEmpty { closeSealQueue(mayClose: input.sealing.mayClose, into: &outcomes) }
@@ -95,6 +107,7 @@ extension ClearingHouse {
     // Rule 27: an expiry that a minute without prices has settled is not settled on later ones.
     settleExpiries()
     completeRounds()
+    followAnchor()
     refreshMarks()
     openPending()
     settleExpiries()
@@ -105,7 +118,7 @@ extension ClearingHouse {
   }
 
   /// Returns whether the input has an outcome in this block. An envelope that is in the queue afterwards gets its outcome later.
-  private mutating func execute(_ input: TransactionInput, place: Int) -> Bool {
+  private mutating func execute(_ input: TransactionInput, place: Int, _ interchain: InterchainHandler) -> Bool {
     // SEAL-5: to refuse a second copy would tell the sender that the first had failed.
     if !tables.seals.isEmpty, tables.seals[input.hash] != nil, !Mutant.has(.queuedCopyAnswered) { return false }
     openTransaction(hash: input.hash, input: UInt32(truncatingIfNeeded: place))
@@ -120,7 +133,11 @@ extension ClearingHouse {
       useNonce(transaction, hash: input.hash, account: numbering(transaction, account: account))
       renewLease(account)
       self.transaction.verdict = transaction.actions.count == 1 ? input.evidence : nil
-      run(transaction, account: account)
+      if transaction.actions[0].isInterchain, let request = transaction.actions[0].interchainRequest {
+        pass(request, of: transaction, hash: input.hash, account: account, to: interchain)
+      } else {
+        run(transaction, account: account)
+      }
     } catch {
       self.transaction.outcome.status = .rejected
       self.transaction.outcome.rejection = error.code
@@ -145,6 +162,7 @@ extension ClearingHouse {
     }
     guard transaction.expiry >= totals.timestamp else { throw Rejection(.expired) }
     guard let account = accountNumber(transaction.account) else { throw Rejection(.unknownAccount) }
+    if isShard { try admitOnShard(transaction) }
     let numbering = numbering(transaction, account: account)
     try checkNonce(transaction, account: numbering)
     if transaction.actions.count == 1, transaction.actions[0].isSealed {
@@ -159,7 +177,7 @@ extension ClearingHouse {
     let observes = transaction.actions[0].isObservation
     let hasSeveral: Bool = transaction.actions.count > 1
     for place in transaction.actions.indices
-    where transaction.actions[place].isObservation != observes || hasSeveral && transaction.actions[place].isSealed {
+    where transaction.actions[place].isObservation != observes || hasSeveral && transaction.actions[place].standsAlone {
       throw Rejection(.mixedActions)
     }
     return (transaction, account)
@@ -176,6 +194,7 @@ extension ClearingHouse {
     for place in transaction.actions.indices {
       let at = UInt16(truncatingIfNeeded: place)
       totals.actions &+= 1
+      block.charge(work: Limits.eventWork)
       let amend = transaction.actions[place].amendment
       // RFQ-2: also those of refused actions, for of the transaction's first ones alone the signatures are verified.
       if amend == nil, case .negotiate(let uses) = transaction.actions[place] {
@@ -189,6 +208,7 @@ extension ClearingHouse {
           }
           try permit(transaction.actions[place], terms, account: account)
         }
+        if isShard { try checkOnShard(transaction.actions[place]) }
         if let amend {
           try self.amend(amend, at: at, account: account)
           endFollowing(of: account)
@@ -291,6 +311,8 @@ extension ClearingHouse {
       try setListingRule(rule)
     // An envelope is queued instead of run, and no body holds one.
     case .sealed: throw Rejection(.badSeal)
+    // It is passed on instead of run.
+    case .interchain: throw Rejection(.mixedActions)
     }
   }
 }

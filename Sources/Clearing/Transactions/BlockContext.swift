@@ -9,6 +9,9 @@ struct BlockContext: Sendable {
   private(set) var isOpen: Bool = false
   /// The height of the previous block. The audits read it after the block has closed.
   var parent: Height = 0
+  /// The engine's time and its count of rounds before this block.
+  var timeBefore: Timestamp = 0
+  var roundsBefore: UInt64 = 0
   /// The block's own height and time. While a sealed batch executes, the engine's are those of the closing block.
   private(set) var height: Height = 0
   private(set) var time: Timestamp = 0
@@ -21,6 +24,8 @@ struct BlockContext: Sendable {
   var commands: BlockCommands = BlockCommands()
   /// Feeds with observations whose rounds have not yet been examined.
   var touchedFeeds: [FeedKey] = []
+  /// SHARD-2: delivered, and not yet applied.
+  var anchorNews: [AnchorNews] = []
   /// Delegations as of the start of the block, for accounts that have changed them since.
   var earlierDelegations: [AccountID: [Delegation]] = [:]
   /// What the insurance fund has paid to bidders and backstop providers. A savepoint restores it.
@@ -30,6 +35,7 @@ struct BlockContext: Sendable {
 
   // Budgets. A savepoint does not restore them, because the work was done.
   private var rolledBackWork: [Int32: Int] = [:]
+  private var workBesideEvents: Int = 0
   private var bidAttempts: [Int32: Int] = [:]
   private var bidsLeft: Int = 0
   private var movesLeft: Int = 0
@@ -49,6 +55,7 @@ struct BlockContext: Sendable {
     drawn = 0
     isFundHeld = false
     rolledBackWork.removeAll(keepingCapacity: true)
+    workBesideEvents = 0
     bidAttempts.removeAll(keepingCapacity: true)
     bidsLeft = Limits.maxBids
     movesLeft = Limits.maxLiquidationMoves
@@ -61,7 +68,7 @@ struct BlockContext: Sendable {
     invariant(
       commands.used.isEmpty && commands.orders.isEmpty && commands.opened.isEmpty,
       "used nonces or client ids were not stored")
-    invariant(touchedFeeds.isEmpty, "observations arrived after the rounds were completed")
+    invariant(touchedFeeds.isEmpty && anchorNews.isEmpty, "observations arrived after the rounds were completed")
     isOpen = false
     guard events.count <= Self.keptEventsMax else { return swap(&events, &buffer) }
     buffer.append(contentsOf: events)
@@ -75,7 +82,13 @@ struct BlockContext: Sendable {
   mutating func chargeRollback(_ work: Int, to owner: Int32) {
     invariant(isOpen && work >= 0, "rolled-back work is negative or outside a block")
     rolledBackWork[owner, default: 0] += work
+    workBesideEvents += work
   }
+
+  /// SHARD-5: what the block has cost so far, in the units of rolled-back work.
+  var work: Int { workBesideEvents + Limits.eventWork * events.count }
+
+  mutating func charge(work: Int) { workBesideEvents += work }
 
   mutating func forgiveRollbacks() { rolledBackWork.removeAll(keepingCapacity: true) }
 

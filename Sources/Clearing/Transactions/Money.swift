@@ -75,6 +75,7 @@ extension ClearingHouse {
   }
 
   private func isPricedAfresh(holding place: Int32) -> Bool {
-    priceAge(live.instruments[Int(live.holdings[Int(place)].instrument)].id).map { $0 <= Limits.freshFor } ?? false
+    guard let age = priceAge(live.instruments[Int(live.holdings[Int(place)].instrument)].id) else { return false }
+    return age - transaction.priceDelay <= Limits.freshFor
   }
 }

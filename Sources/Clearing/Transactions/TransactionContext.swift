@@ -14,6 +14,8 @@ struct TransactionContext: Sendable {
   var verdict: EvidenceVerdict?
   /// DSR-7: the engine is moving orders that it has already admitted, so the outage add-on does not apply.
   var repricesRestingOrders: Bool = false
+  /// SHARD-2: how long ago the forced action that is running was sent. Its prices count as that much younger.
+  var priceDelay: Timestamp = 0
 
   // Budgets. A savepoint does not restore them, because the work was done.
   private var quotesLeft: Int = 0
@@ -27,6 +29,7 @@ struct TransactionContext: Sendable {
     outcome = TransactionOutcome(hash: hash, input: input)
     verdict = nil
     repricesRestingOrders = false
+    priceDelay = 0
     quotesLeft = Limits.maxQuotes
     firmQuotesLeft = Limits.maxFirmQuotes
     looksLeft = Limits.maxLooks
@@ -53,6 +56,9 @@ struct TransactionContext: Sendable {
   }
 
   var hasTooManyFirmQuotes: Bool { firmQuotesLeft < 0 }
+
+  /// Each forced cancel has the budget of a transaction, whatever came before it.
+  mutating func renewLooks() { looksLeft = Limits.maxLooks }
 
   /// Pays for the holdings and triggers that a cancel examines. One cancel may overdraw the budget; after that, this returns
   /// false for any cancel that costs something.

@@ -27,10 +27,13 @@ extension LedgerState {
     guard try store.head() == nil else { throw StoreError(.invalidCommit, "The ledger is not empty.") }
     var state = ClearingHouse(restoring: genesis.market, chain: genesis.chain)
     var kept: [RecordChange] = []
-    let own = SystemTables().ids
-    for record in exported.records where !own.contains(record.table) {
+    // Swaps, links and shards hold money, so their records go on too.
+    var interchain: InterchainSystem = InterchainSystem()
+    let dropped: Set<TableID> = Set(SystemTables().ids).subtracting(interchain.ids)
+    for record in exported.records where !dropped.contains(record.table) {
       var loader = LoadRecord(table: record.table, key: record.key, value: record.value ?? [])
       state.visitTables(&loader)
+      if !loader.isTaken { interchain.visit(&loader) }
       guard loader.isTaken, loader.error == nil else {
         throw StoreError(
           .inconsistent, "A record of table \(record.table.rawValue) in the exported state does not decode.")

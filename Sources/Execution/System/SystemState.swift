@@ -20,11 +20,13 @@ public struct SystemTables: StateTables {
   public var committeeKeys: CommitteeKeyTables = CommitteeKeyTables()
   /// Tables 75 to 77.
   public var barrier: SealBarrier = SealBarrier()
+  /// Tables 80 to 117.
+  public var interchain: InterchainSystem = InterchainSystem()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(&blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
-      visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&barrier)
+      visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&barrier), visitor.list(&interchain)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -45,6 +47,7 @@ public struct SystemState: Sendable {
   private var earlier: [(keys: KeySchedule, committeeKeys: CommitteeKeySchedules)] = []
   private let underlyings: [UnderlyingTerms]
   private let base: Height
+  private let scheme: SignatureScheme
 
   /// The state of genesis without its records. Then `sealGenesis`, or load the records and `rebuild`.
   public init(genesis: Genesis, chain: Digest, scheme: SignatureScheme) {
@@ -54,6 +57,7 @@ public struct SystemState: Sendable {
       from: genesis.base)
     committeeKeys = CommitteeKeySchedules(chain: chain, scheme: scheme)
     base = genesis.base
+    self.scheme = scheme
   }
 
   /// For a ledger without blocks; these records cannot be rolled back.
@@ -127,6 +131,11 @@ public struct SystemState: Sendable {
     -> SealBarrier.Passage
   {
     tables.barrier.pass(block, orderedBy: committee, batch: batch)
+  }
+
+  /// Called by the engine during a block.
+  mutating func perform(_ step: InterchainStep, _ house: HousePort) throws(Rejection) {
+    try tables.interchain.perform(step, house, groupKey: keys.active?.groupKey, scheme: scheme)
   }
 
   /// Last of a block: keeps the root of its receipts, and binds its events to those before. Gives the link's bytes.

@@ -1,0 +1,177 @@
+// LINK-6 and LINK-7: positions and cash that move as one portfolio, whose value does not depend on either house's marks.
+
+import Ledger
+public import Primitives
+public import Wire
+
+public struct NetPortfolio: Hashable, Sendable, WireCodable {
+  /// Signed lots, ascending by instrument.
+  public var positions: [MovedPosition]
+  /// Cash less the entry values of the futures.
+  public var netCash: Amount
+
+  public init(positions: [MovedPosition], netCash: Amount) {
+    self.positions = positions
+    self.netCash = netCash
+  }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(positions)
+    writer.write(netCash)
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    positions = try reader.readArray(limit: Limits.maxMovedPositions)
+    netCash = try reader.read()
+  }
+}
+
+public struct Appraisal: Hashable, Sendable {
+  public var equity: Amount
+  public var initialMargin: Amount
+}
+
+extension HousePort {
+  /// A position with its instrument's number and its value at the mark.
+  private typealias Line = (number: Int32, lots: Quantity, worth: Amount, kind: InstrumentKind)
+
+  /// Everything that an account holds.
+  public func portfolio(of id: AccountID) -> NetPortfolio {
+    guard let account = house.pointee.accountNumber(id) else { return NetPortfolio(positions: [], netCash: 0) }
+    var positions: [MovedPosition] = []
+    var cash: Int128 = Int128(house.pointee.cash(account))
+    for place in house.pointee.live.accounts[Int(account)].holdings {
+      let holding: Holding = house.pointee.live.holdings[Int(place)]
+      guard holding.quantity != 0 else { continue }
+      let instrument: InstrumentID = house.pointee.live.instruments[Int(holding.instrument)].id
+      positions.append(MovedPosition(instrument: instrument, quantity: holding.quantity))
+      if instrument.kind == .future { cash -= Int128(holding.entry) }
+    }
+    return NetPortfolio(positions: positions.sorted { $0.instrument < $1.instrument }, netCash: Amount(clamping: cash))
+  }
+
+  /// Some of an account's positions, with cash. Futures enter at their marks.
+  public func portfolio(_ positions: [MovedPosition], cash: Amount, heldBy id: AccountID) throws(Rejection)
+    -> NetPortfolio
+  {
+    let account: Int32 = try number(of: id)
+    var net: Int128 = Int128(cash)
+    for line in try lines(of: positions) {
+      let held: Quantity = house.pointee.heldLots(account, line.number)
+      guard held.signum() == line.lots.signum(), line.lots.magnitude <= held.magnitude else {
+        throw Rejection(.badQuantity)
+      }
+      if line.kind == .future { net -= Int128(line.worth) }
+    }
+    return NetPortfolio(positions: positions, netCash: try Self.amount(net))
+  }
+
+  /// What the portfolio is worth and needs in an account of its own, at this house's marks.
+  public func appraise(_ portfolio: NetPortfolio) throws(Rejection) -> Appraisal {
+    let lines: [Line] = try lines(of: portfolio.positions)
+    let equity: Amount = try Self.equity(of: portfolio, lines)
+    // A house account holds the positions for a moment, so that the margin is exactly the engine's.
+    let scratch: Int32 = house.pointee.number(of: .rounding)
+    let point: Savepoint = house.pointee.savepoint()
+    for line in lines { house.pointee.setPosition(scratch, line.number, quantity: line.lots, entry: line.worth) }
+    let margin: Amount = house.pointee.requirement(scratch).initial
+    house.pointee.restore(point)
+    return Appraisal(equity: equity, initialMargin: margin)
+  }
+
+  /// `to` receives exactly the portfolio and `from` its negative, whether it holds it or not. P2 and P3 apply to both.
+  public func transfer(_ portfolio: NetPortfolio, from: AccountID, to: AccountID) throws(Rejection) {
+    let (giver, taker): (Int32, Int32) = (try number(of: from), try number(of: to))
+    guard giver != taker else { throw Rejection(.sameAccount) }
+    let lines: [Line] = try lines(of: portfolio.positions)
+    let equity: Amount = try Self.equity(of: portfolio, lines)
+    var margins: [MarginBefore] = []
+    for party in [giver, taker] {
+      try house.pointee.checkHealth(party)
+      house.pointee.noteMargin(of: party, in: &margins)
+    }
+    let before: [Amount] = [house.pointee.cash(giver), house.pointee.cash(taker)]
+    let refusal: RejectionCode? = attempt { () throws(Rejection) in
+      for line in lines { try move(line, from: giver, to: taker) }
+      guard house.pointee.hasRoom(giver), house.pointee.hasRoom(taker) else { throw Rejection(.tooLarge) }
+      house.pointee.move(equity, from: giver, to: taker)
+      for (party, cash) in zip([giver, taker], before) { try requireSound(party, formerCash: cash) }
+      try house.pointee.requireOutageAddOn(of: margins, payer: equity == 0 ? nil : equity > 0 ? giver : taker)
+    }
+    if let refusal { throw Rejection(refusal) }
+    let count: UInt32 = UInt32(truncatingIfNeeded: lines.count)
+    house.pointee.emit(
+      .positionsTransferred(
+        PositionTransferEvent(from: from, to: to, positions: count, cash: equity, fromFee: 0, toFee: 0))
+    )
+  }
+
+  /// Whether an account has no cash, positions or claims, and is not in liquidation.
+  public func isVacant(_ id: AccountID) -> Bool {
+    guard let account = house.pointee.accountNumber(id) else { return true }
+    guard house.pointee.cash(account) == 0, house.pointee.live.accounts[Int(account)].holdings.count == 0,
+      !house.pointee.tables.liquidations.contains(AccountKey(id))
+    else { return false }
+    var hasClaim: Bool = false
+    house.pointee.tables.claims.forEach { _, _, claim in hasClaim = hasClaim || claim.account == id }
+    return !hasClaim
+  }
+
+  /// P1: whole lots of open instruments with fresh marks.
+  private func lines(of positions: [MovedPosition]) throws(Rejection) -> [Line] {
+    guard positions.isEmpty || PositionTransfer(account: .zero, positions: positions, cash: 0).isAcceptable else {
+      throw Rejection(.badTerms)
+    }
+    var lines: [Line] = []
+    var gross: Quantity = 0
+    for position in positions {
+      guard let number = house.pointee.live.instrumentNumbers[position.instrument],
+        let record = house.pointee.tables.instruments[position.instrument], let kind = position.instrument.kind
+      else { throw Rejection(.unknownInstrument) }
+      guard record.state == .open else { throw Rejection(.instrumentNotOpen) }
+      guard let mark = house.pointee.live.instruments[Int(number)].mark,
+        let age = house.pointee.priceAge(position.instrument)
+      else { throw Rejection(.noMark) }
+      guard age <= Limits.freshFor else { throw Rejection(.stalePrice) }
+      guard position.quantity.isMultiple(of: record.lot) else { throw Rejection(.badQuantity) }
+      gross += abs(position.quantity)
+      guard gross <= Limits.maxAccountLots else { throw Rejection(.tooLarge) }
+      lines.append((number, position.quantity, mark * position.quantity, kind))
+    }
+    return lines
+  }
+
+  /// A trade at the mark, without fees.
+  private func move(_ line: Line, from giver: Int32, to taker: Int32) throws(Rejection) {
+    guard house.pointee.houseHasRoom() else { throw Rejection(.tooLarge) }
+    for (party, lots) in [(giver, -line.lots), (taker, line.lots)] {
+      let held: Quantity = house.pointee.heldLots(party, line.number)
+      let gross: Quantity = house.pointee.live.accounts[Int(party)].grossLots + abs(held + lots) - abs(held)
+      guard house.pointee.hasRoom(party), gross <= Limits.maxAccountLots else { throw Rejection(.tooLarge) }
+      guard
+        house.pointee.live.accounts[Int(party)].holdings.count < Limits.maxPositionsPerAccount
+          || house.pointee.findHolding(party, line.number) != nil
+      else { throw Rejection(.limitReached) }
+    }
+    house.pointee.exchange(line.number, signedLots: line.lots, entry: line.worth, from: giver, to: taker)
+  }
+
+  /// P2, after everything has moved.
+  private func requireSound(_ party: Int32, formerCash: Amount) throws(Rejection) {
+    guard house.pointee.cash(party) >= min(0, formerCash) else { throw Rejection(.badAmount) }
+    try house.pointee.checkItems(party)
+    house.pointee.live.accounts[Int(party)].coveredEpoch = 0
+    guard house.pointee.isCovered(party) else { throw Rejection(.insufficientMargin) }
+    let requirement: Requirement = house.pointee.requirement(party)
+    guard house.pointee.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
+  }
+
+  private static func equity(of portfolio: NetPortfolio, _ lines: [Line]) throws(Rejection) -> Amount {
+    try amount(lines.reduce(Int128(portfolio.netCash)) { $0 + Int128($1.worth) })
+  }
+
+  private static func amount(_ value: Int128) throws(Rejection) -> Amount {
+    guard value.magnitude <= UInt128(Limits.maxTransfer) else { throw Rejection(.tooLarge) }
+    return Amount(value)
+  }
+}

@@ -1,0 +1,122 @@
+// Passes blocks and requests to the systems outside the engine, and runs a shard's market on its anchor's word.
+
+import Ledger
+import Primitives
+
+/// What deliveries have brought to a shard in this block.
+enum AnchorNews: Sendable {
+  case update(MarketUpdate)
+  case prices([FeedPrice])
+}
+
+extension Action {
+  var interchainRequest: InterchainRequest? { if case .interchain(let request) = self { request } else { nil } }
+  var isInterchain: Bool { if case .interchain = self { true } else { false } }
+  /// Whether it must be the only action of its transaction.
+  var standsAlone: Bool { isSealed || isInterchain }
+}
+
+extension ClearingHouse {
+  // MARK: Steps
+
+  /// `.begin` or `.end`, as an internal transaction.
+  mutating func pass(_ step: InterchainStep, to handler: InterchainHandler) {
+    guard rules.connectsNetworks else { return }
+    openTransaction()
+    withUnsafeMutablePointer(to: &self) { _ = try? handler(step, HousePort(house: $0, sender: nil)) }
+    closeTransaction()
+  }
+
+  /// The only action of an admitted transaction. It is all or nothing in either mode.
+  mutating func pass(
+    _ request: InterchainRequest, of sent: Transaction, hash: Digest, account: Int32, to handler: InterchainHandler
+  ) {
+    totals.actions &+= 1
+    let sender: InterchainSender = InterchainSender(account: sent.account, key: sent.signer, transaction: hash)
+    guard let code = refusal(of: request, from: sender, account: account, by: handler) else { return }
+    transaction.outcome.errors.append(ActionError(action: 0, code: code))
+    transaction.outcome.status = .rejected
+    transaction.outcome.rejection = code
+  }
+
+  private mutating func refusal(
+    of request: InterchainRequest, from sender: InterchainSender, account: Int32, by handler: InterchainHandler
+  ) -> RejectionCode? {
+    guard ownerID(of: sender.account) == AccountID(sender.key) else { return .notAuthorized }
+    guard mayTakeBack(account) else { return .limitReached }
+    switch request.system {
+    case .swap, .link: if isShard { return .notOnShard }
+    case .delivery: if !isShard { return .wrongPeer }
+    case .shard: break
+    }
+    let news: Int = block.anchorNews.count
+    let code: RejectionCode? = withUnsafeMutablePointer(to: &self) { house in
+      let port: HousePort = HousePort(house: house, sender: account)
+      return port.attempt { () throws(Rejection) in try handler(.request(request, from: sender), port) }
+    }
+    // Prices are applied after the cancels, so only a delivery may bring any.
+    if code != nil || request.system != .delivery { block.anchorNews.removeLast(block.anchorNews.count - news) }
+    return code
+  }
+
+  // MARK: Shards
+
+  var isShard: Bool { genesis.anchor != nil }
+
+  /// SHARD-5: the records that traders can multiply. Large ones count several times.
+  private var shardRecords: Int {
+    let traded: Int = tables.positions.count + tables.orders.count + tables.triggers.count + tables.protections.count
+    return traded + tables.accounts.count + 16 * (tables.delegations.count + tables.acceptances.count)
+  }
+
+  var isShardFull: Bool { shardRecords >= Limits.maxShardRecords }
+
+  /// SHARD-5: even a refused transaction leaves a record of its nonce, so this comes before the nonce is used.
+  func admitOnShard(_ sent: Transaction) throws(Rejection) {
+    guard sent.actions[0].interchainRequest?.system != .delivery else { return }
+    guard shardRecords + tables.commands.count < 2 * Limits.maxShardRecords else { throw Rejection(.shardFull) }
+  }
+
+  /// SHARD-1, SHARD-2, SHARD-5
+  func checkOnShard(_ action: Action) throws(Rejection) {
+    guard block.work < Limits.maxShardWork else { throw Rejection(.shardFull) }
+    switch action {
+    case .observe: if !Mutant.has(.shardAcceptsObservations) { throw Rejection(.notOnShard) }
+    case .deposit, .withdraw, .closeWithdrawal, .attest, .list, .setState, .setListingRule: throw Rejection(.notOnShard)
+    case .place(let order) where order.reduceOnly && order.timeInForce.isImmediate: break
+    case .place, .placeInVolatility, .quote, .trigger, .linked, .negotiate, .createCombo, .openSubAccount, .delegate,
+      .transferPositions, .acceptPositions, .protect:
+      if isShardFull { throw Rejection(.shardFull) }
+    default: break
+    }
+  }
+
+  /// SHARD-2: listings and settlements in their order, and then prices, which may be for the new listings.
+  mutating func followAnchor() {
+    guard !block.anchorNews.isEmpty else { return }
+    let news: [AnchorNews] = block.anchorNews
+    block.anchorNews = []
+    for case .update(let update) in news {
+      switch update {
+      // One that has expired meanwhile is never traded here.
+      case .listing(let listing): try? list(listing)
+      case .settlement(let key, let price): settle(key, at: price)
+      }
+    }
+    for case .prices(let feeds) in news { for feed in feeds { follow(feed.record, of: feed.key) } }
+  }
+
+  private mutating func follow(_ proven: FeedRecord, of key: FeedKey) {
+    if let last = tables.feeds[key], last.round >= proven.round { return }
+    guard Int(key.underlying) < genesis.underlyings.count, isPrice(proven.price),
+      proven.round <= round(at: totals.timestamp) + 3, (0...1_000_000).contains(proven.confidence),
+      proven.volatilities.count == (key.expiry == 0 ? 0 : SurfaceQuote.pillars.count),
+      proven.volatilities.allSatisfy(Self.volatilityRange.contains),
+      key.expiry == 0 || key.expiry > marketTime(at: totals.timestamp) && live.groups.contains(where: { $0.key == key })
+    else { return }
+    var record: FeedRecord = proven
+    record.time = min(max(proven.time, genesis.time), totals.timestamp)
+    record.marketTime = marketTime(at: record.time)
+    adopt(record, of: key)
+  }
+}
