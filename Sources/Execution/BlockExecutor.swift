@@ -15,7 +15,7 @@ import Wire
 /// Owns the replicated state: the clearing house, the system records and the authenticated tree over both.
 ///
 /// Applied blocks form a queue. `rollBack` removes the newest, and `release` makes the oldest permanent.
-public struct BlockExecutor {
+public struct BlockExecutor: Sendable {
   public private(set) var clearing: ClearingHouse
   public private(set) var system: SystemState
   public private(set) var tree: StateTree

@@ -1,12 +1,12 @@
-// Checks the cut of a block that came from a peer or from the ledger.
+// Checks the cut of a block that came from a peer, the ledger or a shard's segment.
 
-import Gossip
-import Primitives
+public import Gossip
+public import Primitives
 import Wire
 
 extension LaneCut {
   /// Nil unless the bytes are the one encoding of a cut.
-  init?(canonical bytes: [UInt8]) {
+  public init?(canonical bytes: [UInt8]) {
     guard let cut = try? WireReader.decode(LaneCut.self, from: bytes) else { return nil }
     self = cut
   }
@@ -14,7 +14,7 @@ extension LaneCut {
   /// Whether exactly these batches, in the order of execution (D6), are what the chains of this cut's tips hold above the
   /// parent's sequences. As in the lanes, the link into the parent's tip is not asked for: a forked lane may change
   /// branches with a proof.
-  func isExtended(from parent: LaneCut, by batches: [LaneBatch], chain: Digest, view: View, lanes: Int) -> Bool {
+  public func isExtended(from parent: LaneCut, by batches: [LaneBatch], chain: Digest, view: View, lanes: Int) -> Bool {
     var rest = batches[...]
     for offset in 0..<lanes {
       let lane = ValidatorIndex(truncatingIfNeeded: (Int(view % UInt64(lanes)) + offset) % lanes)
