@@ -116,6 +116,12 @@ let cores: [Target] = [
       "Pricing", "Primitives", "Reference", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage",
       "Threshold", "Tuning", "Wire",
     ], [.product(name: "HeapModule", package: "swift-collections")], settings: oneWorld),
+  module(
+    "InterchainSimulator",
+    [
+      "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Interchain", "Ledger", "Links", "Primitives",
+      "Shards", "Sodium", "Swaps", "Threshold", "Wire",
+    ]),
   module("Training", ["Primitives", "Simulator", "Sodium", "Tuning"]),
 ]
 
@@ -177,6 +183,10 @@ let tested: [Target] = [
       "Primitives", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "TestSupport", "Threshold", "Tuning",
       "Wire",
     ]),
+  tests(
+    of: "InterchainSimulator",
+    ["Clearing", "Execution", "Interchain", "Ledger", "Primitives", "Sodium", "TestSupport", "Threshold", "Wire"],
+    settings: unoptimised),
   tests(of: "Training", ["Primitives", "Simulator", "Tuning"], settings: unoptimised),
   tests(
     of: "Simulator",

@@ -1,0 +1,75 @@
+// What scripts and tests do most often with a simulated network.
+
+public import Clearing
+public import Execution
+import Ledger
+public import Primitives
+public import Sodium
+
+extension SimulatedNetwork {
+  public var house: ClearingHouse { executor.clearing }
+  public var interchain: InterchainSystem { executor.system.tables.interchain }
+  /// As of the newest block.
+  public var runningTime: Timestamp { executor.system.tables.interchain.runningTime(at: executor.clearing.timestamp) }
+
+  public func cash(_ id: AccountID) -> Amount { executor.clearing.tables.accounts[AccountKey(id)]?.cash ?? 0 }
+
+  public func lots(_ id: AccountID, _ instrument: InstrumentID) -> Quantity {
+    executor.clearing.tables.positions[PositionKey(id, instrument)]?.quantity ?? 0
+  }
+
+  @discardableResult public func submit(_ action: Action, by signer: Signer, account: AccountID? = nil) -> Digest {
+    submit([action], by: signer, account: account)
+  }
+
+  @discardableResult public func submit(
+    _ request: InterchainRequest, by signer: Signer, account: AccountID? = nil
+  ) -> Digest {
+    submit([.interchain(request)], by: signer, account: account)
+  }
+
+  /// Makes a block with this action. Returns nil if it was executed.
+  @discardableResult public func send(_ action: Action, by signer: Signer, account: AccountID? = nil) -> RejectionCode?
+  {
+    let transaction: Digest = submit(action, by: signer, account: account)
+    return makeBlock().rejection(of: transaction)
+  }
+
+  @discardableResult public func send(
+    _ request: InterchainRequest, by signer: Signer, account: AccountID? = nil
+  ) -> RejectionCode? {
+    send(.interchain(request), by: signer, account: account)
+  }
+
+  public func advance(by span: Timestamp) { clock.advance(by: span, [self]) }
+
+  /// The custodian deposits money, which opens the account if need be.
+  public func fund(_ id: AccountID, _ amount: Amount) {
+    let reference: Digest = Digest(words: (0xf00d, height, 0, 0))
+    let refusal: RejectionCode? = send(
+      .deposit(Deposit(account: id, amount: amount, reference: reference)), by: custodian)
+    precondition(refusal == nil, "a deposit was refused")
+  }
+
+  /// The mark, rounded to the tick; nil without prices.
+  public func mark(_ instrument: InstrumentID) -> Price? {
+    executor.clearing.instrument(instrument)?.markPrice.map {
+      max(SimulatedMarket.tick, $0 - $0 % SimulatedMarket.tick)
+    }
+  }
+
+  /// Makes a block in which the two trade at the mark, and returns why one of the orders was refused.
+  @discardableResult public func trade(
+    _ instrument: InstrumentID, lots: Quantity, buyer: Signer, seller: Signer
+  ) -> RejectionCode? {
+    guard let price = mark(instrument) else { preconditionFailure("the instrument has no mark") }
+    let orders: [Digest] = [
+      submit(.place(PlaceOrder(instrument: instrument, side: .sell, quantity: lots, price: price)), by: seller),
+      submit(
+        .place(PlaceOrder(instrument: instrument, side: .buy, quantity: lots, price: price, timeInForce: .ioc)),
+        by: buyer),
+    ]
+    let block: SimulatedBlock = makeBlock()
+    return orders.compactMap(block.rejection(of:)).first
+  }
+}
