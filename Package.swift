@@ -228,8 +228,8 @@ let shell: [Target] = [
   module(
     "APIModel",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform", "Pricing",
-      "Primitives", "SealQueue", "Threshold", "Wire",
+      "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Interchain", "Ledger", "Links",
+      "Outage", "Platform", "Pricing", "Primitives", "SealQueue", "Shards", "Threshold", "Wire",
     ]),
   module(
     "Verifier",
@@ -240,8 +240,8 @@ let shell: [Target] = [
   module(
     "Client",
     [
-      "APIModel", "Clearing", "Execution", "HostNames", "Platform", "Primitives", "Sealing", "Sodium", "Verifier",
-      "Wire",
+      "APIModel", "Clearing", "Consensus", "Execution", "HostNames", "Interchain", "Platform", "Primitives", "Sealing",
+      "Sodium", "Verifier", "Wire",
     ],
     [
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
@@ -282,8 +282,9 @@ let shell: [Target] = [
     "Server",
     [
       "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "History",
-      "HostNames", "Ledger", "Node", "Outage", "Platform", "Primitives", "Reliability", "Replica", "SealQueue",
-      "Sodium", "StateSync", "Storage", "Survival", "Threshold", "Throttle", "Transport", "Tuning", "Wire",
+      "HostNames", "Interchain", "Ledger", "Links", "Node", "Outage", "Platform", "Primitives", "Reliability",
+      "Replica", "SealQueue", "Shards", "Sodium", "StateSync", "Storage", "Survival", "Threshold", "Throttle",
+      "Transport", "Tuning", "Wire",
     ],
     [
       .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
