@@ -1,0 +1,35 @@
+// The body of a `.delivery` request: what anybody may bring from the anchor to a shard (SHARD-2, SHARD-3).
+
+public import Clearing
+public import Interchain
+public import Threshold
+public import Wire
+
+public enum ShardDelivery: Hashable, Sendable, WireCodable {
+  /// `RecordName.totals`, the price bulletin, and any consecutive messages. With the anchor's committee, it also
+  /// refreshes the shard's pin.
+  case records(CertifiedRecords)
+  /// LINK-11: the anchor has replaced its group key.
+  case succession(KeySuccession)
+
+  public var request: InterchainRequest { InterchainRequest(.delivery, body: wireBytes) }
+
+  public func encode(to writer: inout WireWriter) {
+    switch self {
+    case .records(let records):
+      writer.write(UInt8(0))
+      writer.write(records)
+    case .succession(let succession):
+      writer.write(UInt8(1))
+      writer.write(succession)
+    }
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    switch try reader.read(UInt8.self) {
+    case 0: self = .records(try CertifiedRecords(from: &reader))
+    case 1: self = .succession(try KeySuccession(from: &reader))
+    default: throw reader.invalid("delivery")
+    }
+  }
+}

@@ -1,0 +1,91 @@
+// What a relayer brings to a shard next, as a pure function of the two networks' records.
+
+public import Clearing
+public import Interchain
+public import Primitives
+import Threshold
+
+/// One delivery. Begin with the shard's records, and answer with the anchor's until there is an outcome:
+///
+///     var round = DeliveryRound(shard: id, home: home, pin: pin)
+///     while let names = round.wanted { round.receive(anchor.certified(names)) }
+///
+/// It asks once if there are only prices, and at most twice. Nothing carries over to the next round.
+public struct DeliveryRound: Sendable {
+  public enum Outcome: Hashable, Sendable {
+    /// Send it to the shard.
+    case submit(ShardDelivery)
+    /// The shard has everything.
+    case idle
+    /// `unknownShard`, `notBonded` or `shardClosed`: the anchor sends nothing. `stalePin` or `badSuccession`: the shard
+    /// cannot follow the anchor's key. `malformed`: the answer was not to the question.
+    case blocked(RejectionCode)
+  }
+
+  private enum Step {
+    case survey
+    case messages
+    case succession(PeerPin, anchorTime: Timestamp)
+  }
+
+  /// The anchor's records to read next, under one certificate; nil once there is an outcome.
+  public private(set) var wanted: [RecordName]?
+  /// Meaningful once `wanted` is nil.
+  public private(set) var outcome: Outcome = .idle
+
+  private let shard: Digest
+  private let home: HomeRecord
+  private let pin: PeerPin?
+  private var step: Step = .survey
+
+  /// `home` and `pin` are the shard's `RecordName.home` and `RecordName.anchorPin`, nil where absent.
+  public init(shard: Digest, home: HomeRecord?, pin: PeerPin?) {
+    self.shard = shard
+    self.home = home ?? HomeRecord()
+    self.pin = pin
+    wanted = [.totals, .priceBulletin, .shard(shard)]
+  }
+
+  public mutating func receive(_ records: CertifiedRecords) {
+    guard let names = wanted else { return }
+    wanted = nil
+    guard records.entries.map(\.name) == names else { return outcome = .blocked(.malformed) }
+    switch step {
+    case .survey: survey(records)
+    case .messages:
+      // Another relayer's delivery may have been accepted, and its messages deleted, since the survey.
+      let present: [CertifiedRecords.Entry] = records.entries.filter { $0.value != nil }
+      outcome = .submit(.records(CertifiedRecords(certificate: records.certificate, entries: present).requestPrefix))
+    case .succession(let pin, let anchorTime):
+      guard let next = pin.nextSuccession(among: records.entries.map(\.value)) else {
+        return outcome = .blocked(.badSuccession)
+      }
+      outcome = pin.isFresh(at: anchorTime) ? .submit(.succession(next)) : .blocked(.stalePin)
+    }
+  }
+
+  private mutating func survey(_ records: CertifiedRecords) {
+    guard let record = records[.shard(shard)]?.decode(ShardRecord.self) else {
+      return outcome = .blocked(.unknownShard)
+    }
+    do { try record.requireOpen() } catch { return outcome = .blocked(error.code) }
+    guard let time = records.time, let bulletin = records[.priceBulletin]?.decode(PriceBulletin.self) else {
+      return outcome = .blocked(.malformed)
+    }
+    if let pin, !pin.certifies(records.certificate) {
+      step = .succession(pin, anchorTime: time)
+      return wanted = pin.successionNames
+    }
+    let numbers: Range<UInt64> = (min(home.messagesExecuted, record.messagesSent)..<record.messagesSent)
+      .prefix(ShardLimits.messagesPerBlockMax)
+    let needsRefresh: Bool = pin?.needsRefresh(for: records.certificate, time: time) ?? true
+    if needsRefresh || !numbers.isEmpty {
+      step = .messages
+      let context: [RecordName] = needsRefresh ? PeerPin.refreshNames(epoch: records.certificate.epoch) : [.totals]
+      wanted = context + [.priceBulletin] + numbers.map { .homeMessage(shard, number: $0) }
+    } else if bulletin.height > home.bulletinHeight {
+      outcome = .submit(
+        .records(CertifiedRecords(certificate: records.certificate, entries: records.entries.dropLast())))
+    }
+  }
+}
