@@ -39,7 +39,7 @@ public struct NodeAPI: Sendable {
     return try await document(.post(target, contentType: "application/json", body: body), timeout)
   }
 
-  private static func limited(_ path: RequestPath, _ timeout: Duration) -> String {
+  static func limited(_ path: RequestPath, _ timeout: Duration) -> String {
     path.with("timeout", String(min(300, max(1, timeout.components.seconds)))).description
   }
 
@@ -51,6 +51,16 @@ public struct NodeAPI: Sendable {
   }
 
   private func document(_ request: HTTPRequest, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
+    let bytes: [UInt8] = try await body(request, timeout)
+    do {
+      return try JSONText.read(JSONValue.self, bytes)
+    } catch {
+      throw Self.failure(.malformed("not JSON: \(error)"))
+    }
+  }
+
+  /// Of a reply with status 200.
+  func body(_ request: HTTPRequest, _ timeout: Duration) async throws(CommandFailure) -> [UInt8] {
     let reply: HTTPReply
     do {
       reply = try await sendPatiently(request, timeout)
@@ -58,11 +68,7 @@ public struct NodeAPI: Sendable {
       throw Self.failure(error)
     }
     guard reply.status == 200 else { throw Self.refusal(reply).failure }
-    do {
-      return try JSONText.read(JSONValue.self, reply.body)
-    } catch {
-      throw Self.failure(.malformed("not JSON: \(error)"))
-    }
+    return reply.body
   }
 
   /// Repeats a request that was refused with a Retry-After, for as long as `timeout` allows.

@@ -15,12 +15,12 @@ extension APIServer {
   private static let eventBlocksMax: Height = 2_000
   private static let eventsReadMax = 100_000
   private static let eventsMax = 5_000
-  static let eventTypes: Set<String> = [
+  static let eventTypes: Set<String> = InterchainEventDocument.types.union([
     "deposit", "withdrawal", "withdrawalPaid", "withdrawalRefused", "transfer", "trade", "settlement", "positionMoved",
     "gain",
     "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn",
     "sealQueued", "sealResolved", "sealClosed", "sealOpened", "sealAbandoned",
-  ]
+  ])
   /// A request that names no types gets those that concern an account.
   private static let defaultEventTypes: Set<String> = eventTypes.subtracting([
     "outageAddOn", "sealClosed", "sealOpened", "sealAbandoned",
@@ -33,8 +33,8 @@ extension APIServer {
     let newest = try host.store.head()
     let head = newest?.height ?? 0
     let first: Height = try firstHeightWithEvents()
-    let from = try height(query["from"], "from") ?? first
-    let to = try height(query["to"], "to") ?? .max
+    let from = try query.height("from") ?? first
+    let to = try query.height("to") ?? .max
     guard from <= to || query["from"] == nil else {
       throw APIError.malformed("from (\(from)) is greater than to (\(to))", hint: "Swap the two heights.")
     }
@@ -99,13 +99,5 @@ extension APIServer {
         .damaged, "The events of block \(height) in the ledger are damaged.", advice: "Run `novation doctor`.")
     }
     return happened
-  }
-
-  private func height(_ text: Substring?, _ name: String) throws -> Height? {
-    guard let text else { return nil }
-    guard let height = Height(text), height < ordinalLimit else {
-      throw APIError.malformed("\(name) \"\(text.prefix(40))\" is not a height", hint: "Use a whole number.")
-    }
-    return height
   }
 }

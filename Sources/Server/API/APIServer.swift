@@ -116,6 +116,7 @@ struct APIServer: Sendable {
     addReads(to: router, streams: Int(limits.streams), survival: SurvivalRoute(self, restFactor: 0))
     router.post("/v1/transactions") { request, _ in try await submit(request) }
     router.post("/v1/margin/what-if") { request, _ in try await whatIf(request) }
+    router.post("/v1/records") { request, _ in try await RecordsRoute(api: self).answer(request) }
     router.get("/v1/oracle/feeds") { _, _ in try await feedList() }
     router.post("/v1/oracle/lines") { request, _ in try await feed(request) }
     if info.genesis.market.network == "test" {
@@ -180,6 +181,7 @@ struct APIServer: Sendable {
     router.get("/v1/reliability") { request, _ in try await reliability(request) }
     router.get("/v1/tuning") { _, _ in try await tuning() }
     router.get("/v1/reliability/{underlying}") { request, context in try await chainReliability(request, context) }
+    router.get("/v1/blocks") { request, _ in try await offLoop { try RawBlocksRoute(api: self).answer(request) } }
     router.get("/v1/blocks/{height}") { request, context in try await block(request, context) }
     router.get("/v1/transactions/{hash}") { request, context in try await transaction(request, context) }
     router.get("/v1/certificates/{height}") { request, context in try await certificate(request, context) }
@@ -251,12 +253,7 @@ struct ReadOptions {
       }
       consistency = value
     }
-    if let text = query["atLeast"] {
-      guard let value = Height(text), value < ordinalLimit else {
-        throw .malformed("atLeast \"\(text.prefix(40))\" is not a height", hint: "Use a whole number.")
-      }
-      atLeast = value
-    }
+    atLeast = try query.height("atLeast") ?? 0
     if let wanted = try query.timeout { timeout = min(timeout, wanted) }
     wantsProof = try query.flag("proof")
     guard !wantsProof || hasProof else {
@@ -280,6 +277,15 @@ extension FlatDictionary<Substring, Substring> {
       throw .malformed("\(name) \"\(text.prefix(40))\" is not true or false", hint: "Use \(name)=true.")
     }
     return text == "true" || text == "1"
+  }
+
+  /// Nil where the parameter is missing.
+  func height(_ name: Substring) throws(APIError) -> Height? {
+    guard let text = self[name] else { return nil }
+    guard let height = Height(text), height < ordinalLimit else {
+      throw .malformed("\(name) \"\(text.prefix(40))\" is not a height", hint: "Use a whole number.")
+    }
+    return height
   }
 
   /// How long the client wants to wait, in nanoseconds; nil where it does not say.

@@ -15,7 +15,7 @@ public struct EventDocument: Codable, Sendable {
   public var sequence: UInt64
   /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
   /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn |
-  /// sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned
+  /// sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned, or a kind of `InterchainEvent`
   public var type: String
   public var account: String
   /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
@@ -40,6 +40,8 @@ public struct EventDocument: Codable, Sendable {
   public var outageAddOn: OutageAddOnDocument?
   /// Of an event of sealed orders. That of a whole batch has the account that holds the fees.
   public var seal: SealEventDocument?
+  /// Of an event of a swap, link or shard. One that concerns no user has the escrow account.
+  public var interchain: InterchainEventDocument?
 }
 
 public struct EventsDocument: Codable, Sendable {
@@ -93,7 +95,9 @@ struct EventDocuments {
         $0.detail = String(number)
       }
     case .transfer(let from, let to, let amount):
-      let fund = SystemAccount.allCases.first { $0.id == from || $0.id == to }.map { "\($0)" }
+      let fund: String? =
+        SystemAccount.allCases.first { $0.id == from || $0.id == to }.map { "\($0)" }
+        ?? (from == .escrow || to == .escrow ? "escrow" : nil)
       for (account, other, amount) in [(from, to, -amount), (to, from, amount)] {
         append(sequence, "transfer", account, other) {
           $0.amount = money(amount)
@@ -176,6 +180,12 @@ struct EventDocuments {
       // Only a refused envelope has not paid when it was queued.
       addSeal(event, account, amount: state == .refused ? 0 &- fee : refund)
     case .sealClosed, .sealOpened, .sealAbandoned: addSeal(event, .sealFees, amount: nil)
+    case .interchain(let event):
+      let document: InterchainEventDocument = InterchainEventDocument(event, height: height)
+      append(sequence, "\(event.kind)", event.account == .zero ? .escrow : event.account) {
+        $0.detail = document.subject
+        $0.interchain = document
+      }
     default: break
     }
   }

@@ -15,7 +15,7 @@ import Threshold
 struct StreamTopics: Sendable {
   static let names: Set<String> = [
     "blocks", "trades", "books", "orders", "marks", "settlements", "margin", "liquidations", "certificates", "greeks",
-    "sealing", "account",
+    "sealing", "account", "interchain",
   ]
   /// Instruments that may be named.
   static let instrumentsMax = 64
@@ -25,6 +25,8 @@ struct StreamTopics: Sendable {
   var instruments: [InstrumentID] = []
   /// Whose orders and fills; set with the topic `account`.
   var account: AccountID?
+  /// Limits the topic `interchain` to the events of one account.
+  var party: AccountID?
 
   /// Certificates and greeks have no id, so a stream of nothing else has nothing to resume.
   var isResumable: Bool { !topics.isSubset(of: ["certificates", "greeks"]) }
@@ -238,6 +240,8 @@ struct StreamEvents {
         OutageAddOnDocument(
           underlying: name(underlying), addOnPpm: rate, nextAddOnPpm: next, nextAt: ISO8601.format(time),
           height: height), to: &list)
+    case .interchain(let event) where wanted.has("interchain") && (wanted.party ?? event.account) == event.account:
+      add("\(event.kind)", id, InterchainEventDocument(event, height: height), to: &list)
     default:
       if wanted.has("sealing"), let (name, seal) = SealEventDocument.named(event.kind, height: height) {
         add(name, id, seal, to: &list)

@@ -43,11 +43,17 @@ struct StreamRequest: Sendable {
     guard !topics.contains("greeks") || !instruments.isEmpty else {
       throw .malformed("the greeks topic needs a list of instruments", hint: "Add instruments=NAME,NAME.")
     }
-    guard topics.contains("account") else { return StreamTopics(topics: topics, instruments: instruments) }
-    guard let account = query["account"].flatMap({ AccountID(hex: String($0)) }) else {
-      throw .malformed("the account topic needs an account of 64 hex digits", hint: "Add account=PUBLIC_KEY.")
+    let followsAccount: Bool = topics.contains("account")
+    guard followsAccount || (topics.contains("interchain") && query["account"] != nil) else {
+      return StreamTopics(topics: topics, instruments: instruments)
     }
-    return StreamTopics(topics: topics, instruments: instruments, account: account)
+    guard let account = query["account"].flatMap({ AccountID(hex: String($0)) }) else {
+      throw .malformed(
+        "the \(followsAccount ? "account" : "interchain") topic needs an account of 64 hex digits",
+        hint: "Add account=PUBLIC_KEY.")
+    }
+    return StreamTopics(
+      topics: topics, instruments: instruments, account: followsAccount ? account : nil, party: account)
   }
 
   /// Whether the client wants to hear of blocks before they are final.

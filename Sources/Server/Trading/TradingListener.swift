@@ -52,6 +52,7 @@ struct TradingListener: Sendable {
     api.addReads(to: router, streams: Int(api.limits.streams) / 2, survival: SurvivalRoute(api, restFactor: 3))
     router.post("/v1/transactions") { request, _ in try await api.submit(request, screen: screen) }
     router.post("/v1/margin/what-if") { request, _ in try await api.whatIf(request) }
+    router.post("/v1/records") { request, _ in try await RecordsRoute(api: api).answer(request) }
     api.refuseOtherMethods(on: router)
     return router
   }

@@ -1,6 +1,7 @@
-// `novation export trades|settlements|fees|statement`: CSV or JSON of what the ledger holds.
+// `novation export trades|settlements|fees|statement|interchain`: CSV or JSON of what the ledger holds.
 
 import ArgumentParser
+import Clearing
 import Client
 import Platform
 import Primitives
@@ -14,7 +15,7 @@ struct ExportCommand: AsyncParsableCommand {
       line on standard error gives the --from value for the next export. \
       Each event has the same sequence number on every node.
       """,
-    subcommands: [Trades.self, Settlements.self, Fees.self, Statement.self])
+    subcommands: [Trades.self, Settlements.self, Fees.self, Statement.self, InterchainEvents.self])
 
   struct Trades: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -64,6 +65,21 @@ struct ExportCommand: AsyncParsableCommand {
       let columns = ["height", "time", "sequence", "trade", "instrument", "account", "role", "quantity", "fee"]
       try await options.run("fees", types: ["trade"], account: options.accountID, columns) { event in
         columns.map { event[$0] }
+      }
+    }
+  }
+
+  struct InterchainEvents: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "interchain", abstract: "Export the events of swaps, links and shards.",
+      discussion: "The cash and positions that they move are in the account's statement.")
+    @OptionGroup var options: ExportOptions
+    func run() async throws {
+      let common: [String] = ["height", "time", "sequence", "type"]
+      let own: [String] = ["subject", "number", "account", "amount", "detail", "reason"]
+      let types: [String] = InterchainEvent.Kind.allCases.map { "\($0)" }
+      try await options.run("interchain", types: types, account: options.accountID, common + own) { event in
+        common.map { event[$0] } + own.map { event["interchain"]?[$0] }
       }
     }
   }

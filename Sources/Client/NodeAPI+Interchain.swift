@@ -1,0 +1,84 @@
+// What relayers and shard services ask of a node: records, raw blocks, and the execution of a request.
+
+public import APIModel
+public import Clearing
+import Consensus
+public import Interchain
+public import Platform
+public import Primitives
+public import Sodium
+import Wire
+
+extension NodeAPI {
+  /// Records of the node's final state. It fails unless that state reaches `atLeast` within five seconds. With `after`, the node
+  /// first waits as long for a later height, and answers whether or not one came.
+  public func records(
+    _ names: [RecordName], atLeast: Height = 0, after: Height? = nil, timeout: Duration
+  ) async throws(CommandFailure) -> RecordValues {
+    let answer: RecordValues = try await decoded(
+      Self.request(for: names, proof: false, atLeast: atLeast, after: after, timeout: timeout), timeout)
+    guard answer.values.count == names.count else { throw Self.failure(.malformed("it has other records")) }
+    return answer
+  }
+
+  /// The same with paths, and the certificate of exactly their height. Neither is verified here.
+  public func certifiedRecords(
+    _ names: [RecordName], atLeast: Height = 0, after: Height? = nil, timeout: Duration
+  ) async throws(CommandFailure) -> CertifiedRecords {
+    let answer: CertifiedRecords = try await decoded(
+      Self.request(for: names, proof: true, atLeast: atLeast, after: after, timeout: timeout), timeout)
+    guard answer.entries.map(\.name) == names else { throw Self.failure(.malformed("it has other records")) }
+    return answer
+  }
+
+  /// Consecutive blocks of the node's ledger; none if it ends below `from`.
+  public func rawBlocks(
+    from: Height, limit: Int = RawBlocks.countMax, timeout: Duration
+  ) async throws(CommandFailure) -> RawBlocks {
+    let path: RequestPath = RequestPath("blocks").with("from", String(from)).with("limit", String(limit))
+    let answer: RawBlocks = try await decoded(.get(path.description), timeout)
+    guard zip(answer.blocks, 0...).allSatisfy({ $0.proposal.header.height == from &+ $1 }) else {
+      throw Self.failure(.malformed("it has other blocks"))
+    }
+    return answer
+  }
+
+  /// Signs the request for the key's main account, or for `account`, and waits for finality.
+  public func submit(
+    _ request: InterchainRequest, chain: Digest, key: SigningKey, account: AccountID? = nil, timeoutSeconds: Int64 = 30
+  ) async -> Submission {
+    let signed: SignedTransaction = NetworkTerms(chain: chain, underlyings: []).sign(
+      [.interchain(request)], key: key, account: account, lifetime: timeoutSeconds * Duration64.second)
+    return await submit(signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: timeoutSeconds)
+  }
+
+  private static func request(
+    for names: [RecordName], proof: Bool, atLeast: Height, after: Height?, timeout: Duration
+  ) -> HTTPRequest {
+    let path: RequestPath = RequestPath("records").with("consistency", "causal").with("atLeast", String(atLeast))
+      .with("after", after.map { String($0) }).with("proof", proof ? "true" : nil)
+    return .post(limited(path, timeout), contentType: MediaType.bytes, body: RecordsRequest(names).wireBytes)
+  }
+
+  private func decoded<Answer: WireDecodable>(
+    _ request: HTTPRequest, _ timeout: Duration
+  ) async throws(CommandFailure) -> Answer {
+    let bytes: [UInt8] = try await body(request, timeout)
+    do {
+      return try WireReader.decode(Answer.self, from: bytes)
+    } catch {
+      throw Self.failure(.malformed(error.description))
+    }
+  }
+}
+
+extension NodeAPI.Submission {
+  /// Nil unless the receipt names one of the engine's reasons.
+  public var rejection: RejectionCode? {
+    let name: String? = receipt["error"]?["code"]?.string
+    return name.flatMap { name in RejectionCode.allCases.first { $0.name == name } }
+  }
+
+  /// Of the block that executed or rejected the transaction.
+  public var height: Height? { receipt["height"]?.integer.flatMap { Height(exactly: $0) } }
+}

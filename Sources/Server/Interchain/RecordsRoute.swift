@@ -1,0 +1,90 @@
+// `POST /v1/records`: any records of the final state, by table and key. Nothing here waits for the disk.
+
+import APIModel
+import Clearing
+import Execution
+import Hummingbird
+import Interchain
+import Ledger
+import NIOCore
+import Node
+import Platform
+import Primitives
+import Replica
+import Storage
+import Threshold
+import Wire
+
+struct RecordsRoute: Sendable {
+  let api: APIServer
+
+  func answer(_ request: Request) async throws -> Response {
+    let options: ReadOptions = try ReadOptions(request, hasProof: true)
+    let after: Height? = try request.uri.queryParameters.height("after")
+    let names: [RecordName] = try await names(in: request)
+    if let after { _ = await api.host.waitProven(after + 1, timeout: options.timeout) }
+    guard options.wantsProof else {
+      return APIResponse.bytes(
+        try await api.read(options) { try Self.read(names, in: $0, at: $1, paths: false) }.values)
+    }
+    let deadline: Instant = Clock.monotonic + options.timeout
+    // Not every height gets a certificate of its own.
+    while true {
+      let (state, paths): (RecordValues, [StateProof]) = try await api.read(options) {
+        try Self.read(names, in: $0, at: $1, paths: true)
+      }
+      if let certificate: GroupCertificate = try await certificate(at: state.height, by: deadline) {
+        let entries: [CertifiedRecords.Entry] = names.indices.map {
+          CertifiedRecords.Entry(name: names[$0], value: state.values[$0], proof: paths[$0])
+        }
+        return APIResponse.bytes(CertifiedRecords(certificate: certificate, entries: entries))
+      }
+      guard Clock.monotonic < deadline else { throw APIServer.notCertified(state.height) }
+      try await Task.sleep(for: .milliseconds(2))
+    }
+  }
+
+  private func certificate(at height: Height, by deadline: Instant) async throws -> GroupCertificate? {
+    guard await api.host.waitProven(height, timeout: max(0, deadline - Clock.monotonic)) else { return nil }
+    if let recent: GroupCertificate = await api.host.recentCertificate(at: height) { return recent }
+    // It was made before this node started.
+    return try api.host.store.certificate(at: height).map { try WireReader.decode(from: $0.bytes) }
+  }
+
+  private func names(in request: Request) async throws -> [RecordName] {
+    let body: ByteBuffer = try await request.readBody(limit: Int(api.limits.requestBody))
+    do throws(WireError) {
+      return try WireReader.decode(RecordsRequest.self, from: Array(body.readableBytesView)).names
+    } catch {
+      throw APIError.malformed(
+        "the body is not a list of record names: \(error)", hint: "See 'Records' in docs/spec/http.md.")
+    }
+  }
+
+  /// On the host's loop.
+  private static func read(
+    _ names: [RecordName], in replica: Replica, at point: ReadPoint, paths wantsPaths: Bool
+  ) throws(APIError) -> (values: RecordValues, paths: [StateProof]) {
+    var lookup: RecordLookup = RecordLookup(names, bytesMax: RecordsRequest.answerBytesMax)
+    lookup.search(replica.clearing.tables)
+    lookup.search(replica.system.tables)
+    let paths: [StateProof] = wantsPaths ? names.map { replica.tree.proof(table: $0.table, key: $0.key) } : []
+    guard paths.reduce(lookup.bytes, { $0 + 32 * $1.siblings.count }) <= RecordsRequest.answerBytesMax else {
+      throw APIError(
+        .contentTooLarge, "tooLarge", "the answer would exceed \(RecordsRequest.answerBytesMax) bytes",
+        hint: "Ask for fewer records at a time.")
+    }
+    let values: RecordValues = RecordValues(
+      height: point.height, time: replica.clearing.statistics.timestamp,
+      stateRoot: Digest(hex: point.stateRoot) ?? .zero, values: lookup.values)
+    return (values, paths)
+  }
+}
+
+extension APIResponse {
+  static func bytes(_ value: some WireEncodable) -> Response {
+    Response(
+      status: .ok, headers: [.contentType: MediaType.bytes],
+      body: ResponseBody(byteBuffer: ByteBuffer(bytes: value.wireBytes)))
+  }
+}
