@@ -49,6 +49,8 @@ public final class PricePublisher: @unchecked Sendable {
 
   /// Begins to publish once a round; a node that is no validator publishes nothing.
   public func start() {
+    // SHARD-2: a shard's prices come from its anchor.
+    guard genesis.market.anchor == nil else { return }
     host.loop.execute { [self] in tick() }
   }
 

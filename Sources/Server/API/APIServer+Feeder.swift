@@ -24,6 +24,7 @@ extension APIServer {
 
   /// JSON lines; each is judged for itself, and what is refused of them does not stop the others.
   func feed(_ request: Request) async throws -> Response {
+    try requireOwnPrices()
     // Not as a read of the state: that undoes speculation, and a feeder comes many times a second.
     guard try await host.readSpeculative({ $0.index != nil }) else {
       throw APIError(
@@ -39,5 +40,13 @@ extension APIServer {
         hint: "Send fewer at a time.")
     }
     return APIResponse.json(try await publisher.take(lines))
+  }
+
+  /// SHARD-2.
+  func requireOwnPrices() throws(APIError) {
+    guard info.genesis.market.anchor != nil else { return }
+    throw APIError(
+      .conflict, RejectionCode.notOnShard.name, "this network is a shard, which takes its prices from its anchor",
+      hint: "Run no feeder here; `novation link relay` delivers the prices.")
   }
 }

@@ -259,6 +259,7 @@ extension APIServer {
 
   /// Prices for this validator to publish from now on; test networks only.
   func observe(_ request: Request) async throws -> Response {
+    try requireOwnPrices()
     let buffer = try await request.readBody(limit: Int(limits.requestBody))
     let document: ObservationDocument
     do {
