@@ -54,6 +54,21 @@ extension RejectionCode {
     case .sealKeyChanged: "Seal it again with the same client ID; `novation query sealing` shows the present key."
     case .sealQueueFull: "Seal it again after the next batch, or put several orders into one envelope."
     case .sealingUnavailable: "`novation query sealing` shows whether sealing is enabled and has a key."
+    case .badProof, .wrongPeer: "Fetch the records again from a node of the network that the link or shard names."
+    case .alreadyRelayed: "Nothing is lost: another relayer was first."
+    case .outOfSequence: "Deliver the earlier ones first; `novation link relay` keeps the order."
+    case .overAllowance: "Send less, or wait: the allowance refills evenly over a day."
+    case .unknownLock: "The lock may have been claimed or refunded; `novation export interchain` shows which."
+    case .badPreimage: "Give the 32-byte secret, not its hash."
+    case .unknownLink, .unknownPacket, .linkStopped: "`novation link list` shows the links, their states and packets."
+    case .linkNotReady, .stalePin: "Run `novation link relay` between the two networks, then try again."
+    case .linkFull: "Wait until a relayer has settled earlier packets, which also lowers the fee."
+    case .badSuccession: "Relay the peer's replacements of its key in order, oldest first."
+    case .unknownShard, .unknownCheckpoint, .notBonded, .badCheckpoint, .nothingToClaim:
+      "`novation shard status` shows the shards, their bonds and their checkpoints."
+    case .shardClosed: "Once its accounts are valued, `novation shard exit` pays each owner."
+    case .shardFull: "Try again after the shard's next accepted checkpoint, or cancel orders that are not needed."
+    case .notOnShard: "Send it to the anchor; `novation shard` moves money between the two."
     default: ""
     }
   }
