@@ -185,7 +185,10 @@ let tested: [Target] = [
     ]),
   tests(
     of: "InterchainSimulator",
-    ["Clearing", "Execution", "Interchain", "Ledger", "Primitives", "Sodium", "TestSupport", "Threshold", "Wire"],
+    [
+      "Clearing", "Consensus", "Execution", "Interchain", "Ledger", "Primitives", "Sodium", "TestSupport", "Threshold",
+      "Wire",
+    ],
     settings: unoptimised),
   tests(of: "Training", ["Primitives", "Simulator", "Tuning"], settings: unoptimised),
   tests(

@@ -1,6 +1,7 @@
 // The network that the simulation and the tests of links and shards run on.
 
 import Clearing
+import Consensus
 import Execution
 import Interchain
 import InterchainSimulator
