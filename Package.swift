@@ -95,6 +95,12 @@ let cores: [Target] = [
       "SealQueue", "Sealing", "Shards", "Sodium", "Swaps", "Threshold", "Wire",
     ]),
   module(
+    "Segments",
+    [
+      "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Primitives", "SealQueue", "Shards",
+      "Sodium", "Wire",
+    ]),
+  module(
     "StateSync",
     ["Clearing", "Consensus", "Execution", "Governance", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
   module(
@@ -120,7 +126,7 @@ let cores: [Target] = [
     "InterchainSimulator",
     [
       "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Interchain", "Ledger", "Links", "Primitives",
-      "Shards", "Sodium", "Swaps", "Threshold", "Wire",
+      "Segments", "Shards", "Sodium", "Swaps", "Threshold", "Wire",
     ]),
   module("Training", ["Primitives", "Simulator", "Sodium", "Tuning"]),
 ]

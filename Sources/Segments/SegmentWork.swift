@@ -1,0 +1,45 @@
+// What replaying a block costs, counted so that every signer gets the same number (SEG-2 of docs/spec/segments.md).
+//
+// `novation bench shard` measures the time that a unit takes under each kind of load.
+
+import Clearing
+import Execution
+import Ledger
+import Primitives
+
+/// In the units of `BlockResult.work`, of which an event or an action has 32.
+enum SegmentWork {
+  private static let signature: Int = 256
+  private static let entry: Int = 16
+  /// Key generation messages and decryption shares consist of curve points, each of which is multiplied.
+  private static let curveByte: Int = 32
+  /// Requests hold paths and endorsements.
+  private static let requestByte: Int = 4
+
+  /// Of checking one entry of a batch.
+  static func of(_ bytes: [UInt8], checked input: TransactionInput) -> Int {
+    guard let transaction = input.transaction else {
+      let hasPoints: Bool = KeyMessageEnvelope.isOne(bytes) || BundleEntry.isOne(bytes, under: input.rules)
+      return entry + (hasPoints ? curveByte * bytes.count : 0)
+    }
+    let work: Int = entry + signature * (TransactionCheck.cost(of: bytes) + transaction.firmQuotes.count)
+    switch transaction.actions[0] {
+    case .interchain: return work + signature + requestByte * bytes.count
+    case .reportEvidence: return work + 4 * signature
+    default: return work
+    }
+  }
+
+  /// Of executing a block that left these tables. The engine counts events and actions, but not its passes over whole tables.
+  static func of(_ result: BlockResult, leaving tables: borrowing ClearingTables) -> Int {
+    let everyBlock: Int = 256 + tables.feeds.count + tables.combos.count + 2 * tables.liquidations.count
+    let isRepriced: Bool = result.events.contains {
+      switch $0.kind {
+      case .price, .expirySettled: true
+      default: false
+      }
+    }
+    let held: Int = tables.accounts.count + tables.positions.count + tables.orders.count
+    return result.work + everyBlock + (isRepriced ? 64 * tables.instruments.count + 2 * held : 0)
+  }
+}
