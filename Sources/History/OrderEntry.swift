@@ -25,6 +25,8 @@ public struct OrderEntry: Hashable, Sendable {
     case trigger
     case sealed
     case liquidation
+    /// Sent through a shard's anchor (SHARD-3).
+    case forced
   }
 
   public var id: OrderID

@@ -23,7 +23,28 @@ struct OrderTracker {
       let transaction: Transaction? = transactions[outcome.hash]
       read(outcome, of: transaction, account: senders[outcome.hash] ?? transaction?.account, time: block.time)
     }
+    for trade in Self.forcedTrades(in: block.events) where self[trade.takerOrder] == nil {
+      addOrder(of: trade, .forced, time: block.time)
+    }
     for event in block.events { read(event.kind, time: block.time) }
+  }
+
+  /// For each of the anchor's messages, the last trade of its account before it, unless something came between the two that no
+  /// order causes.
+  private static func forcedTrades(in events: [Event]) -> [TradeEvent] {
+    var found: [TradeEvent] = []
+    var last: TradeEvent?
+    for event in events {
+      switch event.kind {
+      case .trade(let trade): last = trade
+      case .interchain(let message):
+        if let last, message.kind == .shardMessageExecuted, message.account == last.taker { found.append(last) }
+        last = nil
+      case .transfer, .deposit, .price, .liquidation, .liquidationEnded: last = nil
+      default: break
+      }
+    }
+    return found
   }
 
   /// Ends the block, and returns its changed orders ascending by id.
@@ -101,7 +122,7 @@ struct OrderTracker {
     switch event {
     case .book(let book): change(book.order) { $0.note(book) }
     case .trade(let trade):
-      if self[trade.takerOrder] == nil { addLiquidationOrder(trade, time: time) }
+      if self[trade.takerOrder] == nil { addOrder(of: trade, .liquidation, time: time) }
       change(trade.takerOrder) { $0.fill(trade.quantity, at: trade.price, side: trade.takerSide, fee: trade.takerFee) }
       fillMaker(trade)
     case .comboTrade(let trade): read(trade)
@@ -114,10 +135,9 @@ struct OrderTracker {
     }
   }
 
-  /// Only the orders of a liquidation trade without having been in a receipt.
-  private mutating func addLiquidationOrder(_ trade: TradeEvent, time: Timestamp) {
-    var entry: OrderEntry = OrderEntry(
-      trade.takerOrder, of: trade.taker, in: trade.instrument, .liquidation, placed: time)
+  /// Only forced orders and those of a liquidation trade without having been in a receipt.
+  private mutating func addOrder(of trade: TradeEvent, _ origin: OrderEntry.Origin, time: Timestamp) {
+    var entry: OrderEntry = OrderEntry(trade.takerOrder, of: trade.taker, in: trade.instrument, origin, placed: time)
     entry.timeInForce = .ioc
     drafts[entry.id] = OrderDraft(entry, isNew: true)
   }

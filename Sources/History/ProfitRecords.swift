@@ -37,7 +37,7 @@ public struct AccountProfit: Hashable, Sendable {
   /// Cash and the cost of option positions when the history began.
   public var opening: Amount = 0
   public var realised: Amount = 0
-  /// For trades, position transfers and sealed orders.
+  /// For trades, position transfers, sealed orders, links and messages to shards.
   public var fees: Amount = 0
   /// Less withdrawals.
   public var deposits: Amount = 0

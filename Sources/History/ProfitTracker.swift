@@ -24,8 +24,13 @@ struct ProfitTracker {
   mutating func read(_ events: [Event], orders: OrderTracker) throws(StoreError) -> [(account: AccountID, fill: Fill)] {
     defer { (fills, takers) = ([], [:]) }
     let transferred: Set<UInt64> = Self.transferMoves(in: events)
-    for event in events {
+    for (place, event) in events.enumerated() {
       switch event.kind {
+      // A link's or shard's fee passes straight through the escrow.
+      case .transfer(from: .escrow, to: SystemAccount.insurance.id, let fee) where place > 0:
+        guard case .transfer(let payer, to: .escrow, _) = events[place - 1].kind else { break }
+        try add(fee, to: \.transfers, of: payer)
+        try add(fee, to: \.fees, of: payer)
       case .trade(let trade): try add(trade, .trade, orders)
       case .comboTrade(let trade): for leg in trade.legs { try add(leg, .trade, orders) }
       case .negotiatedTrade(let trade): for leg in trade.trades { try add(leg, .negotiated, orders) }
@@ -117,6 +122,12 @@ struct ProfitTracker {
     case .deposit(let account, let amount, _): try add(amount, to: \.deposits, of: account)
     case .withdrawalRequested(_, let account, let amount): try add(0 &- amount, to: \.deposits, of: account)
     case .withdrawalClosed(_, let account, let amount, paid: false): try add(amount, to: \.deposits, of: account)
+    // Cash that a shard sends home.
+    case .transfer(let account, to: SystemAccount.external.id, let amount):
+      try add(0 &- amount, to: \.deposits, of: account)
+    case .interchain(let event) where event.kind == .shardBondSlashed:
+      try add(event.amount, to: \.transfers, of: event.account)
+      try add(0 &- event.amount, to: \.liquidation, of: event.account)
     case .transfer(let from, let to, let amount):
       let insurance: AccountID = SystemAccount.insurance.id
       let isLiquidation: Bool = from == insurance || to == insurance || takers[from]?.contains(to) == true
