@@ -329,6 +329,8 @@ public struct GenesisDocument: Codable, Sendable {
   var liquidation: GenesisFile.Liquidation
   /// Left out where the custodian alone says what came in.
   var custody: GenesisFile.Custody?
+  /// Absent unless the network is a shard.
+  var anchor: GenesisFile.Anchor?
   /// The state that the node was in when it said so; the terms hold in every one.
   var height: UInt64
   var stateRoot: String
@@ -354,6 +356,7 @@ public struct GenesisDocument: Codable, Sendable {
     listingAuthority = market.listingAuthority.hex
     validators = market.validators.map(\.hex)
     custody = market.custody.map { GenesisFile.Custody($0) }
+    anchor = market.anchor.map { GenesisFile.Anchor(chain: $0.chain.hex, groupKey: $0.groupKey.hex) }
     matching = Matching(
       firstSharePpm: market.trading.firstShare, leastAllocation: lots(market.trading.leastAllocation))
     risk = GenesisFile.Risk(market.risk)

@@ -196,6 +196,8 @@ public struct StatusDocument: Codable, Sendable {
   public var sealing: SealingStatusDocument?
   /// Absent in the answers of a version 1 release.
   public var fallback: FallbackDocument?
+  /// Absent unless the network has links or shards, or is a shard.
+  public var interchain: InterchainStatus?
   public var warnings: [String]
   /// Always "local": a node says this of itself.
   public var consistency: String
@@ -208,7 +210,7 @@ public struct StatusDocument: Codable, Sendable {
     clockRate: UInt64, uptimeSeconds: Int64, version: String, protocolVersion: UInt32, newestProtocolVersion: UInt32,
     upgrade: Upgrade? = nil, shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
     ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
-    warnings: [String], consistency: String
+    interchain: InterchainStatus? = nil, warnings: [String], consistency: String
   ) {
     self.chainId = chainId
     self.name = name
@@ -244,6 +246,7 @@ public struct StatusDocument: Codable, Sendable {
     self.ledger = ledger
     self.sealing = sealing
     self.fallback = fallback
+    self.interchain = interchain
     self.warnings = warnings
     self.consistency = consistency
   }

@@ -44,14 +44,7 @@ extension APIServer {
         .gone, "pruned", "this ledger starts at height \(first); earlier blocks were pruned",
         hint: "Start at height \(first), or use a node with ledger.history = \"full\".")
     }
-    var account: AccountID?
-    if let text = query["account"] {
-      guard let id = AccountID(hex: String(text)) else {
-        throw APIError.malformed(
-          "account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
-      }
-      account = id
-    }
+    let account: AccountID? = try query.account("account")
     let types = Set((query["types"] ?? "").split(separator: ",").map(String.init))
     guard types.isSubset(of: Self.eventTypes) else {
       throw APIError.malformed(

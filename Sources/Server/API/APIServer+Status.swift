@@ -38,9 +38,10 @@ extension APIServer {
       let shares: ShareReport = ShareReport(replica, host)
       let sealing: SealingReport = SealingReport(replica, host)
       let fallback: FallbackReport = FallbackReport(replica, host)
+      let interchain: InterchainStatus = InterchainStatus(replica, genesis: info.genesis)
       let warnings: [String] = [
         NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
-        outlook?.warnings ?? [],
+        outlook?.warnings ?? [], behind ? [] : interchain.warnings,
       ].flatMap { $0 }
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
@@ -70,7 +71,8 @@ extension APIServer {
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
         shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
-        fallback: fallback.document, warnings: warnings, consistency: "local")
+        fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain, warnings: warnings,
+        consistency: "local")
     }
   }
 

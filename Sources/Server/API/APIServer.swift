@@ -178,6 +178,11 @@ struct APIServer: Sendable {
     router.get("/v1/validators/refusal") { request, _ in try await refusal(request) }
     router.get("/v1/keys") { request, _ in try await keys(request) }
     router.get("/v1/sealing") { request, _ in try await sealing(request) }
+    let interchain: InterchainRoutes = InterchainRoutes(api: self)
+    router.get("/v1/links") { request, _ in try await interchain.links(request) }
+    router.get("/v1/links/{id}") { request, context in try await interchain.link(request, context) }
+    router.get("/v1/shards") { request, _ in try await interchain.shards(request) }
+    router.get("/v1/shards/{id}") { request, context in try await interchain.shard(request, context) }
     router.get("/v1/reliability") { request, _ in try await reliability(request) }
     router.get("/v1/tuning") { _, _ in try await tuning() }
     router.get("/v1/reliability/{underlying}") { request, context in try await chainReliability(request, context) }
@@ -286,6 +291,15 @@ extension FlatDictionary<Substring, Substring> {
       throw .malformed("\(name) \"\(text.prefix(40))\" is not a height", hint: "Use a whole number.")
     }
     return height
+  }
+
+  /// Nil where the parameter is missing.
+  func account(_ name: Substring) throws(APIError) -> AccountID? {
+    guard let text = self[name] else { return nil }
+    guard let id = AccountID(hex: String(text)) else {
+      throw .malformed("\(name) \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
+    }
+    return id
   }
 
   /// How long the client wants to wait, in nanoseconds; nil where it does not say.

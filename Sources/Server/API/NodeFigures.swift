@@ -247,9 +247,13 @@ struct NodeFigures: Sendable {
 
 extension APIServer {
   func metrics() async throws -> Response {
-    let figures = try await host.readSpeculative { [host] replica in NodeFigures(host, &replica) }
+    let (figures, interchain): (NodeFigures, InterchainStatus) = try await host.readSpeculative {
+      [host, info] replica in
+      (NodeFigures(host, &replica), InterchainStatus(replica, genesis: info.genesis))
+    }
     var text = PrometheusText()
     figures.render(into: &text)
+    interchain.render(into: &text)
     try await reliabilityMetrics().render(into: &text)
     let settings: NodeConfiguration.Ledger = info.configuration.ledger
     let outlook: LedgerOutlook? = try? LedgerOutlook(of: host.store, settings: settings)

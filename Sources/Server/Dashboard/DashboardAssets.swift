@@ -12,7 +12,7 @@ enum DashboardAssets {
     font:14px/1.45 system-ui,sans-serif}h1{font-size:22px;margin:0}h2{font-size:15px;margin:0 0 8px}
     header{display:flex;gap:16px;align-items:baseline;flex-wrap:wrap;margin-bottom:12px}header p{margin:0}
     section,.tiles>div{background:var(--card);border:1px solid var(--rule);border-radius:8px;padding:14px;min-width:0}
-    main>section,.two{margin-bottom:12px}.two{display:grid;gap:12px;grid-template-columns:repeat(auto-fit,minmax(min(100%,520px),1fr));
+    main>section,#interchain>section,.two{margin-bottom:12px}.two{display:grid;gap:12px;grid-template-columns:repeat(auto-fit,minmax(min(100%,520px),1fr));
     align-items:start}.tiles{display:grid;gap:12px;grid-template-columns:repeat(auto-fit,minmax(150px,1fr));margin-bottom:12px}
     .tiles span,.tiles small,.quiet,caption{color:var(--soft)}.tiles strong{display:block;font-size:24px;font-weight:600;
     font-variant-numeric:tabular-nums}.scroll{overflow-x:auto}table{border-collapse:collapse;width:100%;
@@ -71,7 +71,7 @@ enum DashboardAssets {
     async function refresh(){if(busy||document.hidden||!due&&Date.now()-tried<5000)return;busy=true;due=false;tried=Date.now();
     try{const r=await fetch('/',{cache:'no-store',signal:AbortSignal.timeout(5000)});if(!r.ok)throw 0;
     const text=await r.text(),page=new DOMParser().parseFromString(text.slice(text.indexOf('<body>')),'text/html');
-    for(const id of ['state','warnings','tiles','foot'])swap(document.getElementById(id),page.getElementById(id));
+    for(const id of ['state','warnings','tiles','interchain','foot'])swap(document.getElementById(id),page.getElementById(id));
     for(const old of document.querySelectorAll('section'))swap(old,page.getElementById(old.id));
     reachable=true;updated=new Date()}catch{reachable=false}busy=false;show()}
     function swap(old,fresh){if(!old||!fresh)return;for(const d of fresh.querySelectorAll('details')){

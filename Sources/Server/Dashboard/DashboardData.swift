@@ -4,6 +4,7 @@ import APIModel
 import Clearing
 import Execution
 import Governance
+import Links
 import Node
 import Platform
 import Primitives
@@ -33,6 +34,8 @@ struct DashboardData: Sendable {
   var openInterest: Quantity
   var totals: TotalsRecord
   var underlyings: [UnderlyingTerms]
+  /// The busiest.
+  var links: [LinkSummary]
   /// Blocks by how long they took to be final: upper bounds in seconds, and a count for each and one above.
   var finality: HistogramCounts
 
@@ -62,5 +65,8 @@ struct DashboardData: Sendable {
     openInterest = replica.clearing.openInterest
     totals = replica.clearing.statistics
     underlyings = info.genesis.market.underlyings
+    let time: Timestamp = replica.clearing.timestamp
+    links = replica.system.tables.interchain.links.links.sorted { $0.sent &+ $0.received > $1.sent &+ $1.received }
+      .prefix(DashboardInterchain.linksMax).map { LinkSummary($0, at: time) }
   }
 }

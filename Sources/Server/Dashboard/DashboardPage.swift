@@ -27,7 +27,8 @@ struct DashboardPage {
       <noscript><meta http-equiv=refresh content=5></noscript>
       <style nonce=\(nonce)>\(DashboardAssets.style)</style></head><body>
       <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p></header>
-      <main>\(warnings)\(tiles)\(reliability)
+      <main>\(warnings)\(tiles)\(DashboardInterchain(status: status.interchain, links: data.links).html)
+      \(reliability)
       <div class=two>\(HTML.section("finality", "Time to finality of blocks", DashboardCharts.histogram(data.finality)))
       \(HTML.section("validators", "Validators", validators))</div>
       \(markets)

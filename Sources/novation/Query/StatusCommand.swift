@@ -44,6 +44,7 @@ enum StatusView {
     facts.add("peers", peers(status))
     facts.add("finality", finality(status))
     addTotals(status, to: &facts)
+    InterchainStatusView.add(status["interchain"], to: &facts)
     facts.add("ledger", ledger(status["ledger"]))
     facts.add("market time", market(status))
     facts.add("protocol", version(status))
