@@ -59,7 +59,7 @@ public struct ShardRecords: Sendable {
   }
 
   /// `changes` are strictly ascending, as in a `Segment`.
-  func applying(_ changes: [RecordChange]) throws(SegmentFault) -> ShardRecords {
+  public func applying(_ changes: [RecordChange]) throws(SegmentFault) -> ShardRecords {
     let (list, effective): (RecordList, [RecordChange]) = try list.applying(changes)
     var tree: StateTree = tree
     tree.update(effective)
