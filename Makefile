@@ -11,10 +11,10 @@ build: ## the stripped, fully static executable, at .build/novation
 demo: build ## four validators on this machine, one real session, end to end
 	@deploy/dev/demo.sh
 
-test: ## the quick test suite; FILTER=REGEX runs the tests whose names match
-	@deploy/dev/test.sh $${FILTER:+--filter "$$FILTER"}
+test: ## the quick test suite; FILTER=REGEX runs the tests whose names match, FULL=1 is test-full
+	@$(if $(FULL),deploy/dev/test-full.sh,deploy/dev/test.sh $${FILTER:+--filter "$$FILTER"})
 
-test-full: ## what `test` leaves out: larger seed counts and the mutants
+test-full: ## every suite, with larger seed counts, and the mutants
 	@deploy/dev/test-full.sh
 
 test-upgrade: ## upgrade a network of the released executable to this one and to protocol version 2, under load

@@ -28,6 +28,12 @@ require_release() {
 # Tests and executable share one configuration, so that each file is compiled once for both.
 swift_flags=(-c release)
 
+# The tests that are not written in Swift, as options of run_tests.
+script_tests=(--script Tests/System/test-package.sh)
+for tested in Soak Runner Bench; do
+  script_tests+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
+done
+
 # run_tests BUILD_FOLDER [OPTION...]. With NOVATION_STRICT_SKIPS set, an unexpected skip is a failure.
 run_tests() {
   NOVATION_EXECUTABLE="$PWD/.build/novation" deploy/dev/run-tests.py "$1/release/novationPackageTests.xctest" \

@@ -53,7 +53,7 @@ LONGEST: tuple[str, ...] = (
     ".RecordedFallTests",
     ".PeerNetworkTests",
 )
-JOB_SECONDS_MAX: int = 2400
+JOB_SECONDS_MAX: int = 3600
 # A script reports a skip with this exit code, as Automake's tests do.
 SKIPPED: int = 77
 
@@ -150,7 +150,8 @@ class Run:
         return found & self.job.tests
 
 
-def swift_jobs(executable: str, pattern: str) -> list[Job]:
+def swift_jobs(executable: str, pattern: str, full: str) -> list[Job]:
+    """A job with a test that matches `full` runs at full volume."""
     base: tuple[str, ...] = (executable, "--testing-library", "swift-testing")
     listing: str = subprocess.run([*base, "--list-tests"], check=True, capture_output=True, text=True).stdout
     groups: defaultdict[str, set[str]] = defaultdict(set)
@@ -166,7 +167,9 @@ def swift_jobs(executable: str, pattern: str) -> list[Job]:
         if not is_waiting and not pattern:
             selection = re.escape(f"{name}.")
         options: tuple[str, ...] = ("--filter", f"^({selection})", *(["--no-parallel"] if is_waiting else []))
-        jobs.append(Job(name, "waiting" if is_waiting else "computing", base + options, frozenset(tests)))
+        is_full: bool = bool(full) and any(re.search(full, test) for test in tests)
+        command: tuple[str, ...] = (*(["env", "NOVATION_TEST_FULL=1"] if is_full else []), *base, *options)
+        jobs.append(Job(name, "waiting" if is_waiting else "computing", command, frozenset(tests)))
     return jobs
 
 
@@ -209,6 +212,7 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("executable", help="the built tests")
     parser.add_argument("--filter", default="", help="run the tests whose names match this regular expression")
+    parser.add_argument("--full", default="", help="run the suites that match this expression at full volume")
     parser.add_argument("--script", action="append", default=[], help="also run this command as a test")
     parser.add_argument("--suites", type=int, help="suites with nodes to run at once (default: 5 on 2 processors)")
     parser.add_argument("--expected-skips", type=Path, required=True, help="patterns of the tests that may skip")
@@ -226,7 +230,7 @@ def parse_arguments() -> argparse.Namespace:
 def main() -> int:
     arguments: argparse.Namespace = parse_arguments()
     began: float = time.monotonic()
-    jobs: list[Job] = swift_jobs(arguments.executable, arguments.filter)
+    jobs: list[Job] = swift_jobs(arguments.executable, arguments.filter, arguments.full)
     if not jobs:
         print(f"No test matches {arguments.filter!r}. Names look like ConsensusTests.Suite/test().", file=sys.stderr)
         return 2

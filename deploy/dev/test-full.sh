@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# What the quick suite leaves out: the suites that use `TestVolume` or `cover`, at their full volume, and the mutants.
+# Runs every suite once, those that use `TestVolume` or `cover` at their full volume, and then the mutants.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 deploy/build.sh --with-tests
-# The mutants need a build of their own. Much of it uses one processor, so it overlaps the tests.
-export NOVATION_TEST_FULL=1
-NOVATION_MUTANTS=1 nice swift build --scratch-path .build/mutants "${swift_flags[@]}" --build-tests \
+# The mutants need a build of their own. Much of it uses one processor, so it overlaps the tests, at the lowest priority.
+NOVATION_MUTANTS=1 setsid nice -n 19 swift build --scratch-path .build/mutants "${swift_flags[@]}" --build-tests \
   >.build/mutants.log 2>&1 &
 building=$!
 trap 'kill "$building" 2>/dev/null || true' EXIT
 
 NOVATION_TAKER=$(deploy/dev/example-package.sh)
 export NOVATION_TAKER
+# Where the kernel shares the processors between sessions, `nice` counts only within one.
+{ echo 19 >"/proc/$building/autogroup"; } 2>/dev/null || true
 
 say "testing at full volume"
 mapfile -t files < <(grep -rlE 'TestVolume\.|= cover\(' Tests/*Tests --include '*Tests.swift')
@@ -19,7 +20,7 @@ suites=$(for file in "${files[@]}"; do
   target=${file#Tests/}
   sed -nE "s|.*struct (\w+Tests)\b.*|^${target%%/*}\\\\.(\\\\w+/)?\1/|p" "$file"
 done | paste -sd '|')
-run_tests .build --filter "$suites"
+run_tests .build "${script_tests[@]}" --full "$suites"
 
 say "building the mutants"
 wait "$building" || {
@@ -27,4 +28,4 @@ wait "$building" || {
   refuse "the mutants do not build"
 }
 say "testing that every mutant dies"
-run_tests .build/mutants
+NOVATION_TEST_FULL=1 run_tests .build/mutants

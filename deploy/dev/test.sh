@@ -4,10 +4,6 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 deploy/build.sh --with-tests
-scripts=()
-if [ $# -eq 0 ]; then
-  scripts=(--script Tests/System/test-package.sh)
-  for folder in Soak Runner Bench; do scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$folder"); done
-fi
+[ $# -eq 0 ] || script_tests=()
 say "testing"
-run_tests .build "${scripts[@]}" "$@"
+run_tests .build "${script_tests[@]}" "$@"
