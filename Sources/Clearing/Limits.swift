@@ -36,7 +36,8 @@ public enum Limits {
   /// LIST-4: instruments that rules list in one block.
   public static let maxListedByRule = 256
   public static let maxAccounts = 4_000_000
-  /// SHARD-5: at this many records a shard takes no new orders or accounts, and at twice as many only deliveries.
+  /// SHARD-5: at this many records a shard takes no new orders or accounts, and at twice as many only its validators'
+  /// deliveries.
   public static let maxShardRecords: Int = 500_000
   /// SHARD-5: after this much `BlockResult.work`, a shard's block refuses all further actions.
   public static let maxShardWork: Int = 16_000_000

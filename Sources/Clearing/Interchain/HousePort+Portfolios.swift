@@ -83,7 +83,7 @@ extension HousePort {
   public func transfer(_ portfolio: NetPortfolio, from: AccountID, to: AccountID) throws(Rejection) {
     let (giver, taker): (Int32, Int32) = (try number(of: from), try number(of: to))
     guard giver != taker else { throw Rejection(.sameAccount) }
-    let lines: [Line] = try lines(of: portfolio.positions)
+    let lines: [Line] = try lines(of: portfolio.positions, givenBy: giver)
     let equity: Amount = try Self.equity(of: portfolio, lines)
     var margins: [MarginBefore] = []
     for party in [giver, taker] {
@@ -117,8 +117,8 @@ extension HousePort {
     return !hasClaim
   }
 
-  /// P1: whole lots of open instruments with fresh marks.
-  private func lines(of positions: [MovedPosition]) throws(Rejection) -> [Line] {
+  /// P1: open instruments with fresh marks, in whole lots or as the whole of the giver's position.
+  private func lines(of positions: [MovedPosition], givenBy giver: Int32? = nil) throws(Rejection) -> [Line] {
     guard positions.isEmpty || PositionTransfer(account: .zero, positions: positions, cash: 0).isAcceptable else {
       throw Rejection(.badTerms)
     }
@@ -133,7 +133,10 @@ extension HousePort {
         let age = house.pointee.priceAge(position.instrument)
       else { throw Rejection(.noMark) }
       guard age <= Limits.freshFor else { throw Rejection(.stalePrice) }
-      guard position.quantity.isMultiple(of: record.lot) else { throw Rejection(.badQuantity) }
+      let held: Quantity? = giver.map { house.pointee.heldLots($0, number) }
+      guard position.quantity.isMultiple(of: record.lot) || position.quantity == held else {
+        throw Rejection(.badQuantity)
+      }
       gross += abs(position.quantity)
       guard gross <= Limits.maxAccountLots else { throw Rejection(.tooLarge) }
       lines.append((number, position.quantity, mark * position.quantity, kind))

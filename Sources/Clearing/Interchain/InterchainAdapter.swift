@@ -1,5 +1,6 @@
 // Passes blocks and requests to the systems outside the engine, and runs a shard's market on its anchor's word.
 
+import Governance
 import Ledger
 import Primitives
 
@@ -65,16 +66,22 @@ extension ClearingHouse {
 
   /// SHARD-5: the records that traders can multiply. Large ones count several times.
   private var shardRecords: Int {
-    let traded: Int = tables.positions.count + tables.orders.count + tables.triggers.count + tables.protections.count
-    return traded + tables.accounts.count + 16 * (tables.delegations.count + tables.acceptances.count)
+    let orders: Int = tables.orders.count + tables.triggers.count + tables.icebergs.count + tables.links.count
+    let accounts: Int = tables.accounts.count + tables.subAccounts.count + tables.turnovers.count + tables.leases.count
+    let large: Int = tables.delegations.count + tables.acceptances.count + tables.volatilities.count
+    return orders + accounts + tables.positions.count + tables.protections.count + 16 * large
   }
 
   var isShardFull: Bool { shardRecords >= Limits.maxShardRecords }
 
   /// SHARD-5: even a refused transaction leaves a record of its nonce, so this comes before the nonce is used.
   func admitOnShard(_ sent: Transaction) throws(Rejection) {
-    guard sent.actions[0].interchainRequest?.system != .delivery else { return }
-    guard shardRecords + tables.commands.count < 2 * Limits.maxShardRecords else { throw Rejection(.shardFull) }
+    let remembered: Int =
+      tables.commands.count + (live.nonces.count + live.clients.count) / 8 + live.transactions.count / 4
+    guard shardRecords + remembered >= 2 * Limits.maxShardRecords else { return }
+    guard sent.actions[0].interchainRequest?.system == .delivery, committee.place(of: sent.signer) != nil else {
+      throw Rejection(.shardFull)
+    }
   }
 
   /// SHARD-1, SHARD-2, SHARD-5
@@ -85,7 +92,7 @@ extension ClearingHouse {
     case .deposit, .withdraw, .closeWithdrawal, .attest, .list, .setState, .setListingRule: throw Rejection(.notOnShard)
     case .place(let order) where order.reduceOnly && order.timeInForce.isImmediate: break
     case .place, .placeInVolatility, .quote, .trigger, .linked, .negotiate, .createCombo, .openSubAccount, .delegate,
-      .transferPositions, .acceptPositions, .protect:
+      .transferPositions, .acceptPositions, .protect, .postBond, .lease(span: 1...):
       if isShardFull { throw Rejection(.shardFull) }
     default: break
     }
