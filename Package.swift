@@ -172,6 +172,9 @@ let tested: [Target] = [
     ["AllocationCounter", "Governance", "Ledger", "Outage", "Pricing", "SealQueue", "Sodium", "Wire", "Primitives"],
     settings: unoptimised),
   tests(of: "CommitteeKey", ["Ledger", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),
+  tests(
+    of: "Swaps", ["Clearing", "Execution", "InterchainSimulator", "Primitives", "Sodium", "Wire"], settings: unoptimised
+  ),
   tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
   tests(of: "History", ["Clearing", "Governance", "Ledger", "Primitives", "Reference", "Wire"], settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
@@ -334,6 +337,7 @@ let shell: [Target] = [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Feeder", "Governance", "Maintenance",
       "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival",
       "Verifier", "Training", "Tuning", "Wire",
+      "Interchain", "Ledger", "Swaps",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,
