@@ -29,7 +29,7 @@ struct Inbox: StateTables {
     let packet: LinkPacket? = try? LinkPacket(from: &reader)
     var event: InterchainEvent = InterchainEvent(
       .packetAccepted, subject: id, number: link.received, account: packet?.recipient ?? .zero,
-      detail: packet?.hash ?? .zero)
+      detail: packet == nil ? .zero : LinkPacket.hash(of: Array(record[..<reader.offset])))
     do throws(Rejection) {
       guard let packet else { throw Rejection(.malformed) }
       event.amount = try execute(packet, over: &link, id: id, house: house)

@@ -28,7 +28,9 @@ public struct LinkPacket: Hashable, Sendable, WireCodable {
   }
 
   /// What an answer names.
-  public var hash: Digest { Blake2b.hash(domain: "novation/link-packet/v1", wireBytes) }
+  public var hash: Digest { Self.hash(of: wireBytes) }
+
+  static func hash(of bytes: [UInt8]) -> Digest { Blake2b.hash(domain: "novation/link-packet/v1", bytes) }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(sender)

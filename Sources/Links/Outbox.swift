@@ -94,7 +94,7 @@ struct Outbox: StateTables {
   /// LINK-4: settles the oldest packet by a proven answer. Needs no price and no margin, and so cannot fail.
   mutating func settle(_ answer: PacketAnswer, over link: inout Link, id: LinkID, house: HousePort) {
     let number: UInt64 = link.settled
-    guard var record = packets.remove(PacketKey(id, number)) else {
+    guard let record = packets.remove(PacketKey(id, number)) else {
       return invariant(false, "an unsettled packet has no record")
     }
     let reason: RejectionCode? = answer.reason ?? (answer.packet == record.packet.hash ? nil : .unknownPacket)
@@ -105,10 +105,12 @@ struct Outbox: StateTables {
       link.limits.outbound.restore(record.charge)
     }
     house.emit(Self.event(.packetSettled, of: record, id: id, number: number, to: winner, reason: reason))
-    release(&record, to: winner, over: &link, house: house)
+    release(record, to: winner, over: &link, house: house)
+    // LINK-7: if P2 or P3 forbids this now, the parcel waits for its owner.
+    if let parcel = record.parcel { try? parcels.collect(parcel, into: winner, house: house) }
   }
 
-  /// LINK-10.
+  /// LINK-10. The parcel is not emptied, or either party could force unhedged positions on the other.
   mutating func concede(
     _ number: UInt64, over link: inout Link, id: LinkID, by account: AccountID, house: HousePort
   ) throws(Rejection) {
@@ -120,17 +122,17 @@ struct Outbox: StateTables {
     guard !record.isConceded else { throw Rejection(.alreadyDecided) }
     let winner: AccountID = isSender ? link.local.account : record.packet.sender
     house.emit(Self.event(.packetConceded, of: record, id: id, number: number, to: winner, reason: nil))
-    release(&record, to: winner, over: &link, house: house)
+    release(record, to: winner, over: &link, house: house)
+    (record.escrow, record.parcel) = (0, nil)
     packets.put(record, for: PacketKey(id, number))
   }
 
   private mutating func release(
-    _ record: inout PacketRecord, to winner: AccountID, over link: inout Link, house: HousePort
+    _ record: PacketRecord, to winner: AccountID, over link: inout Link, house: HousePort
   ) {
     house.release(record.escrow, to: winner)
     link.escrow -= record.escrow
-    if let parcel = record.parcel { parcels.assign(parcel, to: winner, house: house) }
-    (record.escrow, record.parcel) = (0, nil)
+    if let parcel = record.parcel { parcels.assign(parcel, to: winner) }
   }
 
   private static func event(

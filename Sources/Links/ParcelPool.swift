@@ -82,10 +82,8 @@ struct ParcelPool: StateTables {
     return account
   }
 
-  /// Gives the parcel its owner, and empties it into that account if P2 and P3 allow. Cannot fail.
-  mutating func assign(_ account: AccountID, to owner: AccountID, house: HousePort) {
+  mutating func assign(_ account: AccountID, to owner: AccountID) {
     parcels.update(AccountKey(account)) { $0.owner = owner }
-    try? collect(account, into: owner, house: house)
   }
 
   /// Moves everything out of a parcel. It stays in use while it has claims (LIQ-11). Changes nothing if it throws.
