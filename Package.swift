@@ -193,6 +193,12 @@ let tested: [Target] = [
       "Wire",
     ]),
   tests(
+    of: "Shards",
+    [
+      "Clearing", "Execution", "Interchain", "InterchainSimulator", "Ledger", "Primitives", "Sodium", "Threshold",
+      "Wire",
+    ], settings: unoptimised),
+  tests(
     of: "InterchainSimulator",
     [
       "Clearing", "Consensus", "Execution", "Interchain", "Ledger", "Primitives", "Sodium", "TestSupport", "Threshold",
