@@ -145,8 +145,8 @@ let tested: [Target] = [
     name: "FuzzTargets",
     dependencies: [
       "Channel", "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip", "Governance",
-      "Ledger", "Primitives", "Reliability", "Replica", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage",
-      "Threshold", "Tuning", "Wire",
+      "Interchain", "InterchainSimulator", "Ledger", "Links", "Primitives", "Reliability", "Replica", "SealQueue",
+      "Sealing", "Segments", "Shards", "Sodium", "StateSync", "Storage", "Swaps", "Threshold", "Tuning", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
@@ -176,7 +176,12 @@ let tested: [Target] = [
     of: "Swaps", ["Clearing", "Execution", "InterchainSimulator", "Primitives", "Sodium", "Wire"], settings: unoptimised
   ),
   tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
-  tests(of: "History", ["Clearing", "Governance", "Ledger", "Primitives", "Reference", "Wire"], settings: unoptimised),
+  tests(
+    of: "History",
+    [
+      "Clearing", "Consensus", "Execution", "FuzzTargets", "Gossip", "Governance", "InterchainSimulator", "Ledger",
+      "Primitives", "Reference", "Wire",
+    ], settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
   .testTarget(name: "BarrierModelTests", dependencies: ["Sealing", "TestSupport"], swiftSettings: strict),
   .testTarget(
@@ -359,7 +364,8 @@ let shell: [Target] = [
     name: "TextFuzzTargets",
     dependencies: [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets",
-      "Governance", "Ledger", "Maintenance", "Node", "Outage", "CSV", "OptionChains", "Platform", "Primitives",
+      "Governance", "Interchain", "Ledger",
+      "Maintenance", "Node", "Outage", "CSV", "OptionChains", "Platform", "Primitives",
       "Replica", "SealQueue", "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
     ],
     path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
@@ -367,7 +373,8 @@ let shell: [Target] = [
     of: "Node",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip",
-      "Governance", "Ledger", "LinkProxy", "OptionChains", "Platform", "Pricing", "Primitives", "Reference",
+      "Governance", "Interchain", "InterchainSimulator", "Ledger", "LinkProxy", "Links", "Shards",
+      "OptionChains", "Platform", "Pricing", "Primitives", "Reference",
       "Reliability",
       "Replica", "SealQueue", "Server", "Simulator", "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets",
       "Training", "Transport", "Tuning", "Verifier", "Wire",
