@@ -22,7 +22,10 @@ struct SwapListCommand: AsyncParsableCommand {
   func run() async throws {
     let owner: AccountID = try KeyLocator(socket: socket.socket).account(payer)
     let locks: [SwapLock] = try await socket.api.swapLocks(of: owner, timeout: timeout.timeout.duration)
-    if json.json { return Terminal.output.line(JSONText.render(["locks": .array(locks.map { .object($0.document) })])) }
+    if json.json {
+      return Terminal.output.line(
+        JSONText.render(JSONValue.object(["locks": .array(locks.map { .object($0.document) })])))
+    }
     if locks.isEmpty { return Terminal.output.line("no open locks") }
     for (place, lock) in locks.enumerated() {
       if place > 0 { Terminal.output.line("") }
@@ -72,7 +75,7 @@ struct SwapCheckCommand: AsyncParsableCommand {
     let time: String = ISO8601.format(refund * Duration64.second)
     if json.json {
       return Terminal.output.line(
-        JSONText.render(.object(lock.document.merging(["coinRefundAt": .string(time)]) { $1 })))
+        JSONText.render(JSONValue.object(lock.document.merging(["coinRefundAt": .string(time)]) { $1 })))
     }
     var facts: Facts = lock.facts
     facts.add("coin refund", "\(time) at the latest")
