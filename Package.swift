@@ -325,6 +325,23 @@ let shell: [Target] = [
     ]),
   tests(of: "Feeder", ["Clearing", "Client", "Node", "Platform", "Primitives", "SmileFit"], settings: unoptimised),
   module(
+    "ShardServices",
+    [
+      "APIModel", "CLinux", "Clearing", "Client", "Consensus", "Execution", "Interchain", "Ledger", "Platform",
+      "Primitives", "Segments", "Shards", "Sodium", "Throttle", "Wire",
+    ],
+    [
+      .product(name: "HTTPTypes", package: "swift-http-types"), .product(name: "Hummingbird", package: "hummingbird"),
+      .product(name: "HummingbirdCore", package: "hummingbird"), .product(name: "Logging", package: "swift-log"),
+      .product(name: "NIOCore", package: nio),
+    ]),
+  tests(
+    of: "ShardServices",
+    [
+      "Client", "Execution", "InterchainSimulator", "Ledger", "Platform", "Primitives", "Segments", "Shards", "Sodium",
+      "Wire", .product(name: "Logging", package: "swift-log"),
+    ], settings: unoptimised),
+  module(
     "Maintenance",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "Execution", "Ledger", "Node", "Platform",

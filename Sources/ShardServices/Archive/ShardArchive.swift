@@ -1,0 +1,167 @@
+// The files that one process keeps of one shard. It knows nothing of the anchor: `ShardHistory` decides what belongs here.
+
+import Glibc
+import Platform
+import Primitives
+public import Shards
+import Synchronization
+
+/// A directory whose files are each written whole and durably, or not at all. A file that turns out damaged counts as absent.
+public final class ShardArchive: Sendable {
+  struct Entry: Sendable {
+    let checkpoint: ShardCheckpoint
+    let hash: Digest
+    let size: Int
+
+    init(_ checkpoint: ShardCheckpoint, size: Int) {
+      self.checkpoint = checkpoint
+      hash = checkpoint.hash
+      self.size = size
+    }
+  }
+
+  public let directory: String
+  /// The directory, locked; -1 for a reader.
+  private let lock: Int32
+  private let entries: Mutex<[ArchiveItem: Entry]> = Mutex([:])
+  private let onDamage: @Sendable (ArchiveItem, String) -> Void
+
+  /// Opens or creates the directory, and holds it against other writers.
+  public init(directory: String, onDamage: @escaping @Sendable (ArchiveItem, String) -> Void = { _, _ in }) throws {
+    self.directory = directory
+    self.onDamage = onDamage
+    try FileAccess.makeDirectory(directory, mode: 0o700)
+    lock = try Self.lock(directory)
+    for name in FileAccess.names(in: directory) where name.hasSuffix(".tmp") {
+      if ArchiveItem(fileName: String(name.prefix { $0 != "." })) != nil { unlink(directory + "/" + name) }
+    }
+    readHeaders()
+  }
+
+  /// Sees the files that are there now, beside the process that holds them, and changes none.
+  package init(reading directory: String) {
+    self.directory = directory
+    onDamage = { _, _ in }
+    lock = -1
+    readHeaders()
+  }
+
+  deinit {
+    guard lock >= 0 else { return }
+    flock(lock, LOCK_UN)
+    close(lock)
+  }
+
+  // MARK: - Reading
+
+  subscript(item: ArchiveItem) -> Entry? { entries.withLock { $0[item] } }
+
+  /// Ascending by number.
+  public var items: [ArchiveItem] {
+    entries.withLock { Array($0.keys) }.sorted { ($0.number, $0.kind) < ($1.number, $1.kind) }
+  }
+
+  /// The numbers of the snapshots, ascending.
+  package var snapshots: [UInt64] {
+    entries.withLock { $0.keys.filter { $0 == .snapshot($0.number) }.map(\.number) }.sorted()
+  }
+
+  /// The stored checkpoint of this number.
+  public func checkpoint(_ number: UInt64) -> ShardCheckpoint? {
+    (number == 0 ? self[.genesis] : self[.segment(number)] ?? self[.snapshot(number)])?.checkpoint
+  }
+
+  /// Reads a file and verifies its checksum.
+  func file(_ item: ArchiveItem) throws -> ArchiveFile {
+    do {
+      let file: ArchiveFile = try ArchiveFile(bytes: try FileAccess.read(path(item), limit: item.bytesMax))
+      guard file.header.item == item, file.header.checkpoint == self[item]?.checkpoint else {
+        throw ArchiveFault("it has been replaced")
+      }
+      return file
+    } catch {
+      throw discard(item, because: "\(error)")
+    }
+  }
+
+  /// The genesis, records or segment that a file holds.
+  public func payload(of item: ArchiveItem) throws -> [UInt8] { try file(item).payload }
+
+  /// Up to `count` bytes of a file, unverified. Nil if there is no such file.
+  func bytes(of item: ArchiveItem, from offset: Int, count: Int) -> [UInt8]? {
+    let descriptor: Int32 = open(path(item), O_RDONLY | O_NONBLOCK | O_CLOEXEC)
+    guard descriptor >= 0 else { return nil }
+    defer { close(descriptor) }
+    let available: Int = max(0, min(count, lseek(descriptor, 0, SEEK_END) - offset))
+    var bytes: [UInt8] = [UInt8](repeating: 0, count: available)
+    return pread(descriptor, &bytes, available, offset) == available ? bytes : nil
+  }
+
+  // MARK: - Writing
+
+  /// Replaces any segment of that number. Durable when it returns.
+  public func store(segment: [UInt8], of checkpoint: ShardCheckpoint) throws {
+    try store(ArchiveFile(.segment(checkpoint.number), of: checkpoint, payload: segment))
+  }
+
+  package func store(_ file: ArchiveFile) throws {
+    try FileAccess.write(file.bytes, to: path(file.header.item), mode: 0o600)
+    guard fsync(lock) == 0 else { throw Self.failure("sync", directory) }
+    entries.withLock { $0[file.header.item] = Entry(file.header.checkpoint, size: file.bytes.count) }
+  }
+
+  func remove(_ item: ArchiveItem) {
+    entries.withLock { $0[item] = nil }
+    if lock >= 0 { unlink(path(item)) }
+  }
+
+  /// Treats a file as absent from now on. It stays on disk until it is replaced, because the error may pass.
+  func discard(_ item: ArchiveItem, because reason: String) -> ArchiveFault {
+    guard entries.withLock({ $0.removeValue(forKey: item) }) != nil else { return ArchiveFault("\(item) is missing") }
+    onDamage(item, reason)
+    return ArchiveFault("\(item) is damaged: \(reason)")
+  }
+
+  /// Deletes the snapshots before this one, and the segments that it includes.
+  func removeAll(before snapshot: UInt64) {
+    for item in FileAccess.names(in: directory).compactMap(ArchiveItem.init(fileName:)) where item != .genesis {
+      if item.number < snapshot || item == .segment(snapshot) { remove(item) }
+    }
+  }
+
+  // MARK: - Opening
+
+  private func path(_ item: ArchiveItem) -> String { directory + "/" + item.fileName }
+
+  private func readHeaders() {
+    for item in FileAccess.names(in: directory).compactMap(ArchiveItem.init(fileName:)) {
+      let start: [UInt8] = bytes(of: item, from: 0, count: ArchiveFile.Header.bytesMax) ?? []
+      guard let header = try? ArchiveFile.Header(start), header.item == item else {
+        onDamage(item, "its header is unreadable")
+        continue
+      }
+      entries.withLock { $0[item] = Entry(header.checkpoint, size: Int(FileAccess.size(of: path(item)))) }
+    }
+  }
+
+  /// Also makes durable what a killed process renamed last, and the directory's own name.
+  private static func lock(_ directory: String) throws(CommandFailure) -> Int32 {
+    let descriptor: Int32 = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    guard descriptor >= 0 else { throw failure("open", directory) }
+    guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+      close(descriptor)
+      throw CommandFailure(.failed, "another process uses \(directory)", hint: "give each process its own --dir")
+    }
+    fsync(descriptor)
+    let parent: Int32 = openat(descriptor, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    if parent >= 0 {
+      fsync(parent)
+      close(parent)
+    }
+    return descriptor
+  }
+
+  private static func failure(_ verb: String, _ path: String) -> CommandFailure {
+    CommandFailure(.failed, "cannot \(verb) \(path): \(String(cString: strerror(errno)))")
+  }
+}

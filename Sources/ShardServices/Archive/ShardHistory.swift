@@ -1,0 +1,105 @@
+// Keeps an archive complete and small: fetches what it lacks, replaces old segments by snapshots, and rereads its files.
+
+package import Execution
+package import Logging
+import Platform
+import Primitives
+import Segments
+package import Shards
+
+/// Every file is checked against a checkpoint that the anchor names, or a predecessor of one, before it is stored.
+package struct ShardHistory {
+  /// A snapshot is due when the segments since the last one outweigh it. Writing snapshots then costs no more than storing
+  /// segments. The two floors keep a small state from being written for every segment, and bound the number of files.
+  private static let segmentWeightMin: Int = 64 << 10
+  private static let snapshotWeightMin: Int = 1 << 20
+
+  package let archive: ShardArchive
+  package let sources: ArchiveSources
+  let terms: ShardTerms
+  let log: Logger
+
+  package init(archive: ShardArchive, sources: ArchiveSources, terms: ShardTerms, log: Logger) {
+    self.archive = archive
+    self.sources = sources
+    self.terms = terms
+    self.log = log
+  }
+
+  /// Fetches the genesis if the archive has none.
+  package func genesis() async throws -> Genesis {
+    if let genesis = try? archive.genesis() { return genesis }
+    let file: ArchiveFile = try await sources.genesis(terms)
+    try keep(file)
+    return try file.genesis()
+  }
+
+  /// The records at `target`, after fetching whatever leads there. `accepted` is the number of the last accepted checkpoint.
+  package func state(at target: CheckpointID, from known: ShardState?, accepted: UInt64) async throws -> ShardState {
+    try await complete(to: target, from: known?.checkpoint.id, accepted: accepted)
+    return try archive.state(at: target, from: known)
+  }
+
+  /// Makes sure of every segment up to `target`, back to `known` or to the records at an accepted checkpoint.
+  package func complete(to target: CheckpointID, from known: CheckpointID? = nil, accepted: UInt64) async throws {
+    var cursor: CheckpointID = target
+    var acceptedHashes: Set<Digest> = []
+    while cursor != known {
+      if cursor.number <= accepted {
+        if archive.holdsRecords(at: cursor) { return }
+        acceptedHashes.insert(cursor.hash)
+      }
+      if cursor.number == 0 { return try keep(await sources.genesis(terms)) }
+      if let stored = archive.segment(cursor) {
+        cursor = stored.predecessorID
+        continue
+      }
+      let file: ArchiveFile
+      do {
+        file = try await sources.segment(cursor)
+      } catch {
+        // The sources may have compacted this segment away.
+        guard !acceptedHashes.isEmpty, let snapshot = try? await sources.snapshot(among: acceptedHashes) else {
+          throw error
+        }
+        return try keep(snapshot)
+      }
+      try keep(file)
+      cursor = file.header.checkpoint.predecessorID
+    }
+  }
+
+  /// Writes a snapshot of `state` when one is due, and deletes what the newest accepted snapshot replaces. The snapshot may be
+  /// ahead of `accepted`, so that no second copy of the records is needed. `isUrgent` is for an archive with a gap.
+  package func compact(_ state: ShardState?, accepted: UInt64, isUrgent: Bool = false) throws {
+    let newest: UInt64 = archive.snapshots.last ?? 0
+    if let state, newest <= accepted, state.checkpoint.number > newest,
+      isUrgent || isSnapshotDue(at: state.checkpoint.number, after: newest)
+    {
+      let item: ArchiveItem = .snapshot(state.checkpoint.number)
+      try archive.store(ArchiveFile(item, of: state.checkpoint, payload: state.records.snapshot))
+      log.info("wrote \(item)", metadata: ["records": "\(state.records.count)"])
+    }
+    guard let base = archive.snapshots.last(where: { $0 <= accepted }),
+      archive.items.contains(where: { $0 != .genesis && ($0.number < base || $0 == .segment(base)) })
+    else { return }
+    // From here on this file is the only way to the accepted state.
+    _ = try archive.file(.snapshot(base))
+    archive.removeAll(before: base)
+  }
+
+  private func isSnapshotDue(at number: UInt64, after snapshot: UInt64) -> Bool {
+    let weights: [Int] = archive.items.filter {
+      $0 == .segment($0.number) && (snapshot + 1...number).contains($0.number)
+    }
+    .map { max(archive[$0]?.size ?? 0, Self.segmentWeightMin) }
+    return weights.reduce(0, +) >= max(archive[.snapshot(snapshot)]?.size ?? 0, Self.snapshotWeightMin)
+  }
+
+  private func keep(_ file: ArchiveFile) throws {
+    try archive.store(file)
+    let isRoutine: Bool = file.header.item == .segment(file.header.item.number)
+    log.log(
+      level: isRoutine ? .debug : .info, "fetched \(file.header.item)", metadata: ["bytes": "\(file.bytes.count)"])
+  }
+}

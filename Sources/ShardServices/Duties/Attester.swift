@@ -1,0 +1,78 @@
+// An anchor validator's duties: stores and attests segments (SHARD-6), judges disputes (SHARD-8), values exits (SHARD-11).
+
+import Ledger
+import Logging
+import Platform
+import Primitives
+import Shards
+
+struct Attester: Duty {
+  /// At the newest checkpoint whose segment is stored and has given its root.
+  private var state: ShardState?
+  private var refused: RefusedSegment?
+  private let replay: ReplayRunner = ReplayRunner(isBackground: true)
+
+  mutating func pass(_ view: AnchorView, in session: ShardSession) async {
+    await session.attempt("dispute") { try await judge(view, in: session) }
+    await session.attempt("following") { try await follow(view, in: session) }
+    await session.attempt("attesting") { try await attest(view, in: session) }
+    await session.giveNotice(view)
+    await session.prepareClaims(view, state: state)
+    await session.attempt("payouts") { try await votePayouts(view, in: session) }
+    await session.keepArchive(view, state: state, upTo: state?.checkpoint.id)
+  }
+
+  private mutating func follow(_ view: AnchorView, in session: ShardSession) async throws {
+    let chain: [CheckpointID] = [view.acceptedID] + view.undecided.map(\.id)
+    // The state is behind the accepted checkpoint, or at one that has been reverted.
+    if state.map({ !chain.contains($0.checkpoint.id) }) ?? true {
+      _ = try await session.history.genesis()
+      state = try await session.history.state(at: view.acceptedID, from: state, accepted: view.accepted)
+    }
+    let deadline: Instant = Clock.monotonic + Duration64.second
+    for id in chain where id.number > state?.checkpoint.number ?? 0 && Clock.monotonic < deadline {
+      if let refused, refused.number == id.number { throw refused }
+      do {
+        state = try await session.history.state(at: id, from: state, accepted: view.accepted)
+      } catch let error as RefusedSegment {
+        refused = error
+        throw error
+      }
+    }
+  }
+
+  private func attest(_ view: AnchorView, in session: ShardSession) async throws {
+    guard view.record.status == .open, let followed: UInt64 = state?.checkpoint.number else { return }
+    for (id, record) in view.undecided where id.number <= followed && record.phase == .signed {
+      guard record.attestations.choice(of: session.anchor.publicKey) == nil, session.archive.segment(id) != nil,
+        try await session.anchor.send(.attest(id))
+      else { continue }
+      session.log.info(
+        "attested checkpoint \(id.number)", metadata: ["bytes": "\(session.archive[.segment(id.number)]?.size ?? 0)"])
+    }
+  }
+
+  private func judge(_ view: AnchorView, in session: ShardSession) async throws {
+    guard let (id, record) = view.undecided.first, record.phase == .challenged,
+      record.verdicts.choice(of: session.anchor.publicKey) == nil
+    else { return replay.stop() }
+    guard
+      let outcome: ReplayOutcome = try await replay.outcome(of: id, accepted: view.accepted, history: session.history)
+    else { return }
+    switch outcome {
+    case .valid, .invalid:
+      guard try await session.anchor.send(.verdict(id, isValid: outcome == .valid)) else { return }
+      session.log.notice("voted that checkpoint \(id.number) is \(outcome)")
+    case .needsVersion, .crashes:
+      throw CommandFailure(.failed, "no verdict on checkpoint \(id.number): it is \(outcome)")
+    }
+  }
+
+  private func votePayouts(_ view: AnchorView, in session: ShardSession) async throws {
+    guard view.record.status == .valuing, let root: SumTree.Node = session.payouts?.root,
+      view.record.payoutVotes.choice(of: session.anchor.publicKey) != ShardRecord.choice(for: root),
+      try await session.anchor.send(.payouts(shard: view.record.id, root: root))
+    else { return }
+    session.log.notice("voted for the payouts")
+  }
+}

@@ -1,0 +1,79 @@
+// The replay's worker on real segments, and its parent with shell scripts that die in chosen ways.
+
+import Platform
+import Primitives
+import Segments
+import Shards
+import Testing
+import ShardServices
+
+@Suite struct ReplayTests {
+  private let scratch = Scratch()
+  private let chain: Chain
+  private let archive: ShardArchive
+
+  init() throws {
+    chain = try Chain.shared.get()
+    archive = try scratch.archive("a")
+    try chain.fill(archive, 1...3)
+  }
+
+  private func replay(_ id: CheckpointID, by worker: inout ReplayWorker) throws -> ReplayReport {
+    let job = try #require(ReplayJob(line: ReplayJob(id: id, period: chain.terms.periods.segment).line))
+    return ReplayReport(line: worker.replay(job) { _ in }.line)
+  }
+
+  /// The outcome, and how many errors came before it; nil after `errorsMax`.
+  private func outcome(of script: String, errorsMax: Int) async throws -> (outcome: ReplayOutcome?, errors: Int) {
+    let runner = ReplayRunner(isBackground: true, program: ["/bin/sh", "-c", "ulimit -c 0; read job; " + script, "sh"])
+    let history = try chain.history(archive)
+    var errors = 0
+    while errors < errorsMax {
+      do {
+        if let outcome = try await runner.outcome(of: chain.id(3), accepted: 0, history: history) {
+          return (outcome, errors)
+        }
+      } catch is CommandFailure {
+        errors += 1
+      }
+      try await Task.sleep(for: .milliseconds(5))
+    }
+    return (nil, errors)
+  }
+
+  @Test func theWorkerTellsValidFromForged() throws {
+    var worker = ReplayWorker(directory: archive.directory)
+    #expect(try replay(chain.id(2), by: &worker) == .valid)
+    #expect(try replay(chain.id(3), by: &worker) == .valid)
+    let thief = AccountID(chain.terms.committee[0])
+    let forged = try #require(chain.segments[4]?.minting(1, for: thief, over: chain.states[3].records))
+    try archive.store(segment: forged.bytes, of: forged.checkpoint)
+    #expect(try replay(forged.checkpoint.id, by: &worker) == .invalid(SegmentFault.wrongRoot.description))
+    #expect(try replay(chain.id(1), by: &worker) == .valid)
+  }
+
+  @Test(arguments: ["genesis", "segment-1", "segment-3"]) func damageIsNoVerdict(_ file: String) throws {
+    try scratch.damage("a/" + file)
+    var worker = ReplayWorker(directory: archive.directory)
+    let report = try replay(chain.id(3), by: &worker)
+    guard case .failed = report else { throw ArchiveFault("\(report)") }
+  }
+
+  @Test func aKilledChildIsStartedAgain() async throws {
+    let script = "[ -e \"$2/once\" ] && echo valid && read more; : > \"$2/once\"; echo progress 0 0; kill -KILL $$"
+    let result = try await outcome(of: script, errorsMax: 5)
+    #expect(result.outcome == .valid && result.errors == 1)
+  }
+
+  @Test(arguments: [
+    "echo progress 0 0; kill -KILL $$", "kill -ILL $$", "echo progress 0 0", "printf valid", "echo what",
+  ])
+  func otherEndsNeverGiveAnOutcome(_ script: String) async throws {
+    #expect(try await outcome(of: script, errorsMax: 5).outcome == nil)
+  }
+
+  @Test func onlyRepeatedTrapsDuringExecutionCountAgainstASegment() async throws {
+    let result = try await outcome(of: "echo progress 0 0; kill -ILL $$", errorsMax: 5)
+    #expect(result.outcome == .crashes && result.errors == 2)
+  }
+}
