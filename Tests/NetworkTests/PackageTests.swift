@@ -22,7 +22,8 @@ extension NetworkTests {
 
     private static let units = [
       "novation.service", "novation@.service", "novation-backup.service", "novation-backup@.service",
-      "novation-oracle.service",
+      "novation-oracle.service", "novation-relay@.service", "novation-shard-sign@.service",
+      "novation-shard-attest@.service", "novation-watch@.service",
     ]
 
     @Test(.enabled(if: access(analyze, X_OK) == 0, "no systemd-analyze on this machine"), arguments: units)
