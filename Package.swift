@@ -353,6 +353,7 @@ let shell: [Target] = [
       "APIModel", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Coin", "Consensus", "Execution", "Gossip",
       "Governance", "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica",
       "Simulator", "SmileFit", "Sodium", "StateSync", "Storage", "Threshold", "Training", "Transport", "Tuning", "Wire",
+      "Segments", "Shards",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
@@ -366,6 +367,7 @@ let shell: [Target] = [
       "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival",
       "Verifier", "Training", "Tuning", "Wire",
       "Interchain", "Ledger", "Swaps",
+      "Segments", "Shards",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,

@@ -50,6 +50,10 @@ public struct DevnetOptions: Sendable {
   public var hasTradingListener: Bool = false
   /// Another devnet, whose named keys, seed, market clock and instruments the new one takes over.
   public var model: Devnet?
+  /// Makes the network an anchor.
+  public var shards: DevnetShardPlan?
+  /// Makes the network a shard: its genesis but for the validators.
+  var shardGenesis: GenesisFile?
   public var logLevel = LogLevel.info
   /// Ports that the caller has reserved, and the entries of `network.peers`, for the first nodes.
   var ports: [UInt16] = []
@@ -90,7 +94,8 @@ public struct Devnet: Sendable {
       throw DevnetError("a devnet can have 0 to \(observersMax) observers, not \(options.observers)")
     }
     let nodes = 0..<options.validators + options.observers
-    guard layout.socket(nodes.upperBound - 1).utf8.count <= socketPathMax else {
+    let shardBytes: Int = options.shards == nil ? 0 : "/shard00".utf8.count
+    guard layout.socket(nodes.upperBound - 1).utf8.count + shardBytes <= socketPathMax else {
       throw DevnetError(
         "\(layout.directory) is too long for a Unix socket (at most \(socketPathMax) bytes with the node's directory and /novation.sock); choose a shorter one"
       )
@@ -104,15 +109,18 @@ public struct Devnet: Sendable {
       )
     }
     let modelGenesis: GenesisFile? = try options.model.map { try GenesisFile.load($0.layout.genesis) }
+    guard modelGenesis?.anchor == nil else { throw DevnetError("a shard cannot be a model; name its anchor") }
     try FileAccess.makeDirectory(layout.directory, mode: 0o700)
     if let model = options.tuningModel {
       try FileAccess.write(Array(model.text.utf8), to: layout.tuningModel, mode: 0o600)
     }
     var names = DevnetLayout.traders
     names += [DevnetLayout.custodian, DevnetLayout.authority]
+    if options.shards != nil { names += [DevnetShard.relayerKey, DevnetShard.watcherKey] }
     var keys: [String: PublicKey] = [:]
     for name in names {
-      let file: KeyFile = try options.model?.layout.keys.load(name).file ?? .clear(SigningKey.generate(), name: name)
+      let source: Devnet? = options.model.flatMap { $0.document.keys.contains { $0.name == name } ? $0 : nil }
+      let file: KeyFile = try source?.layout.keys.load(name).file ?? .clear(SigningKey.generate(), name: name)
       try layout.keys.add(file)
       keys[name] = file.publicKey
     }
@@ -169,6 +177,10 @@ public struct Devnet: Sendable {
       )
       file.instruments = modelGenesis.instruments
     }
+    if let shard: GenesisFile = options.shardGenesis {
+      file = shard
+      file.validators = validators
+    }
     let genesis = try file.genesis()
     try FileAccess.write(Array(file.render().utf8), to: layout.genesis, mode: 0o600, isNew: true)
     var listeners: [String?] = []
@@ -196,7 +208,8 @@ public struct Devnet: Sendable {
           url: trading[$0].map { "http://\($0)" })
       },
       keys: names.map { .init(name: $0, path: layout.keys.path(of: $0), account: keys[$0]?.hex ?? "") },
-      seed: options.model?.document.seed ?? options.seed)
+      seed: options.model?.document.seed ?? options.seed, shardPlan: options.shards,
+      anchorChainId: file.anchor?.chain)
     try FileAccess.write(Array(JSONText.render(document).utf8), to: layout.document, mode: 0o600)
     return try Devnet(at: directory)
   }
@@ -286,9 +299,20 @@ public struct Devnet: Sendable {
     }
     guard !isRunning(node) else { return }
     let claim = document.nodes[node].protocolVersion.map { ["--claimed-version", String($0)] } ?? []
+    // A shard's prices come from its anchor.
+    let prices: [String] = document.anchorChainId == nil ? ["--synthetic-seed", String(document.seed)] : []
     document.nodes[node].pid = try process(node).start(
-      ["start", "--config", layout.configuration(node), "--synthetic-seed", String(document.seed)] + claim
+      ["start", "--config", layout.configuration(node)] + prices + claim
         + (clockAhead == 0 ? [] : ["--clock-ahead=\(clockAhead)"]))
+    try save()
+  }
+
+  mutating func add(_ shard: DevnetShardEntry) throws {
+    document.shards = (document.shards ?? []) + [shard]
+    try save()
+  }
+
+  private func save() throws {
     try FileAccess.write(Array(JSONText.render(document).utf8), to: layout.document, mode: 0o600)
   }
 
@@ -356,7 +380,7 @@ public struct Devnet: Sendable {
   }
 
   /// The first prices are there: whatever is listed can be traded. True too where nothing is listed.
-  private func hasMarks() async -> Bool {
+  func hasMarks() async -> Bool {
     let client = HTTPClient(socket: layout.socket(0))
     defer { client.close() }
     guard let reply = try? await client.send(.get("/v1/instruments?consistency=local"), timeout: .seconds(2)),

@@ -63,6 +63,11 @@ public struct DevnetDocument: Codable, Sendable {
   public var keys: [Key]
   /// Seed of the synthetic market.
   public var seed: UInt64
+  /// Only on an anchor.
+  public var shardPlan: DevnetShardPlan?
+  public var shards: [DevnetShardEntry]?
+  /// Only on a shard.
+  public var anchorChainId: String?
 
   public var validatorCount: Int { nodes.prefix { $0.name.hasPrefix("node") }.count }
 

@@ -28,6 +28,12 @@ public struct DevnetStatusDocument: Codable, Sendable {
   public var nodes: [Node]
   /// Null where no two nodes answer.
   public var agreement: Agreement?
+  /// Left out where the devnet has none.
+  public var shards: [DevnetShardStatus]?
+
+  public var hasDifferentRoots: Bool {
+    agreement?.rootsEqual == false || shards?.contains(where: \.network.hasDifferentRoots) == true
+  }
 }
 
 extension Devnet {
@@ -41,7 +47,8 @@ extension Devnet {
           status: running ? await status(of: node) : nil))
     }
     return DevnetStatusDocument(
-      directory: layout.directory, chainId: document.chainId, nodes: nodes, agreement: await agreement(nodes))
+      directory: layout.directory, chainId: document.chainId, nodes: nodes, agreement: await agreement(nodes),
+      shards: await DevnetShards(of: self).status())
   }
 
   private func agreement(_ nodes: [DevnetStatusDocument.Node]) async -> DevnetStatusDocument.Agreement? {
@@ -75,6 +82,7 @@ extension DevnetStatusDocument {
     ])
     for node in nodes { table.add(Self.cells(of: node)) }
     return table.render(style: style) + conclusion(style) + "\n"
+      + (shards ?? []).map { $0.render(style: style) }.joined()
   }
 
   private static func cells(of node: Node) -> [TextTable.Cell] {

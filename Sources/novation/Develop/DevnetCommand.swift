@@ -12,7 +12,7 @@ struct DevnetCommand: AsyncParsableCommand {
     discussion: """
       One directory holds everything: genesis.json, keys/NAME.key (unencrypted, for tests only), and a nodeK/ or \
       observerK/ directory for each validator or observer, with its configuration, socket, process ID, log and \
-      ledger.
+      ledger. Each shardK/ is a devnet of its own, and also has a directory for each service.
       """,
     subcommands: [Up.self, Down.self, Status.self, Restart.self])
 
@@ -20,6 +20,17 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(help: "Directory of the network.") var dir: String
 
     func open() throws -> Devnet { try explained { try Devnet(at: dir) } }
+  }
+
+  /// Stops a network with its shards.
+  /// - Returns: what was running, such as "4 nodes"; nil if nothing was.
+  private static func stop(_ devnet: Devnet) async -> String? {
+    let progress: Progress = Progress("stopping")
+    defer { progress.finish() }
+    let shards: (nodes: Int, services: Int) = await DevnetShards(of: devnet).stop { progress.update($0) }
+    let nodes: Int = shards.nodes + (await devnet.stopAll { progress.update($0) })
+    guard nodes + shards.services > 0 else { return nil }
+    return "\(nodes) nodes" + (shards.services > 0 ? " and \(shards.services) services" : "")
   }
 
   struct Up: AsyncParsableCommand {
@@ -73,8 +84,12 @@ struct DevnetCommand: AsyncParsableCommand {
         "Give a new network the traders' keys, clock, prices and instruments of this devnet, so that the two can be linked.",
         valueName: "dir"), completion: .directory)
     var like: String?
+    @OptionGroup(title: "Shards") var sharding: DevnetShardOptions
 
     func validate() throws {
+      if sharding.shards != nil, let protocolVersion, !ProtocolRules(version: protocolVersion).connectsNetworks {
+        throw ValidationError("--shards needs protocol version 2 or later.")
+      }
       if like != nil, clockStart != nil || clockRate != nil || seed != nil || noInstruments || accounts != nil {
         throw ValidationError(
           "--like cannot be combined with --clock-start, --clock-rate, --seed, --no-instruments or --accounts.")
@@ -109,7 +124,7 @@ struct DevnetCommand: AsyncParsableCommand {
     func run() async throws {
       var devnet = try explained { try Devnet.exists(at: directory.dir) ? existing() : create() }
       let alreadyRunning = devnet.runningCount
-      if alreadyRunning == devnet.nodeCount {
+      if alreadyRunning == devnet.nodeCount, DevnetShards(of: devnet).areAllRunning {
         Terminal.error.line("the network in \(devnet.layout.directory) is already running")
       } else {
         try await start(&devnet)
@@ -118,6 +133,10 @@ struct DevnetCommand: AsyncParsableCommand {
       for node in devnet.document.nodes where !json {
         if let listener = node.listener { Terminal.output.line("\(node.name): http://\(listener)/") }
         if let url = node.url { Terminal.output.line("\(node.name): --node \(url)") }
+      }
+      for shard in devnet.document.shards ?? [] where !json {
+        Terminal.output.line("\(shard.name): --socket \(shard.socket)")
+        Terminal.output.line("\(shard.name): archive at \(shard.archive)")
       }
       guard !detach else {
         if !json { Terminal.output.write(await devnet.statusDocument().render(style: Terminal.output.style)) }
@@ -133,7 +152,7 @@ struct DevnetCommand: AsyncParsableCommand {
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
         || protocolVersion != nil || heartbeat != nil || tuning != nil || tuningModel != nil
-        || protected || noSealing || noFallback || like != nil
+        || protected || noSealing || noFallback || like != nil || sharding.conflicts(with: devnet.document.shardPlan)
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || (trading && devnet.document.nodes.allSatisfy { $0.url == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
@@ -170,6 +189,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.hasDashboard = dashboard
       options.hasTradingListener = trading
       options.model = try like.map(Devnet.init(at:))
+      options.shards = try sharding.plan(anchorValidators: options.validators)
       return try Devnet.create(at: directory.dir, options: options)
     }
 
@@ -179,9 +199,17 @@ struct DevnetCommand: AsyncParsableCommand {
       do {
         try devnet.startAll()
         try await devnet.waitReady(timeoutSeconds: devnet.startSeconds) { progress.update($0) }
+        guard devnet.document.shardPlan != nil else { return }
+        let isDone: Bool? = try await StopSignals.unlessStopped { [devnet] in
+          var shards: DevnetShards = DevnetShards(of: devnet)
+          try await shards.start { progress.update($0) }
+          return true
+        }
+        guard isDone == true else { throw CommandFailure(.failed, "interrupted") }
+        devnet = try Devnet(at: directory.dir)
       } catch {
         progress.finish()
-        await devnet.stopAll()
+        _ = await DevnetCommand.stop((try? Devnet(at: directory.dir)) ?? devnet)
         throw CommandFailure(.failed, "\(error)", hint: "the nodes were stopped again")
       }
     }
@@ -199,10 +227,9 @@ struct DevnetCommand: AsyncParsableCommand {
         let lines = (title + text).split(separator: "\n", omittingEmptySubsequences: false)
         terminal.write("\u{1b}[H" + lines.map { $0 + "\u{1b}[K" }.joined(separator: "\n") + "\u{1b}[J")
       }
-      let progress = Progress("stopping", terminal: terminal)
-      let count = await devnet.stopAll { progress.update($0) }
-      progress.finish()
-      terminal.line("stopped \(count) nodes; `novation devnet up --dir \(directory.dir)` starts them again")
+      terminal.line(
+        "stopped \(await DevnetCommand.stop(devnet) ?? "0 nodes"); `novation devnet up --dir \(directory.dir)` starts them again"
+      )
     }
   }
 
@@ -211,10 +238,8 @@ struct DevnetCommand: AsyncParsableCommand {
     @OptionGroup var directory: Directory
 
     func run() async throws {
-      let progress = Progress("stopping")
-      let count = await (try directory.open()).stopAll { progress.update($0) }
-      progress.finish()
-      Terminal.error.line(count == 0 ? "nothing was running" : "stopped \(count) nodes")
+      let stopped: String? = await DevnetCommand.stop(try directory.open())
+      Terminal.error.line(stopped.map { "stopped \($0)" } ?? "nothing was running")
     }
   }
 
@@ -232,7 +257,7 @@ struct DevnetCommand: AsyncParsableCommand {
       } else {
         Terminal.output.write(status.render(style: Terminal.output.style))
       }
-      if status.agreement?.rootsEqual == false {
+      if status.hasDifferentRoots {
         throw CommandFailure(.failed, "the nodes' state roots differ")
       }
     }

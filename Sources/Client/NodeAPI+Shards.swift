@@ -1,0 +1,35 @@
+// The documents about shards, decoded.
+
+public import APIModel
+public import Platform
+public import Primitives
+
+extension NodeAPI {
+  /// An anchor's shards and registrations, or a shard's link to its anchor.
+  public func shards(owner: AccountID? = nil, timeout: Duration) async throws(CommandFailure) -> ShardsDocument {
+    try await typed(RequestPath("shards").with("owner", owner?.hex), timeout)
+  }
+
+  /// One shard of an anchor, by name or chain ID.
+  public func shard(
+    _ name: String, owner: AccountID? = nil, timeout: Duration
+  ) async throws(CommandFailure) -> ShardDocument {
+    do {
+      return try await typed(RequestPath("shards", name.lowercased()).with("owner", owner?.hex), timeout)
+    } catch {
+      guard error.code == .failed, (try? await shards(timeout: timeout))?.home != nil else { throw error }
+      throw CommandFailure(.failed, "this node belongs to a shard", hint: "give a node of its anchor")
+    }
+  }
+
+  private func typed<Document: Decodable>(
+    _ path: RequestPath, _ timeout: Duration
+  ) async throws(CommandFailure) -> Document {
+    let bytes: [UInt8] = try await body(.get(Self.limited(path, timeout)), timeout)
+    do {
+      return try JSONText.read(Document.self, bytes)
+    } catch {
+      throw Self.failure(.malformed("\(error)"))
+    }
+  }
+}
