@@ -200,9 +200,16 @@ let tested: [Target] = [
   tests(
     of: "Shards",
     [
-      "Clearing", "Execution", "Interchain", "InterchainSimulator", "Ledger", "Primitives", "Sodium", "Threshold",
-      "Wire",
+      "Clearing", "Consensus", "Execution", "Interchain", "InterchainSimulator", "Ledger", "Primitives", "Sodium",
+      "Threshold", "Wire",
     ], settings: unoptimised),
+  tests(
+    of: "Links",
+    [
+      "Clearing", "Consensus", "Execution", "Interchain", "InterchainSimulator", "Ledger", "Primitives", "Sodium",
+      "Threshold", "Wire",
+    ],
+    settings: unoptimised),
   tests(
     of: "InterchainSimulator",
     [
