@@ -389,10 +389,10 @@ let shell: [Target] = [
   .target(
     name: "TextFuzzTargets",
     dependencies: [
-      "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets",
-      "Governance", "Interchain", "Ledger",
-      "Maintenance", "Node", "Outage", "CSV", "OptionChains", "Platform", "Primitives",
-      "Replica", "SealQueue", "Server", "Simulator", "Sodium", "Threshold", "Verifier", "Wire",
+      "APIModel", "CSV", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets",
+      "Governance", "Interchain", "InterchainSimulator", "Ledger", "Maintenance", "Node", "OptionChains", "Outage",
+      "Platform", "Primitives", "Replica", "SealQueue", "Server", "Simulator", "Sodium", "Threshold", "Verifier",
+      "Wire",
     ],
     path: "Tests/TextFuzzTargets", swiftSettings: unoptimised),
   tests(
