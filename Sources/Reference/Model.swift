@@ -119,6 +119,7 @@ public struct Model: Sendable {
       case .place(let order): order.postOnly ? 1 : 2
       case .placeInVolatility(let wanted): wanted.order.postOnly ? 1 : 2
       case .quote: 1
+      case .interchain(let request): request.system == .delivery ? 0 : 2
       case .amend, .withdraw, .transfer, .bid, .backstop, .fund, .createCombo, .negotiate, .delegate, .proposeChange,
         .approveChange, .withdrawChange, .standby, .report, .trigger, .linked, .postBond, .releaseBond, .reportEvidence,
         .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .sealed:
