@@ -21,23 +21,23 @@ import Wire
   @Test func aQuorumOfValidatorsAdmitsAShard() {
     let world = World(.founded)
     let (validators, approval) = (world.anchor.validators, ShardAction.approve(terms: world.terms.hash))
-    #expect(world.send(.register(world.terms), by: world.alice) == .notAuthorized)
-    #expect(world.send(approval, by: validators[0]) == .unknownShard)
-    #expect(world.send(.register(world.terms), by: validators[0]) == nil)
-    #expect(world.send(approval, by: validators[0]) == .alreadyVoted)
-    #expect(world.send(approval, by: world.alice) == .notAuthorized)
-    #expect(world.send(approval, by: validators[1]) == nil)
-    #expect(world.send(.deposit(shard: world.id, amount: 1), by: world.alice) == .unknownShard)
-    #expect(world.send(approval, by: validators[2]) == nil)
-    #expect(world.record.status == .bonding)
-    #expect(world.registry.directory.shard(named: "east") == world.id)
+    expect(world.send(.register(world.terms), by: world.alice), is: .notAuthorized)
+    expect(world.send(approval, by: validators[0]), is: .unknownShard)
+    expect(world.send(.register(world.terms), by: validators[0]), is: nil)
+    expect(world.send(approval, by: validators[0]), is: .alreadyVoted)
+    expect(world.send(approval, by: world.alice), is: .notAuthorized)
+    expect(world.send(approval, by: validators[1]), is: nil)
+    expect(world.send(.deposit(shard: world.id, amount: 1), by: world.alice), is: .unknownShard)
+    expect(world.send(approval, by: validators[2]), is: nil)
+    expect(world.record.status, is: .bonding)
+    expect(world.registry.directory.shard(named: "east"), is: world.id)
     #expect(world.registry.directory.proposals.isEmpty)
-    #expect(world.send(approval, by: validators[3]) == .alreadyDecided)
+    expect(world.send(approval, by: validators[3]), is: .alreadyDecided)
     var twin = world.terms
     twin.chain = digest(1)
-    #expect(world.send(.register(twin), by: validators[0]) == .alreadyExists)
+    expect(world.send(.register(twin), by: validators[0]), is: .alreadyExists)
     (twin.chain, twin.name) = (world.id, "west")
-    #expect(world.send(.register(twin), by: validators[0]) == .alreadyExists)
+    expect(world.send(.register(twin), by: validators[0]), is: .alreadyExists)
     world.audit()
   }
 
@@ -46,9 +46,9 @@ import Wire
     world.send(.register(world.terms), byAll: world.anchor.validators.prefix(2))
     let newcomer = world.anchor.replaceValidator(at: 1)
     world.anchor.fund(newcomer.account, 1)
-    #expect(world.send(.register(world.terms), by: world.anchor.validators[2]) == nil)
-    #expect(world.registry.shard(world.id) == nil)
-    #expect(world.send(.approve(terms: world.terms.hash), by: newcomer) == nil)
+    expect(world.send(.register(world.terms), by: world.anchor.validators[2]), is: nil)
+    expect(world.registry.shard(world.id), is: nil)
+    expect(world.send(.approve(terms: world.terms.hash), by: newcomer), is: nil)
     #expect(world.registry.shard(world.id) != nil)
   }
 
@@ -69,7 +69,7 @@ import Wire
 
   @Test func shortPeriodsAndSmallBondsAreForTestNetworksOnly() {
     let world = World(.founded, network: "main")
-    #expect(world.vote(.register(world.terms)) == .badTerms)
+    expect(world.vote(.register(world.terms)), is: .badTerms)
     world.terms.periods = ShardPeriods()
     let spoilers: [(inout ShardTerms) -> Void] = [
       { $0.bond = dollars(999) }, { $0.stake = dollars(999) }, { $0.periods.challenge -= 1 }, { $0.periods.halt -= 1 },
@@ -81,34 +81,34 @@ import Wire
       spoil(&terms)
       #expect(terms.fault(isTestNetwork: false) != nil && terms.fault(isTestNetwork: true) == nil, "\(terms)")
     }
-    #expect(world.vote(.register(world.terms)) == nil)
+    expect(world.vote(.register(world.terms)), is: nil)
   }
 
   @Test func oneValidatorCannotCrowdOutTheProposalsOfOthers() {
     let world = World(.founded)
     world.send(.register(world.terms), by: world.anchor.validators[1])
     for number in 0..<12 { world.send(.register(other(number, like: world.terms)), by: world.anchor.validators[0]) }
-    #expect(world.registry.directory.proposals.map(\.name) == ["east"] + (4..<12).map { "shard-\($0)" })
-    #expect(world.registry.proposal(other(3, like: world.terms).hash) == nil)
+    expect(world.registry.directory.proposals.map(\.name), is: ["east"] + (4..<12).map { "shard-\($0)" })
+    expect(world.registry.proposal(other(3, like: world.terms).hash), is: nil)
   }
 
   @Test func aShardOpensWhenAQuorumIsBonded() {
     let world = World(.admitted)
     let bond = ShardAction.bond(shard: world.id)
-    #expect(world.send(bond, byAll: world.committee.prefix(2) + [world.alice]) == nil)
-    #expect(world.send(bond, by: world.committee[0]) == .alreadyExists)
-    #expect(world.send(.deposit(shard: world.id, amount: 1), by: world.alice) == .notBonded)
-    #expect(world.plan() == .blocked(.notBonded))
-    #expect(world.send(.unbond(shard: world.id), by: world.committee[0]) == nil)
-    #expect(world.send(bond, by: world.committee[2]) == nil)
-    #expect(world.record.status == .bonding)
-    #expect(world.send(bond, by: world.committee[3]) == nil)
-    #expect(world.record.status == .open)
-    #expect(world.send(.unbond(shard: world.id), by: world.committee[1]) == .bondLocked)
-    #expect(world.send(.unbond(shard: world.id), by: world.alice) == nil)
-    #expect(world.send(.unbond(shard: world.id), by: world.alice) == .notBonded)
-    #expect(world.anchor.cash(world.alice.account) == dollars(1_000_000))
-    #expect(world.anchor.cash(.escrow) == 3 * World.bond)
+    expect(world.send(bond, byAll: world.committee.prefix(2) + [world.alice]), is: nil)
+    expect(world.send(bond, by: world.committee[0]), is: .alreadyExists)
+    expect(world.send(.deposit(shard: world.id, amount: 1), by: world.alice), is: .notBonded)
+    expect(world.plan(), is: .blocked(.notBonded))
+    expect(world.send(.unbond(shard: world.id), by: world.committee[0]), is: nil)
+    expect(world.send(bond, by: world.committee[2]), is: nil)
+    expect(world.record.status, is: .bonding)
+    expect(world.send(bond, by: world.committee[3]), is: nil)
+    expect(world.record.status, is: .open)
+    expect(world.send(.unbond(shard: world.id), by: world.committee[1]), is: .bondLocked)
+    expect(world.send(.unbond(shard: world.id), by: world.alice), is: nil)
+    expect(world.send(.unbond(shard: world.id), by: world.alice), is: .notBonded)
+    expect(world.anchor.cash(world.alice.account), is: dollars(1_000_000))
+    expect(world.anchor.cash(.escrow), is: 3 * World.bond)
     world.audit()
   }
 
@@ -120,21 +120,21 @@ import Wire
     world.anchor.makeBlock()
     #expect(world.record.status == .finished && world.record.closure == .unbonded)
     #expect(world.registry.directory.active.isEmpty)
-    #expect(world.send(.bond(shard: world.id), by: world.committee[1]) == .shardClosed)
-    #expect(world.send(.unbond(shard: world.id), by: world.committee[0]) == nil)
+    expect(world.send(.bond(shard: world.id), by: world.committee[1]), is: .shardClosed)
+    expect(world.send(.unbond(shard: world.id), by: world.committee[0]), is: nil)
     world.audit()
   }
 
   @Test func theNinthShardWaitsForAPlace() {
     let world = World()
-    for number in 1..<8 { #expect(world.vote(.register(other(number, like: world.terms))) == nil) }
+    for number in 1..<8 { expect(world.vote(.register(other(number, like: world.terms))), is: nil) }
     var ninth = other(8, like: world.terms)
-    #expect(world.vote(.register(ninth)) == .limitReached)
+    expect(world.vote(.register(ninth)), is: .limitReached)
     world.halt()
     ninth.name = "east"
-    #expect(world.vote(.register(ninth)) == nil)
-    #expect(world.registry.directory.shard(named: "east") == ninth.chain)
-    #expect(world.registry.directory.shard(named: world.id.hex) == world.id)
+    expect(world.vote(.register(ninth)), is: nil)
+    expect(world.registry.directory.shard(named: "east"), is: ninth.chain)
+    expect(world.registry.directory.shard(named: world.id.hex), is: world.id)
     world.audit()
   }
 }

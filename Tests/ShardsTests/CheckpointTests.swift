@@ -15,29 +15,29 @@ import Wire
   @Test func aCheckpointNeedsBothQuorumsAndTheChallengePeriod() {
     let world = World()
     let (checkpoint, validators) = (world.cut(), world.anchor.validators)
-    #expect(world.send(.sign(checkpoint), by: world.alice) == .notAuthorized)
-    #expect(world.send(.sign(checkpoint), byAll: world.committee.prefix(2)) == nil)
-    #expect(world.send(.sign(checkpoint), by: world.committee[0]) == .alreadyVoted)
-    #expect(world.send(.attest(checkpoint.id), by: validators[0]) == .unknownCheckpoint)
-    #expect(world.send(.sign(checkpoint), by: world.committee[2]) == nil)
-    #expect(world.checkpoint(1)?.phase == .signed)
+    expect(world.send(.sign(checkpoint), by: world.alice), is: .notAuthorized)
+    expect(world.send(.sign(checkpoint), byAll: world.committee.prefix(2)), is: nil)
+    expect(world.send(.sign(checkpoint), by: world.committee[0]), is: .alreadyVoted)
+    expect(world.send(.attest(checkpoint.id), by: validators[0]), is: .unknownCheckpoint)
+    expect(world.send(.sign(checkpoint), by: world.committee[2]), is: nil)
+    expect(world.checkpoint(1)?.phase, is: .signed)
 
-    #expect(world.send(.attest(checkpoint.id), by: world.committee[0]) == .notAuthorized)
-    #expect(
-      world.send(.attest(CheckpointID(shard: world.id, number: 1, hash: .zero)), by: validators[0])
-        == .unknownCheckpoint)
-    #expect(world.send(.attest(checkpoint.id), byAll: validators.prefix(2)) == nil)
-    #expect(world.send(.attest(checkpoint.id), by: validators[0]) == .alreadyVoted)
+    expect(world.send(.attest(checkpoint.id), by: world.committee[0]), is: .notAuthorized)
+    expect(
+      world.send(.attest(CheckpointID(shard: world.id, number: 1, hash: .zero)), by: validators[0]),
+      is: .unknownCheckpoint)
+    expect(world.send(.attest(checkpoint.id), byAll: validators.prefix(2)), is: nil)
+    expect(world.send(.attest(checkpoint.id), by: validators[0]), is: .alreadyVoted)
     world.anchor.advance(by: seconds(8))
-    #expect(world.checkpoint(1)?.phase == .signed)
-    #expect(world.send(.attest(checkpoint.id), by: validators[2]) == nil)
-    #expect(world.send(.attest(checkpoint.id), by: validators[3]) == .alreadyDecided)
+    expect(world.checkpoint(1)?.phase, is: .signed)
+    expect(world.send(.attest(checkpoint.id), by: validators[2]), is: nil)
+    expect(world.send(.attest(checkpoint.id), by: validators[3]), is: .alreadyDecided)
 
     world.anchor.advance(by: seconds(6) - 2 * SimulatedNetwork.blockTime)
     #expect(world.checkpoint(1)?.phase == .posted && world.registry.message(world.id, number: 0) != nil)
     world.anchor.makeBlock()
     #expect(world.checkpoint(1)?.phase == .accepted && world.registry.message(world.id, number: 0) == nil)
-    #expect(world.send(.sign(checkpoint), by: world.committee[3]) == .alreadyDecided)
+    expect(world.send(.sign(checkpoint), by: world.committee[3]), is: .alreadyDecided)
     world.audit()
   }
 
@@ -59,7 +59,7 @@ import Wire
       spoil(&checkpoint)
       #expect(world.send(.sign(checkpoint), by: world.committee[0]) == code, "\(checkpoint)")
     }
-    #expect(world.checkpoint(2) == nil)
+    expect(world.checkpoint(2), is: nil)
     #expect(world.bonds.allSatisfy { $0 == World.bond })
   }
 
@@ -69,13 +69,13 @@ import Wire
     var second = first
     second.stateRoot = digest(1)
     world.send(.sign(first), by: world.committee[0])
-    #expect(world.send(.sign(second), by: world.committee[0]) == nil)
+    expect(world.send(.sign(second), by: world.committee[0]), is: nil)
     #expect(world.bonds[0] == 0 && world.record.vault.slashed == World.bond)
-    #expect(world.send(.sign(first), by: world.committee[0]) == .notBonded)
+    expect(world.send(.sign(first), by: world.committee[0]), is: .notBonded)
     world.send(.sign(first), byAll: world.committee[1...2])
-    #expect(world.checkpoint(1)?.phase == .signing)
+    expect(world.checkpoint(1)?.phase, is: .signing)
     world.send(.sign(first), by: world.committee[3])
-    #expect(world.checkpoint(1)?.checkpoint == first)
+    expect(world.checkpoint(1)?.checkpoint, is: first)
     world.audit()
   }
 
@@ -85,18 +85,18 @@ import Wire
     var handover = world.cut()
     handover.committee[0] = world.alice.publicKey
     handover.committee[1] = world.bob.publicKey
-    #expect(world.send(.sign(handover), byAll: world.committee.prefix(3)) == .notBonded)
+    expect(world.send(.sign(handover), byAll: world.committee.prefix(3)), is: .notBonded)
     world.send(.bond(shard: world.id), by: world.alice)
     world.post(handover)
-    #expect(world.send(unbond, by: leaver) == .bondLocked)
-    #expect(world.send(unbond, by: world.alice) == .bondLocked)
+    expect(world.send(unbond, by: leaver), is: .bondLocked)
+    expect(world.send(unbond, by: world.alice), is: .bondLocked)
     let next = world.cut()
-    #expect(world.send(.sign(next), by: leaver) == .notAuthorized)
-    #expect(world.send(.sign(next), by: world.bob) == .notBonded)
-    #expect(world.send(.sign(next), byAll: [world.alice] + world.committee[2...]) == nil)
+    expect(world.send(.sign(next), by: leaver), is: .notAuthorized)
+    expect(world.send(.sign(next), by: world.bob), is: .notBonded)
+    expect(world.send(.sign(next), byAll: [world.alice] + world.committee[2...]), is: nil)
     world.anchor.advance(by: seconds(6))
-    #expect(world.send(unbond, by: leaver) == nil)
-    #expect(world.anchor.cash(leaver.account) == 2 * World.bond)
+    expect(world.send(unbond, by: leaver), is: nil)
+    expect(world.anchor.cash(leaver.account), is: 2 * World.bond)
     world.audit()
   }
 
@@ -105,15 +105,15 @@ import Wire
     let first = world.cut()
     world.send(.sign(first), byAll: world.committee)
     let second = world.post()
-    #expect(world.record.posted.number == 0)
+    expect(world.record.posted.number, is: 0)
     world.send(.attest(first.id), byAll: world.anchor.validators.prefix(2))
     world.anchor.replaceValidator(at: 0)
     world.send(.attest(first.id), by: world.anchor.validators[2])
-    #expect(world.record.posted.number == 0)
+    expect(world.record.posted.number, is: 0)
     world.send(.attest(first.id), by: world.anchor.validators[3])
-    #expect(world.record.posted.number == 1)
+    expect(world.record.posted.number, is: 1)
     world.send(.attest(second.id), by: world.anchor.validators[3])
-    #expect(world.record.posted.number == 2)
+    expect(world.record.posted.number, is: 2)
   }
 
   @Test func anAnchorHaltUsesUpNoChallengePeriod() {
@@ -121,35 +121,36 @@ import Wire
     let checkpoint = world.post()
     world.clock.now += Duration64.hour
     world.anchor.makeBlock()
-    #expect(world.send(.challenge(checkpoint.id), by: world.watcher) == nil)
+    expect(world.send(.challenge(checkpoint.id), by: world.watcher), is: nil)
   }
 
   @Test func cashSentHomeIsPaidOnceAndOnlyUnderAnAcceptedRoot() {
     let world = World()
     let alice = world.alice
     world.fund(alice, dollars(1_000))
-    #expect(world.shard.send(ShardAction.sendHome(dollars(1_001)).request, by: alice) == .badAmount)
-    #expect(world.shard.send(ShardAction.sendHome(dollars(300)).request, by: alice) == nil)
+    expect(world.shard.send(ShardAction.sendHome(dollars(1_001)).request, by: alice), is: .badAmount)
+    expect(world.shard.send(ShardAction.sendHome(dollars(300)).request, by: alice), is: nil)
     let first = world.claim(alice, under: world.post())
-    #expect(world.send(.claim(first), by: world.bob) == .tooEarly)
+    expect(world.send(.claim(first), by: world.bob), is: .tooEarly)
     world.anchor.advance(by: seconds(6))
     var (inflated, stolen, future) = (first, first, first)
     inflated.sentHome += 1
     stolen.owner = world.bob.account
     future.checkpoint = 2
-    #expect(
-      [inflated, stolen, future].map { world.send(.claim($0), by: world.bob) } == [
+    expect(
+      [inflated, stolen, future].map { world.send(.claim($0), by: world.bob) },
+      is: [
         .badProof, .badProof, .unknownCheckpoint,
       ])
-    #expect(world.send(.claim(first), by: world.bob) == nil)
-    #expect(world.send(.claim(first), by: alice) == .nothingToClaim)
-    #expect(world.anchor.cash(alice.account) == dollars(999_300))
+    expect(world.send(.claim(first), by: world.bob), is: nil)
+    expect(world.send(.claim(first), by: alice), is: .nothingToClaim)
+    expect(world.anchor.cash(alice.account), is: dollars(999_300))
 
     world.shard.send(ShardAction.sendHome(dollars(200)).request, by: alice)
-    #expect(world.send(.claim(world.claim(alice, under: world.accept())), by: alice) == nil)
-    #expect(world.send(.claim(first), by: alice) == .nothingToClaim)
-    #expect(world.anchor.cash(alice.account) == dollars(999_500))
-    #expect(world.record.vault.balance == dollars(500))
+    expect(world.send(.claim(world.claim(alice, under: world.accept())), by: alice), is: nil)
+    expect(world.send(.claim(first), by: alice), is: .nothingToClaim)
+    expect(world.anchor.cash(alice.account), is: dollars(999_500))
+    expect(world.record.vault.balance, is: dollars(500))
     world.audit()
   }
 
@@ -158,12 +159,12 @@ import Wire
     world.fund(world.alice, 1_000)
     world.shard.send(ShardAction.sendHome(1_000).request, by: world.alice)
     let claim = ShardAction.claim(world.claim(world.alice, under: world.accept()))
-    #expect(world.send(claim, by: world.alice) == nil)
-    #expect(world.send(claim, by: world.alice) == .overAllowance)
+    expect(world.send(claim, by: world.alice), is: nil)
+    expect(world.send(claim, by: world.alice), is: .overAllowance)
     world.anchor.publishesPrices = false
     world.anchor.advance(by: seconds(100))
-    #expect(world.send(claim, by: world.alice) == nil)
-    #expect(world.registry.paid(world.id, owner: world.alice.account) == 865)
+    expect(world.send(claim, by: world.alice), is: nil)
+    expect(world.registry.paid(world.id, owner: world.alice.account), is: 865)
   }
 
   @Test func fraudThatNobodyChallengesTakesNoMoreThanWasDeposited() {
@@ -176,12 +177,12 @@ import Wire
     var reserved = world.claim(world.bob, under: checkpoint)
     (reserved.owner, reserved.sentHome) = (.escrow, 1)
     reserved.path = world.shard.certified([.sentHome(by: .escrow)]).entries[0].proof
-    #expect(world.send(.claim(reserved), by: world.bob) == .unknownAccount)
-    #expect(world.send(.claim(world.claim(world.watcher, under: checkpoint)), by: world.bob) == .nothingToClaim)
+    expect(world.send(.claim(reserved), by: world.bob), is: .unknownAccount)
+    expect(world.send(.claim(world.claim(world.watcher, under: checkpoint)), by: world.bob), is: .nothingToClaim)
     let claim = ShardAction.claim(world.claim(world.bob, under: checkpoint))
-    #expect([claim, claim].map { world.send($0, by: world.bob) } == [nil, .nothingToClaim])
-    #expect(world.anchor.cash(world.bob.account) == dollars(1_001_000))
-    #expect(world.anchor.cash(.escrow) == 4 * World.bond)
-    #expect(world.anchor.violations() == [])
+    expect([claim, claim].map { world.send($0, by: world.bob) }, is: [nil, .nothingToClaim])
+    expect(world.anchor.cash(world.bob.account), is: dollars(1_001_000))
+    expect(world.anchor.cash(.escrow), is: 4 * World.bond)
+    expect(world.anchor.violations(), is: [])
   }
 }

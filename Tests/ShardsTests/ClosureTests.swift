@@ -26,15 +26,15 @@ import Testing
     world.anchor.advance(by: seconds(8))
     #expect(world.registry.message(world.id, number: 1)?.body == .tick && plannedNotice(world) == nil)
     world.anchor.advance(by: seconds(2))
-    #expect(world.send(try #require(plannedNotice(world)), by: world.watcher) == nil)
-    #expect(plannedNotice(world) == nil)
+    expect(world.send(try #require(plannedNotice(world)), by: world.watcher), is: nil)
+    expect(plannedNotice(world), is: nil)
     world.clock.now += Duration64.hour
     world.anchor.advance(by: seconds(15))
     #expect(world.record.status == .open && world.record.haltClock.timeLeft(at: world.anchor.runningTime)! < seconds(2))
     world.wait(for: .valuing)
     #expect(world.record.closure == .halted && world.record.vault.slashed == 4 * World.bond / 10)
-    #expect(world.send(.unbond(shard: world.id), byAll: world.committee) == nil)
-    #expect(world.anchor.cash(world.committee[0].account) == 19 * World.bond / 10)
+    expect(world.send(.unbond(shard: world.id), byAll: world.committee), is: nil)
+    expect(world.anchor.cash(world.committee[0].account), is: 19 * World.bond / 10)
     world.audit()
   }
 
@@ -44,18 +44,19 @@ import Testing
     force(world)
     let (id, name) = (world.id, RecordName.homeMessage(world.id, number: 1))
     let forged = world.anchor.forge([name], signedBy: SimulatedNetwork.key("stranger"))
-    #expect(world.send(.notice(shard: id, number: 1, forged), by: world.bob) == .badProof)
-    #expect(
-      world.send(.notice(shard: id, number: 1, world.anchor.certified([name], at: early)), by: world.bob) == .badProof)
-    #expect(world.send(.notice(shard: id, number: 2, world.anchor.certified([name])), by: world.bob) == .unknownPacket)
+    expect(world.send(.notice(shard: id, number: 1, forged), by: world.bob), is: .badProof)
+    expect(
+      world.send(.notice(shard: id, number: 1, world.anchor.certified([name], at: early)), by: world.bob), is: .badProof
+    )
+    expect(world.send(.notice(shard: id, number: 2, world.anchor.certified([name])), by: world.bob), is: .unknownPacket)
     world.anchor.advance(by: seconds(20))
-    #expect(world.send(world.notice(), by: world.bob) == nil)
-    #expect(world.send(world.notice(), by: world.bob) == .alreadyExists)
+    expect(world.send(world.notice(), by: world.bob), is: nil)
+    expect(world.send(world.notice(), by: world.bob), is: .alreadyExists)
     world.deliver()
     world.post()
-    #expect(world.send(world.notice(), by: world.bob) == .alreadyDecided)
+    expect(world.send(world.notice(), by: world.bob), is: .alreadyDecided)
     world.anchor.advance(by: seconds(20))
-    #expect(world.record.status == .open)
+    expect(world.record.status, is: .open)
   }
 
   @Test func checkpointsThatCensorOrAreWithheldDoNotStopTheClock() {
@@ -67,11 +68,11 @@ import Testing
     world.deliver()
     world.send(.sign(world.cut()), byAll: world.committee)
     world.wait(for: .closed)
-    #expect([1, 2].map { world.checkpoint($0)?.phase } == [.posted, .void])
-    #expect(world.send(.unbond(shard: world.id), by: world.committee[0]) == .bondLocked)
+    expect([1, 2].map { world.checkpoint($0)?.phase }, is: [.posted, .void])
+    expect(world.send(.unbond(shard: world.id), by: world.committee[0]), is: .bondLocked)
     world.wait(for: .valuing)
     #expect(world.record.accepted.number == censoring.number && world.record.queue == 1..<2)
-    #expect(world.record.closure == .halted)
+    expect(world.record.closure, is: .halted)
     world.audit()
   }
 
@@ -92,9 +93,9 @@ import Testing
     let world = World()
     for _ in 0..<20 {
       force(world)
-      #expect(world.send(world.notice(), by: world.bob) == nil)
+      expect(world.send(world.notice(), by: world.bob), is: nil)
     }
-    #expect(world.record.haltClock.notices.map(\.messages) == [21])
+    expect(world.record.haltClock.notices.map(\.messages), is: [21])
     world.deliver()
     world.anchor.advance(by: seconds(4))
     force(world)
@@ -102,25 +103,41 @@ import Testing
     world.anchor.advance(by: seconds(10))
     world.post()
     world.anchor.advance(by: seconds(4))
-    #expect(world.record.status == .open)
+    expect(world.record.status, is: .open)
     world.anchor.advance(by: seconds(4))
-    #expect(world.record.closure == .halted)
+    expect(world.record.closure, is: .halted)
   }
 
   @Test func aBacklogPausesTheClockForAtMostAVerdictPeriod() {
     let world = World { $0.periods.challenge = seconds(40) }
     for _ in 0..<32 { world.post() }
-    #expect(world.send(.sign(world.cut()), by: world.committee[0]) == .limitReached)
+    expect(world.send(.sign(world.cut()), by: world.committee[0]), is: .limitReached)
     force(world)
     world.send(world.notice(), by: world.alice)
     world.anchor.advance(by: seconds(26))
     #expect(world.record.status == .open && world.record.haltClock.isPaused)
     world.anchor.advance(by: seconds(4))
-    #expect(world.record.closure == .congested)
+    expect(world.record.closure, is: .congested)
     world.wait(for: .valuing)
     #expect(world.record.accepted.number == 32 && world.record.vault.slashed == 0)
     #expect(world.checkpoint(16) == nil && world.checkpoint(17) != nil)
     world.audit()
+  }
+
+  @Test func noticesDuringAPauseDoNotInheritAnOlderCutoff() {
+    let world = World { $0.periods.challenge = seconds(60) }
+    for _ in 0..<28 { world.post() }
+    force(world)
+    world.send(world.notice(), by: world.bob)
+    world.deliver()
+    world.anchor.advance(by: seconds(20))
+    force(world)
+    expect(world.send(world.notice(), by: world.bob), is: nil)
+    world.post()
+    world.anchor.advance(by: seconds(26))
+    expect(world.record.status, is: .open)
+    world.anchor.advance(by: seconds(4))
+    expect(world.record.closure, is: .congested)
   }
 
   @Test(arguments: [false, true]) func aReplacedAnchorKeySlashesOnlyAShardThatFollowedIt(follows: Bool) {
@@ -131,7 +148,7 @@ import Testing
       world.post()
     }
     world.halt()
-    #expect(world.record.vault.slashed == (follows ? 4 * World.bond / 10 : 0))
+    expect(world.record.vault.slashed, is: (follows ? 4 * World.bond / 10 : 0))
   }
 
   @Test func theAnchorsResumptionClosesItsShardsWithoutSlashing() {
@@ -140,9 +157,9 @@ import Testing
     world.post()
     world.anchor.advance(by: seconds(4))
     world.anchor.resume()
-    #expect(world.record.closure == .anchorResumed)
+    expect(world.record.closure, is: .anchorResumed)
     world.anchor.advance(by: seconds(4))
-    #expect(world.checkpoint(1)?.phase == .posted)
+    expect(world.checkpoint(1)?.phase, is: .posted)
     world.wait(for: .valuing)
     #expect(world.record.accepted.number == 1 && world.record.vault.entered == dollars(100))
     world.audit()
@@ -156,7 +173,7 @@ import Testing
     world.anchor.advance(by: seconds(10))
     #expect(world.record.status == .closed && world.registry.closingMarks(world.id) == nil)
     world.wait(for: .valuing)
-    #expect(world.registry.closingMarks(world.id)?.marks.map(\.instrument) == world.anchor.market.instruments.sorted())
+    expect(world.registry.closingMarks(world.id)?.marks.map(\.instrument), is: world.anchor.market.instruments.sorted())
   }
 
   @Test func everyOwnerExitsOnceWithWhatIsUnpaid() throws {
@@ -173,38 +190,39 @@ import Testing
     let (payouts, exit) = (
       ShardAction.payouts(shard: id, root: tree.root), try #require(tree.claim(for: alice.account))
     )
-    #expect(world.vote(payouts) == .tooEarly)
+    expect(world.vote(payouts), is: .tooEarly)
     world.halt()
-    #expect(world.record.queue.compactMap { world.registry.message(id, number: $0)?.amount } == [dollars(50), 0])
-    #expect(world.send(.claim(unclaimed), by: alice) == .shardClosed)
-    #expect(world.send(.exit(exit), by: alice) == .tooEarly)
+    expect(world.record.queue.compactMap { world.registry.message(id, number: $0)?.amount }, is: [dollars(50), 0])
+    expect(world.send(.claim(unclaimed), by: alice), is: .shardClosed)
+    expect(world.send(.exit(exit), by: alice), is: .tooEarly)
 
     let insurance = world.insurance
-    #expect(world.send(payouts, by: alice) == .notAuthorized)
+    expect(world.send(payouts, by: alice), is: .notAuthorized)
     for sum in [-1, world.record.vault.entered + 1] {
-      #expect(world.vote(.payouts(shard: id, root: SumTree.Node(name: .zero, sum: sum))) == .badAmount)
+      expect(world.vote(.payouts(shard: id, root: SumTree.Node(name: .zero, sum: sum))), is: .badAmount)
     }
     world.send(payouts, byAll: validators.prefix(2))
-    #expect(world.send(payouts, by: validators[0]) == .alreadyVoted)
+    expect(world.send(payouts, by: validators[0]), is: .alreadyVoted)
     world.send(.payouts(shard: id, root: SumTree.Node(name: .zero, sum: 1)), byAll: validators[2...])
-    #expect(world.record.status == .valuing)
+    expect(world.record.status, is: .valuing)
     world.audit()
-    #expect(world.send(payouts, by: validators[2]) == nil)
-    #expect(world.send(payouts, by: validators[3]) == .alreadyDecided)
-    #expect(world.insurance == insurance + 4 * World.bond / 10)
+    expect(world.send(payouts, by: validators[2]), is: nil)
+    expect(world.send(payouts, by: validators[3]), is: .alreadyDecided)
+    expect(world.insurance, is: insurance + 4 * World.bond / 10)
 
     var (inflated, stolen) = (exit, exit)
     inflated.payout.entitlement += 1
     stolen.payout.owner = bob.account
-    #expect(
-      [inflated, stolen, exit, exit].map { world.send(.exit($0), by: bob) } == [
+    expect(
+      [inflated, stolen, exit, exit].map { world.send(.exit($0), by: bob) },
+      is: [
         .badProof, .badProof, nil, .nothingToClaim,
       ])
-    #expect(world.send(.exit(try #require(tree.claim(for: bob.account))), by: bob) == nil)
-    #expect(tree.claim(for: world.watcher.account) == nil)
-    #expect(world.send(.unbond(shard: id), byAll: world.committee) == nil)
-    #expect([alice, bob].map { world.anchor.cash($0.account) } == [dollars(1_000_000), dollars(1_000_000)])
-    #expect(world.anchor.cash(.escrow) == 0)
+    expect(world.send(.exit(try #require(tree.claim(for: bob.account))), by: bob), is: nil)
+    expect(tree.claim(for: world.watcher.account), is: nil)
+    expect(world.send(.unbond(shard: id), byAll: world.committee), is: nil)
+    expect([alice, bob].map { world.anchor.cash($0.account) }, is: [dollars(1_000_000), dollars(1_000_000)])
+    expect(world.anchor.cash(.escrow), is: 0)
     world.audit()
   }
 
@@ -219,8 +237,8 @@ import Testing
     let (exit, balance) = (
       ShardAction.exit(try #require(tree.claim(for: world.bob.account))), world.record.vault.balance
     )
-    #expect([exit, exit].map { world.send($0, by: world.bob) } == [nil, .nothingToClaim])
-    #expect(world.anchor.cash(world.bob.account) == dollars(1_000_000) + balance)
+    expect([exit, exit].map { world.send($0, by: world.bob) }, is: [nil, .nothingToClaim])
+    expect(world.anchor.cash(world.bob.account), is: dollars(1_000_000) + balance)
     world.audit()
   }
 }

@@ -54,9 +54,9 @@ final class World {
       periods: Self.periods, bond: Self.bond, stake: Self.stake)
     adjust(&terms)
     guard stage != .founded else { return }
-    #expect(vote(.register(terms)) == nil)
+    expect(vote(.register(terms)), is: nil)
     guard stage != .admitted else { return }
-    #expect(send(.bond(shard: id), byAll: committee) == nil)
+    expect(send(.bond(shard: id), byAll: committee), is: nil)
     deliver()
   }
 
@@ -79,7 +79,7 @@ final class World {
 
   /// Deposits and delivers.
   func fund(_ trader: Signer, _ amount: Amount) {
-    #expect(send(.deposit(shard: id, amount: amount), by: trader) == nil)
+    expect(send(.deposit(shard: id, amount: amount), by: trader), is: nil)
     deliver()
   }
 
@@ -128,21 +128,21 @@ final class World {
     let checkpoint = given ?? cut()
     for signer in committee.prefix(3) { anchor.submit(ShardAction.sign(checkpoint).request, by: signer) }
     anchor.makeBlock()
-    #expect(vote(.attest(checkpoint.id)) == nil)
+    expect(vote(.attest(checkpoint.id)), is: nil)
     return checkpoint
   }
 
   @discardableResult func accept(_ given: ShardCheckpoint? = nil) -> ShardCheckpoint {
     let checkpoint = post(given)
     anchor.advance(by: terms.periods.challenge)
-    #expect(record.accepted.number == checkpoint.number)
+    expect(record.accepted.number, is: checkpoint.number)
     return checkpoint
   }
 
   /// Challenges it and decides against it.
   func revert(_ checkpoint: ShardCheckpoint) {
-    #expect(send(.challenge(checkpoint.id), by: watcher) == nil)
-    #expect(vote(.verdict(checkpoint.id, isValid: false)) == nil)
+    expect(send(.challenge(checkpoint.id), by: watcher), is: nil)
+    expect(vote(.verdict(checkpoint.id, isValid: false)), is: nil)
   }
 
   func claim(_ owner: Signer, under checkpoint: ShardCheckpoint) -> HomeClaim {
@@ -167,8 +167,8 @@ final class World {
 
   /// Lets a notice go unanswered, and waits for the closing marks.
   func halt() {
-    #expect(send(.force(shard: id, subAccount: 0, .cancelOrders), by: alice) == nil)
-    #expect(send(notice(), by: watcher) == nil)
+    expect(send(.force(shard: id, subAccount: 0, .cancelOrders), by: alice), is: nil)
+    expect(send(notice(), by: watcher), is: nil)
     wait(for: .valuing)
   }
 
@@ -196,3 +196,10 @@ extension SimulatedNetwork {
 }
 
 func digest(_ number: Int) -> Digest { Digest(words: (1, 2, 3, UInt64(number))) }
+
+/// `#expect(actual == expected)`, which these tests need hundreds of times, without the macro's compile time.
+func expect<Value: Equatable>(
+  _ actual: Value, is expected: Value, fileID: String = #fileID, path: String = #filePath, line: Int = #line
+) {
+  #expect(actual == expected, sourceLocation: SourceLocation(fileID: fileID, filePath: path, line: line, column: 1))
+}
