@@ -7,7 +7,7 @@ public import Wire
 public struct HaltClock: Hashable, Sendable, WireCodable {
   public struct Notice: Hashable, Sendable, WireCodable {
     /// A posted checkpoint must have executed this many messages.
-    public fileprivate(set) var messages: UInt64
+    public let messages: UInt64
     /// On the halt clock.
     fileprivate let deadline: Timestamp
     /// The running time after which pauses no longer help.
@@ -53,17 +53,20 @@ public struct HaltClock: Hashable, Sendable, WireCodable {
     isPaused = paused
   }
 
-  /// Deadlines are rounded up and equal ones merge, so that no flood of notices can keep a further one out.
+  /// Deadlines and cutoffs are rounded up, and notices that agree in both merge, so that no flood of notices can keep a
+  /// further one out. During a pause all deadlines are equal.
   mutating func giveNotice(of messages: UInt64, at runningTime: Timestamp, periods: ShardPeriods) {
-    let step: Timestamp = periods.halt / ShardLimits.noticeSteps
-    let now: Timestamp = reading(at: runningTime)
-    let deadline: Timestamp = now - now % step + step + periods.halt
-    if notices.last?.deadline == deadline {
-      notices[notices.count - 1].messages = messages
-    } else {
-      let cutoff: Timestamp = runningTime + (deadline - now) + periods.verdict
-      notices.append(Notice(messages: messages, deadline: deadline, cutoff: cutoff))
-    }
+    let deadline: Timestamp = Self.end(of: periods.halt, from: reading(at: runningTime))
+    // With the deadline's rounding, so that without a pause the deadline comes first.
+    let longest: Timestamp = periods.halt + periods.halt / ShardLimits.noticeSteps + periods.verdict
+    let cutoff: Timestamp = Self.end(of: longest, from: runningTime)
+    if let last = notices.last, last.deadline == deadline, last.cutoff == cutoff { notices.removeLast() }
+    notices.append(Notice(messages: messages, deadline: deadline, cutoff: cutoff))
+  }
+
+  private static func end(of period: Timestamp, from start: Timestamp) -> Timestamp {
+    let step: Timestamp = period / ShardLimits.noticeSteps
+    return start - start % step + step + period
   }
 
   mutating func answer(messagesExecuted: UInt64) { notices.removeAll { $0.messages <= messagesExecuted } }
@@ -82,7 +85,8 @@ public struct HaltClock: Hashable, Sendable, WireCodable {
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
-    notices = try reader.readArray(limit: 2 * Int(ShardLimits.noticeSteps))
+    // Unanswered notices have little more than `noticeSteps` different deadlines, and as many cutoffs.
+    notices = try reader.readArray(limit: 4 * Int(ShardLimits.noticeSteps))
     isPaused = try reader.readBool()
     offset = try reader.read()
   }

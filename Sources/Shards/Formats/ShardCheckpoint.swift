@@ -43,8 +43,10 @@ public struct ShardCheckpoint: Hashable, Sendable, WireCodable {
 
   public var id: CheckpointID { CheckpointID(shard: chain, number: number, hash: hash) }
 
-  /// How many keys of `committee` must sign the next checkpoint.
-  public var quorum: Int { (committee.count + max(0, committee.count - 1) / 3) / 2 + 1 }
+  /// How many keys of `committee` must sign the next checkpoint: as many as finalise a block.
+  public var quorum: Int {
+    committee.count < 4 ? committee.count : (committee.count + (committee.count - 1) / 3) / 2 + 1
+  }
 
   static func isCommittee(_ keys: [PublicKey]) -> Bool {
     (1...Limits.maxValidators).contains(keys.count) && Set(keys).count == keys.count

@@ -32,6 +32,6 @@ public enum ShardLimits {
   public static let acceptedCheckpointsKept: UInt64 = 16
   /// How far another network's time may be ahead of the block's.
   public static let clockSkew: Timestamp = Duration64.second
-  /// SHARD-10: deadlines are rounded up to this fraction of the halt period, which bounds the number of notices.
+  /// SHARD-10: deadlines are rounded up to this fraction of their period, which bounds the number of notices.
   static let noticeSteps: Int64 = 32
 }
