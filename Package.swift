@@ -410,8 +410,8 @@ let shell: [Target] = [
   .testTarget(
     name: "LibraryTests",
     dependencies: [
-      "APIModel", "Clearing", "Client", "Execution", "NovationClient", "NovationTypes", "Platform", "Primitives",
-      "Sodium", "Wire",
+      "APIModel", "Clearing", "Client", "Execution", "Links", "NovationClient", "NovationTypes", "Platform",
+      "Primitives", "Shards", "Sodium", "Swaps", "Wire",
     ], swiftSettings: unoptimised),
   .testTarget(name: "ArchitectureTests", swiftSettings: unoptimised),
   // Drives the real executable as a black box. The modules sign what no executable of ours would.
