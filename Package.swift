@@ -229,7 +229,8 @@ let tested: [Target] = [
 let mutants: Target = .testTarget(
   name: "MutantTests",
   dependencies: [
-    "Clearing", "Governance", "Ledger", "Outage", "Primitives", "Reference", "Simulator", "Tuning", "Wire",
+    "Clearing", "Governance", "InterchainSimulator", "Ledger", "Outage", "Primitives", "Reference", "Simulator",
+    "Tuning", "Wire",
   ],
   swiftSettings: strict)
 
@@ -373,7 +374,7 @@ let shell: [Target] = [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Feeder", "Governance", "Maintenance",
       "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival",
       "Verifier", "Training", "Tuning", "Wire",
-      "Interchain", "Ledger", "Swaps",
+      "Interchain", "InterchainSimulator", "Ledger", "Swaps",
       "Segments", "Shards",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
