@@ -75,6 +75,7 @@ enum Arena: Sendable {
   case market
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
+  case interchain(InterchainScenario)
 
   var unhelped: Arena {
     switch self {
@@ -83,7 +84,7 @@ enum Arena: Sendable {
     case .upgrade: .upgrade(.none)
     case .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
-    case .resharing, .rekey, .lostShares, .market, .scripted: self
+    case .resharing, .rekey, .lostShares, .market, .scripted, .interchain: self
     }
   }
 
@@ -112,6 +113,7 @@ enum Arena: Sendable {
     case .election(let scenario): return violation(.elections(seed: scenario.seed(run: seed), validators: 4), .none)
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
+    case .interchain(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .surfaces:
       var scenario = SurfaceScenario(seed: seed)
       return scenario.run().violations.first?.description
@@ -183,7 +185,7 @@ extension Mutant {
     case .backdatedCandidateAccepted: .election(.backdatedCandidates)
     case .coinShareUnchecked: .election(.falseShares)
     case .candidateForgottenOnRestart: .election(.crashAtEachStep)
-    default: .network(.none)
+    default: InterchainScenario.killers[self].map(Arena.interchain) ?? .network(.none)
     }
   }
 

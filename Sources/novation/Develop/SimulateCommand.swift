@@ -51,6 +51,8 @@ struct SimulateCommand: AsyncParsableCommand {
     help: "Measure what a front-running validator gains from plain and from sealed orders instead. (default: 100 seeds)"
   )
   var frontRunning: Bool = false
+  @Flag(help: "Simulate swaps, linked networks and shards instead, under faults and adversaries.")
+  var interchain: Bool = false
   @Option(help: "Parallel runs. (default: one per processor)") var jobs: Int?
   @Option(help: "Forecast finality instead, for the validators and latencies in this file.", completion: .file())
   var topology: String?
@@ -89,6 +91,11 @@ struct SimulateCommand: AsyncParsableCommand {
     guard !frontRunning || (!isOtherKind && campaign == nil && hours == nil && duration == nil) else {
       throw ValidationError("--front-running takes only --seed, --seeds, --validators, --jobs and --json.")
     }
+    let shapesNetwork: Bool = family != nil || validators != nil || asynchronous || fallback != nil || duration != nil
+    guard !interchain || !(isOtherKind || shapesNetwork || frontRunning || campaign != nil || hours != nil) else {
+      throw ValidationError("--interchain takes only --seed, --seeds, --jobs and --json.")
+    }
+    guard !interchain || seeds ?? 1 <= 100_000 else { throw ValidationError("--interchain runs at most 100000 seeds.") }
     guard seeds == nil || hours == nil else { throw ValidationError("Give either --seeds or --hours.") }
   }
 
@@ -114,6 +121,7 @@ struct SimulateCommand: AsyncParsableCommand {
   private var chosenFamily: SimulationFamily { family ?? (asynchronous ? .calm : .swarm) }
 
   func run() async throws {
+    if interchain { return try simulateInterchain() }
     if frontRunning { return try measureFrontRunning() }
     if let topology { return try forecast(topology) }
     if let operations { return try judge(operations) }

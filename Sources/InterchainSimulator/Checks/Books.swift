@@ -1,0 +1,133 @@
+// A second set of books for one network. The checkers enter what the rules say must move, and after every step each account's
+// cash and lots must match to the unit.
+//
+// Trades, liquidations and expiries are the engine's business, and its own audits check them. An account that they touch is read
+// again from the state in that step.
+
+import Clearing
+import Execution
+import Ledger
+import Primitives
+
+struct Holdings: Equatable {
+  /// Less the entry values of futures.
+  var cash: Amount = 0
+  var lots: [InstrumentID: Quantity] = [:]
+
+  mutating func add(_ other: Holdings, times sign: Int64) {
+    cash += sign * other.cash
+    for (instrument, quantity) in other.lots {
+      let sum: Quantity = lots[instrument, default: 0] + sign * quantity
+      lots[instrument] = sum == 0 ? nil : sum
+    }
+  }
+
+  /// Of every account.
+  static func read(_ tables: ClearingTables) -> [AccountID: Holdings] {
+    var all: [AccountID: Holdings] = [:]
+    tables.accounts.forEach { key, _, record in all[key.id] = Holdings(cash: record.cash) }
+    tables.positions.forEach { key, _, record in
+      if record.quantity != 0 { all[key.account, default: Holdings()].lots[key.instrument] = record.quantity }
+      if key.instrument.kind == .future { all[key.account, default: Holdings()].cash -= record.entry }
+    }
+    return all
+  }
+}
+
+final class Books {
+  static let insurance: AccountID = SystemAccount.insurance.id
+
+  /// All that has entered the network from outside, less what has left it.
+  var funds: Amount
+  private var expected: [AccountID: Holdings]
+  private var disturbed: Set<AccountID> = []
+  private var liquidated: Set<AccountID> = []
+
+  init(_ network: SimulatedNetwork) {
+    expected = Holdings.read(network.executor.clearing.tables)
+    funds = -(expected[SystemAccount.external.id]?.cash ?? 0)
+  }
+
+  func move(_ amount: Amount, from payer: AccountID, to payee: AccountID) {
+    move(Holdings(cash: amount), from: payer, to: payee)
+  }
+
+  func move(_ holdings: Holdings, from giver: AccountID, to taker: AccountID) {
+    expected[giver, default: Holdings()].add(holdings, times: -1)
+    expected[taker, default: Holdings()].add(holdings, times: 1)
+  }
+
+  func moveEverything(from giver: AccountID, to taker: AccountID) {
+    if disturbed.contains(giver) { disturbed.insert(taker) }
+    move(expected[giver] ?? Holdings(), from: giver, to: taker)
+  }
+
+  /// Money from the custodian, or between a shard and its anchor.
+  func receive(_ amount: Amount, for account: AccountID) {
+    funds += amount
+    move(amount, from: SystemAccount.external.id, to: account)
+  }
+
+  /// Skips these accounts in this step.
+  func exempt(_ accounts: [AccountID]) { disturbed.formUnion(accounts) }
+
+  /// Before the checkers see the block.
+  func noteEngineWork(in block: SimulatedBlock) {
+    for case .liquidation(let event) in block.events.map(\.kind) { liquidated.insert(event.account) }
+    disturbed.formUnion(liquidated)
+    for event in block.events {
+      switch event.kind {
+      case .trade(let trade): disturbed.formUnion([trade.maker, trade.taker])
+      case .settled(let account, _, _, _), .claimPaid(let account, _): disturbed.insert(account)
+      case .waterfall(let debtor, _, let payer, _): disturbed.formUnion([debtor, payer])
+      case .positionMoved(let from, let to, _, _, _, _):
+        if liquidated.contains(from) || liquidated.contains(to) { disturbed.formUnion([from, to]) }
+      default: break
+      }
+    }
+    for case .liquidationEnded(let account) in block.events.map(\.kind) { liquidated.remove(account) }
+  }
+
+  func reconcile(with network: SimulatedNetwork, in run: Run) {
+    let actual: [AccountID: Holdings] = Holdings.read(network.executor.clearing.tables)
+    var total: Holdings = Holdings()
+    var wrong: [AccountID] = []
+    // The variation account is minus the entry values, which `Holdings` has deducted already.
+    for (account, holdings) in actual where ![SystemAccount.external.id, SystemAccount.variation.id].contains(account) {
+      total.add(holdings, times: 1)
+      // Fees and liquidations reach the house's accounts without naming them.
+      let isKnown: Bool = account.isReserved && account != .escrow ? disturbed.isEmpty : !disturbed.contains(account)
+      if isKnown, holdings != expected[account] ?? Holdings() { wrong.append(account) }
+    }
+    if let account = wrong.min() {
+      let (has, due): (Holdings, Holdings) = (actual[account] ?? Holdings(), expected[account] ?? Holdings())
+      run.violate(
+        "conservation",
+        "account \(account.hex) on \(network.name) has \(has.cash) in cash and \(has.lots.values.sorted()) lots, "
+          + "but should have \(due.cash) and \(due.lots.values.sorted())")
+    }
+    run.require(
+      total == Holdings(cash: funds), "conservation",
+      "\(network.name) holds \(total.cash) in cash and \(total.lots.values.sorted()) net lots, but \(funds) came in")
+    expected = actual
+    disturbed = []
+  }
+}
+
+/// The most that a daily allowance can still permit.
+struct AllowanceBound {
+  private let perDay: Amount
+  private var left: Amount
+  private var countedAt: Timestamp?
+
+  init(perDay: Amount) { (self.perDay, left) = (perDay, perDay) }
+
+  /// False if the allowance cannot have covered it. A negative amount is given back.
+  mutating func take(_ amount: Amount, at now: Timestamp) -> Bool {
+    let elapsed: Timestamp = min(now - (countedAt ?? now), Duration64.day)
+    let refill: Amount = Amount(Int128(perDay) * Int128(elapsed) / Int128(Duration64.day)) + 1
+    left = min(perDay, left + refill) - amount
+    countedAt = now
+    return left >= 0
+  }
+}
