@@ -350,6 +350,12 @@ let shell: [Target] = [
       "Wire", .product(name: "Logging", package: "swift-log"),
     ], settings: unoptimised),
   module(
+    "Relay",
+    [
+      "APIModel", "Clearing", "Client", "Interchain", "Ledger", "Links", "Platform", "Primitives", "Shards", "Sodium",
+      "Wire",
+    ], [.product(name: "Logging", package: "swift-log")]),
+  module(
     "Maintenance",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "Execution", "Ledger", "Node", "Platform",
@@ -362,6 +368,7 @@ let shell: [Target] = [
       "Governance", "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica",
       "Simulator", "SmileFit", "Sodium", "StateSync", "Storage", "Threshold", "Training", "Transport", "Tuning", "Wire",
       "Segments", "Shards",
+      "Interchain", "Links", "Relay",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
@@ -376,6 +383,7 @@ let shell: [Target] = [
       "Verifier", "Training", "Tuning", "Wire",
       "Interchain", "InterchainSimulator", "Ledger", "Swaps",
       "Segments", "Shards",
+      "Links", "Relay", "Threshold",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,

@@ -1,0 +1,85 @@
+// One of a relayer's two nodes, and what the relayer asks of it.
+
+import Clearing
+public import Client
+import Platform
+import Primitives
+public import Sodium
+
+public struct RelayEnd: Sendable {
+  let api: NodeAPI
+  let key: SigningKey
+
+  /// `key` signs what is sent to this node, and needs an account on its network. It spends nothing.
+  public init(api: NodeAPI, key: SigningKey) {
+    self.api = api
+    self.key = key
+  }
+
+  var name: String { api.client.endpoint.description }
+}
+
+/// A node that has said which network it belongs to.
+struct RelayNode: Sendable {
+  enum Answer: Equatable {
+    case executed
+    /// Another relayer was faster, or the block was full. The next pass sees what is left.
+    case overtaken
+    /// The request is at fault, and not the relayer's key or clock.
+    case rejected(RejectionCode)
+  }
+
+  /// Of a read, and of the wait for a receipt.
+  static let timeout: Duration = .seconds(5)
+  /// Longer than the wait, to allow for the relayer's clock. A request that executes late does no harm.
+  private static let lifetime: Int64 = 30 * Duration64.second
+
+  let end: RelayEnd
+  let chain: Digest
+  /// The anchor's chain, if the network is a shard.
+  let anchor: Digest?
+
+  var api: NodeAPI { end.api }
+
+  init(_ end: RelayEnd) async throws(CommandFailure) {
+    let genesis: JSONValue = try await end.api.read(
+      RequestPath("genesis").with("consistency", "local"), timeout: Self.timeout)
+    guard let chain: Digest = genesis["chainId"]?.string.flatMap({ Digest(hex: $0) }) else {
+      throw NodeAPI.failure(.malformed("/v1/genesis lacks chainId"))
+    }
+    self.end = end
+    self.chain = chain
+    anchor = genesis["anchor"]?["chain"]?.string.flatMap { Digest(hex: $0) }
+  }
+
+  /// Finds a missing account before there is anything to relay.
+  func requireAccount() async throws(CommandFailure) {
+    let account: String = AccountID(end.key.publicKey).hex
+    let reply: HTTPReply
+    do {
+      reply = try await api.sendPatiently(
+        .get(RequestPath("accounts", account).with("consistency", "local").description), Self.timeout)
+    } catch {
+      throw NodeAPI.failure(error)
+    }
+    guard reply.status == 404 else { return }
+    throw CommandFailure(
+      .failed, "the relayer's key \(account) has no account on the network of \(end.name)",
+      hint: "transfer or deposit any amount to it, or give another key")
+  }
+
+  func submit(_ request: InterchainRequest) async throws(CommandFailure) -> Answer {
+    let signed: SignedTransaction = NetworkTerms(chain: chain, underlyings: [])
+      .sign([.interchain(request)], key: end.key, lifetime: Self.lifetime)
+    let result: NodeAPI.Submission = await api.submit(
+      signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: Self.timeout.components.seconds)
+    guard let failure: CommandFailure = result.failure else { return .executed }
+    switch result.rejection {
+    case .alreadyRelayed, .limitReached, .nonceUsed: return .overtaken
+    case nil, .unknownAccount, .notAuthorized, .wrongChain, .expired, .nonceOutOfWindow:
+      throw CommandFailure(
+        failure.code, "\(end.name): \(failure.message)", hint: failure.code == .unknown ? nil : failure.hint)
+    case .some(let code): return .rejected(code)
+    }
+  }
+}

@@ -1,0 +1,81 @@
+// An anchor's prices and messages on their way to one of its shards. `DeliveryRound` decides what to carry.
+
+import APIModel
+import Clearing
+import Client
+import Interchain
+import Ledger
+import Platform
+import Primitives
+import Shards
+import Wire
+
+struct ShardCourier: Courier {
+  /// How far the anchor's clock may be ahead of the shard's before that is reported.
+  private static let skewMax: Int64 = 30 * Duration64.second
+
+  private let anchor: RelayNode
+  private let shard: RelayNode
+  private var anchorHeight: Height?
+  private var isBlocked: Bool = false
+
+  init(from anchor: RelayNode, to shard: RelayNode) {
+    self.anchor = anchor
+    self.shard = shard
+  }
+
+  mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass {
+    if isBlocked, waits { try? await Task.sleep(for: .seconds(1)) }
+    // The shard is read first, so that nothing stands between new prices and their delivery. It skips what it has.
+    let values: [[UInt8]?] = try await shard.api.records([.home, .anchorPin], timeout: RelayNode.timeout).values
+    let home: HomeRecord? = values[0].flatMap { try? WireReader.decode(HomeRecord.self, from: $0) }
+    var round: DeliveryRound = DeliveryRound(
+      shard: shard.chain, home: home, pin: values[1].flatMap { try? WireReader.decode(PeerPin.self, from: $0) })
+    var after: Height? = waits ? anchorHeight : nil
+    var messagesSent: UInt64 = 0
+    while let names: [RecordName] = round.wanted {
+      let records: CertifiedRecords = try await anchor.api.certifiedRecords(
+        names, after: after, timeout: RelayNode.timeout)
+      // Only the survey has the shard's record. A later block may hold messages that this round does not ask for.
+      if let entry: CertifiedRecords.Entry = records[.shard(shard.chain)] {
+        (anchorHeight, messagesSent) = (records.height, entry.decode(ShardRecord.self)?.messagesSent ?? 0)
+      }
+      after = nil
+      round.receive(records)
+    }
+    var pass: RelayPass = RelayPass()
+    var obstacle: RejectionCode?
+    switch round.outcome {
+    case .idle: break
+    case .blocked(let reason): obstacle = reason
+    case .submit(let delivery):
+      switch try await submit(delivery) {
+      case .overtaken: break
+      case .rejected(let reason): obstacle = reason
+      case .executed:
+        pass.tally = tally(of: delivery)
+        pass.hasBacklog = (home?.messagesExecuted ?? 0) + UInt64(pass.tally.messages) < messagesSent
+      }
+    }
+    isBlocked = obstacle != nil
+    pass.subjects["shard \(shard.chain.hex.prefix(16))"] = .some(obstacle)
+    return pass
+  }
+
+  /// A certificate from the shard's future is sent again until it is due, since a newer one would be too early as well.
+  private func submit(_ delivery: ShardDelivery) async throws(CommandFailure) -> RelayNode.Answer {
+    let deadline: Instant = Clock.monotonic + Self.skewMax
+    while true {
+      let answer: RelayNode.Answer = try await shard.submit(delivery.request)
+      guard answer == .rejected(.tooEarly), Clock.monotonic < deadline,
+        (try? await Task.sleep(for: .milliseconds(250))) != nil
+      else { return answer }
+    }
+  }
+
+  private func tally(of delivery: ShardDelivery) -> RelayTally {
+    guard case .records(let records) = delivery else { return RelayTally(transactions: 1, successions: 1) }
+    let table: TableID = RecordName.homeMessage(shard.chain, number: 0).table
+    return RelayTally(transactions: 1, messages: records.entries.count { $0.name.table == table })
+  }
+}
