@@ -6,9 +6,10 @@ enum PathArguments {
   private static let options: Set<String> = [
     "--ca-file", "--campaign", "--config", "--custodian", "--dir", "--former", "--from", "--from-password-file",
     "--genesis",
-    "--home", "--html", "--into", "--key", "--keystore", "--like", "--model", "--out", "--password-file", "--socket",
+    "--home", "--html", "--into", "--key", "--keystore", "--like", "--link", "--model", "--out", "--password-file",
+    "--socket",
     "--sockets", "--state",
-    "--successions", "--to", "--topology", "--trust", "--tuning-model", "--what-if",
+    "--successions", "--to", "--to-key", "--topology", "--trust", "--tuning-model", "--what-if",
   ]
 
   static func expanded(_ arguments: [String]) -> [String] {
