@@ -47,9 +47,15 @@ struct BenchCommand: AsyncParsableCommand {
       peers flood the other nodes.
       """)
   var siege = false
+  @Option(
+    help: ArgumentHelp(
+      "Measure a new link to this second devnet instead: single transfers, then --rate packets a second (default: 500).",
+      valueName: "dir"))
+  var link: String?
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
+    if link != nil { try validateLink() }
     if etcdPorts.isEmpty { try validateNetwork() } else { try validateEtcd() }
     guard (1...120).contains(seconds) else {
       throw ValidationError("--seconds is \(seconds), but must be from 1 to 120.")
@@ -81,6 +87,13 @@ struct BenchCommand: AsyncParsableCommand {
     guard rate != nil || phases.contains(.single) || !(kill || phases.contains(.held)) else {
       throw ValidationError("Without the phase \"single\", \(kill ? "--kill" : "the phase \"held\"") needs --rate.")
     }
+  }
+
+  private func validateLink() throws {
+    guard dir != nil, etcdPorts.isEmpty, custodian == nil, only == nil, actions == nil, !kill, !siege, !sealed else {
+      throw ValidationError("--link needs --dir, and takes only --rate, --seconds, --connections, --seed and --json.")
+    }
+    if let rate, rate > 10_000 { throw ValidationError("--rate is \(rate), but must be at most 10000 with --link.") }
   }
 
   private func validateEtcd() throws {
@@ -120,6 +133,7 @@ struct BenchCommand: AsyncParsableCommand {
     options.isSealed = sealed
     options.phases = try phases()
     options.actions = actions ?? options.actions
+    if let link { return try await measureLink(to: link, options) }
     let progress = Progress("bench")
     let report: BenchReport
     do {
@@ -151,5 +165,22 @@ struct BenchCommand: AsyncParsableCommand {
     if !report.isSound {
       throw CommandFailure(.failed, "acknowledged transactions were lost or the nodes' states differ; see the report")
     }
+  }
+
+  private func measureLink(to peer: String, _ options: BenchOptions) async throws {
+    let progress: Progress = Progress("bench")
+    defer { progress.finish() }
+    // A signal must not leave the relayer behind.
+    let measured: LinkBenchReport? = try await StopSignals.unlessStopped {
+      try await LinkBench.measure(options, peer: peer) { progress.update($0) }
+    }
+    progress.finish()
+    guard let report: LinkBenchReport = measured else { throw CommandFailure(.failed, "interrupted") }
+    if json {
+      Terminal.output.line(JSONText.render(report))
+    } else {
+      Terminal.output.show(report.render(style: Terminal.output.style))
+    }
+    guard report.check.isExactlyOnce else { throw CommandFailure(.failed, "packets were lost, repeated or refused") }
   }
 }
