@@ -367,7 +367,7 @@ let shell: [Target] = [
       "APIModel", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Coin", "Consensus", "Execution", "Gossip",
       "Governance", "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica",
       "Simulator", "SmileFit", "Sodium", "StateSync", "Storage", "Threshold", "Training", "Transport", "Tuning", "Wire",
-      "Segments", "Shards",
+      "Segments", "Shards", "ShardServices",
       "Interchain", "Links", "Relay",
     ],
     [
@@ -382,7 +382,7 @@ let shell: [Target] = [
       "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival",
       "Verifier", "Training", "Tuning", "Wire",
       "Interchain", "InterchainSimulator", "Ledger", "Swaps",
-      "Segments", "Shards",
+      "Segments", "Shards", "ShardServices",
       "Links", "Relay", "Threshold",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],

@@ -38,7 +38,7 @@ public struct ShardService: Sendable {
   /// `shard` is a name or a chain id.
   public init(
     _ role: Role, shard: String, anchor: NodeAPI, key: SigningKey, directory: String, listen: SocketAddressText?,
-    sources: [Endpoint], logLevel: LogLevel, logFormat: LogFormat
+    sources: [Endpoint], logFormat: LogFormat
   ) {
     self.role = role
     self.shard = shard
@@ -46,7 +46,7 @@ public struct ShardService: Sendable {
     self.directory = directory
     address = listen
     self.sources = ArchiveSources(sources)
-    let level: LogLevelSetting = LogLevelSetting(logLevel)
+    let level: LogLevelSetting = LogLevelSetting(.info)
     log = Logger(label: "novation") { _ in LineLogHandler(format: logFormat, level: level) }
   }
 

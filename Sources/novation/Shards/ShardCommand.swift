@@ -10,7 +10,7 @@ import Shards
 
 struct ShardCommand: AsyncParsableCommand {
   /// The long-running processes.
-  private static let services: [any ParsableCommand.Type] = []
+  private static let services: [any ParsableCommand.Type] = [Sign.self, Attest.self, Watch.self, Replay.self]
 
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "shard", abstract: "Move money to and from shards, and operate them.",
