@@ -79,6 +79,8 @@ public struct Segment: Hashable, Sendable, WireCodable {
 
   public init(from reader: inout WireReader) throws(WireError) {
     changes = try Self.readChanges(from: &reader)
+    // Decoded transactions can take ten times their bytes, and followers do not look at them.
+    guard reader.remaining <= SegmentLimits.blocksBytesMax else { throw reader.invalid("size of the blocks") }
     parent = try SegmentBlock(from: &reader)
     guard parent.batches.isEmpty else { throw reader.invalid("batches of the parent") }
     blocks = try reader.readArray(limit: SegmentLimits.blocks)

@@ -16,9 +16,11 @@ public enum SegmentLimits {
 
   public static let stateRecordsMax: Int = 1_500_000
   public static let stateBytesMax: Int = 256 << 20
-  /// The block that ends a segment may be the largest possible, and may rewrite the whole state.
-  public static let segmentBytesMax: Int = bytes + blockBytesMax + 2 * ConsensusLimits.cutBytes + stateBytesMax
+  /// The block that ends a segment may rewrite the whole state.
+  public static let segmentBytesMax: Int = blocksBytesMax + stateBytesMax
 
+  /// Of a segment's parent and blocks, the last of which may be the largest possible.
+  static let blocksBytesMax: Int = bytes + blockBytesMax + 2 * (ConsensusLimits.cutBytes + 512)
   /// BOUND-1 counts a proven batch without its signature.
   static let blockBytesMax: Int = BlockLoad.bytesMax + 64 * BlockLoad.batchesMax
 }

@@ -6,6 +6,7 @@ public import Ledger
 public import Primitives
 public import Shards
 import Sodium
+import Threshold
 import Wire
 
 /// Immutable, so the accepted state stays usable while later ones are derived from it.
@@ -18,9 +19,11 @@ public struct ShardRecords: Sendable {
     self.tree = tree
   }
 
-  /// The state before block 1. Throws `wrongState` unless a network can be founded on the genesis.
+  /// The state before block 1. Throws `wrongState` unless an engine can be founded on the genesis.
   public init(genesis: Genesis) throws(SegmentFault) {
-    guard genesis.resume == nil, genesis.fault() == nil else { throw .wrongState }
+    guard genesis.resume == nil, genesis.validators.map(\.key) == genesis.market.validators,
+      genesis.market.fault() == nil, genesis.keys.fault() == nil
+    else { throw .wrongState }
     let store: InMemoryStore = InMemoryStore()
     // The scheme is in no record.
     guard let state = try? LedgerState(of: store, genesis: genesis, scheme: .ed25519) else { throw .wrongState }
