@@ -217,6 +217,12 @@ let tested: [Target] = [
       "Wire",
     ],
     settings: unoptimised),
+  tests(
+    of: "Segments",
+    [
+      "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Interchain", "InterchainSimulator", "Ledger",
+      "Primitives", "SealQueue", "Shards", "Simulator", "Sodium", "TestSupport", "Wire",
+    ], settings: unoptimised),
   tests(of: "Training", ["Primitives", "Simulator", "Tuning"], settings: unoptimised),
   tests(
     of: "Simulator",
@@ -367,8 +373,7 @@ let shell: [Target] = [
       "APIModel", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Coin", "Consensus", "Execution", "Gossip",
       "Governance", "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica",
       "Simulator", "SmileFit", "Sodium", "StateSync", "Storage", "Threshold", "Training", "Transport", "Tuning", "Wire",
-      "Segments", "Shards", "ShardServices",
-      "Interchain", "Links", "Relay",
+      "Interchain", "InterchainSimulator", "Links", "Relay", "Segments", "ShardServices", "Shards",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),

@@ -15,22 +15,13 @@ enum ProcessFigures {
   }
 
   /// Processor time of a process, in nanoseconds; 0 if it is not there.
-  static func processorTime(of pid: Int32) -> Int64 {
-    var clock: clockid_t = 0
-    return clock_getcpuclockid(pid, &clock) == 0 ? read(clock) : 0
-  }
+  static func processorTime(of pid: Int32) -> Int64 { Clock.processTime(of: pid) }
 
   /// Processor time of the calling thread, in nanoseconds.
-  static var threadProcessorTime: Int64 { read(CLOCK_THREAD_CPUTIME_ID) }
+  static var threadProcessorTime: Int64 { Clock.threadTime }
 
   /// Processor time of this process, in nanoseconds.
-  static var ownProcessorTime: Int64 { read(CLOCK_PROCESS_CPUTIME_ID) }
-
-  private static func read(_ clock: clockid_t) -> Int64 {
-    var time: timespec = timespec()
-    clock_gettime(clock, &time)
-    return Int64(time.tv_sec) * Duration64.second + Int64(time.tv_nsec)
-  }
+  static var ownProcessorTime: Int64 { Clock.processTime(of: getpid()) }
 }
 
 /// The cores that this process and others have used on average since the meter was made.

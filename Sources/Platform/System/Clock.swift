@@ -11,6 +11,11 @@ public enum Clock {
   public static var sinceBoot: Instant { read(CLOCK_BOOTTIME) }
   /// Nanoseconds of processor time that the calling thread has used.
   public static var threadTime: Int64 { read(CLOCK_THREAD_CPUTIME_ID) }
+  /// Nanoseconds of processor time that a process has used; 0 if it is not there.
+  public static func processTime(of pid: Int32) -> Int64 {
+    var clock: clockid_t = 0
+    return clock_getcpuclockid(pid, &clock) == 0 ? read(clock) : 0
+  }
   /// Nanoseconds since 1970 by the system clock.
   public static var wall: Timestamp { read(CLOCK_REALTIME) &+ error.load(ordering: .relaxed) }
   private static let error = Atomic<Int64>(0)

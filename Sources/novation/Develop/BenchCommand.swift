@@ -52,9 +52,17 @@ struct BenchCommand: AsyncParsableCommand {
       "Measure a new link to this second devnet instead: single transfers, then --rate packets a second (default: 500).",
       valueName: "dir"))
   var link: String?
+  @Flag(
+    help: """
+      Measure what shards cost an anchor instead, with the devnet as the anchor: following a busy shard (follow), \
+      and the largest replay (replay).
+      """)
+  var shard: Bool = false
+  @Option(help: "With --shard: scale states and loads down to this percentage. (default: 100)") var scale: Int?
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
+    if shard || scale != nil { return try validateShard() }
     if link != nil { try validateLink() }
     if etcdPorts.isEmpty { try validateNetwork() } else { try validateEtcd() }
     guard (1...120).contains(seconds) else {
@@ -120,6 +128,7 @@ struct BenchCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
+    if shard { return try await measureShard() }
     var options = BenchOptions()
     options.directory = dir
     options.sockets = sockets

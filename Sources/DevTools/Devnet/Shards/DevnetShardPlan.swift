@@ -1,6 +1,6 @@
 // What a devnet's directory records about its shards.
 
-public import Primitives
+import Primitives
 public import Shards
 
 /// Chosen when the anchor is created. The shards follow at its first start, because their genesis names its group key.

@@ -2,8 +2,9 @@
 
 public import APIModel
 import Client
-public import Platform
+import Platform
 import Primitives
+import Shards
 import Sodium
 
 public struct DevnetShards: Sendable {
