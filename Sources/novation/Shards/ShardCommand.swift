@@ -21,7 +21,7 @@ struct ShardCommand: AsyncParsableCommand {
     groupedSubcommands: [
       CommandGroup(
         name: "Trade",
-        subcommands: [Deposit.self, Withdraw.self, Force.self, Status.self, Wait.self]),
+        subcommands: [Deposit.self, Withdraw.self, Force.self, Exit.self, Status.self, Wait.self]),
       CommandGroup(
         name: "Operate",
         subcommands: [MakeGenesis.self, Register.self, Approve.self, Bond.self, Challenge.self] + services),
