@@ -850,6 +850,222 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/links:
+    get:
+      operationId: listLinks
+      tags: [reads]
+      summary: "The links to other networks"
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "All links. Anybody can open one, so check its peer before you send."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Links"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/links/{id}:
+    get:
+      operationId: getLink
+      tags: [reads]
+      summary: "A link, with its unsettled packets and parcels"
+      parameters:
+        - name: id
+          in: path
+          required: true
+          description: "The link's ID."
+          schema:
+            $ref: "#/components/schemas/Hash"
+        - name: account
+          in: query
+          required: false
+          description: "Only the packets that this account sent, and the parcels that it owns."
+          schema:
+            $ref: "#/components/schemas/Hash"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The link."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Link"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/shards:
+    get:
+      operationId: listShards
+      tags: [reads]
+      summary: "An anchor's shards, or a shard's link to its anchor"
+      parameters:
+        - name: owner
+          in: query
+          required: false
+          description: "On a shard, adds what this main account has sent home."
+          schema:
+            $ref: "#/components/schemas/Hash"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The shards and the pending registrations."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Shards"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/shards/{id}:
+    get:
+      operationId: getShard
+      tags: [reads]
+      summary: "A shard, with its vault, bonds and checkpoints"
+      parameters:
+        - name: id
+          in: path
+          required: true
+          description: "The shard's chain ID or name."
+          schema:
+            type: string
+        - name: owner
+          in: query
+          required: false
+          description: "Adds what the vault has paid this main account."
+          schema:
+            $ref: "#/components/schemas/Hash"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The shard."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Shard"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/records:
+    post:
+      operationId: readRecords
+      tags: [reads]
+      summary: "Any records of one state, by table and key; changes nothing"
+      description: "The bodies are binary (spec/http.md). At most 4096 names, and 8 MiB in the answer. Not on the read-only listener."
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+        - $ref: "#/components/parameters/Proof"
+        - name: after
+          in: query
+          required: false
+          description: "First wait for a certificate above this height, for at most timeout, and then answer in either case."
+          schema:
+            type: integer
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        "200":
+          description: "The values, or with proof=true the certified records."
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "413":
+          $ref: "#/components/responses/TooLarge"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/blocks:
+    get:
+      operationId: listRawBlocks
+      tags: [history]
+      summary: "The proposals and batches of consecutive final blocks"
+      description: "The answer is binary (spec/http.md)."
+      parameters:
+        - name: from
+          in: query
+          required: true
+          description: "The first height, above that of the genesis."
+          schema:
+            type: integer
+        - name: limit
+          in: query
+          required: false
+          description: "The most blocks in the answer."
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 1024
+            default: 1024
+      responses:
+        "200":
+          description: "The blocks that the ledger has, ending with the one that passes 2 MiB."
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "410":
+          description: "The height is pruned."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/blocks/{height}:
     get:
       operationId: getBlock
@@ -1005,7 +1221,7 @@ paths:
         - name: account
           in: query
           required: false
-          description: "The account of the topic account, which sends its fills and then its changed orders for each final block."
+          description: "The account of the topic account, which sends its fills and then its changed orders for each final block. It also limits the topic interchain."
           schema:
             type: string
         - name: instruments
@@ -1036,7 +1252,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -1214,6 +1430,8 @@ paths:
           $ref: "#/components/responses/Malformed"
         "404":
           $ref: "#/components/responses/NotFound"
+        "409":
+          $ref: "#/components/responses/Conflict"
         "413":
           $ref: "#/components/responses/TooLarge"
         "429":
@@ -1502,7 +1720,7 @@ components:
       name: topics
       in: query
       required: false
-      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, certificates and greeks. greeks covers the instruments listed in instruments."
+      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, certificates and greeks. greeks covers the instruments listed in instruments."
       schema:
         type: string
         default: "blocks,trades"
@@ -1539,7 +1757,7 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
     Conflict:
-      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), or the node is not a validator. The trading listener also refuses a missing account (unknownAccount) and a signer without rights to the account (notAuthorized)."
+      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), the node is not a validator, or it belongs to a shard and takes no prices (notOnShard). The trading listener also refuses a missing account (unknownAccount) and a signer without rights to the account (notAuthorized)."
       content:
         application/json:
           schema:
@@ -1803,6 +2021,8 @@ components:
           $ref: "#/components/schemas/SealingStatus"
         fallback:
           $ref: "#/components/schemas/Fallback"
+        interchain:
+          $ref: "#/components/schemas/InterchainStatus"
         upgrade:
           description: "The approved upgrade and its activation height; null if there is none."
           oneOf:
@@ -1928,6 +2148,15 @@ components:
             $ref: "#/components/schemas/Hash"
         custody:
           $ref: "#/components/schemas/Custody"
+        anchor:
+          type: object
+          description: "Only on a shard: its anchor, and the anchor's group key at the shard's genesis."
+          required: [chain, groupKey]
+          properties:
+            chain:
+              $ref: "#/components/schemas/Hash"
+            groupKey:
+              $ref: "#/components/schemas/Hash"
         matching:
           type: object
           description: "The oldest order at a price gets firstSharePpm of an incoming order, and the rest is allocated pro-rata. 1000000 is pure time priority."
@@ -3022,7 +3251,7 @@ components:
         timeInForce:
           type: [string, "null"]
         origin:
-          description: "order, quote, trigger, sealed or liquidation"
+          description: "order, quote, trigger, sealed, liquidation or forced"
           type: string
         placed:
           $ref: "#/components/schemas/Time"
@@ -4249,7 +4478,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, sealQueued, sealResolved, sealClosed, sealOpened or sealAbandoned"
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, or an event of a swap, link or shard (spec/http.md)"
         account:
           $ref: "#/components/schemas/Hash"
         counterparty:
@@ -4282,6 +4511,9 @@ components:
         seal:
           description: "Only for the events of sealed orders. Those of a whole batch have the account that holds the fees."
           $ref: "#/components/schemas/SealEvent"
+        interchain:
+          description: "Only for the events of swaps, links and shards. One that concerns no user has the escrow account."
+          $ref: "#/components/schemas/InterchainEvent"
     Reliability:
       type: object
       required: [summary, probes, probeWindow, timeline, predictionError, deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
@@ -5335,3 +5567,497 @@ components:
           $ref: "#/components/schemas/Decimal"
         height:
           type: integer
+    LinkAllowance:
+      type: object
+      description: "It refills evenly over a day."
+      required: [perDay, available]
+      properties:
+        perDay:
+          $ref: "#/components/schemas/Decimal"
+        available:
+          $ref: "#/components/schemas/Decimal"
+    LinkSummary:
+      type: object
+      required: [id, state, account, peer, outbound, inbound, raise, feePpm, packetFee, sent, settled, returned, received, refused, escrow]
+      properties:
+        id:
+          $ref: "#/components/schemas/Hash"
+        state:
+          description: "The last two are stopped: this network resumed under a new genesis, or the peer certified conflicting blocks."
+          type: string
+          enum: [opening, open, resumed, conflicted]
+        account:
+          description: "The link account on this network."
+          $ref: "#/components/schemas/Hash"
+        peer:
+          type: object
+          required: [chainId, groupKey, account, pinnedHeight, pinnedAt, pinFresh]
+          properties:
+            chainId:
+              $ref: "#/components/schemas/Hash"
+            groupKey:
+              description: "The present key, as far as it has been proven here."
+              $ref: "#/components/schemas/Hash"
+            account:
+              $ref: "#/components/schemas/Hash"
+            pinnedHeight:
+              oneOf:
+                - type: integer
+                - type: "null"
+            pinnedAt:
+              oneOf:
+                - $ref: "#/components/schemas/Time"
+                - type: "null"
+            pinFresh:
+              description: "Nothing can be sent while it is false."
+              type: boolean
+        outbound:
+          $ref: "#/components/schemas/LinkAllowance"
+        inbound:
+          $ref: "#/components/schemas/LinkAllowance"
+        raise:
+          oneOf:
+            - type: object
+              description: "The daily allowances from dueAt on."
+              required: [outbound, inbound, dueAt]
+              properties:
+                outbound:
+                  $ref: "#/components/schemas/Decimal"
+                inbound:
+                  $ref: "#/components/schemas/Decimal"
+                dueAt:
+                  $ref: "#/components/schemas/Time"
+            - type: "null"
+        feePpm:
+          description: "The sponsor's fee, in millionths of a packet's charge."
+          type: integer
+        packetFee:
+          description: "What the next packet pays to the insurance fund."
+          $ref: "#/components/schemas/Decimal"
+        sent:
+          type: integer
+        settled:
+          type: integer
+        returned:
+          description: "Settled packets that the peer had refused."
+          type: integer
+        received:
+          type: integer
+        refused:
+          description: "Received packets that this network refused."
+          type: integer
+        escrow:
+          $ref: "#/components/schemas/Decimal"
+    Links:
+      type: object
+      required: [links, openingFee, height, stateRoot, consistency]
+      properties:
+        links:
+          description: "In order of opening."
+          type: array
+          items:
+            $ref: "#/components/schemas/LinkSummary"
+        openingFee:
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    Packet:
+      type: object
+      required: [number, sender, recipient, deadline, amount, positions, charge, escrow, parcel, conceded]
+      properties:
+        number:
+          type: integer
+        sender:
+          $ref: "#/components/schemas/Hash"
+        recipient:
+          $ref: "#/components/schemas/Hash"
+        deadline:
+          $ref: "#/components/schemas/Time"
+        amount:
+          description: "With positions, the cash less the entry values of their futures."
+          $ref: "#/components/schemas/Decimal"
+        positions:
+          type: array
+          items:
+            type: object
+            required: [instrument, quantity]
+            properties:
+              instrument:
+                type: string
+              quantity:
+                $ref: "#/components/schemas/Decimal"
+        charge:
+          description: "What it took from the allowance."
+          $ref: "#/components/schemas/Decimal"
+        escrow:
+          $ref: "#/components/schemas/Decimal"
+        parcel:
+          description: "The account that holds its positions."
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        conceded:
+          type: boolean
+    Link:
+      type: object
+      required: [link, packets, parcels, height, stateRoot, consistency]
+      properties:
+        link:
+          $ref: "#/components/schemas/LinkSummary"
+        packets:
+          description: "The oldest 256 unsettled packets."
+          type: array
+          items:
+            $ref: "#/components/schemas/Packet"
+        parcels:
+          description: "At most 256 parcels that wait to be collected."
+          type: array
+          items:
+            type: object
+            required: [account, packet, owner]
+            properties:
+              account:
+                $ref: "#/components/schemas/Hash"
+              packet:
+                type: integer
+              owner:
+                $ref: "#/components/schemas/Hash"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    ShardTerms:
+      type: object
+      required: [hash, genesisRoot, committee, bond, stake, dailyAllowance, segmentMilliseconds, challengeMilliseconds, tickMilliseconds, haltMilliseconds, verdictMilliseconds]
+      properties:
+        hash:
+          description: "What an approval names."
+          $ref: "#/components/schemas/Hash"
+        genesisRoot:
+          $ref: "#/components/schemas/Hash"
+        committee:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        bond:
+          $ref: "#/components/schemas/Decimal"
+        stake:
+          $ref: "#/components/schemas/Decimal"
+        dailyAllowance:
+          $ref: "#/components/schemas/Decimal"
+        segmentMilliseconds:
+          type: integer
+        challengeMilliseconds:
+          type: integer
+        tickMilliseconds:
+          type: integer
+        haltMilliseconds:
+          type: integer
+        verdictMilliseconds:
+          type: integer
+    ShardSummary:
+      type: object
+      required: [id, name, state, closure, vault, signed, posted, accepted, disputes, messagesSent, messagesExecuted, haltsInMilliseconds, nearHalt]
+      properties:
+        id:
+          description: "The shard's chain ID."
+          $ref: "#/components/schemas/Hash"
+        name:
+          type: string
+        state:
+          type: string
+          enum: [bonding, open, closed, valuing, finished]
+        closure:
+          oneOf:
+            - type: string
+              enum: [invalid, undecided, halted, congested, anchorResumed, unbonded]
+            - type: "null"
+        vault:
+          $ref: "#/components/schemas/Decimal"
+        signed:
+          description: "The number of the newest signed checkpoint; posted and accepted likewise."
+          type: integer
+        posted:
+          type: integer
+        accepted:
+          type: integer
+        disputes:
+          description: "Challenged checkpoints that are not decided."
+          type: array
+          items:
+            type: integer
+        messagesSent:
+          type: integer
+        messagesExecuted:
+          description: "By the last accepted checkpoint."
+          type: integer
+        haltsInMilliseconds:
+          description: "Running time left to answer a notice; null without one."
+          oneOf:
+            - type: integer
+            - type: "null"
+        nearHalt:
+          description: "Less than half of the halt period is left."
+          type: boolean
+    ShardCheckpoint:
+      type: object
+      description: "The fields from hash to messagesExecuted are null until a quorum has signed. The height and time are the shard's."
+      required: [number, state, hash, height, time, stateRoot, messagesExecuted, signers, attestations, challenger, validVerdicts, invalidVerdicts, millisecondsLeft]
+      properties:
+        number:
+          type: integer
+        state:
+          type: string
+          enum: [signing, signed, posted, challenged, accepted, void]
+        hash:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        height:
+          oneOf:
+            - type: integer
+            - type: "null"
+        time:
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        stateRoot:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        messagesExecuted:
+          oneOf:
+            - type: integer
+            - type: "null"
+        signers:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        attestations:
+          type: integer
+        challenger:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        validVerdicts:
+          type: integer
+        invalidVerdicts:
+          type: integer
+        millisecondsLeft:
+          description: "Running time left of the challenge period or the verdict period."
+          oneOf:
+            - type: integer
+            - type: "null"
+    Shard:
+      type: object
+      required: [shard, terms, flows, allowanceLeft, messageFee, challenges, bonds, checkpoints, closingMarks, payoutVotes, payouts, height, stateRoot, consistency]
+      properties:
+        shard:
+          $ref: "#/components/schemas/ShardSummary"
+        terms:
+          $ref: "#/components/schemas/ShardTerms"
+        flows:
+          type: object
+          description: "All cash that has entered and left the vault. The surplus went to the anchor's insurance fund."
+          required: [deposited, slashed, paid, surplus]
+          properties:
+            deposited:
+              $ref: "#/components/schemas/Decimal"
+            slashed:
+              $ref: "#/components/schemas/Decimal"
+            paid:
+              $ref: "#/components/schemas/Decimal"
+            surplus:
+              $ref: "#/components/schemas/Decimal"
+        allowanceLeft:
+          $ref: "#/components/schemas/Decimal"
+        messageFee:
+          $ref: "#/components/schemas/Decimal"
+        challenges:
+          type: integer
+        bonds:
+          description: "Those that are neither released nor lost."
+          type: array
+          items:
+            type: object
+            required: [key, account, amount]
+            properties:
+              key:
+                $ref: "#/components/schemas/Hash"
+              account:
+                $ref: "#/components/schemas/Hash"
+              amount:
+                $ref: "#/components/schemas/Decimal"
+        checkpoints:
+          description: "The last accepted ones and all later ones, ascending."
+          type: array
+          items:
+            $ref: "#/components/schemas/ShardCheckpoint"
+        closingMarks:
+          oneOf:
+            - type: array
+              items:
+                type: object
+                required: [instrument, price]
+                properties:
+                  instrument:
+                    type: string
+                  price:
+                    $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        payoutVotes:
+          type: integer
+        payouts:
+          oneOf:
+            - type: object
+              description: "The total includes what was paid before the closure."
+              required: [root, total]
+              properties:
+                root:
+                  $ref: "#/components/schemas/Hash"
+                total:
+                  $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        paid:
+          description: "With owner: all that the vault has paid that owner."
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    HomeLink:
+      type: object
+      description: "A shard's link to its anchor."
+      required: [anchor, messagesExecuted, anchorTime, received, sentHome]
+      properties:
+        anchor:
+          $ref: "#/components/schemas/Hash"
+        messagesExecuted:
+          type: integer
+        anchorTime:
+          description: "The anchor's time in the delivery of the newest prices."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        received:
+          $ref: "#/components/schemas/Decimal"
+        sentHome:
+          $ref: "#/components/schemas/Decimal"
+        ownerSentHome:
+          description: "With owner: all that this owner has sent home."
+          $ref: "#/components/schemas/Decimal"
+    Shards:
+      type: object
+      required: [shards, proposals, home, height, stateRoot, consistency]
+      properties:
+        shards:
+          description: "The newest 64, in order of admission."
+          type: array
+          items:
+            $ref: "#/components/schemas/ShardSummary"
+        proposals:
+          type: array
+          items:
+            type: object
+            description: "A registration that a quorum has yet to approve."
+            required: [id, name, terms, proposer, approvals]
+            properties:
+              id:
+                $ref: "#/components/schemas/Hash"
+              name:
+                type: string
+              terms:
+                $ref: "#/components/schemas/ShardTerms"
+              proposer:
+                $ref: "#/components/schemas/Hash"
+              approvals:
+                type: array
+                items:
+                  $ref: "#/components/schemas/Hash"
+        home:
+          description: "Null unless this network is a shard."
+          oneOf:
+            - $ref: "#/components/schemas/HomeLink"
+            - type: "null"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    InterchainStatus:
+      type: object
+      description: "Absent unless the network has links or shards, or is a shard."
+      required: [links, shards, proposals, home]
+      properties:
+        links:
+          type: object
+          description: "All links together."
+          required: [opening, open, stopped, sent, unsettled, returned, received, refused, escrow, overdueSeconds]
+          properties:
+            opening:
+              type: integer
+            open:
+              type: integer
+            stopped:
+              type: integer
+            sent:
+              type: integer
+            unsettled:
+              type: integer
+            returned:
+              type: integer
+            received:
+              type: integer
+            refused:
+              type: integer
+            escrow:
+              $ref: "#/components/schemas/Decimal"
+            overdueSeconds:
+              type: integer
+        shards:
+          type: array
+          items:
+            $ref: "#/components/schemas/ShardSummary"
+        proposals:
+          type: integer
+        home:
+          oneOf:
+            - $ref: "#/components/schemas/HomeLink"
+            - type: "null"
+    InterchainEvent:
+      type: object
+      description: "An event of a swap, link or shard (spec/http.md). The cash and positions that it moves have events of their own."
+      required: [height, subject, number, account, amount, detail, reason]
+      properties:
+        height:
+          type: integer
+        subject:
+          description: "The lock's hash, or the ID of the link or shard."
+          $ref: "#/components/schemas/Hash"
+        number:
+          description: "Of the packet, message or checkpoint."
+          type: integer
+        account:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        amount:
+          $ref: "#/components/schemas/Decimal"
+        detail:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        reason:
+          description: "A rejection code."
+          oneOf:
+            - type: string
+            - type: "null"

@@ -5,9 +5,12 @@ import Clearing
 import Client
 import Execution
 import Foundation
+import Links
 import Platform
 import Primitives
+import Shards
 import Sodium
+import Swaps
 import Testing
 import Wire
 
@@ -76,6 +79,17 @@ import Wire
     for tag in ActionTag.allCases where !tag.isForOperators {
       #expect(covered.contains(tag), "\(tag) has no vector")
       #expect(page.contains("\n| \(tag.rawValue) | `\(tag)` |"), "\(tag) is not in the table of actions")
+    }
+  }
+
+  @Test func theInterchainBodiesAreActionsOfTheirSystems() throws {
+    for case .interchain(let request) in try actions() {
+      switch request.system {
+      case .swap: #expect(try request.decode(SwapAction.self).request == request)
+      case .link: #expect(try request.decode(LinkAction.self).request == request)
+      case .shard: #expect(try request.decode(ShardAction.self).request == request)
+      case .delivery: #expect(try request.decode(ShardDelivery.self).request == request)
+      }
     }
   }
 
