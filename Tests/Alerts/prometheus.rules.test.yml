@@ -689,3 +689,93 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
             exp_annotations: { summary: "a cannot price 4 expiries of BTC" }
+
+  - name: a challenged checkpoint is reverted, and its shard is paid out between two scrapes
+    interval: 1m
+    input_series:
+      - { series: 'novation_shard_disputes{job="novation",instance="a"}', values: '0x4 1x2 0x80' }
+      - { series: 'novation_shards{job="novation",instance="a",state="valuing"}', values: '0x90' }
+      - { series: 'novation_shard_closures{job="novation",instance="a",reason="invalid"}', values: '0x7 1x80' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationShardDispute, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationShardDispute
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees a challenged shard checkpoint"
+              description: "A quorum must replay it in time. Check that `novation shard attest` runs beside each validator."
+      - { eval_time: 6m, alertname: NovationShardClosed, exp_alerts: [] }
+      - { eval_time: 9m, alertname: NovationShardDispute, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationShardClosed
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a saw a shard close"
+              description: "`novation shard status` shows why. Its owners are paid once a quorum has valued it."
+      - { eval_time: 75m, alertname: NovationShardClosed, exp_alerts: [] }
+
+  - name: nobody attests a shard, which then halts and is never valued
+    interval: 1m
+    input_series:
+      - { series: 'novation_shard_unposted{job="novation",instance="a"}', values: '0+1x19 0x80' }
+      - { series: 'novation_shards_near_halt{job="novation",instance="a"}', values: '0x14 1x14 0x70' }
+      - { series: 'novation_shards{job="novation",instance="a",state="valuing"}', values: '0x29 1x70' }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: NovationShardUnattested, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationShardUnattested
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees signed shard checkpoints that no quorum attests"
+              description: "The attesters are down, or cannot download the segments."
+      - { eval_time: 14m, alertname: NovationShardNearHalt, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationShardNearHalt
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees a shard that does not answer its messages"
+              description: "It will be closed, and its validators slashed. Check its relayer, its signers and the attesters."
+      - eval_time: 95m
+        alertname: NovationShardClosed
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a saw a shard close"
+              description: "`novation shard status` shows why. Its owners are paid once a quorum has valued it."
+
+  - name: a shard's relayer stops
+    interval: 1m
+    input_series:
+      - { series: 'novation_is_shard{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="BTC"}', values: '1x4 61+60x5' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="ETH"}', values: '1x4 61+60x5' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationShardPricesStale, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: NovationShardPricesStale
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "The shard of a gets no prices from its anchor"
+              description: "Check `novation link relay` from the anchor to this shard."
+
+  - name: a link's relayer stops, on a network that is no shard and has old prices
+    interval: 1m
+    input_series:
+      - { series: 'novation_link_overdue_seconds{job="novation",instance="a"}', values: '0+60x15' }
+      - { series: 'novation_is_shard{job="novation",instance="a"}', values: '0x15' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="BTC"}', values: '60+60x15' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationLinkOverdue, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: NovationLinkOverdue
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a holds a packet that is unsettled long after its deadline"
+              description: "The link has no relayer, or its peer is down. `novation link list` shows which link."
+      - { eval_time: 12m, alertname: NovationShardPricesStale, exp_alerts: [] }

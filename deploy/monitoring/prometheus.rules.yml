@@ -142,6 +142,48 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} saw the network abandon a batch of sealed orders"
           description: "Validators lacked shares of the sealing key. The orders did not execute, but may have been read."
+      - alert: NovationShardDispute
+        expr: novation_shard_disputes > 0 unless novation_syncing == 1
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} sees a challenged shard checkpoint"
+          description: "A quorum must replay it in time. Check that `novation shard attest` runs beside each validator."
+      - alert: NovationShardClosed
+        expr: |
+          sum without (state) (novation_shards{state=~"closed|valuing"}) > 0
+          or sum without (reason) (delta(novation_shard_closures[1h])) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} saw a shard close"
+          description: "`novation shard status` shows why. Its owners are paid once a quorum has valued it."
+      - alert: NovationShardNearHalt
+        expr: novation_shards_near_halt > 0 unless novation_syncing == 1
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} sees a shard that does not answer its messages"
+          description: "It will be closed, and its validators slashed. Check its relayer, its signers and the attesters."
+      - alert: NovationShardPricesStale
+        expr: |
+          max without (underlying) (novation_oracle_age_seconds) > 10 and novation_is_shard == 1
+          unless novation_syncing == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The shard of {{ $labels.instance }} gets no prices from its anchor"
+          description: "Check `novation link relay` from the anchor to this shard."
+      - alert: NovationShardUnattested
+        expr: novation_shard_unposted > 2 unless novation_syncing == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} sees signed shard checkpoints that no quorum attests"
+          description: "The attesters are down, or cannot download the segments."
+      - alert: NovationLinkOverdue
+        expr: novation_link_overdue_seconds > 600 unless novation_syncing == 1
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} holds a packet that is unsettled long after its deadline"
+          description: "The link has no relayer, or its peer is down. `novation link list` shows which link."
       - alert: NovationLaneForked
         expr: novation_lane_forks_total > 0
         labels: { severity: ticket }

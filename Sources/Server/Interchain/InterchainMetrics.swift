@@ -55,7 +55,6 @@ extension InterchainStatus {
     text.add(
       .gauge("novation_shard_unposted", "Most signed checkpoints that one open shard has waiting for attestations."),
       Double(shards.filter { $0.state == "open" }.map { $0.signed &- $0.posted }.max() ?? 0))
-    guard !shards.isEmpty else { return }
     // A finished shard's name can be used again.
     func labels(_ shard: ShardSummary) -> [(String, String)] { [("shard", shard.name), ("id", shard.id)] }
     text.add(
