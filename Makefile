@@ -1,15 +1,18 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo test test-full test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
+.PHONY: help build demo demo-interchain test test-full test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
 
 help: ## list the targets
-	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 14
+	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 18
 
 build: ## the stripped, fully static executable, at .build/novation
 	@deploy/build.sh
 
 demo: build ## four validators on this machine, one real session, end to end
 	@deploy/dev/demo.sh
+
+demo-interchain: build ## a spread moves between two networks, and a shard's forged checkpoint is reverted
+	@deploy/dev/demo-interchain.py
 
 test: ## the quick test suite; FILTER=REGEX runs the tests whose names match, FULL=1 is test-full
 	@$(if $(FULL),deploy/dev/test-full.sh,deploy/dev/test.sh $${FILTER:+--filter "$$FILTER"})
