@@ -1,5 +1,6 @@
 // An anchor validator's duties: stores and attests segments (SHARD-6), judges disputes (SHARD-8), values exits (SHARD-11).
 
+import Client
 import Ledger
 import Logging
 import Platform
@@ -59,13 +60,17 @@ struct Attester: Duty {
     guard
       let outcome: ReplayOutcome = try await replay.outcome(of: id, accepted: view.accepted, history: session.history)
     else { return }
-    switch outcome {
-    case .valid, .invalid:
-      guard try await session.anchor.send(.verdict(id, isValid: outcome == .valid)) else { return }
-      session.log.notice("voted that checkpoint \(id.number) is \(outcome)")
-    case .needsVersion, .crashes:
-      throw CommandFailure(.failed, "no verdict on checkpoint \(id.number): it is \(outcome)")
-    }
+    let isVerdict: Bool =
+      switch outcome {
+      case .valid, .invalid: true
+      // SHARD-1: a shard never runs ahead of its anchor. Otherwise an upgrade would put any fraud beyond judgement.
+      case .needsVersion(let version):
+        try await session.anchor.reader.document(RequestPath("status"))["protocolVersion"]?.integer ?? .max < version
+      case .crashes: false
+      }
+    guard isVerdict else { throw CommandFailure(.failed, "no verdict on checkpoint \(id.number): it is \(outcome)") }
+    guard try await session.anchor.send(.verdict(id, isValid: outcome == .valid)) else { return }
+    session.log.notice("voted that checkpoint \(id.number) is \(outcome)")
   }
 
   private func votePayouts(_ view: AnchorView, in session: ShardSession) async throws {

@@ -17,7 +17,7 @@ package enum ReplayOutcome: Equatable, CustomStringConvertible {
     switch self {
     case .valid: "valid"
     case .invalid(let reason): "invalid: \(reason)"
-    case .needsVersion(let version): "of the unknown protocol version \(version)"
+    case .needsVersion(let version): "invalid or too new: it runs protocol version \(version)"
     case .crashes: "one whose replay always crashes"
     }
   }
