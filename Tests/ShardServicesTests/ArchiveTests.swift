@@ -57,6 +57,17 @@ import ShardServices
     #expect(try archive.state(at: chain.id(3), from: chain.states[2]).checkpoint.number == 3)
   }
 
+  @Test func aFileThatCouldNotBeReadForAWhileComesBack() throws {
+    let archive = try scratch.archive("a")
+    try chain.fill(archive, 1...1)
+    try FileAccess.move(scratch.path("a/segment-1"), to: scratch.path("away"))
+    #expect(throws: ArchiveFault.self) { try archive.payload(of: .segment(1)) }
+    try FileAccess.move(scratch.path("away"), to: scratch.path("a/segment-1"))
+    #expect(archive.items == [.genesis])
+    archive.recover()
+    #expect(archive.tip?.number == 1)
+  }
+
   @Test func changesThatDoNotGiveTheRootAreRefusedNotRefetched() throws {
     let archive = try scratch.archive("a")
     try chain.fill(archive, 1...1)

@@ -50,12 +50,15 @@ struct Chain: Sendable {
     }
   }
 
-  func history(_ archive: ShardArchive, from ports: [UInt16] = [], grace: Duration = .seconds(60)) throws
+  func history(
+    _ archive: ShardArchive, from ports: [UInt16] = [], grace: Duration = .seconds(60),
+    patience: Instant = Duration64.hour
+  ) throws
     -> ShardHistory
   {
     let sources = ArchiveSources(try ports.map { try Endpoint(url: "http://127.0.0.1:\($0)") }, graceTime: grace)
     let log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
-    return ShardHistory(archive: archive, sources: sources, terms: terms, log: log)
+    return ShardHistory(archive: archive, sources: sources, terms: terms, log: log, patience: patience)
   }
 }
 
@@ -63,8 +66,10 @@ struct Chain: Sendable {
 final class Scratch {
   private let root = NSTemporaryDirectory() + "novation-archive-" + UUID().uuidString
   private var servers: [Task<Void, any Error>] = []
+  private var listeners: [Int32] = []
 
   deinit {
+    for listener in listeners { close(listener) }
     for server in servers { server.cancel() }
     try? FileManager.default.removeItem(atPath: root)
   }
@@ -78,6 +83,23 @@ final class Scratch {
     var bytes = try FileAccess.read(path(name), limit: 1 << 30)
     bytes[offset < 0 ? bytes.count + offset : offset] ^= 1
     try FileAccess.write(bytes, to: path(name), mode: 0o600)
+  }
+
+  /// Connections to it succeed, and are never answered.
+  func silentPort() throws -> UInt16 {
+    let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+    listeners.append(listener)
+    var address = sockaddr_in()
+    (address.sin_family, address.sin_addr.s_addr) = (sa_family_t(AF_INET), in_addr_t(0x7f00_0001).bigEndian)
+    var length = socklen_t(MemoryLayout<sockaddr_in>.size)
+    try withUnsafeMutablePointer(to: &address) {
+      try $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        let isReady =
+          bind(listener, $0, length) == 0 && listen(listener, 4) == 0 && getsockname(listener, $0, &length) == 0
+        try #require(isReady)
+      }
+    }
+    return UInt16(bigEndian: address.sin_port)
   }
 
   func serve(_ archive: ShardArchive, claims: ClaimDesk? = nil) async throws -> UInt16 {

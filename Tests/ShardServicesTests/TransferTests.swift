@@ -2,7 +2,6 @@
 
 import Client
 import Execution
-import Glibc
 import Ledger
 import Platform
 import Primitives
@@ -81,22 +80,25 @@ import ShardServices
   }
 
   @Test func aSilentSourceTimesOut() async throws {
-    let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-    defer { close(listener) }
-    var address = sockaddr_in()
-    (address.sin_family, address.sin_addr.s_addr) = (sa_family_t(AF_INET), in_addr_t(0x7f00_0001).bigEndian)
-    var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    try withUnsafeMutablePointer(to: &address) {
-      try $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        let isReady =
-          bind(listener, $0, length) == 0 && listen(listener, 4) == 0 && getsockname(listener, $0, &length) == 0
-        try #require(isReady)
-      }
-    }
-    let own = try chain.history(
-      scratch.archive("own"), from: [UInt16(bigEndian: address.sin_port)], grace: .milliseconds(200))
+    let own = try chain.history(scratch.archive("own"), from: [scratch.silentPort()], grace: .milliseconds(200))
     let failure = await #expect(throws: CommandFailure.self) { try await own.genesis() }
     #expect(failure?.message.hasPrefix("no archive has the genesis") == true)
+  }
+
+  @Test func aSlowSourceHoldsUpNeitherTheCallerNorTheNextSource() async throws {
+    let ports = [try scratch.silentPort(), try await honestSource(1...1).port]
+    let own = try chain.history(scratch.archive("own"), from: ports, grace: .seconds(4), patience: 0)
+    await #expect(throws: StillDownloading.self) { try await own.genesis() }
+    while (try? await own.genesis()) == nil { try await Task.sleep(for: .milliseconds(20)) }
+    #expect(try own.archive.genesis() == chain.genesis)
+  }
+
+  @Test func moreSilentSourcesThanLanesDoNotHideAnHonestOne() async throws {
+    let ports = try (0..<5).map { _ in try scratch.silentPort() } + [try await honestSource(1...1).port]
+    let own = try chain.history(scratch.archive("own"), from: ports, grace: .seconds(1))
+    // On a busy machine the honest source may time out too.
+    while (try? await own.genesis()) == nil { try await Task.sleep(for: .milliseconds(20)) }
+    #expect(try own.archive.genesis() == chain.genesis)
   }
 
   @Test(arguments: [0, 1]) func aLongFileTravelsInParts(_ excess: Int) async throws {

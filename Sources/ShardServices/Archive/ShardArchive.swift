@@ -24,6 +24,8 @@ public final class ShardArchive: Sendable {
   /// The directory, locked; -1 for a reader.
   private let lock: Int32
   private let entries: Mutex<[ArchiveItem: Entry]> = Mutex([:])
+  /// Two writers of one file would share its temporary name.
+  private let writing: Mutex<Void> = Mutex(())
   private let onDamage: @Sendable (ArchiveItem, String) -> Void
 
   /// Opens or creates the directory, and holds it against other writers.
@@ -73,14 +75,28 @@ public final class ShardArchive: Sendable {
 
   /// Reads a file and verifies its checksum.
   func file(_ item: ArchiveItem) throws -> ArchiveFile {
+    let file: ArchiveFile = try read(item)
+    guard file.header.checkpoint == self[item]?.checkpoint else { throw forget(item, because: "it has been replaced") }
+    return file
+  }
+
+  private func read(_ item: ArchiveItem) throws -> ArchiveFile {
     do {
       let file: ArchiveFile = try ArchiveFile(bytes: try FileAccess.read(path(item), limit: item.bytesMax))
-      guard file.header.item == item, file.header.checkpoint == self[item]?.checkpoint else {
-        throw ArchiveFault("it has been replaced")
-      }
+      guard file.header.item == item else { throw ArchiveFault("it is \(file.header.item)") }
       return file
+    } catch let fault as ArchiveFault {
+      throw discard(item, because: fault.description)
     } catch {
-      throw discard(item, because: "\(error)")
+      throw forget(item, because: "\(error)")
+    }
+  }
+
+  /// Takes back the sound files that could not be read earlier.
+  package func recover() {
+    for item in FileAccess.names(in: directory).compactMap(ArchiveItem.init(fileName:)) where self[item] == nil {
+      guard let file = try? read(item) else { continue }
+      entries.withLock { $0[item] = Entry(file.header.checkpoint, size: file.bytes.count) }
     }
   }
 
@@ -105,7 +121,7 @@ public final class ShardArchive: Sendable {
   }
 
   package func store(_ file: ArchiveFile) throws {
-    try FileAccess.write(file.bytes, to: path(file.header.item), mode: 0o600)
+    try writing.withLock { _ in try FileAccess.write(file.bytes, to: path(file.header.item), mode: 0o600) }
     guard fsync(lock) == 0 else { throw Self.failure("sync", directory) }
     entries.withLock { $0[file.header.item] = Entry(file.header.checkpoint, size: file.bytes.count) }
   }
@@ -115,8 +131,14 @@ public final class ShardArchive: Sendable {
     if lock >= 0 { unlink(path(item)) }
   }
 
-  /// Treats a file as absent from now on. It stays on disk until it is replaced, because the error may pass.
+  /// Deletes a file whose bytes are wrong.
   func discard(_ item: ArchiveItem, because reason: String) -> ArchiveFault {
+    defer { remove(item) }
+    return forget(item, because: reason)
+  }
+
+  /// Treats a file as absent, but leaves it for `recover`, because the error may pass.
+  private func forget(_ item: ArchiveItem, because reason: String) -> ArchiveFault {
     guard entries.withLock({ $0.removeValue(forKey: item) }) != nil else { return ArchiveFault("\(item) is missing") }
     onDamage(item, reason)
     return ArchiveFault("\(item) is damaged: \(reason)")

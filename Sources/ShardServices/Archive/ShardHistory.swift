@@ -3,12 +3,12 @@
 package import Execution
 package import Logging
 import Platform
-import Primitives
+package import Primitives
 import Segments
 package import Shards
 
 /// Every file is checked against a checkpoint that the anchor names, or a predecessor of one, before it is stored.
-package struct ShardHistory {
+package struct ShardHistory: Sendable {
   /// A snapshot is due when the segments since the last one outweigh it. Writing snapshots then costs no more than storing
   /// segments. The two floors keep a small state from being written for every segment, and bound the number of files.
   private static let segmentWeightMin: Int = 64 << 10
@@ -18,20 +18,23 @@ package struct ShardHistory {
   package let sources: ArchiveSources
   let terms: ShardTerms
   let log: Logger
+  /// How long a call waits for downloads before it throws `StillDownloading`.
+  private let patience: Instant
+  private let downloads: Downloads = Downloads()
 
-  package init(archive: ShardArchive, sources: ArchiveSources, terms: ShardTerms, log: Logger) {
+  package init(archive: ShardArchive, sources: ArchiveSources, terms: ShardTerms, log: Logger, patience: Instant) {
     self.archive = archive
     self.sources = sources
     self.terms = terms
     self.log = log
+    self.patience = patience
   }
 
   /// Fetches the genesis if the archive has none.
   package func genesis() async throws -> Genesis {
     if let genesis = try? archive.genesis() { return genesis }
-    let file: ArchiveFile = try await sources.genesis(terms)
-    try keep(file)
-    return try file.genesis()
+    try await fetchGenesis(until: Clock.monotonic + patience)
+    return try archive.genesis()
   }
 
   /// The records at `target`, after fetching whatever leads there. `accepted` is the number of the last accepted checkpoint.
@@ -42,6 +45,7 @@ package struct ShardHistory {
 
   /// Makes sure of every segment up to `target`, back to `known` or to the records at an accepted checkpoint.
   package func complete(to target: CheckpointID, from known: CheckpointID? = nil, accepted: UInt64) async throws {
+    let deadline: Instant = Clock.monotonic + patience
     var cursor: CheckpointID = target
     var acceptedHashes: Set<Digest> = []
     while cursor != known {
@@ -49,23 +53,39 @@ package struct ShardHistory {
         if archive.holdsRecords(at: cursor) { return }
         acceptedHashes.insert(cursor.hash)
       }
-      if cursor.number == 0 { return try keep(await sources.genesis(terms)) }
       if let stored = archive.segment(cursor) {
         cursor = stored.predecessorID
         continue
       }
+      if cursor.number == 0 {
+        try await fetchGenesis(until: deadline)
+      } else {
+        try await fetchSegment(cursor, orSnapshotAmong: acceptedHashes, until: deadline)
+      }
+      // A snapshot may have come instead, of a checkpoint that is already passed.
+      if archive.segment(cursor) == nil { (cursor, acceptedHashes) = (target, []) }
+    }
+  }
+
+  private func fetchGenesis(until deadline: Instant) async throws {
+    try await downloads.run(.genesis, until: deadline) { [archive, sources, terms, log] in
+      try Self.keep(await sources.genesis(terms), in: archive, log: log)
+    }
+  }
+
+  private func fetchSegment(_ id: CheckpointID, orSnapshotAmong hashes: Set<Digest>, until deadline: Instant)
+    async throws
+  {
+    try await downloads.run(.segment(id.number), until: deadline) { [archive, sources, log] in
       let file: ArchiveFile
       do {
-        file = try await sources.segment(cursor)
+        file = try await sources.segment(id)
       } catch {
         // The sources may have compacted this segment away.
-        guard !acceptedHashes.isEmpty, let snapshot = try? await sources.snapshot(among: acceptedHashes) else {
-          throw error
-        }
-        return try keep(snapshot)
+        guard !hashes.isEmpty, let snapshot = try? await sources.snapshot(among: hashes) else { throw error }
+        file = snapshot
       }
-      try keep(file)
-      cursor = file.header.checkpoint.predecessorID
+      try Self.keep(file, in: archive, log: log)
     }
   }
 
@@ -96,7 +116,7 @@ package struct ShardHistory {
     return weights.reduce(0, +) >= max(archive[.snapshot(snapshot)]?.size ?? 0, Self.snapshotWeightMin)
   }
 
-  private func keep(_ file: ArchiveFile) throws {
+  private static func keep(_ file: ArchiveFile, in archive: ShardArchive, log: Logger) throws {
     try archive.store(file)
     let isRoutine: Bool = file.header.item == .segment(file.header.item.number)
     log.log(

@@ -6,6 +6,7 @@ import Ledger
 import Platform
 public import Primitives
 public import Shards
+import Synchronization
 import Wire
 
 public struct OwnerClaim: Sendable {
@@ -24,15 +25,14 @@ public struct OwnerClaim: Sendable {
     let reader: AnchorReader = AnchorReader(api: anchor, timeout: timeout)
     // A source that cannot be checked is not to blame for an unreachable anchor.
     _ = try await reader.view(of: shard)
-    var isDenied: Bool = false
-    var outdated: OwnerClaim?
+    let fallback: Fallback = Fallback()
     do {
       return try await sources.first("a claim") { (client: HTTPClient) in
         let reply: HTTPReply = try await client.send(
           .get(RequestPath("claims", owner.hex).description), timeout: timeout)
         guard reply.status == 200 else {
           let refusal: ArchiveFault = ArchiveSources.refusal(reply)
-          if refusal.description == ClaimDesk.nothingToClaim { isDenied = true }
+          if refusal.description == ClaimDesk.nothingToClaim { fallback.note(nil) }
           throw refusal
         }
         let action: ShardAction = try WireReader.decode(ShardAction.self, from: reply.body)
@@ -41,11 +41,21 @@ public struct OwnerClaim: Sendable {
         let paid: [Amount] = try await reader.paid(to: [owner], by: shard)
         let claim: OwnerClaim = OwnerClaim(action: action, total: total, paid: paid[0])
         guard case .claim(let home) = action, home.checkpoint < view.accepted else { return claim }
-        if total >= outdated?.total ?? 0 { outdated = claim }
+        fallback.note(claim)
         throw ArchiveFault("its claim is not of the newest checkpoint")
       }
-    } catch  where outdated != nil || isDenied {
-      return outdated
+    } catch {
+      guard let answer: OwnerClaim? = fallback.answer.withLock({ $0 }) else { throw error }
+      return answer
+    }
+  }
+
+  /// The best answer that is not a claim under the newest root: an older claim, or else that there is none.
+  private final class Fallback: Sendable {
+    let answer: Mutex<OwnerClaim??> = Mutex(nil)
+
+    func note(_ claim: OwnerClaim?) {
+      answer.withLock { if claim?.total ?? 0 >= $0??.total ?? 0 { $0 = .some(claim) } }
     }
   }
 

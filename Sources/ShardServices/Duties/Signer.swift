@@ -83,7 +83,15 @@ struct Signer: Duty {
   private func start(_ view: AnchorView, in session: ShardSession) async throws -> SegmentBuilder {
     let signed: CheckpointID = view.undecided.last?.id ?? view.acceptedID
     if session.archive.tip?.number ?? 0 < signed.number, !session.history.sources.isEmpty {
-      await session.attempt("catching up") { try await session.history.complete(to: signed, accepted: view.accepted) }
+      var download: StillDownloading?
+      await session.attempt("catching up") {
+        do {
+          try await session.history.complete(to: signed, accepted: view.accepted)
+        } catch let error as StillDownloading {
+          download = error
+        }
+      }
+      if let download { throw download }
     }
     let tip: ShardCheckpoint = session.archive.tip ?? view.record.terms.genesisCheckpoint
     let chain: Digest = try await NetworkTerms.load(from: node, timeout: Self.timeout).chain

@@ -10,6 +10,7 @@ struct Watcher: Duty {
   private static let stakeInterval: Instant = Duration64.minute
 
   private let submitsClaims: Bool
+  private let challengesUnjudged: Bool
   private let replay: ReplayRunner = ReplayRunner(isBackground: false)
   private var round: ClaimRound = ClaimRound()
   /// At the last accepted checkpoint.
@@ -18,10 +19,15 @@ struct Watcher: Duty {
   private var passed: UInt64?
   /// The checkpoint after it, if that has been found wanting.
   private var suspect: CheckpointID?
+  /// The last checkpoint that was reported as unjudged.
+  private var late: UInt64 = 0
   private var nextStakeCheck: Instant = 0
   private var lacksStake: Bool = false
 
-  init(submitsClaims: Bool) { self.submitsClaims = submitsClaims }
+  init(submitsClaims: Bool, challengesUnjudged: Bool) {
+    self.submitsClaims = submitsClaims
+    self.challengesUnjudged = challengesUnjudged
+  }
 
   mutating func pass(_ view: AnchorView, in session: ShardSession) async {
     await session.attempt("stake") { try await checkStake(view, in: session) }
@@ -44,6 +50,7 @@ struct Watcher: Duty {
       session.log.warning("checkpoint \(view.accepted) was accepted before this watcher found it valid")
     }
     passed = max(passed ?? 0, view.accepted)
+    if suspect?.number ?? 0 <= view.accepted { suspect = nil }
     guard !view.undecided.isEmpty || view.record.status == .open else { return replay.stop() }
     for (id, _) in view.undecided where id.number > passed ?? 0 {
       guard id != suspect,
@@ -70,12 +77,25 @@ struct Watcher: Duty {
     }
   }
 
-  private func challenge(_ view: AnchorView, in session: ShardSession) async throws {
-    guard let suspect, view.checkpoints[suspect.number]?.phase == .posted,
-      try await session.anchor.send(.challenge(suspect))
+  /// The next checkpoint to judge, once three quarters of its challenge period are over. Reports it at one half.
+  private mutating func unjudged(_ view: AnchorView, in session: ShardSession) -> CheckpointID? {
+    guard let (id, record) = view.undecided.first(where: { $0.id.number > passed ?? 0 }), record.phase == .posted
+    else { return nil }
+    let period: Timestamp = view.record.terms.periods.challenge
+    let elapsed: Timestamp = view.runningTime &- record.postedAt
+    if elapsed >= period / 2, id.number > late {
+      late = id.number
+      session.log.error("checkpoint \(id.number) is not judged yet, and half of its challenge period is over")
+    }
+    return challengesUnjudged && elapsed >= period / 4 * 3 ? id : nil
+  }
+
+  private mutating func challenge(_ view: AnchorView, in session: ShardSession) async throws {
+    guard let target: CheckpointID = suspect ?? unjudged(view, in: session),
+      view.checkpoints[target.number]?.phase == .posted, try await session.anchor.send(.challenge(target))
     else { return }
     session.log.notice(
-      "challenged checkpoint \(suspect.number)",
+      "challenged checkpoint \(target.number)",
       metadata: ["stake": "\(Decimal.format(view.record.terms.stake, scale: Decimal.moneyScale))"])
   }
 

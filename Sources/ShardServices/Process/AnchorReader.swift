@@ -3,6 +3,7 @@
 import APIModel
 import Client
 import Interchain
+import Ledger
 import Platform
 import Primitives
 import Shards
@@ -17,6 +18,7 @@ struct AnchorView: Sendable {
   let acceptedID: CheckpointID
   /// The anchor's block time.
   let time: Timestamp
+  let runningTime: Timestamp
 
   var accepted: UInt64 { acceptedID.number }
 
@@ -52,7 +54,8 @@ final class AnchorReader: Sendable {
   func view(of shard: Digest) async throws -> AnchorView {
     while true {
       let asked: ClosedRange<UInt64> = lastRange.withLock { $0 }
-      let answer: RecordValues = try await values([.shard(shard)] + asked.map { .checkpoint(shard, number: $0) })
+      let answer: RecordValues = try await values(
+        [.shard(shard), RecordName(RunningClock.table, SingletonKey())] + asked.map { .checkpoint(shard, number: $0) })
       guard let record: ShardRecord = try Self.decode(answer.values[0]) else {
         throw CommandFailure(.failed, "the anchor has no shard \(shard.hex)", hint: "see `novation shard status`")
       }
@@ -62,12 +65,15 @@ final class AnchorReader: Sendable {
       lastRange.withLock { $0 = first...(last + 1) }
       guard asked.contains(first), asked.contains(last) else { continue }
       var checkpoints: [UInt64: CheckpointRecord] = [:]
-      for (number, value) in zip(asked, answer.values.dropFirst()) where (first...last).contains(number) {
+      for (number, value) in zip(asked, answer.values.dropFirst(2)) where (first...last).contains(number) {
         checkpoints[number] = try Self.decode(value)
       }
       guard let accepted: ShardCheckpoint = first == 0 ? record.terms.genesisCheckpoint : checkpoints[first]?.checkpoint
       else { throw NodeAPI.failure(.malformed("it lacks the accepted checkpoint")) }
-      return AnchorView(record: record, checkpoints: checkpoints, acceptedID: accepted.id, time: answer.time)
+      let clock: RunningClock? = try Self.decode(answer.values[1])
+      return AnchorView(
+        record: record, checkpoints: checkpoints, acceptedID: accepted.id, time: answer.time,
+        runningTime: clock?.runningTime(at: answer.time) ?? answer.time)
     }
   }
 

@@ -14,8 +14,8 @@ public struct ShardService: Sendable {
     /// `node` is a node of the shard.
     case signer(node: NodeAPI, genesis: Genesis)
     case attester
-    /// `claims`: also submits every owner's claims.
-    case watcher(claims: Bool)
+    /// `claims`: also submits every owner's claims. `challengesUnjudged`: also challenges what it cannot judge in time.
+    case watcher(claims: Bool, challengesUnjudged: Bool)
 
     var name: String {
       switch self {
@@ -85,13 +85,15 @@ public struct ShardService: Sendable {
     {
       throw CommandFailure(.failed, "\(directory) is the archive of another shard", hint: "give another --dir")
     }
-    let session: ShardSession = ShardSession(
-      anchor: anchor, history: ShardHistory(archive: archive, sources: sources, terms: terms, log: log), claims: claims)
+    let history: ShardHistory = ShardHistory(
+      archive: archive, sources: sources, terms: terms, log: log, patience: 250 * Duration64.millisecond)
+    let session: ShardSession = ShardSession(anchor: anchor, history: history, claims: claims)
     var duty: any Duty =
       switch role {
       case .signer(let node, let genesis): try Signer(node: node, genesis: genesis, terms: terms)
       case .attester: Attester()
-      case .watcher(let claims): Watcher(submitsClaims: claims)
+      case .watcher(let claims, let challengesUnjudged):
+        Watcher(submitsClaims: claims, challengesUnjudged: challengesUnjudged)
       }
     var last: ShardRecord?
     while !Task.isCancelled {

@@ -53,6 +53,8 @@ final class ShardSession {
       try await step()
       pauses[subject] = nil
       problems.note(subject, nil, now: Clock.monotonic)
+    } catch let download as StillDownloading {
+      problems.note(subject, ProblemLog.Problem(reason: download.description, detail: "waiting"), now: Clock.monotonic)
     } catch {
       guard !Task.isCancelled else { return }
       let length: Instant = min(pauses[subject].map { 2 * $0.length } ?? interval / 2, 4 * interval)
@@ -81,6 +83,7 @@ final class ShardSession {
 
   /// A damaged file drops out of the archive, and is then fetched like any other that is missing.
   private func rereadOneFile() {
+    archive.recover()
     let items: [ArchiveItem] = archive.items
     audits += 1
     nextAudit = Clock.monotonic + Self.auditInterval

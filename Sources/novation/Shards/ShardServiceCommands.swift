@@ -121,11 +121,14 @@ extension ShardCommand {
     @OptionGroup var socket: SocketOption
     @OptionGroup var options: ShardServiceOptions
     @Flag(help: "Leave it to the owners to claim their cash.") var noClaims: Bool = false
+    @Flag(help: "Also challenge a checkpoint that is still unjudged at 3/4 of its challenge period. Risks the stake.")
+    var challengeUnjudged: Bool = false
 
     func validate() throws { try options.requireSource("an anchor validator's archive") }
 
     func run() async throws {
-      try await options.run(.watcher(claims: !noClaims), anchor: socket.api, socket: socket.socket)
+      try await options.run(
+        .watcher(claims: !noClaims, challengesUnjudged: challengeUnjudged), anchor: socket.api, socket: socket.socket)
     }
   }
 
