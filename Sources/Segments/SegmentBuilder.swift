@@ -91,7 +91,7 @@ public struct SegmentBuilder: Sendable {
         chain: checkpoint.chain, number: checkpoint.number + 1, predecessor: checkpoint.hash, header: shard.tipHash,
         height: last.height, time: last.timestamp, stateRoot: root,
         messagesExecuted: shard.executor.system.tables.interchain.home.record.messagesExecuted,
-        committee: shard.committee.keys, segment: .zero),
+        committee: shard.committee.keys, segment: .zero, load: UInt32(clamping: 1_000_000 * work / SegmentLimits.work)),
       segment: Segment(changes: net, parent: parent, blocks: blocks))
     (checkpoint, records, parent) = (sealed.checkpoint, ShardRecords(list: list, tree: shard.executor.tree), shard.tip)
     (blocks, changes, blockBytes, work) = ([], ChangeSet(), 0, 0)

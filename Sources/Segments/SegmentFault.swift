@@ -33,7 +33,7 @@ public enum SegmentFault: Error, Hashable, Sendable {
   case needsVersion(ProtocolVersion)
 
   public enum CheckpointField: String, Hashable, Sendable, CaseIterable {
-    case chain, number, header, height, time, messages, committee
+    case chain, number, header, height, time, messages, committee, load
   }
 
   /// A stable name for logs and JSON.

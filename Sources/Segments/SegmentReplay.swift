@@ -88,6 +88,7 @@ extension ShardCheckpoint {
       case .time: time != other.time
       case .messages: messagesExecuted != other.messagesExecuted
       case .committee: committee != other.committee
+      case .load: load != other.load
       }
     }
   }

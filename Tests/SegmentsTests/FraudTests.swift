@@ -89,6 +89,7 @@ import Wire
       case .time: forged.checkpoint.time -= 1
       case .messages: forged.checkpoint.messagesExecuted += 1
       case .committee: forged.checkpoint.committee.swapAt(0, 1)
+      case .load: forged.checkpoint.load += 1
       }
       #expect(honest.verdict(on: forged) == .invalid(.wrongField(field)))
     }

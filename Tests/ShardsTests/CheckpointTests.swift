@@ -116,6 +116,26 @@ import Wire
     expect(world.record.posted.number, is: 2)
   }
 
+  @Test func aBurstOfHeavySegmentsLeavesTheWatcherTimeForTheLast() {
+    let world = World { $0.periods.challenge = seconds(10) }
+    for load: UInt32 in [1_000_000, 1_000_000, 500_000, .max] {
+      var heavy = world.cut()
+      heavy.load = load
+      world.post(heavy)
+    }
+    let last = world.post()
+    func delays() -> [Timestamp] {
+      let starts = (1...5).compactMap { world.checkpoint($0)?.postedAt }
+      return starts.map { $0 - starts[0] }
+    }
+    expect(delays(), is: [0, 2, 4, 5, 9].map(seconds))
+    world.anchor.resume()
+    expect(delays(), is: [0, 2, 4, 5, 9].map(seconds))
+    world.anchor.advance(by: seconds(18))
+    expect(world.record.accepted.number, is: 4)
+    expect(world.send(.challenge(last.id), by: world.watcher), is: nil)
+  }
+
   @Test func anAnchorHaltUsesUpNoChallengePeriod() {
     let world = World()
     let checkpoint = world.post()

@@ -113,12 +113,21 @@ struct CheckpointLog: StateTables {
       block.hasQuorum(record.attestations, for: Ballot.yes) || Mutant.has(.postedWithoutQuorum)
     {
       record.phase = .posted
-      record.postedAt = block.now
+      record.postedAt = periodStart(of: checkpoint.number, in: shard, notBefore: block.now)
       records.put(record, for: ShardNumberKey(shard.id, checkpoint.number))
       shard.posted = CheckpointMark(checkpoint)
       shard.haltClock.answer(messagesExecuted: checkpoint.messagesExecuted)
       block.emit(.checkpointPosted, shard, number: checkpoint.number, detail: checkpoint.hash)
     }
+  }
+
+  /// SHARD-7: a watcher replays in order, so a burst of heavy segments must not use up the period of the next.
+  private func periodStart(of number: UInt64, in shard: ShardRecord, notBefore now: Timestamp) -> Timestamp {
+    guard let before = record(shard.id, number: number - 1), before.phase != .accepted,
+      let load = before.checkpoint?.load
+    else { return now }
+    let perMillionth: Timestamp = shard.terms.periods.challenge / ShardLimits.replaysPerChallengePeriod / 1_000_000
+    return max(now, before.postedAt + perMillionth * Timestamp(min(load, ShardLimits.loadMax)))
   }
 
   // MARK: Disputes
@@ -226,8 +235,9 @@ struct CheckpointLog: StateTables {
   /// Gives watchers and validators their whole periods again.
   mutating func restartPeriods(of shard: ShardRecord, in block: AnchorBlock) {
     for number in shard.accepted.number..<shard.posted.number {
+      let start: Timestamp = periodStart(of: number + 1, in: shard, notBefore: block.now)
       records.update(ShardNumberKey(shard.id, number + 1)) {
-        $0.postedAt = block.now
+        $0.postedAt = start
         $0.disputedAt = block.now
       }
     }

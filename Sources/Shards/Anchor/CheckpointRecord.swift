@@ -25,7 +25,7 @@ public struct CheckpointRecord: TableRecord {
   public internal(set) var attestations: Ballot = Ballot()
   /// Of the anchor's validators: `Ballot.yes` for valid, `Ballot.no` for invalid.
   public internal(set) var verdicts: Ballot = Ballot()
-  /// The running time at which the challenge period began.
+  /// The running time at which the challenge period begins. After a heavy segment that is later than the posting.
   public internal(set) var postedAt: Timestamp = 0
   /// The account that paid the stake. It stays on record after the decision.
   public internal(set) var challenger: AccountID?

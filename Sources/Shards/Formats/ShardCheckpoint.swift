@@ -22,10 +22,12 @@ public struct ShardCheckpoint: Hashable, Sendable, WireCodable {
   public var committee: [PublicKey]
   /// The hash of the segment's blocks and changed records.
   public var segment: Digest
+  /// The work of replaying the segment, in millionths of the amount that ends one.
+  public var load: UInt32
 
   public init(
     chain: Digest, number: UInt64, predecessor: Digest, header: Digest, height: Height, time: Timestamp,
-    stateRoot: Digest, messagesExecuted: UInt64, committee: [PublicKey], segment: Digest
+    stateRoot: Digest, messagesExecuted: UInt64, committee: [PublicKey], segment: Digest, load: UInt32 = 0
   ) {
     self.chain = chain
     self.number = number
@@ -37,6 +39,7 @@ public struct ShardCheckpoint: Hashable, Sendable, WireCodable {
     self.messagesExecuted = messagesExecuted
     self.committee = committee
     self.segment = segment
+    self.load = load
   }
 
   public var hash: Digest { Blake2b.hash(domain: "novation/shard-checkpoint/v1", wireBytes) }
@@ -63,6 +66,7 @@ public struct ShardCheckpoint: Hashable, Sendable, WireCodable {
     writer.write(messagesExecuted)
     writer.write(committee)
     writer.write(segment)
+    writer.write(load)
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
@@ -76,6 +80,7 @@ public struct ShardCheckpoint: Hashable, Sendable, WireCodable {
     messagesExecuted = try reader.readOrdinal()
     committee = try reader.readArray(limit: Limits.maxValidators)
     segment = try reader.readBytes32()
+    load = try reader.read()
   }
 }
 

@@ -30,6 +30,10 @@ public enum ShardLimits {
   public static let congestedCheckpointsMin: UInt64 = 28
   /// SHARD-7: accepted checkpoints that the anchor keeps. A claim may use the root of any of them.
   public static let acceptedCheckpointsKept: UInt64 = 16
+  /// SHARD-7: a watcher is expected to replay this many full segments in a challenge period.
+  static let replaysPerChallengePeriod: Int64 = 5
+  /// A greater `ShardCheckpoint.load` counts as this, so that one checkpoint cannot hold up its successors for long.
+  static let loadMax: UInt32 = 2_000_000
   /// How far another network's time may be ahead of the block's.
   public static let clockSkew: Timestamp = Duration64.second
   /// SHARD-10: deadlines are rounded up to this fraction of their period, which bounds the number of notices.
