@@ -153,8 +153,8 @@ final class LinkTraffic {
   private func collectParcels() {
     for (account, parcel) in parcels {
       guard let owner = parcel.owner else { continue }
-      let user: Signer? = route.source.users.first { $0.account == owner }
-      route.source.send(LinkAction.collect(parcel: account).request, by: user ?? route.sponsor)
+      let signer: Signer = route.source.users.first { $0.account == owner } ?? route.sponsor
+      route.source.send(LinkAction.collect(parcel: account).request, by: signer)
     }
   }
 
@@ -163,7 +163,9 @@ final class LinkTraffic {
   /// Whether the specification leaves concession as the only way to settle.
   private var isStranded: Bool {
     guard let there = route.atTarget, let here = route.atSource else { return false }
-    return here.state == .conflicted || !route.source.network.isFollowable(by: there.pin)
+    // A packet that a forged answer has settled is gone, and no later one can be delivered.
+    return here.state == .conflicted || there.received < here.settled
+      || !route.source.network.isFollowable(by: there.pin)
       || !route.target.network.isFollowable(by: here.pin)
   }
 

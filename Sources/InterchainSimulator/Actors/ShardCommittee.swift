@@ -51,7 +51,8 @@ final class ShardCommittee {
 
   func act() {
     guard let record = checker.record else { return }
-    if record.status == .finished || run.sometimes(10) { unbond() }
+    // A founder may try at any time. A newcomer that left before its first checkpoint would stop the shard.
+    if record.status == .finished { unbond(members) } else if run.sometimes(10) { unbond(Array(members.prefix(4))) }
     guard record.status == .open, conduct != .halts else { return site.haltedUntil = .max }
     if checker.options.changesCommittee, run.step == 6 {
       members.append(shard.replaceValidator(at: 2))
@@ -62,7 +63,7 @@ final class ShardCommittee {
     if run.isPrompt() { sign(after: record.signed.number) }
   }
 
-  private func unbond() {
+  private func unbond(_ members: [Signer]) {
     for member in members where checker.registry.bond(checker.id, key: member.publicKey) != nil {
       anchor.send(ShardAction.unbond(shard: checker.id).request, by: member)
     }
