@@ -432,8 +432,9 @@ let shell: [Target] = [
   .testTarget(
     name: "NetworkTests",
     dependencies: [
-      "Clearing", "Consensus", "Execution", "Governance", "Ledger", "LinkProxy", "NovationClient", "NovationVerifier",
-      "Primitives", "Reliability", "Simulator", "Sodium", "Storage", "TestSupport", "Wire",
+      "APIModel", "Clearing", "Client", "Consensus", "Execution", "Governance", "Interchain", "Ledger", "LinkProxy",
+      "NovationClient", "NovationVerifier", "Platform", "Primitives", "Reliability", "Simulator", "Sodium", "Storage",
+      "TestSupport", "Wire",
     ],
     swiftSettings: unoptimised),
 ]
