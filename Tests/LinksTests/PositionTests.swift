@@ -178,6 +178,27 @@ import Wire
     pair.expectSound()
   }
 
+  @Test func `LINK-7: a parcel that is still in a margin call after its liquidation is emptied`() throws {
+    let pair = LinkedPair()
+    let future = [lots(1_000, pair.a.market.future)]
+    pair.acquire(future)
+    #expect(pair.send(dollars(26_000), future) == nil)
+    let parcel = try parcel(pair)
+    pair.relay(from: pair.a, to: pair.b)
+    var price = dollars(84_000)
+    repeat {
+      pair.a.indexPrices[0] = price
+      pair.a.advance(by: 2 * Duration64.second)
+      price += dollars(500)
+    } while pair.a.house.tables.liquidations.contains(AccountKey(parcel)) && price < dollars(100_000)
+    #expect(pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == true)
+
+    pair.relay(from: pair.b, to: pair.a)
+    #expect(holdings(pair.alice.account, on: pair.a) == future && pair.a.links.parcels.isEmpty)
+    #expect(pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == false)
+    pair.expectSound()
+  }
+
   @Test(arguments: [true, false])
   func `LINK-8: a parcel expires in transit, and the sponsor bears differing settlement prices`(isAccepted: Bool) throws
   {

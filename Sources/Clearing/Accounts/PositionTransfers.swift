@@ -50,9 +50,9 @@ extension ClearingHouse {
   }
 
   /// P3: nobody in trouble takes part, on either side, and all that either holds is priced afresh.
-  mutating func checkHealth(_ account: Int32) throws(Rejection) {
+  mutating func checkHealth(_ account: Int32, mayBeCalled: Bool = false) throws(Rejection) {
     let party = live.accounts[Int(account)]
-    guard !tables.accounts.read(slot: party.slot, { $0.marginCall }),
+    guard mayBeCalled || !tables.accounts.read(slot: party.slot, { $0.marginCall }),
       !tables.liquidations.contains(AccountKey(party.id))
     else { throw Rejection(.marginCall) }
     guard isPricedAfresh(account) else { throw Rejection(.stalePrice) }

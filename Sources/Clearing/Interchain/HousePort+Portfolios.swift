@@ -85,9 +85,12 @@ extension HousePort {
     guard giver != taker else { throw Rejection(.sameAccount) }
     let lines: [Line] = try lines(of: portfolio.positions, givenBy: giver)
     let equity: Amount = try Self.equity(of: portfolio, lines)
+    // A parcel that was partly liquidated stays in a margin call, and must still be emptied.
+    let isEmptied: Bool =
+      house.pointee.live.accounts[Int(giver)].holdings.count == lines.count && portfolio == self.portfolio(of: from)
     var margins: [MarginBefore] = []
     for party in [giver, taker] {
-      try house.pointee.checkHealth(party)
+      try house.pointee.checkHealth(party, mayBeCalled: party == giver && isEmptied)
       house.pointee.noteMargin(of: party, in: &margins)
     }
     let before: [Amount] = [house.pointee.cash(giver), house.pointee.cash(taker)]
@@ -104,6 +107,7 @@ extension HousePort {
       .positionsTransferred(
         PositionTransferEvent(from: from, to: to, positions: count, cash: equity, fromFee: 0, toFee: 0))
     )
+    house.pointee.endMarginCall(of: giver)
   }
 
   /// Whether an account has no cash, positions or claims, and is not in liquidation.

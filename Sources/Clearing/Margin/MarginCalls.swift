@@ -12,6 +12,13 @@ extension ClearingHouse {
     }
   }
 
+  /// The caller has made sure that the account covers its initial margin.
+  mutating func endMarginCall(of number: Int32) {
+    guard isCalled(Int(number)) else { return }
+    tables.accounts.update(slot: live.accounts[Int(number)].slot) { $0.marginCall = false }
+    emit(.marginRestored(account: live.accounts[Int(number)].id))
+  }
+
   private func isCalled(_ number: Int) -> Bool {
     // A number whose account was undone has no record.
     guard tables.accounts.isLive(slot: live.accounts[number].slot) else { return false }
@@ -36,8 +43,7 @@ extension ClearingHouse {
       totals.marginCalls &+= 1
       emit(.marginCall(account: account.id, equity: requirement.equity, maintenance: requirement.maintenance))
     } else if called, requirement.excess >= 0 {
-      tables.accounts.update(slot: account.slot) { $0.marginCall = false }
-      emit(.marginRestored(account: account.id))
+      endMarginCall(of: number)
     }
     review(number, requirement)
     // Most accounts do nothing before the next prices.
