@@ -10,7 +10,7 @@ public enum SegmentLimits {
   /// Of its blocks and of the records that they touched.
   public static let bytes: Int = 64 << 20
   /// See `SegmentWork`.
-  public static let work: Int = 200_000_000
+  public static let work: Int = 400_000_000
 
   // Nobody stores more than these.
 

@@ -1,6 +1,6 @@
 // What replaying a block costs, counted so that every signer gets the same number (SEG-2 of docs/spec/segments.md).
 //
-// `novation bench shard` measures the time that a unit takes under each kind of load.
+// `novation bench --shard` measures the time that a unit takes under each kind of load.
 
 import Clearing
 import Execution
@@ -9,6 +9,8 @@ import Primitives
 
 /// In the units of `BlockResult.work`, of which an event or an action has 32.
 enum SegmentWork {
+  private static let event: Int = 32
+  private static let block: Int = 256
   private static let signature: Int = 256
   private static let entry: Int = 16
   /// Key generation messages and decryption shares consist of curve points, each of which is multiplied.
@@ -30,9 +32,15 @@ enum SegmentWork {
     }
   }
 
-  /// Of executing a block that left these tables. The engine counts events and actions, but not its passes over whole tables.
-  static func of(_ result: BlockResult, leaving tables: borrowing ClearingTables) -> Int {
-    let everyBlock: Int = 256 + tables.feeds.count + tables.combos.count + 2 * tables.liquidations.count
+  /// Of executing a block that left these tables, and had `actionsBefore` as its parent's count of actions.
+  static func of(_ result: BlockResult, actionsBefore: UInt64, leaving tables: borrowing ClearingTables) -> Int {
+    // The rest of the engine's count is mostly work that was rolled back, whose units take twice as long.
+    let actions: Int = Int(UInt32(truncatingIfNeeded: (tables.totals[SingletonKey()]?.actions ?? 0) &- actionsBefore))
+    let rest: Int = max(0, result.work - event * (result.events.count + actions))
+    // The engine does not count its passes over whole tables.
+    let everyBlock: Int =
+      block + 4 * tables.feeds.count + tables.instruments.count / 16 + tables.combos.count + 2
+      * tables.liquidations.count
     let isRepriced: Bool = result.events.contains {
       switch $0.kind {
       case .price, .expirySettled: true
@@ -40,6 +48,6 @@ enum SegmentWork {
       }
     }
     let held: Int = tables.accounts.count + tables.positions.count + tables.orders.count
-    return result.work + everyBlock + (isRepriced ? 64 * tables.instruments.count + 2 * held : 0)
+    return result.work + rest + everyBlock + (isRepriced ? 64 * tables.instruments.count + 2 * held : 0)
   }
 }

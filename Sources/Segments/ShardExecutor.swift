@@ -67,13 +67,14 @@ public struct ShardExecutor: Sendable {
       for (bytes, input) in zip(batch.transactions, inputs) { work += SegmentWork.of(bytes, checked: input) }
       ordered.append(HeldBatch(batch, chain: laneChain), checked: inputs, validators: committee.n)
     }
+    let actions: UInt64 = executor.clearing.tables.totals[SingletonKey()]?.actions ?? 0
     let executed: ExecutedBlock = executor.apply(ordered, orderedBy: committee)
     executor.release()
     tip = SegmentBlock(header: block.header, cut: block.cut, batches: [])
     tipHash = block.header.hash(chain: committee.chain)
     tipCut = executed.endsCommittee ? LaneCut() : cut
     if executed.endsCommittee { committee = Committee(of: executor.clearing) }
-    return (executed, work + SegmentWork.of(executed.result, leaving: executor.clearing.tables))
+    return (executed, work + SegmentWork.of(executed.result, actionsBefore: actions, leaving: executor.clearing.tables))
   }
 
   private func check(_ header: Header) throws(SegmentFault) {

@@ -68,7 +68,7 @@ import Testing
   @Test func `SEG-2 work ends a segment before its period`() throws {
     let shard = try TestShard(period: Duration64.hour)
     // Key generation messages are charged by their length, even if they do not decode.
-    for _ in 0..<4 {
+    for _ in 0..<5 {
       for _ in 0..<24 { shard.network.submit(bytes: [UInt8](repeating: 0xf0, count: 128 << 10)) }
       shard.network.makeBlock()
     }

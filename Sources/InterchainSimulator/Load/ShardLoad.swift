@@ -1,4 +1,4 @@
-// The kinds of traffic with which `novation bench shard` fills segments.
+// The kinds of traffic with which `novation bench --shard` fills segments.
 
 public import Clearing
 public import Primitives
@@ -44,6 +44,16 @@ public struct ShardLoad: Sendable {
       // Each needs the whole margin calculation of an account with thousands of positions.
       full("unfunded") { _, place, market in market.order(place, .sell, lots: Limits.maxOrderQuantity) },
       full("transfers") { turn, _, market in .transfer(to: market.traders[(turn + 1) % market.traders.count], amount: 1)
+      },
+      // Each takes the place of the worst order in a full book.
+      full("deep book") { turn, place, market in
+        let ticks: Int64 = Int64((turn * Limits.maxActions + place) * 7_919 % 100_003)
+        return market.order(0, .sell, lots: 1, price: 2 * LoadedMarket.price + ticks * SimulatedMarket.tick)
+      },
+      // Each second order is a fill-or-kill that is taken back.
+      full("killed") { _, place, market in
+        place.isMultiple(of: 2)
+          ? market.order(place / 2, .sell, lots: 1) : market.order(place / 2, .buy, lots: 2, force: .fok)
       },
       // Each is compared with all that exist.
       full("combos") { _, place, market in market.combo(place % Limits.maxCombos) },

@@ -20,6 +20,8 @@ public struct FollowingCost: Codable, Sendable {
   public var seconds: Double
   public var segmentBytes: Int
   public var stateRecords: Int
+  /// The segment's work, in millionths of the bound.
+  public var work: UInt32
   /// Processor time of verifying and executing the blocks, with a state root after each.
   public var executeSeconds: Double
   /// Processor time of reading, hashing and storing the segment, applying its changes and writing a snapshot.
@@ -73,7 +75,8 @@ public struct FollowingCost: Codable, Sendable {
     }
     return FollowingCost(
       load: load.name, ordersPerSecond: Int((Double(placed) / seconds).rounded()), seconds: seconds,
-      segmentBytes: sealed.bytes.count, stateRecords: shard.builder.records.count, executeSeconds: executing,
+      segmentBytes: sealed.bytes.count, stateRecords: shard.builder.records.count, work: sealed.checkpoint.load,
+      executeSeconds: executing,
       followSeconds: following)
   }
 }

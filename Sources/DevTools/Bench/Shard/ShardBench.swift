@@ -10,7 +10,7 @@ public enum ShardBench {
   }
 
   /// Transactions a second with one order, and with 64. Each is about the most that a shard's bounds let it sustain.
-  private static let loads: [(orders: Int, rate: Int)] = [(1, 4_000), (64, 800)]
+  private static let loads: [(orders: Int, rate: Int)] = [(1, 4_000), (64, 500)]
 
   /// `anchor` is the directory of a running devnet. Below 100, `percent` scales everything down for a quick trial.
   public static func measure(
