@@ -41,6 +41,24 @@ import ShardServices
     return (nil, errors)
   }
 
+  /// A checkpoint is posted every 10 s and accepted after 100 s. A replay takes 15 s, or 2 s after its predecessor's.
+  @Test func aWatcherThatStartsBehindCatchesUp() {
+    var order = ReplayOrder()
+    var (job, warm, misses): ((number: UInt64, end: Int64)?, UInt64, [Int64]) = (nil, 0, [])
+    for now in Int64(200)..<500 {
+      let accepted = UInt64(now - 100) / 10
+      if order.accept(upTo: accepted) { misses.append(now) }
+      if let done = job, done.end <= now, done.number > accepted {
+        order.finish(done.number, isValid: true)
+        (job, warm) = (nil, done.number)
+      }
+      let candidates = (accepted + 1...UInt64(now) / 10).map { ($0, now - 10 * Int64($0)) }
+      guard let next = order.next(among: candidates, period: 100), next != job?.number else { continue }
+      job = (next, now + (job == nil && next == warm + 1 ? 2 : 15))
+    }
+    #expect(misses.first == 210 && misses.allSatisfy { $0 < 300 }, "\(misses)")
+  }
+
   @Test func theWorkerTellsValidFromForged() throws {
     var worker = ReplayWorker(directory: archive.directory)
     #expect(try replay(chain.id(2), by: &worker) == .valid)

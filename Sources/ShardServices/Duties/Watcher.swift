@@ -15,9 +15,8 @@ struct Watcher: Duty {
   private var round: ClaimRound = ClaimRound()
   /// At the last accepted checkpoint.
   private var accepted: ShardState?
-  /// Every checkpoint up to this one is valid or accepted.
-  private var passed: UInt64?
-  /// The checkpoint after it, if that has been found wanting.
+  private var order: ReplayOrder = ReplayOrder()
+  /// The oldest undecided checkpoint that is not valid. Later ones fall with it.
   private var suspect: CheckpointID?
   /// The last checkpoint that was reported as unjudged.
   private var late: UInt64 = 0
@@ -46,26 +45,28 @@ struct Watcher: Duty {
 
   /// Starts on a checkpoint as soon as it is signed, which is before its challenge period begins.
   private mutating func judge(_ view: AnchorView, in session: ShardSession) async throws {
-    if let passed, passed < view.accepted {
-      session.log.warning("checkpoint \(view.accepted) was accepted before this watcher found it valid")
+    if order.accept(upTo: view.accepted) {
+      session.log.warning("checkpoint \(view.accepted) was accepted before this watcher had found all up to it valid")
     }
-    passed = max(passed ?? 0, view.accepted)
     if suspect?.number ?? 0 <= view.accepted { suspect = nil }
     guard !view.undecided.isEmpty || view.record.status == .open else { return replay.stop() }
-    for (id, _) in view.undecided where id.number > passed ?? 0 {
-      guard id != suspect,
-        let outcome: ReplayOutcome = try await replay.outcome(of: id, accepted: view.accepted, history: session.history)
-      else {
+    while let id: CheckpointID = next(in: view) {
+      guard let outcome = try await replay.outcome(of: id, accepted: view.accepted, history: session.history) else {
         return
       }
       if case .needsVersion(let version) = outcome { try await requireAnchor(below: version, in: session) }
-      guard outcome == .valid else {
-        suspect = id
-        return session.log.error("checkpoint \(id.number) is \(outcome)")
-      }
-      passed = id.number
-      session.log.info("checkpoint \(id.number) is valid")
+      order.finish(id.number, isValid: outcome == .valid)
+      if outcome != .valid { suspect = id }
+      session.log.log(level: outcome == .valid ? .info : .error, "checkpoint \(id.number) is \(outcome)")
     }
+  }
+
+  private mutating func next(in view: AnchorView) -> CheckpointID? {
+    let candidates: [(number: UInt64, elapsed: Timestamp)] = view.undecided
+      .filter { $0.id.number < suspect?.number ?? .max }
+      .map { ($0.id.number, $0.record.phase == .signed ? 0 : view.runningTime &- $0.record.postedAt) }
+    return order.next(among: candidates, period: view.record.terms.periods.challenge)
+      .flatMap { view.checkpoints[$0]?.checkpoint?.id }
   }
 
   /// A shard that is ahead of its anchor's version escapes judgement. If it is not ahead, this program is merely old.
@@ -79,7 +80,7 @@ struct Watcher: Duty {
 
   /// The next checkpoint to judge, once three quarters of its challenge period are over. Reports it at one half.
   private mutating func unjudged(_ view: AnchorView, in session: ShardSession) -> CheckpointID? {
-    guard let (id, record) = view.undecided.first(where: { $0.id.number > passed ?? 0 }), record.phase == .posted
+    guard let (id, record) = view.undecided.first(where: { !order.isValid($0.id.number) }), record.phase == .posted
     else { return nil }
     let period: Timestamp = view.record.terms.periods.challenge
     let elapsed: Timestamp = view.runningTime &- record.postedAt
