@@ -9,10 +9,10 @@ import Ledger
 import Primitives
 import Replica
 import Sodium
-import Wire
+public import Wire
 
 extension FuzzTarget {
-  static func decoder<T: WireCodable & Sendable>(
+  public static func decoder<T: WireCodable & Sendable>(
     _ name: String, _ seeds: @escaping @Sendable () -> [T], use: @escaping @Sendable (T) -> Void = { _ in }
   ) -> FuzzTarget {
     FuzzTarget(name, seeds: { seeds().map(\.wireBytes) }) { bytes in

@@ -8,7 +8,7 @@ import Primitives
 import Testing
 
 /// Follows a market as a client of the stream would, and compares with the engine.
-private struct Follower {
+struct Follower {
   var history: AccountHistory
   var open: [OrderID: OrderEntry] = [:]
   var closed: [OrderID: OrderEntry] = [:]

@@ -30,7 +30,7 @@ func sure<Value>(_ make: () throws -> Value) -> Value {
 }
 
 extension FuzzTarget {
-  public static let readers: [FuzzTarget] = words + tables + csv + documents
+  public static let readers: [FuzzTarget] = words + tables + csv + documents + recordMessages
 
   /// `read` throws where it refuses. It must take every seed, or a change of a format would leave its target blind.
   private static func reader(

@@ -8,6 +8,8 @@ import Execution
 import FoundationEssentials
 public import FuzzTargets
 import Glibc
+import Interchain
+import Ledger
 import Node
 import Platform
 import Primitives
@@ -87,10 +89,16 @@ private struct LoneNode {
       "validators/refusal?signer=\(Sample.account)&action=\(Hex.encode(Action.approveChange(.zero).wireBytes))",
       "reliability?target=100&window=24h", "blocks/1", "transactions/\(signed.hash.hex)", "certificates/1?votes=true",
       "events?from=1&to=2", "stream?topics=blocks,trades&instruments=BTC-27MAR26&from=1", "stream\nLast-Event-ID: 1.0",
-      "sealing?consistency=local&proof=0",
+      "sealing?consistency=local&proof=0", "blocks?from=1&limit=2", "links", "shards?owner=\(Sample.account)",
+      "links/\(Sample.account)?account=\(Sample.account)", "shards/east?owner=\(Sample.account)",
     ].map { "GET /v1/" + $0 }
-    for seed in writes + reads where status(of: Array(seed.utf8)) == 400 { throw NodeError("malformed: \(seed)") }
-    return (writes + reads).map { Array($0.utf8) }
+    let names: RecordsRequest = RecordsRequest([.totals, .committee(0), RecordName(TableID(2), AccountKey(.zero))])
+    let seeds: [[UInt8]] =
+      (writes + reads).map { Array($0.utf8) } + [Array("POST /v1/records?after=0&proof=0\n\n".utf8) + names.wireBytes]
+    for seed in seeds where status(of: seed) == 400 {
+      throw NodeError("malformed: \(String(decoding: seed, as: UTF8.self))")
+    }
+    return seeds
   }
 
   /// Of the answer to an input; nil where none begins in time.
