@@ -12,7 +12,7 @@ extension NetworkTests {
     func `SWAP-2 Both directions and both refunds work with signed transactions`() throws {
       let setup = """
         export RPC_PORT=\(Ports.reserve()) PYTHONPATH=.build/embit PYTHONDONTWRITEBYTECODE=1
-        trap 'kill "$(cat "$D/coins/regtest/litecoind.pid" 2>/dev/null)" 2>/dev/null || true' EXIT
+        trap 'coins stop 2>/dev/null || true' EXIT
         """
       let page = try ManualPage(following: "docs/swaps.md", before: setup, adding: "source Tests/Swaps/cases.sh")
       try page.expect("Lock the dollars", /amount +100 USD/)

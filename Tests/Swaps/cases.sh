@@ -2,7 +2,7 @@
 # page's networks, functions and addresses exist. Every claim and refund is a signed transaction on its chain.
 # shellcheck shell=bash
 
-cash() { novation query account "$1" --json | field cash; }
+cash() { novation query account "$1" --json | python3 -c 'import json, sys; print(json.load(sys.stdin)["balances"]["USD"])'; }
 change() { python3 -c 'import decimal, sys; print(decimal.Decimal(sys.argv[2]) - decimal.Decimal(sys.argv[1]))' "$1" "$(cash "$2")"; }
 digest() { python3 -c 'import hashlib, sys; print(hashlib.sha256(bytes.fromhex(sys.stdin.read())).hexdigest())' <"$1"; }
 new_secret() { python3 -c 'import secrets, sys; print(secrets.token_hex(int(sys.argv[1])))' "$1" >"$D/secret"; }
