@@ -15,7 +15,7 @@ extension LinkCommand {
         Run it on the receiving network, before the sender's `novation link send`. Cash alone needs no \
         authorisation. Without --position, this cancels the authorisation for that link and sender.
 
-          novation link accept 3fa9 --position BTC-27MAR26-100000-C:1 --amount 2000 --key alice
+          novation link accept 3fa9 --position BTC-27MAR26:0.1 --amount 2900 --key alice
         """)
     @OptionGroup var link: LinkArgument
     @Option(help: "Sender on the other network: a key name, alice/1 or an account ID. (default: the same account)")

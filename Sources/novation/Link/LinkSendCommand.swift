@@ -18,7 +18,7 @@ extension LinkCommand {
         if the peer refuses the packet, and with 4 if it is still in transit after --timeout.
 
           novation link send 3fa9 --peer CHAIN:KEY --amount 500 --key alice
-          novation link send 3fa9 --peer CHAIN:KEY --amount 2000 --position BTC-27MAR26-100000-C:1 --key alice
+          novation link send 3fa9 --peer CHAIN:KEY --amount 3000 --position BTC-27MAR26:0.1 ...
         """)
     @OptionGroup var link: LinkArgument
     @Option(help: ArgumentHelp("The network that you mean; see `novation link identity`.", valueName: "chain:key"))
@@ -134,7 +134,7 @@ extension LinkCommand {
       case .insufficientMargin:
         guard let parcel, cash < parcel.cashAdvised else { return nil }
         return """
-          the parcel needs \(LinkView.usd(parcel.cashMin)) of cash for 125 % of its initial margin; try --amount \
+          the parcel needs about \(LinkView.usd(parcel.cashMin / 10_000 * 10_000)) of cash for 125 % of its initial margin; try --amount \
           \(parcel.cashAdvised / 1_000_000)
           """
       case .badAmount:

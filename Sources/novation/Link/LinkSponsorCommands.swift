@@ -45,7 +45,7 @@ extension LinkCommand {
         pays what arrives here, so fund it. Your main account pays the opening fee of at least 1,000 USD, which is \
         never returned; `novation link list --json` shows it.
 
-          novation link open --peer CHAIN:KEY --subaccount 1 --allowance 100000 --key maker1
+          novation link open --peer CHAIN:KEY --subaccount 1 --allowance 9000 --key bob
         """)
     @Option(help: ArgumentHelp("The other network; see `novation link identity`.", valueName: "chain:key"))
     var peer: NetworkIdentity
@@ -135,7 +135,9 @@ extension LinkCommand {
         ("outbound", now.outbound.perDay, wanted.outbound), ("inbound", now.inbound.perDay, wanted.inbound),
       ] {
         facts.add(
-          name, "\(LinkView.usd(min(old, new))) a day" + (new > old ? ", and \(LinkView.usd(new)) within a day" : ""))
+          name,
+          "\(LinkView.usd(min(old, new))) a day" + (new > old ? ", rising to \(LinkView.usd(new)) in at most 24 h" : "")
+        )
       }
       facts.add("fee", "\(wanted.feeRate) ppm")
       // Without --peer, a raise is signed for the key that the sponsor named at the opening, and not for a successor.

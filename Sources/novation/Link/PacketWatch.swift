@@ -30,7 +30,17 @@ struct PacketWatch {
     let height: Height = Height(clamping: receipt["height"]?.integer ?? 0)
     let path: RequestPath = RequestPath("events").with("from", String(height)).with("to", String(height))
       .with("account", sender?.hex).with("types", "transfer,packetSent")
-    let events: [JSONValue] = try await api.read(path, timeout: timeout)["events"]?.array ?? []
+    let deadline: ContinuousClock.Instant = .now + timeout
+    var page: JSONValue = try await api.read(path, timeout: timeout)
+    // A receipt can come before its block is in the node's ledger.
+    while Height(page.text("to")) ?? 0 < height {
+      guard .now < deadline else {
+        throw CommandFailure(.unknown, "block \(height) is not in the node's ledger yet")
+      }
+      try? await Task.sleep(for: .milliseconds(20))
+      page = try await api.read(path, timeout: timeout)
+    }
+    let events: [JSONValue] = page["events"]?.array ?? []
     guard let place: Int = events.firstIndex(where: { $0["interchain"]?.text("detail") == hash }),
       let sent: JSONValue = events[place]["interchain"], let link: LinkID = LinkID(hex: sent.text("subject")),
       let number: UInt64 = UInt64(sent.text("number"))
@@ -51,8 +61,7 @@ struct PacketWatch {
         let (record, height, _): (Link, Height, Timestamp) = try await api.link(link, after: seen, timeout: .seconds(1))
         interruption = nil
         if record.settled > number, try await findSettlement(upTo: height, at: api, progress: progress) { return }
-        if record.settled <= number { searchFrom = max(searchFrom, height + 1) }
-        seen = height
+        if record.settled <= number { (searchFrom, seen) = (max(searchFrom, height + 1), height) }
         let ahead: UInt64 = number.subtracting(record.settled) ?? 0
         progress.update("waiting for a relayer" + (ahead > 0 ? ", behind \(ahead) others" : ""))
       } catch {

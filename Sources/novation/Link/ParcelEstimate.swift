@@ -79,6 +79,9 @@ extension [PositionArgument] {
       throw CommandFailure(
         .usage, "there are \(count) positions, but a packet holds at most \(Limits.maxMovedPositions)")
     }
+    if let large: PositionArgument = first(where: { $0.quantity.magnitude > Limits.maxAccountLots.magnitude }) {
+      throw CommandFailure(.usage, "--position has more \(printable(large.instrument)) than an account can hold")
+    }
     let moved: [MovedPosition] = try PositionArgument.transfer(self, account: .zero, cash: 0, terms).positions
     if let twice: MovedPosition = zip(moved, moved.dropFirst()).first(where: { $0.instrument == $1.instrument })?.0 {
       let name: String = InstrumentName.format(twice.instrument, underlyings: terms.underlyings)
