@@ -408,6 +408,8 @@ public struct Devnet: Sendable {
         if first[node] == nil { first[node] = status.height }
       }
       progress("\(ready.count) of \(nodeCount) nodes ready")
+      // A shard gets its prices from a relayer, which starts later.
+      if ready.count == nodeCount, document.anchorChainId != nil { return }
       if ready.count == nodeCount, await hasMarks() { return }
       guard Clock.monotonic < deadline else {
         throw DevnetError(

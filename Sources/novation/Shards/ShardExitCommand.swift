@@ -66,9 +66,7 @@ extension ShardCommand {
       )
       let before: ShardDocument = try await api.shard(
         id.hex, owner: payee, timeout: signing.duration)
-      let claim: OwnerClaim? = try await OwnerClaim.fetch(
-        for: payee, shard: id, from: ArchiveSources(endpoints()), anchor: api,
-        timeout: signing.duration)
+      let claim: OwnerClaim? = try await newestClaim(for: payee, of: id, accepted: before.shard.accepted, anchor: api)
       var transaction: String?
       if let claim, claim.unpaid > 0 { transaction = try await submit(claim.action) }
       let after: ShardDocument = try await api.shard(
@@ -82,6 +80,32 @@ extension ShardCommand {
         return Terminal.output.line(JSONText.render(document))
       }
       Terminal.output.show(Self.render(document, after.shard, style: Terminal.output.style))
+    }
+
+    /// An archive learns of an accepted checkpoint, or of the payouts, a moment after the anchor's nodes do.
+    private func newestClaim(
+      for owner: AccountID, of id: Digest, accepted: UInt64, anchor: NodeAPI
+    ) async throws -> OwnerClaim? {
+      let sources: ArchiveSources = ArchiveSources(try endpoints())
+      let deadline: ContinuousClock.Instant = .now + .seconds(3)
+      let progress: Progress = Progress("claiming")
+      defer { progress.finish() }
+      while true {
+        let isLast: Bool = .now >= deadline
+        do {
+          let claim: OwnerClaim? = try await OwnerClaim.fetch(
+            for: owner, shard: id, from: sources, anchor: anchor, timeout: signing.duration)
+          switch claim?.action {
+          case .claim(let home) where home.checkpoint < accepted && !isLast: break
+          case nil where !isLast: break
+          default: return claim
+          }
+        } catch {
+          if isLast { throw error }
+        }
+        progress.update("waiting for an archive with the newest state")
+        try await Task.sleep(for: .milliseconds(250))
+      }
     }
 
     /// Nil if another claim came first, or no allowance is left.
@@ -109,7 +133,7 @@ extension ShardCommand {
       )
       var facts: Facts = Facts()
       facts.add("shard", "\(shard.name), \(ShardView.state(shard))")
-      facts.add("paid now", now == "0" ? "nothing" : .init(now + " USD", .green))
+      facts.add("paid now", now == "0" ? "nothing is due" : .init(now + " USD", .green))
       facts.add("paid in all", HumanText.decimal(document.paid) + " USD")
       facts.add(
         "waiting", waiting == "0" ? nil : waiting + " USD, until the shard's allowance refills")
@@ -118,7 +142,7 @@ extension ShardCommand {
         facts.add(
           "note", "the payouts are not fixed yet; see `novation shard wait --until finished`")
       } else if shard.closure == nil, document.transaction == nil {
-        facts.add("note", "a withdrawal is due once its checkpoint is accepted")
+        facts.add("note", "later withdrawals are due once their checkpoints are accepted")
       }
       return facts.render(style: style)
     }

@@ -89,13 +89,12 @@ enum ShardView {
   private static func add(_ terms: ShardTermsDocument, to facts: inout Facts) {
     facts.add(
       "amounts", "bond \(usd(terms.bond)), stake \(usd(terms.stake)), \(usd(terms.dailyAllowance)) a day")
+    let periods: [(name: String, milliseconds: Int64)] = [
+      ("segment", terms.segmentMilliseconds), ("challenge", terms.challengeMilliseconds),
+      ("tick", terms.tickMilliseconds), ("halt", terms.haltMilliseconds), ("verdict", terms.verdictMilliseconds),
+    ]
     facts.add(
-      "periods",
-      """
-      segment \(span(terms.segmentMilliseconds)), challenge \(span(terms.challengeMilliseconds)), \
-      tick \(span(terms.tickMilliseconds)), halt \(span(terms.haltMilliseconds)), \
-      verdict \(span(terms.verdictMilliseconds))
-      """)
+      "periods", periods.map { "\($0.name) \(TimeSpan.format(nanoseconds($0.milliseconds)))" }.joined(separator: ", "))
   }
 
   private static func bonds(_ bonds: [ShardDocument.Bond], _ style: Style) -> String {
@@ -129,7 +128,9 @@ enum ShardView {
 
   private static func usd(_ amount: String) -> String { HumanText.decimal(amount) + " USD" }
 
-  private static func span(_ milliseconds: Int64) -> String {
-    HumanText.duration(milliseconds.multiplied(by: Duration64.millisecond) ?? .max)
+  private static func span(_ milliseconds: Int64) -> String { HumanText.duration(nanoseconds(milliseconds)) }
+
+  private static func nanoseconds(_ milliseconds: Int64) -> Int64 {
+    milliseconds.multiplied(by: Duration64.millisecond) ?? .max
   }
 }
