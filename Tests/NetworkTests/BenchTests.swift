@@ -77,6 +77,18 @@ extension NetworkTests {
       #expect(bench(devnet, ["--sealed", "--siege"]).code == 2)
     }
 
+    @Test func aShardsSegmentIsReplayedBesideTheAnchor() throws {
+      let devnet: Devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let shard: [String] = ["bench", "--dir", devnet.directory, "--shard"]
+      let result: Program.Result = devnet.run(shard + ["--only", "replay", "--scale", "1", "--json"])
+      try #require(result.code == 0, result.summary)
+      let replay: JSON = result.json["replay"]
+      #expect(replay["blocks"].integer > 0 && replay["stateRecords"].integer > 10_000, result.summary)
+      #expect(replay["estimates"].list.count > 1 && result.json["following"].list.isEmpty, result.summary)
+      for wrong in [["--only", "single"], ["--scale", "0"], ["--kill"]] { #expect(devnet.run(shard + wrong).code == 2) }
+    }
+
     @Test func aSealedLoadIsRefusedWhereSealingIsOff() throws {
       let devnet: Devnet = try Devnet(["--validators", "1", "--no-sealing"], nodes: 1)
       defer { devnet.tearDown() }

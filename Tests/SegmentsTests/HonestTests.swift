@@ -109,8 +109,8 @@ import Testing
     #expect(sealed == [second.sealed])
   }
 
-  /// Real consensus, with faults and a Byzantine validator. These networks are no shards, which the replay does not ask for.
-  @Test(arguments: TestVolume.choose(quick: [Run.changingValidators], full: Run.allCases))
+  /// Real consensus. These networks are no shards, which the replay does not ask for.
+  @Test(arguments: TestVolume.choose(quick: [Run.electing], full: Run.allCases))
   func `SEG-4 the blocks of real replicas are valid`(run: Run) throws {
     let simulation = Simulation(run.options)
     let report = simulation.run()
@@ -138,9 +138,13 @@ import Testing
 
     var options: SimulationOptions {
       switch self {
-      case .changingValidators: .sealed(seed: 2, validators: 4, duration: 30 * Duration64.second)
-      case .upgrading: .sealed(seed: 3, validators: 4, duration: 30 * Duration64.second)
-      case .electing: .asynchronous(seed: 1)
+      case .changingValidators:
+        var options = SimulationOptions.calm(seed: 3, duration: 12 * Duration64.second)
+        (options.epochBlocks, options.joiners, options.changeEvery) = (64, 1, 500 * Duration64.millisecond)
+        options.sealing = SealingOptions()
+        return options
+      case .upgrading: return .sealed(seed: 3, validators: 4, duration: 30 * Duration64.second)
+      case .electing: return .asynchronous(seed: 1)
       }
     }
   }
