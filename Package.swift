@@ -434,7 +434,7 @@ let shell: [Target] = [
     dependencies: [
       "APIModel", "Clearing", "Client", "Consensus", "Execution", "Governance", "Interchain", "Ledger", "LinkProxy",
       "NovationClient", "NovationVerifier", "Platform", "Primitives", "Reliability", "Simulator", "Sodium", "Storage",
-      "TestSupport", "Wire",
+      "TestSupport", "Threshold", "Wire",
     ],
     swiftSettings: unoptimised),
 ]
