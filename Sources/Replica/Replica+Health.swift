@@ -24,7 +24,7 @@ extension Replica {
     if report.minimumVersion <= settings.newestVersion { effects.append(.broadcast(bound(report))) }
   }
 
-  /// LINK-3: the round trip between any two validators in each of the last sixteen seconds, oldest first. `Instant.max` is an
+  /// RTT-3: the round trip between any two validators in each of the last sixteen seconds, oldest first. `Instant.max` is an
   /// unanswered echo, and nil a link of which neither endpoint has reported. Empty on an observer.
   public func linkSeconds(at now: Instant) -> [[[Instant?]]] {
     index.map { peers.links.seconds(own: Int($0), at: now, least: roundTrips(of:)) } ?? []

@@ -39,7 +39,7 @@ public struct ReplicaSettings: Sendable {
   public var overlay = OverlaySettings()
   /// H4: measures round trips to the other validators, and tells the chain once an epoch whom it found late.
   public var reportsLate = true
-  /// LINK-1, LINK-2: sends echoes even where rule H4 does not need them, and reports their round trips to the other validators.
+  /// RTT-1, RTT-2: sends echoes even where rule H4 does not need them, and reports their round trips to the other validators.
   public var measuresLinks: Bool = false
   /// H4: no validator is late whose answers take less. Light in a cable goes half around the Earth and back in 200 ms, and
   /// real paths seldom take twice that: distance alone costs nobody its place.

@@ -1,4 +1,4 @@
-// LINK-1 to LINK-3 of docs/spec/prediction.md.
+// RTT-1 to RTT-3 of docs/spec/prediction.md.
 
 import Primitives
 import Replica
@@ -24,7 +24,7 @@ import Wire
     cluster.nodes[0].replica?.linkSeconds(at: cluster.now).map { $0[one][other] } ?? []
   }
 
-  @Test func `LINK-3: a node learns the links between others, by their slower endpoint`() throws {
+  @Test func `RTT-3: a node learns the links between others, by their slower endpoint`() throws {
     let cluster = network()
     cluster.heldBack = { message, from, to in
       if case .echoed = message, from == 1, to == 2 { 80 * Self.ms } else { 0 }
@@ -37,7 +37,7 @@ import Wire
     #expect((1..<40 * Self.ms).contains(quorum.median), "the slow link is not needed")
   }
 
-  @Test func `LINK-1: unanswered echoes are infinite, in the same seconds on every link`() {
+  @Test func `RTT-1: unanswered echoes are infinite, in the same seconds on every link`() {
     let cluster = network()
     cluster.run(for: 20 * Self.second)
     cluster.isCut = { $0 == 3 || $1 == 3 }
@@ -50,7 +50,7 @@ import Wire
     #expect(!link(0, 1, in: cluster).contains(.max))
   }
 
-  @Test func `LINK-2: a version 1 peer gets and sends no report, and its links are known all the same`() {
+  @Test func `RTT-2: a version 1 peer gets and sends no report, and its links are known all the same`() {
     let cluster = network(old: 3)
     var senders: Set<Int> = []
     cluster.heldBack = { message, from, _ in

@@ -74,7 +74,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [0, 3] as [UInt64]) func `LINK-3: liars distort only their own links`(seed: UInt64) {
+  @Test(arguments: [0, 3] as [UInt64]) func `RTT-3: liars distort only their own links`(seed: UInt64) {
     let report = LinkAttack.run(seed: seed)
     #expect(report.violations.isEmpty, "\(report.violations)")
     #expect(report.height > 20)

@@ -58,7 +58,7 @@ public struct ForecastInput: Sendable {
   public var own: Int
   /// The leaders of n consecutive views.
   public var leaders: [Int]
-  /// LINK-3: a matrix of round trips for each recent second. `Instant.max` is unanswered, and nil unknown.
+  /// RTT-3: a matrix of round trips for each recent second. `Instant.max` is unanswered, and nil unknown.
   public var seconds: [[[Instant?]]]
   /// The validators to which this node has no session.
   public var down: Set<Int> = []

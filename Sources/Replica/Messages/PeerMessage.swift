@@ -48,7 +48,7 @@ public enum PeerMessage: Sendable {
   /// H4: asks for the same number back, and gives it back when everything that the sender promised before is durable.
   indirect case echo(Echo)
   case echoed(Instant)
-  /// LINK-2: follows each echo, for peers that run version 2.
+  /// RTT-2: follows each echo, for peers that run version 2.
   case links(LinkReport)
   /// REKEY-3: the latest replacements of the group key, oldest first, sent before a checkpoint.
   case successions([KeySuccession])

@@ -1,4 +1,4 @@
-// The round trips of every link in the committee, second by second (LINK-1 to LINK-3 of docs/spec/prediction.md). It follows the
+// The round trips of every link in the committee, second by second (RTT-1 to RTT-3 of docs/spec/prediction.md). It follows the
 // same echoes as `RoundTrips`, but nothing here affects a validator's health.
 
 import Primitives
@@ -13,7 +13,7 @@ struct LinkLog: Sendable {
 
   /// An echo counts once it has had this long to be answered. A later answer still replaces "unanswered".
   private static let patience: Instant = Duration64.second
-  /// LINK-3: a peer's echo stands for one of this node's if they left at most this far apart.
+  /// RTT-3: a peer's echo stands for one of this node's if they left at most this far apart.
   private static let alignment: Instant = 2_500 * Duration64.millisecond
   /// What an unanswered echo counts as in `quorumRoundTrip`.
   private static let longestRoundTrip: Instant = 8 * Duration64.second
@@ -42,7 +42,7 @@ struct LinkLog: Sendable {
 
   // MARK: Measuring
 
-  /// LINK-1: an echo leaves. `connected` has one entry for each validator.
+  /// RTT-1: an echo leaves. `connected` has one entry for each validator.
   mutating func asked(at now: Instant, connected: [Bool]) {
     hasConnected = zip(hasConnected, connected).map { $0 || $1 }
     own.append(Sample(sent: now, roundTrips: hasConnected.map { $0 ? LinkReport.unanswered : LinkReport.unknown }))
@@ -64,7 +64,7 @@ struct LinkLog: Sendable {
 
   // MARK: Reports
 
-  /// LINK-2. Nil if there is nothing to report, or the committee is too large.
+  /// RTT-2. Nil if there is nothing to report, or the committee is too large.
   func report(at now: Instant) -> LinkReport? {
     let samples: [LinkReport.Sample] = judged(at: now).map {
       LinkReport.Sample(age: UInt32(clamping: (now - $0.sent) / Duration64.millisecond), roundTrips: $0.roundTrips)
@@ -83,7 +83,7 @@ struct LinkLog: Sendable {
 
   // MARK: Reading
 
-  /// LINK-3: one symmetric matrix of round trips for each of this node's echoes, oldest first. Each entry comes from its two
+  /// RTT-3: one symmetric matrix of round trips for each of this node's echoes, oldest first. Each entry comes from its two
   /// endpoints alone. `least` gives a validator's row of least round trips, which stands in where it has reported nothing.
   func seconds(own index: Int, at now: Instant, least: (Int) -> [Instant?]) -> [[[Instant?]]] {
     guard reported.count <= LinkReport.validatorsMax else { return [] }

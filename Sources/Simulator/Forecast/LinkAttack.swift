@@ -1,4 +1,4 @@
-// f validators lie about round trips on a calm network (LINK-3 of docs/spec/prediction.md).
+// f validators lie about round trips on a calm network (RTT-3 of docs/spec/prediction.md).
 
 import Consensus
 import Primitives
@@ -28,14 +28,14 @@ public enum LinkAttack {
     let seconds: [[[Instant?]]] =
       host.process?.replica.linkSeconds(at: host.clock.moment(at: simulation.now).monotonic) ?? []
     guard seconds.count == LinkReport.samplesMax else {
-      return simulation.violate("LINK-1: links are measured every second", "node \(host.number): \(seconds.count)")
+      return simulation.violate("RTT-1: links are measured every second", "node \(host.number): \(seconds.count)")
     }
     for one in simulation.honest {
       for other in simulation.hosts where other.number != one.number {
         let truth: ClosedRange<Instant> = least...(other.isHonest ? 2 * least : .max)
         for time in seconds.map({ $0[one.number][other.number] }) where !truth.contains(time ?? 0) {
           return simulation.violate(
-            "LINK-3: a liar can only make its own links look slower",
+            "RTT-3: a liar can only make its own links look slower",
             "node \(host.number) has \(time ?? 0) ns between \(one.number) and \(other.number)")
         }
       }
