@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo demo-interchain test test-full test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
+.PHONY: help build demo demo-interchain test test-full test-mutants test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 18
@@ -19,6 +19,9 @@ test: ## the quick test suite; FILTER=REGEX runs the tests whose names match, FU
 
 test-full: ## every suite, with larger seed counts, and the mutants
 	@deploy/dev/test-full.sh
+
+test-mutants: ## check that the tests catch every bug that is compiled in on purpose
+	@deploy/dev/mutants.sh
 
 test-upgrade: ## upgrade a network of the released executable to this one and to protocol version 2, under load
 	@deploy/dev/test-upgrade.sh

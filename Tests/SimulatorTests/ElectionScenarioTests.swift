@@ -12,7 +12,7 @@ import Testing
     .falseShares: 5, .falseAnswers: 6, .earlyNullify: 7, .crashed: 10,
   ]
 
-  @Test(arguments: TestVolume.choose(quick: quick, full: ElectionScenario.allCases.filter { !quick.contains($0) }))
+  @Test(arguments: TestVolume.choose(quick: quick, full: ElectionScenario.allCases))
   func `ASYNC-1 to ASYNC-8: elections make blocks final under each fault`(scenario: ElectionScenario) {
     let options = SimulationOptions.elections(
       seed: scenario.seed(run: 0), validators: Self.sizes[scenario], duration: 30 * Duration64.second)
