@@ -128,8 +128,12 @@ final class ShardCommittee {
     case .forgesSignatures where shard.cash(victim.account) != 0:
       var theft: Transaction = shard.transaction([.transfer(to: thief.account, amount: dollars(1_000))], by: victim)
       theft.signature = thief.sign(theft.signingBytes)
-      shard.submit(bytes: theft.wireBytes, asValid: true)
+      let hash: Digest = shard.submit(bytes: theft.wireBytes, asValid: true)
+      // A theft that fails may leave the state as it would be without the fraud, and the checkpoint valid.
+      guard shard.makeBlock().rejection(of: hash) == nil else { return shard.rollBack() }
       site.books.exempt([victim.account, thief.account])
+      checker.isCorrupt = true
+      return
     case .skipsBestOrder:
       // The best offer vanishes, and the next buyer trades behind it.
       guard let best = shard.executor.clearing.book(shard.market.put, depth: 1)?.asks.first,
