@@ -168,9 +168,10 @@ final class ShardCommittee {
 
   /// A checkpoint that misstates what honest blocks did; nil if the committee forges none, or cannot yet.
   private func forgery(of sealed: SealedSegment) -> SealedSegment? {
-    let thief: AccountID = site.users[1].account
     switch conduct {
     case .mints, .crashesReplay:
+      // A user whose deposit was lost on its way to the anchor has no account here.
+      guard let thief = site.users.dropFirst().map(\.account).first(where: { shard.cash($0) != 0 }) else { return nil }
       let name: RecordName = .sentHome(by: thief)
       let loot: RecordChange = RecordChange(
         table: name.table, key: name.key, value: TotalRecord(dollars(400_000)).wireBytes)
