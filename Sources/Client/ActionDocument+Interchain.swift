@@ -8,14 +8,14 @@ extension ActionDocument {
   /// `{"type": "interchain", "system": "swap", "body": "hex of the system's action"}`
   static func interchain(_ entry: JSONValue, at place: String) throws(CommandFailure) -> Action {
     let fields: JSONFields = try JSONFields(entry, at: place, allowed: ["type", "system", "body"])
-    let systems: [InterchainRequest.System] = InterchainRequest.System.allCases
+    let systems: [PortRequest.System] = PortRequest.System.allCases
     let name: String? = TypedName.match(try fields.text("system"), in: systems.map { "\($0)" })
     guard let system = systems.first(where: { "\($0)" == name }) else {
       throw fields.refusal("system", "expected swap, link, shard or delivery")
     }
-    guard let body: [UInt8] = Hex.decode(try fields.text("body")), body.count <= InterchainRequest.bytesMax else {
-      throw fields.refusal("body", "expected at most \(InterchainRequest.bytesMax) bytes in hexadecimal")
+    guard let body: [UInt8] = Hex.decode(try fields.text("body")), body.count <= PortRequest.bytesMax else {
+      throw fields.refusal("body", "expected at most \(PortRequest.bytesMax) bytes in hexadecimal")
     }
-    return .interchain(InterchainRequest(system, body: body))
+    return .port(PortRequest(system, body: body))
   }
 }

@@ -45,10 +45,10 @@ extension NodeAPI {
 
   /// Signs the request for the key's main account, or for `account`, and waits for finality.
   public func submit(
-    _ request: InterchainRequest, chain: Digest, key: SigningKey, account: AccountID? = nil, timeoutSeconds: Int64 = 30
+    _ request: PortRequest, chain: Digest, key: SigningKey, account: AccountID? = nil, timeoutSeconds: Int64 = 30
   ) async -> Submission {
     let signed: SignedTransaction = NetworkTerms(chain: chain, underlyings: []).sign(
-      [.interchain(request)], key: key, account: account, lifetime: timeoutSeconds * Duration64.second)
+      [.port(request)], key: key, account: account, lifetime: timeoutSeconds * Duration64.second)
     return await submit(signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: timeoutSeconds)
   }
 

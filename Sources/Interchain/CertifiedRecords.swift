@@ -49,7 +49,7 @@ public struct CertifiedRecords: Hashable, Sendable, WireCodable {
   /// In one request.
   public static let requestEntriesMax: Int = 256
   /// In one request. Leaves room for the action's other fields.
-  public static let requestBytesMax: Int = InterchainRequest.bytesMax - 256
+  public static let requestBytesMax: Int = PortRequest.bytesMax - 256
 
   public var certificate: GroupCertificate
   public var entries: [Entry]

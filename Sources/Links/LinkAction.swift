@@ -1,4 +1,4 @@
-// What users, sponsors and relayers ask of links. Each is the body of an `InterchainRequest`.
+// What users, sponsors and relayers ask of links. Each is the body of an `PortRequest`.
 
 public import Clearing
 public import Interchain
@@ -30,7 +30,7 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
     case open, limit, send, accept, relay, rekey, conflict, concede, collect
   }
 
-  public var request: InterchainRequest { InterchainRequest(.link, body: wireBytes) }
+  public var request: PortRequest { PortRequest(.link, body: wireBytes) }
 
   public func encode(to writer: inout WireWriter) {
     switch self {

@@ -23,7 +23,7 @@ public struct LinkRegistry: StateTables {
 
   /// If this throws, the caller must roll back the house and these tables.
   public mutating func run(
-    _ request: InterchainRequest, from sender: InterchainSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
   ) throws(Rejection) {
     switch try request.decode(LinkAction.self) {
     case .open(let account, let peer, let terms):

@@ -22,7 +22,7 @@ struct Outbox: StateTables {
 
   /// LINK-3, LINK-5 and LINK-6.
   mutating func send(
-    _ transfer: LinkTransfer, over link: inout Link, from sender: InterchainSender, house: HousePort
+    _ transfer: LinkTransfer, over link: inout Link, from sender: PortSender, house: HousePort
   ) throws(Rejection) {
     try Self.check(transfer, over: link, now: house.time)
     var packet: LinkPacket = LinkPacket(

@@ -72,6 +72,20 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case checkpointWithoutQuorum, postedWithoutQuorum, acceptedBeforeWindow, acceptedWhileChallenged
   case verdictWithoutQuorum, signersNotSlashed, doubleCheckpointUnpunished, shardHaltIgnored
   case replaySkipsSignatures, replaySkipsRoot, exitIgnoresShortfall
+  // Range proofs.
+  case rangeCommitmentsUnbound, rangePolynomialUnchecked, rangeInnerProductUnchecked, rangeWeightsEqual
+  case rangeScalarNoncanonical, rangeIdentityAccepted
+  // The statement of a private book.
+  case bookLotsUnproven, bookScenarioSkipped, bookCashTotalUnchecked, bookLotTotalUnchecked, bookLastSeatSkipped
+  case bookStatementUnbound
+  // Private books.
+  case seatSignatureUnchecked, seatTermUnchecked, seatSequenceUnchecked, seatDeadlineUnchecked, seatWithdrawalFalls
+  case bookVerdictIgnored, bookSheetAgeUnchecked, bookForwardUnchecked, bookStalePricesAccepted
+  case bookPoolMarginUnchecked, bookShareUncovered, bookQueueUnspaced, bookForeignSeriesAccepted, bookMemberUnchecked
+  case seatOpeningUnchecked, openingLeavesShareUncovered, openingKeepsBatch, bookPayoffIgnored
+  // Closure of a private book.
+  case bookSilenceIgnored, bookNoticeIgnored, bookThinShareIgnored, bookLiquidationIgnored
+  case claimPaidTwice, unopenedSeatsUnreserved, poolTornUpEarly, poolSaleUnbounded
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

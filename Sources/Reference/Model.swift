@@ -119,7 +119,7 @@ public struct Model: Sendable {
       case .place(let order): order.postOnly ? 1 : 2
       case .placeInVolatility(let wanted): wanted.order.postOnly ? 1 : 2
       case .quote: 1
-      case .interchain(let request): request.system == .delivery ? 0 : 2
+      case .port(let request): request.system == .delivery ? 0 : 2
       case .amend, .withdraw, .transfer, .bid, .backstop, .fund, .createCombo, .negotiate, .delegate, .proposeChange,
         .approveChange, .withdrawChange, .standby, .report, .trigger, .linked, .postBond, .releaseBond, .reportEvidence,
         .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .sealed:
@@ -349,7 +349,7 @@ public struct Model: Sendable {
     // An envelope is queued and never run, and a body cannot hold one.
     case .sealed: throw Rejection(.badSeal)
     // The model has no swaps, links or shards.
-    case .interchain: throw Rejection(.notAuthorized)
+    case .port: throw Rejection(.notAuthorized)
     // What validators do to each other is not modelled.
     case .standby, .report, .postBond, .releaseBond, .reportEvidence:
       throw Rejection(.malformed)

@@ -68,9 +68,9 @@ struct RelayNode: Sendable {
       hint: "transfer or deposit any amount to it, or give another key")
   }
 
-  func submit(_ request: InterchainRequest) async throws(CommandFailure) -> Answer {
+  func submit(_ request: PortRequest) async throws(CommandFailure) -> Answer {
     let signed: SignedTransaction = NetworkTerms(chain: chain, underlyings: [])
-      .sign([.interchain(request)], key: end.key, lifetime: Self.lifetime)
+      .sign([.port(request)], key: end.key, lifetime: Self.lifetime)
     let result: NodeAPI.Submission = await api.submit(
       signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: Self.timeout.components.seconds)
     guard let failure: CommandFailure = result.failure else { return .executed }

@@ -26,7 +26,7 @@ enum SegmentWork {
     }
     let work: Int = entry + signature * (TransactionCheck.cost(of: bytes) + transaction.firmQuotes.count)
     switch transaction.actions[0] {
-    case .interchain: return work + signature + requestByte * bytes.count
+    case .port: return work + signature + requestByte * bytes.count
     case .reportEvidence: return work + 4 * signature
     default: return work
     }

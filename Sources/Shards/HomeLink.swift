@@ -41,7 +41,7 @@ extension HomeLink {
 
   /// The caller rolls the tables back if this throws.
   public mutating func run(
-    _ request: InterchainRequest, from sender: InterchainSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
   ) throws(Rejection) {
     guard let anchor = house.terms.anchor else { throw Rejection(.wrongPeer) }
     guard request.system == .delivery else {

@@ -52,7 +52,7 @@ extension ShardRegistry {
 extension ShardRegistry {
   /// The caller rolls the tables back if this throws.
   public mutating func run(
-    _ request: InterchainRequest, from sender: InterchainSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
   ) throws(Rejection) {
     let block: AnchorBlock = AnchorBlock(context: context, house: house)
     let action: ShardAction = try request.decode(ShardAction.self)
@@ -69,7 +69,7 @@ extension ShardRegistry {
   }
 
   private mutating func run(
-    _ action: ShardAction, from sender: InterchainSender, on shard: inout ShardRecord, in block: AnchorBlock
+    _ action: ShardAction, from sender: PortSender, on shard: inout ShardRecord, in block: AnchorBlock
   ) throws(Rejection) {
     switch action {
     case .register, .approve, .sendHome: throw Rejection(.unknownShard)

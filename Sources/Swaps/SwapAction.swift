@@ -11,7 +11,7 @@ public enum SwapAction: Hashable, Sendable {
   case claim(owner: AccountID, hash: Digest, preimage: Digest)
   case refund(owner: AccountID, hash: Digest)
 
-  public var request: InterchainRequest { InterchainRequest(.swap, body: wireBytes) }
+  public var request: PortRequest { PortRequest(.swap, body: wireBytes) }
 }
 
 extension SwapAction: WireCodable {

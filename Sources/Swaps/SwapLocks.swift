@@ -24,7 +24,7 @@ public struct SwapLocks: StateTables {
   }
 
   public mutating func run(
-    _ request: InterchainRequest, from sender: InterchainSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
   ) throws(Rejection) {
     switch try request.decode(SwapAction.self) {
     case .lock(let recipient, let hash, let amount, let duration):

@@ -31,6 +31,7 @@ struct Module {
     Module("Curve", layer: 2, ["CEdwards", "Sodium"]),
     Module("Threshold", layer: 2, ["Curve", "Wire", "Sodium"]),
     Module("Sealing", layer: 2, ["Curve", "Threshold", "Wire", "Sodium"]),
+    Module("RangeProofs", layer: 2, ["Curve", "Wire", "Sodium"]),
     Module("Channel", layer: 2, ["Wire", "Sodium"]),
     // The in-memory twin of the disk is a store like the other, shared between threads, and needs a lock.
     Module("Ledger", layer: 2, ["CBlake2", "Wire", "Sodium", "Synchronization"]),
@@ -49,9 +50,13 @@ struct Module {
     Module("Swaps", layer: 3, ["Clearing", "Interchain", "Ledger", "Sodium", "Wire"]),
     Module("Links", layer: 3, ["Clearing", "Governance", "Interchain", "Ledger", "Sodium", "Threshold", "Wire"]),
     Module("Shards", layer: 3, ["Clearing", "Governance", "Interchain", "Ledger", "Sodium", "Threshold", "Wire"]),
+    Module("BookProofs", layer: 3, ["Curve", "RangeProofs", "Sodium", "Wire"]),
+    Module(
+      "Books", layer: 3, ["BookProofs", "Clearing", "Curve", "Governance", "Ledger", "RangeProofs", "Sodium", "Wire"]),
     Module("Execution", layer: 4, machines),
     Module("Segments", layer: 4, machines.union(["Execution"])),
     Module("InterchainSimulator", layer: 4, machines.union(["Execution", "Segments"])),
+    Module("BookSimulator", layer: 4, machines.union(["Execution", "InterchainSimulator", "Reference"])),
     Module("StateSync", layer: 4, machines.union(["Execution"])),
     Module("Replica", layer: 4, machines.union(["Execution", "StateSync"])),
     Module("Reliability", layer: 5, ["Consensus", "Governance", "Sodium", "Wire"]),
@@ -79,19 +84,20 @@ struct Module {
     Module("Server", layer: 8, host.union(server).union(["History", "HostNames", "Node"])),
     Module("Feeder", layer: 8, host.union(server).union(["Client", "Node"])),
     Module("Relay", layer: 8, shell.union(networking).union(["APIModel", "Client"])),
+    Module("BookWallet", layer: 8, shell.union(["APIModel", "Client", "Verifier"])),
     Module("ShardServices", layer: 8, host.union(server).union(["Client", "Node"])),
     Module("Maintenance", layer: 8, host.union(["Client", "Node"])),
     Module(
       "DevTools", layer: 8,
       host.union([
         "Client", "CPoll", "CSV", "LinkProxy", "Node", "OptionChains", "Simulator", "Training", "UnixSignals",
-        "InterchainSimulator", "Relay", "ShardServices",
+        "InterchainSimulator", "Relay", "ShardServices", "BookSimulator", "BookWallet",
       ])),
     Module(
       "novation", layer: 9,
       host.union([
         "ArgumentParser", "Client", "DevTools", "Feeder", "Maintenance", "Node", "OptionChains", "Server", "Simulator",
-        "InterchainSimulator", "Relay", "ShardServices", "Training", "Verifier",
+        "InterchainSimulator", "Relay", "ShardServices", "Training", "Verifier", "BookSimulator", "BookWallet",
       ])),
   ]
 
@@ -111,7 +117,7 @@ struct Module {
   private static let machines: Set = [
     "Wire", "Sodium", "Pricing", "Curve", "Threshold", "Channel", "Ledger", "Governance", "Clearing", "Consensus",
     "Coin", "CommitteeKey", "Election", "Gossip", "Outage", "SealQueue", "Sealing", "Tuning", "Interchain", "Links",
-    "Shards", "Swaps",
+    "Shards", "Swaps", "BookProofs", "Books", "RangeProofs",
   ]
 
   private static let cores: Set = machines.union(["Execution", "Segments", "StateSync", "Replica"])

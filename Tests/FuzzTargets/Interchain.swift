@@ -16,7 +16,7 @@ import Wire
 extension FuzzTarget {
   private static var story: InterchainStory { .told }
 
-  private static func bodies<Body: WireDecodable>(of system: InterchainRequest.System) -> [Body] {
+  private static func bodies<Body: WireDecodable>(of system: PortRequest.System) -> [Body] {
     story.steps.filter { $0.request.system == system }.compactMap { try? $0.request.decode(Body.self) }
   }
 
@@ -67,7 +67,7 @@ extension FuzzTarget {
     "interchain-request", seeds: { story.steps.enumerated().map { [UInt8($0), UInt8($0)] + $1.request.body } },
     run: { script in
       let (state, sender): (InterchainStory.Step, InterchainStory.Step) = (step(&script), step(&script))
-      return execute(InterchainRequest(sender.request.system, body: script.remainder()), by: sender.signer, in: state)
+      return execute(PortRequest(sender.request.system, body: script.remainder()), by: sender.signer, in: state)
     })
 
   /// A step, and records that the other network's key then certifies, whatever they say.
@@ -104,7 +104,7 @@ extension FuzzTarget {
       let forged: CertifiedRecords = CertifiedRecords(certificate: certificate, entries: entries)
       // The records are the last field of every action that has them.
       let body: [UInt8] = state.request.body.dropLast(original.wireBytes.count) + forged.wireBytes
-      return execute(InterchainRequest(state.request.system, body: body), by: state.signer, in: state)
+      return execute(PortRequest(state.request.system, body: body), by: state.signer, in: state)
     })
 
   private static func step(_ script: inout Script) -> InterchainStory.Step {
@@ -112,13 +112,13 @@ extension FuzzTarget {
   }
 
   /// Runs the request in one block and an empty block after it, and returns whether it was executed. Cash and lots must add up.
-  private static func execute(_ request: InterchainRequest, by signer: PublicKey, in state: InterchainStory.Step)
+  private static func execute(_ request: PortRequest, by signer: PublicKey, in state: InterchainStory.Step)
     -> Bool
   {
     var (house, system): (ClearingHouse, InterchainSystem) = (state.house, state.system)
     let transaction: Transaction = Transaction(
       chain: house.chain, signer: signer, nonce: Nonce.make(time: state.time, random: 0xf_ffff),
-      expiry: state.time + Duration64.second, mode: .allOrNothing, actions: [.interchain(request)])
+      expiry: state.time + Duration64.second, mode: .allOrNothing, actions: [.port(request)])
     let input: TransactionInput = TransactionInput(hash: .zero, transaction: transaction, signatureValid: true)
     var outcomes: [TransactionOutcome] = []
     for (time, inputs) in [(state.time, [input]), (state.time + 2 * Duration64.second, [])] {
@@ -171,7 +171,7 @@ extension FuzzTarget {
     })
 }
 
-extension InterchainRequest {
+extension PortRequest {
   /// Those that it carries.
   fileprivate var records: CertifiedRecords? {
     switch system {

@@ -25,7 +25,7 @@ public struct InterchainStory: Sendable {
     /// The network whose records the request may carry.
     let source: (chain: Digest, key: SigningKey)
     let signer: PublicKey
-    let request: InterchainRequest
+    let request: PortRequest
     let time: Timestamp
   }
 
@@ -94,7 +94,7 @@ private final class Teller {
   }
 
   private func send(
-    _ name: String, _ request: InterchainRequest, to network: SimulatedNetwork, by signer: Signer,
+    _ name: String, _ request: PortRequest, to network: SimulatedNetwork, by signer: Signer,
     expecting expected: RejectionCode? = nil
   ) {
     let source: SimulatedNetwork = network === anchor && request.system == .link ? peer : anchor

@@ -83,7 +83,7 @@ import Wire
   }
 
   @Test func theInterchainBodiesAreActionsOfTheirSystems() throws {
-    for case .interchain(let request) in try actions() {
+    for case .port(let request) in try actions() {
       switch request.system {
       case .swap: #expect(try request.decode(SwapAction.self).request == request)
       case .link: #expect(try request.decode(LinkAction.self).request == request)

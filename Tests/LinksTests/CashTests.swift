@@ -80,7 +80,7 @@ import Wire
     for amount in [0, -1, .min, .max] as [Amount] { #expect(pair.send(amount) == .badAmount) }
     for lifetime in [0, .min, Duration64.day + 1] { #expect(pair.send(1) { $0.lifetime = lifetime } == .badTime) }
     #expect(pair.send(1) { $0.recipient = .escrow } == .unknownAccount)
-    #expect(pair.a.send(InterchainRequest(.link, body: [2, 0]), by: pair.alice) == .malformed)
+    #expect(pair.a.send(PortRequest(.link, body: [2, 0]), by: pair.alice) == .malformed)
     #expect(pair.a.gain(pair.alice) == 0 && pair.a.links.packets(of: pair.id).isEmpty)
   }
 

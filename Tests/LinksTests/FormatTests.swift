@@ -62,7 +62,7 @@ import Wire
       records.entries = Array(repeating: entry, count: 300)
       let parts = records.split()
       #expect(parts.map(\.entries.count) == counts)
-      #expect(parts.allSatisfy { LinkAction.relay(.zero, $0).wireBytes.count <= InterchainRequest.bytesMax })
+      #expect(parts.allSatisfy { LinkAction.relay(.zero, $0).wireBytes.count <= PortRequest.bytesMax })
     }
   }
 

@@ -95,7 +95,7 @@ import Wire
     let foreign = RecordName.homeMessage(digest(1), number: next)
     expect(world.send(.records(anchor.certified(world.names([]) + [foreign]))), is: .wrongPeer)
     expect(anchor.send(ShardDelivery.records(anchor.certified(names)).request, by: world.alice), is: .wrongPeer)
-    expect(world.shard.send(InterchainRequest(.delivery, body: [7]), by: world.committee[0]), is: .malformed)
+    expect(world.shard.send(PortRequest(.delivery, body: [7]), by: world.committee[0]), is: .malformed)
     expect(world.shard.send(ShardAction.register(world.terms).request, by: world.committee[0]), is: .notOnShard)
     expect(world.send(.sendHome(1), by: world.alice), is: .unknownShard)
     expect(world.home.record, is: before)

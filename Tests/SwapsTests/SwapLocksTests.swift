@@ -107,12 +107,12 @@ import Wire
     let hash = SHA256.hash(preimage)
     #expect(lock(hash: hash) == nil)
     let body = SwapAction.claim(owner: alice.account, hash: hash, preimage: .zero).wireBytes.dropLast(32) + preimage
-    #expect(network.send(InterchainRequest(.swap, body: Array(body)), by: bob) == .malformed)
+    #expect(network.send(PortRequest(.swap, body: Array(body)), by: bob) == .malformed)
   }
 
   @Test func `A request stands alone, needs the owner's key, and does not run on a shard`() {
     let request = SwapAction.lock(recipient: bob.account, hash: hash, amount: 1, duration: Duration64.hour).request
-    let mixed = network.submit([.cancel(.all), .interchain(request)], by: alice)
+    let mixed = network.submit([.cancel(.all), .port(request)], by: alice)
     #expect(network.makeBlock().rejection(of: mixed) == .mixedActions)
     let everything = Delegation(key: bob.publicKey, scope: [.trade, .transfer, .withdraw], until: 1_000)
     #expect(network.send(.delegate(everything), by: alice) == nil)

@@ -103,7 +103,7 @@ extension ClearingHouse {
     case .deposit, .closeWithdrawal, .observe, .list, .setState, .bid, .backstop, .fund, .delegate, .revoke,
       .proposeChange,
       .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence, .openSubAccount,
-      .transferPositions, .acceptPositions, .setMarginMode, .attest, .setListingRule, .sealed, .interchain:
+      .transferPositions, .acceptPositions, .setMarginMode, .attest, .setListingRule, .sealed, .port:
       throw Rejection(.notAuthorized)
     }
   }

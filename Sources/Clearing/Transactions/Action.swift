@@ -284,7 +284,7 @@ public enum Action: Hashable, Sendable {
   /// Encrypted orders and cancels; alone in its transaction (SEAL-3).
   case sealed(Envelope)
   /// For swaps, links or shards; alone in its transaction.
-  case interchain(InterchainRequest)
+  case port(PortRequest)
 
   /// D6.
   public var orderClass: OrderClass {
@@ -292,7 +292,7 @@ public enum Action: Hashable, Sendable {
     case .place(let order): order.postOnly ? .postOnly : .rest
     case .placeInVolatility(let wanted): wanted.order.postOnly ? .postOnly : .rest
     case .quote: .postOnly
-    case .interchain(let request): request.system == .delivery ? .cancels : .rest
+    case .port(let request): request.system == .delivery ? .cancels : .rest
     case .amend, .withdraw, .transfer, .bid, .backstop, .fund, .createCombo, .negotiate, .delegate,
       .proposeChange, .approveChange, .withdrawChange, .standby, .report, .trigger, .linked, .postBond, .releaseBond,
       .reportEvidence, .openSubAccount, .transferPositions, .acceptPositions,

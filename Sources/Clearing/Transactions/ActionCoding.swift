@@ -265,7 +265,7 @@ extension Action: WireCodable {
     case .attest(let word): writer.write(word)
     case .setListingRule(let rule): writer.write(rule)
     case .sealed(let envelope): writer.write(envelope)
-    case .interchain(let request): writer.write(bytes: request.body)
+    case .port(let request): writer.write(bytes: request.body)
     }
   }
 
@@ -318,10 +318,10 @@ extension Action: WireCodable {
     case .attest: self = .attest(try Attestation(from: &reader))
     case .setListingRule: self = .setListingRule(try ListingRule(from: &reader))
     case .sealed: self = .sealed(try Envelope(from: &reader))
-    case .swap: self = .interchain(try InterchainRequest(.swap, from: &reader))
-    case .link: self = .interchain(try InterchainRequest(.link, from: &reader))
-    case .shard: self = .interchain(try InterchainRequest(.shard, from: &reader))
-    case .delivery: self = .interchain(try InterchainRequest(.delivery, from: &reader))
+    case .swap: self = .port(try PortRequest(.swap, from: &reader))
+    case .link: self = .port(try PortRequest(.link, from: &reader))
+    case .shard: self = .port(try PortRequest(.shard, from: &reader))
+    case .delivery: self = .port(try PortRequest(.delivery, from: &reader))
     }
   }
 }

@@ -109,7 +109,7 @@ extension Action {
     case .attest: .attest
     case .setListingRule: .setListingRule
     case .sealed: .sealed
-    case .interchain(let request):
+    case .port(let request):
       switch request.system {
       case .swap: .swap
       case .link: .link

@@ -15,7 +15,7 @@ extension ClearingHouse {
   /// `interchain` runs swaps, links and shards. Without it their requests are refused.
   public mutating func apply(
     _ input: BlockInput, into result: inout BlockResult,
-    interchain: InterchainHandler = { _, _ throws(Rejection) in throw Rejection(.notAuthorized) }
+    interchain: PortHandler = { _, _ throws(Rejection) in throw Rejection(.notAuthorized) }
   ) {
     result.removeAll()
     let time: Timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
@@ -38,7 +38,7 @@ extension ClearingHouse {
 
   /// SEAL-8: time stands still, and only governance goes on. It changes nothing that an order or a cancel reads.
   private mutating func wait(
-    _ input: BlockInput, _ interchain: InterchainHandler, into outcomes: inout [TransactionOutcome]
+    _ input: BlockInput, _ interchain: PortHandler, into outcomes: inout [TransactionOutcome]
   ) {
     beginGovernance(input)
     block.firstOfCommands = totals.nextEvent
@@ -53,7 +53,7 @@ extension ClearingHouse {
   }
 
   private mutating func advance(
-    _ input: BlockInput, ending lock: SealLock?, _ interchain: InterchainHandler,
+    _ input: BlockInput, ending lock: SealLock?, _ interchain: PortHandler,
     into outcomes: inout [TransactionOutcome]
   ) {
     totals.timestamp = block.time
@@ -118,7 +118,7 @@ extension ClearingHouse {
   }
 
   /// Returns whether the input has an outcome in this block. An envelope that is in the queue afterwards gets its outcome later.
-  private mutating func execute(_ input: TransactionInput, place: Int, _ interchain: InterchainHandler) -> Bool {
+  private mutating func execute(_ input: TransactionInput, place: Int, _ interchain: PortHandler) -> Bool {
     // SEAL-5: to refuse a second copy would tell the sender that the first had failed.
     if !tables.seals.isEmpty, tables.seals[input.hash] != nil, !Mutant.has(.queuedCopyAnswered) { return false }
     openTransaction(hash: input.hash, input: UInt32(truncatingIfNeeded: place))
@@ -133,7 +133,7 @@ extension ClearingHouse {
       useNonce(transaction, hash: input.hash, account: numbering(transaction, account: account))
       renewLease(account)
       self.transaction.verdict = transaction.actions.count == 1 ? input.evidence : nil
-      if transaction.actions[0].isInterchain, let request = transaction.actions[0].interchainRequest {
+      if transaction.actions[0].isPortRequest, let request = transaction.actions[0].portRequest {
         pass(request, of: transaction, hash: input.hash, account: account, to: interchain)
       } else {
         run(transaction, account: account)
@@ -312,7 +312,7 @@ extension ClearingHouse {
     // An envelope is queued instead of run, and no body holds one.
     case .sealed: throw Rejection(.badSeal)
     // It is passed on instead of run.
-    case .interchain: throw Rejection(.mixedActions)
+    case .port: throw Rejection(.mixedActions)
     }
   }
 }

@@ -81,7 +81,7 @@ public struct LinkBench: Sendable {
       let terms: LinkTerms = LinkTerms(outbound: Self.capital, inbound: Self.capital)
       try await Self.execute([.openSubAccount(1), .transfer(to: side.end.account, amount: Self.capital)], on: side)
       try await Self.execute(
-        [.interchain(LinkAction.open(account: side.end.account, peer: other.end, terms: terms).request)], on: side)
+        [.port(LinkAction.open(account: side.end.account, peer: other.end, terms: terms).request)], on: side)
     }
   }
 
@@ -127,7 +127,7 @@ public struct LinkBench: Sendable {
       amount: amount, lifetime: Duration64.hour, feeMax: 1_000 * Self.dollar)
     var transaction: Transaction = Transaction(
       chain: source.end.chain, signer: key.publicKey, nonce: Nonce.make(time: now, random: UInt64(serial)),
-      expiry: now + Limits.nonceLifetime, mode: .allOrNothing, actions: [.interchain(LinkAction.send(transfer).request)]
+      expiry: now + Limits.nonceLifetime, mode: .allOrNothing, actions: [.port(LinkAction.send(transfer).request)]
     )
     transaction.signature = key.sign(transaction.signingBytes)
     return (SignedTransaction(bytes: transaction.wireBytes), amount)

@@ -35,7 +35,7 @@ public struct InterchainSystem: StateTables {
   public var escrowed: Int128 { swaps.escrowed + links.escrowed + shards.escrowed }
 
   public mutating func perform(
-    _ step: InterchainStep, _ house: HousePort, groupKey: PublicKey?, scheme: SignatureScheme
+    _ step: PortStep, _ house: HousePort, groupKey: PublicKey?, scheme: SignatureScheme
   )
     throws(Rejection)
   {
@@ -70,7 +70,7 @@ public struct InterchainSystem: StateTables {
   }
 
   private mutating func run(
-    _ request: InterchainRequest, from sender: InterchainSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
   ) throws(Rejection) {
     switch request.system {
     case .swap: try swaps.run(request, from: sender, in: context, house: house)

@@ -134,7 +134,7 @@ public struct SystemState: Sendable {
   }
 
   /// Called by the engine during a block.
-  mutating func perform(_ step: InterchainStep, _ house: HousePort) throws(Rejection) {
+  mutating func perform(_ step: PortStep, _ house: HousePort) throws(Rejection) {
     try tables.interchain.perform(step, house, groupKey: keys.active?.groupKey, scheme: scheme)
   }
 

@@ -61,7 +61,7 @@ struct LinkAdversary {
       guard records.wireBytes.count <= CertifiedRecords.requestBytesMax else { return }
       relay(records, "LINK-2", "too many records")
     default:
-      var request: InterchainRequest = LinkAction.relay(route.id, source.certified([next])).request
+      var request: PortRequest = LinkAction.relay(route.id, source.certified([next])).request
       request.body.removeLast(run.dice.number(in: 1...100))
       route.target.send(request, by: route.target.stranger, as: Site.Attack("LINK-2", "a truncated request"))
     }

@@ -251,7 +251,7 @@ public struct LoadedShard {
     let certified: CertifiedRecords = anchor.forge(
       [.totals] + records.map(\.name),
       changing: records.map { RecordChange(table: $0.name.table, key: $0.name.key, value: $0.value) }, time: now)
-    return sign([.interchain(ShardDelivery.records(certified).request)], by: trader(0))
+    return sign([.port(ShardDelivery.records(certified).request)], by: trader(0))
   }
 }
 

@@ -23,9 +23,9 @@ extension SimulatedNetwork {
   }
 
   @discardableResult public func submit(
-    _ request: InterchainRequest, by signer: Signer, account: AccountID? = nil
+    _ request: PortRequest, by signer: Signer, account: AccountID? = nil
   ) -> Digest {
-    submit([.interchain(request)], by: signer, account: account)
+    submit([.port(request)], by: signer, account: account)
   }
 
   /// Makes a block with this action. Returns nil if it was executed.
@@ -36,9 +36,9 @@ extension SimulatedNetwork {
   }
 
   @discardableResult public func send(
-    _ request: InterchainRequest, by signer: Signer, account: AccountID? = nil
+    _ request: PortRequest, by signer: Signer, account: AccountID? = nil
   ) -> RejectionCode? {
-    send(.interchain(request), by: signer, account: account)
+    send(.port(request), by: signer, account: account)
   }
 
   public func advance(by span: Timestamp) { clock.advance(by: span, [self]) }

@@ -27,7 +27,7 @@ final class Site {
   /// Counted here from the headers, since the run began.
   private(set) var runningTime: Timestamp = 0
   /// By transaction hash.
-  private(set) var requests: [Digest: (request: InterchainRequest, signer: PublicKey)] = [:]
+  private(set) var requests: [Digest: (request: PortRequest, signer: PublicKey)] = [:]
   var haltedUntil: Int = 0
 
   private let run: Run
@@ -56,19 +56,19 @@ final class Site {
     mail.append(Letter(due: run.step + steps, action: action, signer: signer, attack: attack))
   }
 
-  func send(_ request: InterchainRequest, by signer: Signer, as attack: Attack? = nil) {
-    send(.interchain(request), by: signer, as: attack)
+  func send(_ request: PortRequest, by signer: Signer, as attack: Attack? = nil) {
+    send(.port(request), by: signer, as: attack)
   }
 
   /// As a relayer's message travels: it may be lost, overtaken, or arrive again much later.
-  func relay(_ request: InterchainRequest, by signer: Signer) {
+  func relay(_ request: PortRequest, by signer: Signer) {
     if run.sometimes(10) { return run.count(.messagesLost) }
     let delay: Int = run.sometimes(15) ? run.dice.number(in: 1...4) : 0
     if delay > 0 { run.count(.messagesDelayed) }
-    send(.interchain(request), by: signer, after: delay)
+    send(.port(request), by: signer, after: delay)
     guard run.sometimes(15) else { return }
     run.count(.messagesRepeated)
-    send(.interchain(request), by: signer, after: run.dice.number(in: 0...8))
+    send(.port(request), by: signer, after: run.dice.number(in: 0...8))
   }
 
   /// Two users meet at the mark.
@@ -107,7 +107,7 @@ final class Site {
     let hashes: [Digest] = due.map { network.submit($0.action, by: $0.signer) }
     let block: SimulatedBlock = network.makeBlock()
     for (letter, hash) in zip(due, hashes) {
-      if case .interchain(let request) = letter.action { requests[hash] = (request, letter.signer.publicKey) }
+      if case .port(let request) = letter.action { requests[hash] = (request, letter.signer.publicKey) }
       guard let attack = letter.attack else { continue }
       run.require(block.rejection(of: hash) != nil, attack.rule, "\(network.name) executed \(attack.name)")
       run.count(.attacksRefused)

@@ -21,7 +21,7 @@ struct HomeQueues: StateTables {
   // MARK: Users' messages
 
   mutating func deposit(
-    _ amount: Amount, from sender: InterchainSender, to shard: inout ShardRecord, in block: AnchorBlock
+    _ amount: Amount, from sender: PortSender, to shard: inout ShardRecord, in block: AnchorBlock
   ) throws(Rejection) {
     guard amount > 0, amount <= Limits.maxDeposits - shard.vault.deposited else { throw Rejection(.badAmount) }
     try chargeFee(to: sender.account, for: shard, in: block)
@@ -31,7 +31,7 @@ struct HomeQueues: StateTables {
   }
 
   mutating func force(
-    _ action: ForcedAction, subAccount: SubAccountNumber, from sender: InterchainSender, to shard: inout ShardRecord,
+    _ action: ForcedAction, subAccount: SubAccountNumber, from sender: PortSender, to shard: inout ShardRecord,
     in block: AnchorBlock
   ) throws(Rejection) {
     guard action.isWithinLimits, subAccount <= Limits.maxSubAccounts else { throw Rejection(.badTerms) }

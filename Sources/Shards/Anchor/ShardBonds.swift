@@ -41,7 +41,7 @@ struct ShardBonds: StateTables {
     countBonded(checkpoint.committee, of: checkpoint.chain) >= checkpoint.quorum
   }
 
-  mutating func post(for shard: ShardRecord, by sender: InterchainSender, in block: AnchorBlock) throws(Rejection) {
+  mutating func post(for shard: ShardRecord, by sender: PortSender, in block: AnchorBlock) throws(Rejection) {
     guard shard.status == .bonding || shard.status == .open else { throw Rejection(.shardClosed) }
     guard bond(shard.id, key: sender.key) == nil else { throw Rejection(.alreadyExists) }
     try block.house.escrow(shard.terms.bond, from: sender.account)

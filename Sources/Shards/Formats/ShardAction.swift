@@ -40,7 +40,7 @@ public enum ShardAction: Hashable, Sendable {
   /// Anybody may send it. The owner is paid.
   case exit(ExitClaim)
 
-  public var request: InterchainRequest { InterchainRequest(.shard, body: wireBytes) }
+  public var request: PortRequest { PortRequest(.shard, body: wireBytes) }
 
   /// The admitted shard that the action is about, if it names one.
   public var shard: Digest? {

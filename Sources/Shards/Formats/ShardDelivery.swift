@@ -12,7 +12,7 @@ public enum ShardDelivery: Hashable, Sendable, WireCodable {
   /// LINK-11: the anchor has replaced its group key.
   case succession(KeySuccession)
 
-  public var request: InterchainRequest { InterchainRequest(.delivery, body: wireBytes) }
+  public var request: PortRequest { PortRequest(.delivery, body: wireBytes) }
 
   public func encode(to writer: inout WireWriter) {
     switch self {

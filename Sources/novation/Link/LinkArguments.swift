@@ -128,7 +128,7 @@ struct LinkSigner {
 
   func submit(_ action: LinkAction, clientID: UInt64? = nil) async throws -> NodeAPI.Submission {
     try await options.submit(
-      [.interchain(action.request)], key: key, account: account, mode: .allOrNothing, clientID: clientID, terms: terms,
+      [.port(action.request)], key: key, account: account, mode: .allOrNothing, clientID: clientID, terms: terms,
       seal: nil)
   }
 

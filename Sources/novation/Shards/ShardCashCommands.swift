@@ -81,7 +81,7 @@ extension ShardCommand {
         payer.principal.subaccount = nil
         try await payer.send(clientID: clientID, adding: { _ in ["note": "queued for the shard"] }) { terms in
           let forced: ShardAction = .force(shard: id, subAccount: signing.principal.subaccount ?? 0, try action(terms))
-          return [.interchain(forced.request)]
+          return [.port(forced.request)]
         }
       }
     }

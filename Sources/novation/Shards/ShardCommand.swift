@@ -52,6 +52,6 @@ struct ShardOption: ParsableArguments {
 
 extension SigningOptions {
   func send(_ action: ShardAction, clientID: UInt64? = nil, adding members: [String: JSONValue] = [:]) async throws {
-    try await send(clientID: clientID, adding: { _ in members }) { _ in [.interchain(action.request)] }
+    try await send(clientID: clientID, adding: { _ in members }) { _ in [.port(action.request)] }
   }
 }

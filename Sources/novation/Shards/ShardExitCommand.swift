@@ -111,7 +111,7 @@ extension ShardCommand {
     /// Nil if another claim came first, or no allowance is left.
     private func submit(_ action: ShardAction) async throws -> String? {
       let result: NodeAPI.Submission = try await signing.submit.submit(
-        [.interchain(action.request)], key: signing.key.open(socket: signing.submit.socket.socket),
+        [.port(action.request)], key: signing.key.open(socket: signing.submit.socket.socket),
         account: nil,
         mode: .allOrNothing, clientID: nil, terms: signing.terms(), seal: nil)
       guard let failure: CommandFailure = result.failure else {

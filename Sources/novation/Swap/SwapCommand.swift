@@ -48,7 +48,7 @@ struct SwapCommand: AsyncParsableCommand {
         // Last of all, so that a wrong key or an unreachable node leaves no file behind.
         locked = try hash?.value ?? SwapSecret.create(at: secretFile ?? "")
         let lock: SwapAction = .lock(recipient: recipient, hash: locked, amount: amount.value, duration: duration ?? 0)
-        return [.interchain(lock.request)]
+        return [.port(lock.request)]
       }
       if !signing.submit.json.json { Terminal.output.line("hash \(locked.hex)") }
     }
@@ -72,7 +72,7 @@ struct SwapCommand: AsyncParsableCommand {
           .failed, "the payer has no open lock for this secret, whose hash is \(hash.hex)",
           hint: "nothing was sent; `novation swap list` shows the open locks")
       }
-      try await signing.send { _ in [.interchain(SwapAction.claim(owner: owner, hash: hash, preimage: secret).request)]
+      try await signing.send { _ in [.port(SwapAction.claim(owner: owner, hash: hash, preimage: secret).request)]
       }
     }
   }
@@ -88,7 +88,7 @@ struct SwapCommand: AsyncParsableCommand {
       let locator: KeyLocator = KeyLocator(socket: signing.submit.socket.socket)
       let owner: AccountID =
         try payer.map { try locator.account($0) } ?? AccountID(try locator.load(signing.key.key).file.publicKey)
-      try await signing.send { _ in [.interchain(SwapAction.refund(owner: owner, hash: hash.value).request)] }
+      try await signing.send { _ in [.port(SwapAction.refund(owner: owner, hash: hash.value).request)] }
     }
   }
 }

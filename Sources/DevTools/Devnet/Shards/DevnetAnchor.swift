@@ -48,7 +48,7 @@ struct DevnetAnchor: Sendable {
   }
 
   func send(_ action: ShardAction, key: SigningKey, ignoring: [RejectionCode] = []) async throws {
-    try await send(.interchain(action.request), key: key, ignoring: ignoring)
+    try await send(.port(action.request), key: key, ignoring: ignoring)
   }
 
   /// The custodian credits each key once: the key is the deposit's reference.

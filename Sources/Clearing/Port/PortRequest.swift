@@ -4,7 +4,7 @@ public import Primitives
 public import Wire
 
 /// An action of a system outside the engine. It is alone in its transaction, which the account's owner signs.
-public struct InterchainRequest: Hashable, Sendable {
+public struct PortRequest: Hashable, Sendable {
   public enum System: Hashable, Sendable, CaseIterable {
     case swap
     case link
@@ -35,7 +35,7 @@ public struct InterchainRequest: Hashable, Sendable {
 }
 
 /// Whose transaction carries a request.
-public struct InterchainSender: Hashable, Sendable {
+public struct PortSender: Hashable, Sendable {
   /// A main account, or a sub-account of `key`.
   public var account: AccountID
   public var key: PublicKey
@@ -49,13 +49,13 @@ public struct InterchainSender: Hashable, Sendable {
 }
 
 /// When the engine calls out. A block that waits for a sealed batch (SEAL-8) has none of these steps.
-public enum InterchainStep: Sendable {
+public enum PortStep: Sendable {
   /// Before any transaction.
   case begin
   /// If this throws, the engine undoes everything that was done through the port.
-  case request(InterchainRequest, from: InterchainSender)
+  case request(PortRequest, from: PortSender)
   /// After the block's prices and transactions.
   case end
 }
 
-public typealias InterchainHandler = (InterchainStep, HousePort) throws(Rejection) -> Void
+public typealias PortHandler = (PortStep, HousePort) throws(Rejection) -> Void

@@ -11,17 +11,17 @@ enum AnchorNews: Sendable {
 }
 
 extension Action {
-  var interchainRequest: InterchainRequest? { if case .interchain(let request) = self { request } else { nil } }
-  var isInterchain: Bool { if case .interchain = self { true } else { false } }
+  var portRequest: PortRequest? { if case .port(let request) = self { request } else { nil } }
+  var isPortRequest: Bool { if case .port = self { true } else { false } }
   /// Whether it must be the only action of its transaction.
-  var standsAlone: Bool { isSealed || isInterchain }
+  var standsAlone: Bool { isSealed || isPortRequest }
 }
 
 extension ClearingHouse {
   // MARK: Steps
 
   /// `.begin` or `.end`, as an internal transaction.
-  mutating func pass(_ step: InterchainStep, to handler: InterchainHandler) {
+  mutating func pass(_ step: PortStep, to handler: PortHandler) {
     guard rules.connectsNetworks else { return }
     openTransaction()
     withUnsafeMutablePointer(to: &self) { _ = try? handler(step, HousePort(house: $0, sender: nil)) }
@@ -30,10 +30,10 @@ extension ClearingHouse {
 
   /// The only action of an admitted transaction. It is all or nothing in either mode.
   mutating func pass(
-    _ request: InterchainRequest, of sent: Transaction, hash: Digest, account: Int32, to handler: InterchainHandler
+    _ request: PortRequest, of sent: Transaction, hash: Digest, account: Int32, to handler: PortHandler
   ) {
     totals.actions &+= 1
-    let sender: InterchainSender = InterchainSender(account: sent.account, key: sent.signer, transaction: hash)
+    let sender: PortSender = PortSender(account: sent.account, key: sent.signer, transaction: hash)
     guard let code = refusal(of: request, from: sender, account: account, by: handler) else { return }
     transaction.outcome.errors.append(ActionError(action: 0, code: code))
     transaction.outcome.status = .rejected
@@ -41,7 +41,7 @@ extension ClearingHouse {
   }
 
   private mutating func refusal(
-    of request: InterchainRequest, from sender: InterchainSender, account: Int32, by handler: InterchainHandler
+    of request: PortRequest, from sender: PortSender, account: Int32, by handler: PortHandler
   ) -> RejectionCode? {
     guard ownerID(of: sender.account) == AccountID(sender.key) else { return .notAuthorized }
     guard mayTakeBack(account) else { return .limitReached }
@@ -79,7 +79,7 @@ extension ClearingHouse {
     let remembered: Int =
       tables.commands.count + (live.nonces.count + live.clients.count) / 8 + live.transactions.count / 4
     guard shardRecords + remembered >= 2 * Limits.maxShardRecords else { return }
-    guard sent.actions[0].interchainRequest?.system == .delivery, committee.place(of: sent.signer) != nil else {
+    guard sent.actions[0].portRequest?.system == .delivery, committee.place(of: sent.signer) != nil else {
       throw Rejection(.shardFull)
     }
   }

@@ -9,7 +9,7 @@ extension AccountID {
   public static var escrow: AccountID { AccountID(words: (0, 0, 0, 11)) }
 }
 
-/// Valid only during the `InterchainStep` that it came with. A method that throws has changed nothing.
+/// Valid only during the `PortStep` that it came with. A method that throws has changed nothing.
 public struct HousePort {
   let house: UnsafeMutablePointer<ClearingHouse>
   /// The account that pays for rolled-back work (rule 5); nil outside a request.
