@@ -12,7 +12,7 @@ extension ActionTag {
     case .place, .placeInVolatility, .cancel, .amend, .quote, .trigger, .linked, .sealed, .protect, .lease,
       .createCombo, .negotiate, .bid, .backstop, .fund, .transfer, .withdraw, .withdrawFromSource, .cancelWithdrawal,
       .delegate, .revoke, .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .swap, .link, .shard,
-      .delivery:
+      .delivery, .book:
       false
     }
   }

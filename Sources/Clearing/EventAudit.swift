@@ -76,10 +76,12 @@ extension ClearingHouse {
     return net == Int128(price) ? nil : "the legs cost \(net)"
   }
 
-  /// INV-11: whom the house acted on was short of margin, on a fresh index, in the state that the event names.
+  /// INV-11: whom the house acted on was short of margin or on sale (POOL-4), on a fresh index, in the state that the event names.
   private func fault(_ decision: LiquidationEvent) -> String? {
     if decision.height != block.parent { return "a liquidation on the state of height \(decision.height)" }
-    if isCured(Requirement(equity: decision.equity, initial: 0, maintenance: decision.maintenance)) {
+    let isOnSale: Bool = tables.poolSales.contains(AccountKey(decision.account))
+    if isCured(Requirement(equity: decision.equity, initial: 0, maintenance: decision.maintenance, isOnSale: isOnSale))
+    {
       return "\(decision.account) was liquidated with enough equity"
     }
     let isFresh = decision.prices.contains { $0.expiry == 0 && totals.timestamp - $0.time <= Limits.freshFor }

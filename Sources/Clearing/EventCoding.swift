@@ -258,6 +258,7 @@ extension EventKind: WireCodable {
       writer.write(fee)
       writer.write(refund)
     case .interchain(let event): writer.write(event)
+    case .privateBook(let event): writer.write(event)
     }
   }
 
@@ -354,6 +355,7 @@ extension EventKind: WireCodable {
         transaction: try reader.readBytes32(), account: try reader.readBytes32(), state: try SealState(from: &reader),
         fee: try reader.read(), refund: try reader.read())
     case .interchain: self = .interchain(try InterchainEvent(from: &reader))
+    case .privateBook: self = .privateBook(try PrivateBookEvent(from: &reader))
     case .subAccountOpened:
       self = .subAccountOpened(
         owner: try reader.readBytes32(), number: try reader.read(), account: try reader.readBytes32())

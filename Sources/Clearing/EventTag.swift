@@ -51,6 +51,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case sealAbandoned = 50
   case sealResolved = 51
   case interchain = 52
+  case privateBook = 53
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -61,7 +62,8 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
       .auctionCalled, .auctionEnded, .comboCreated, .comboRetired, .comboTrade, .negotiatedTrade, .triggerFired,
       .triggerRejected, .triggerCancelled, .subAccountOpened, .positionsTransferred, .gainPaid, .bond, .offence:
       1
-    case .outageAddOn, .sealQueued, .sealClosed, .sealOpened, .sealAbandoned, .sealResolved, .interchain: 2
+    case .outageAddOn, .sealQueued, .sealClosed, .sealOpened, .sealAbandoned, .sealResolved, .interchain, .privateBook:
+      2
     }
   }
 }
@@ -113,6 +115,7 @@ extension EventKind {
     case .sealAbandoned: .sealAbandoned
     case .sealResolved: .sealResolved
     case .interchain: .interchain
+    case .privateBook: .privateBook
     }
   }
 }

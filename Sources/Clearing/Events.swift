@@ -227,4 +227,5 @@ public enum EventKind: Hashable, Sendable {
   /// or from the account if the envelope was refused. If it was opened, the events of its actions follow.
   case sealResolved(transaction: Digest, account: AccountID, state: SealState, fee: Amount, refund: Amount)
   indirect case interchain(InterchainEvent)
+  indirect case privateBook(PrivateBookEvent)
 }

@@ -106,6 +106,27 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
   case unknownCheckpoint = 164
   case badCheckpoint = 165
   case nothingToClaim = 166
+  case unknownBook = 170
+  case bookClosed = 171
+  case bookOpen = 172
+  case unknownSeat = 173
+  case batchPending = 174
+  case noSheet = 175
+  case sheetTooOld = 176
+  case batchTooLarge = 177
+  case malformedBatch = 178
+  case batchVoided = 179
+  case wrongTerm = 180
+  case staleSeatState = 181
+  case seatStateExpired = 182
+  case withdrawalReduced = 183
+  case badSeatSignature = 184
+  case wrongTotals = 185
+  case badRangeProof = 186
+  case forwardMoved = 187
+  case foreignSeries = 188
+  case shareUncovered = 189
+  case badOpening = 190
 
   /// The stable name in receipts and API answers.
   public var name: String { String(describing: self) }
@@ -141,7 +162,7 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .badRound: "The oracle round is not newer than the last one, or is too far from the current round."
     case .badObservation: "The observation contains an invalid price, volatility or expiry."
     case .mixedActions:
-      "Observations, sealed envelopes, and swap, link and shard actions cannot share a transaction with others."
+      "Observations, sealed envelopes, and swap, link, shard and book actions cannot share a transaction with others."
     case .allOrNothing: "This action was rolled back because another action in the transaction was rejected."
     case .marginCall: "The account is in a margin call: only reducing orders are accepted."
     case .selfTrade: "Self-trade prevention: the order would have matched another order of the same account."
@@ -220,6 +241,27 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .unknownCheckpoint: "There is no such checkpoint in the state that this action needs."
     case .badCheckpoint: "The checkpoint does not follow its predecessor, or a field is out of range."
     case .nothingToClaim: "The owner has already been paid everything that this claim proves."
+    case .unknownBook: "The private book does not exist."
+    case .bookClosed: "The private book has closed; only claims remain."
+    case .bookOpen: "The private book has not closed, so its seats cannot be claimed."
+    case .unknownSeat: "The private book has no such seat, or the seat has already been opened."
+    case .batchPending: "The private book has a batch in the queue; wait until it falls due."
+    case .noSheet: "The private book has no sheet with this number."
+    case .sheetTooOld: "The sheet is older than the private book's terms allow."
+    case .batchTooLarge: "The batch is larger than any valid batch of this private book."
+    case .malformedBatch: "The batch does not decode, or does not fit the private book's seats and series."
+    case .batchVoided: "An opened seat, an expiry, a closure or a resumed chain voided the batch."
+    case .wrongTerm: "A seat's state was signed for another term or other series."
+    case .staleSeatState: "A seat's state does not have a higher sequence number than the committed one."
+    case .seatStateExpired: "The deadline of a seat's state passed before the batch was queued."
+    case .withdrawalReduced: "A seat's cumulative withdrawals have fallen, or exceed the limit."
+    case .badSeatSignature: "A changed seat lacks its client's signature."
+    case .wrongTotals: "The batch's totals are not the sums of the seats' commitments."
+    case .badRangeProof: "The range proofs do not show that every seat covers its margin."
+    case .forwardMoved: "The forward has moved by more than a quarter of the price range since the sheet."
+    case .foreignSeries: "A pool holds only the series of its private book's term."
+    case .shareUncovered: "The member's share of the pool would not cover its margin."
+    case .badOpening: "The opening does not match the seat's commitments."
     }
   }
 }

@@ -175,7 +175,7 @@ extension PortRequest {
   /// Those that it carries.
   fileprivate var records: CertifiedRecords? {
     switch system {
-    case .swap: break
+    case .swap, .book: break
     case .link: if case .relay(_, let records) = try? decode(LinkAction.self) { return records }
     case .shard: if case .notice(_, _, let records) = try? decode(ShardAction.self) { return records }
     case .delivery: if case .records(let records) = try? decode(ShardDelivery.self) { return records }

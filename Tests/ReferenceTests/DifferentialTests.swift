@@ -60,8 +60,8 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     }
   }
 
-  /// The model has no swaps, links or shards.
-  private static let interchain = RejectionCode.badProof.rawValue...RejectionCode.nothingToClaim.rawValue
+  /// The model has no swaps, links, shards or private books.
+  private static let interchain = RejectionCode.badProof.rawValue...RejectionCode.badOpening.rawValue
 
   /// Not by commands of this size, not by those that the model knows, or only in `SealingDifferentialTests`.
   private static let unreachable: Set<RejectionCode> = [

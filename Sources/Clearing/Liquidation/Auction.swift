@@ -21,7 +21,7 @@ extension ClearingHouse {
 
   /// The share of the positions, in parts per million, whose sale cures the account: all of them if it has no equity.
   func curingShare(_ state: Requirement, reward: Amount) -> Int64 {
-    guard state.equity >= 0 else { return 1_000_000 }
+    guard state.equity >= 0, !state.isOnSale else { return 1_000_000 }
     let goal = Int128(state.maintenance) * Int128(genesis.liquidation.buffer) / Self.million
     let (missing, gained) = (goal - Int128(state.equity), goal - Int128(reward))
     guard gained > 0 else { return 1_000_000 }
@@ -31,14 +31,14 @@ extension ClearingHouse {
   /// LIQ-7: a bid takes its share at once if the bidder's margin carries it.
   mutating func bid(_ bid: LiquidationBid, account: Int32) throws(Rejection) {
     guard genesis.liquidation.isOn, let debtor = accountNumber(bid.account), debtor != account,
-      let record = tables.liquidations[AccountKey(bid.account)],
+      let record = progress(of: debtor),
       record.stage.rawValue >= LiquidationStage.auction.rawValue, !holdsNothing(debtor)
     else { throw Rejection(.notInLiquidation) }
     guard bid.share > 0, bid.share <= 1_000_000 else { throw Rejection(.badQuantity) }
     let owner = owner(account)
     guard block.countBidAttempt(by: owner) else { throw Rejection(.limitReached) }
     guard isCertain(debtor), isFresh(account) else { throw Rejection(.stalePrice) }
-    let state = requirement(debtor)
+    let state = standing(debtor)
     guard !isCured(state) else { throw Rejection(.notInLiquidation) }
     let whole = reward(record, state)
     guard whole >= bid.leastReward else { throw Rejection(.badPrice) }
@@ -186,7 +186,7 @@ extension ClearingHouse {
   /// LIQ-8: each provider takes in proportion to what it can, for the highest reward or what the insurance fund offers.
   /// What does not divide into whole lots goes to the first who can take it.
   mutating func callBackstop(_ debtor: Int32, _ work: inout LiquidationWork) {
-    let state = requirement(debtor)
+    let state = standing(debtor)
     guard !isCured(state), state.maintenance > 0 else { return }
     let backstop = work.backstop ?? self.backstop()
     work.backstop = backstop
@@ -206,7 +206,7 @@ extension ClearingHouse {
     let least = leastShare(debtor)
     for pass in BackstopPass.allCases {
       for place in providers.indices where block.hasMovesLeft && left > 0 {
-        let now = requirement(debtor)
+        let now = standing(debtor)
         guard now.maintenance > 0, !isCured(now) else { return }
         let capacity = Int128(providers[place].capacity)
         // Whoever has no equity is rid of everything, and so of whole lots.

@@ -26,7 +26,7 @@ extension ClearingHouse {
       return a != b ? a > b : live.instruments[Int($0.instrument)].id < live.instruments[Int($1.instrument)].id
     }
     for slice in slices.prefix(Limits.maxSlices) {
-      guard !isCured(requirement(account)) else { return }
+      guard !isCured(standing(account)) else { return }
       trade(slice, account)
     }
   }
@@ -69,7 +69,7 @@ extension ClearingHouse {
       let hypothesis = Hypothesis(instrument: Int(number), lots: lots, price: limit, fills: true)
       let before = requirement(account).maintenance
       let after = requirement(account, with: hypothesis).maintenance
-      guard after < before, mayReduce(account, hypothesis) else { continue }
+      guard after < before, mayClose(account, hypothesis) else { continue }
       let mark = (live.instruments[Int(number)].mark ?? 0) * Limits.pricePerLot
       let away = max(0, side == .buy ? best - mark : mark - best)
       let cost = Int128(away / Limits.pricePerLot) * Int128(lots.magnitude)
@@ -123,7 +123,7 @@ extension ClearingHouse {
   private mutating func trade(_ slice: Slice, _ account: Int32) {
     let hypothesis = Hypothesis(instrument: Int(slice.instrument), lots: slice.lots, price: slice.limit, fills: true)
     guard requirement(account, with: hypothesis).maintenance < requirement(account).maintenance,
-      mayReduce(account, hypothesis)
+      mayClose(account, hypothesis)
     else { return }
     let order = PlaceOrder(
       instrument: live.instruments[Int(slice.instrument)].id, side: slice.lots > 0 ? .buy : .sell,
@@ -145,7 +145,9 @@ extension ClearingHouse {
     let index = Int128(openIndex(number))
     var fee = index * Int128(lots) * Int128(rules.fee) / (Self.million * Int128(Limits.lotsPerContract))
     if live.instruments[Int(number)].kind.isOption { fee = min(fee, premium * Int128(rules.feeCap) / Self.million) }
-    fee = min(fee, Int128(max(0, requirement(account).equity)))
+    let state: Requirement = standing(account)
+    // POOL-5: the fee must not use up the share that margins the rest, and so bring about a tear-up.
+    fee = min(fee, Int128(state.equity) - Int128(state.isOnSale ? state.maintenance : 0))
     guard fee > 0, hasRoom(number: .insurance) else { return }
     moveInLiquidation(Int64(clamping: fee), from: account, to: self.number(of: .insurance))
     live.accounts[Int(account)].coveredEpoch = 0

@@ -45,18 +45,24 @@ extension ClearingHouse {
     Int128(state.equity) * Self.million < Int128(state.maintenance) * Int128(share)
   }
 
-  func isCured(_ state: Requirement) -> Bool { state.equity >= 0 && !isBelow(state, genesis.liquidation.buffer) }
+  func isCured(_ state: Requirement) -> Bool {
+    !state.isOnSale && state.equity >= 0 && !isBelow(state, genesis.liquidation.buffer)
+  }
 
   /// One turn for each account in liquidation whose prices are fresh, those that waited longest first.
   mutating func liquidate() {
     guard genesis.liquidation.isOn else { return }
     payClaims()
-    guard tables.liquidations.count > 0 else { return }
+    guard tables.liquidations.count > 0 || tables.poolSales.count > 0 else { return }
     openTransaction()
     let now = round(at: totals.timestamp)
     var work = LiquidationWork()
     for account in due(now) where work.turns > 0 && transaction.outcome.fills.count < Limits.maxLiquidationFills {
-      turn(account, now, &work)
+      if tables.poolSales.contains(AccountKey(live.accounts[Int(account)].id)) {
+        sell(pool: account, now, &work)
+      } else {
+        turn(account, now, &work)
+      }
     }
     closeTransaction()
     // What the backstop could not carry is not held against its commands.
@@ -66,8 +72,13 @@ extension ClearingHouse {
   private func due(_ now: Round) -> [Int32] {
     var waiting: [(acted: Round, account: Int32)] = []
     tables.liquidations.forEach { key, _, record in
-      guard record.stage != .warned, record.acted < now, let number = accountNumber(key.id) else { return }
+      guard record.stage != .warned, record.acted < now, !tables.poolSales.contains(key),
+        let number = accountNumber(key.id)
+      else { return }
       waiting.append((record.acted, number))
+    }
+    tables.poolSales.forEach { key, _, sale in
+      if sale.progress.acted < now, let number = accountNumber(key.id) { waiting.append((sale.progress.acted, number)) }
     }
     waiting.sort { $0 < $1 }
     return waiting.map(\.account)
@@ -134,7 +145,7 @@ extension ClearingHouse {
     !live.accounts[Int(account)].holdings.contains { live.holdings[Int($0)].quantity != 0 }
   }
 
-  private mutating func turn(_ account: Int32, _ now: Round, _ work: inout LiquidationWork) {
+  mutating func turn(_ account: Int32, _ now: Round, _ work: inout LiquidationWork) {
     let key = AccountKey(live.accounts[Int(account)].id)
     // Without room for its orders nothing is added up: many may wait with thousands of them.
     guard let record = tables.liquidations[key], live.accounts[Int(account)].openOrders <= work.cancels,
@@ -162,7 +173,7 @@ extension ClearingHouse {
   }
 
   /// LIQ-3: by the turns so far and what is left of the equity.
-  private func stage(_ record: LiquidationRecord, _ state: Requirement, flat: Bool) -> LiquidationStage {
+  func stage(_ record: LiquidationRecord, _ state: Requirement, flat: Bool) -> LiquidationStage {
     let rules = genesis.liquidation
     if flat { return .debt }
     // Whom others have paid for is torn up to the end, also where that takes several turns.
@@ -214,7 +225,7 @@ extension ClearingHouse {
   }
 
   /// LIQ-3, INV-11: the decision with everything that is needed to check it.
-  func evidence(_ account: Int32, _ stage: LiquidationStage, _ state: Requirement) -> LiquidationEvent {
+  mutating func evidence(_ account: Int32, _ stage: LiquidationStage, _ state: Requirement) -> LiquidationEvent {
     var keys: [FeedKey] = []
     for place in live.accounts[Int(account)].holdings where live.holdings[Int(place)].quantity != 0 {
       let id = live.instruments[Int(live.holdings[Int(place)].instrument)].id
@@ -228,7 +239,7 @@ extension ClearingHouse {
         PriceReference(underlying: key.underlying, expiry: key.expiry, round: $0.round, time: $0.time, price: $0.price)
       }
     }
-    let reward = tables.liquidations[AccountKey(live.accounts[Int(account)].id)].map { self.reward($0, state) } ?? 0
+    let reward = progress(of: account).map { self.reward($0, state) } ?? 0
     return LiquidationEvent(
       account: live.accounts[Int(account)].id, stage: stage, equity: state.equity, maintenance: state.maintenance,
       reward: reward, height: block.parent, prices: prices)

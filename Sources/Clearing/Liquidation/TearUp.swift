@@ -6,13 +6,13 @@ import Primitives
 
 extension ClearingHouse {
   /// LIQ-10: auto-deleveraging. At the mark while equity or the layers before can pay for it; worse than the mark, by
-  /// the same amount of the index everywhere, for what they cannot.
-  mutating func tearUp(_ debtor: Int32, _ work: inout LiquidationWork) {
+  /// the same amount of the index everywhere, for what they cannot. `isWhole`: more than would cure it (POOL-6).
+  mutating func tearUp(_ debtor: Int32, _ work: inout LiquidationWork, isWhole: Bool = false) {
     guard work.tearUps > 0 else { return }
     work.tearUps -= 1
     cover(debtor, through: 6)
     let state = requirement(debtor)
-    let share = curingShare(state, reward: 0)
+    let share = isWhole ? 1_000_000 : curingShare(state, reward: 0)
     var instruments: [Int32] = []
     var lots: [Quantity] = []
     // Also of what has to wait for the next turn or a fresh price: the holders on the other side all lose the same.

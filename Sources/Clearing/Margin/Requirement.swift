@@ -23,6 +23,8 @@ struct Requirement {
   var haircut: Amount = 0
   /// DSR-7: not part of `initial`.
   var outageAddOn: Amount = 0
+  /// POOL-5: of a pool that is being sold, with the member's share as its equity. Only `standing` sets it.
+  var isOnSale: Bool = false
   var excess: Amount { Int64(clamping: Int128(equity) - Int128(initial)) }
   /// DSR-7: what is left for new risk and for withdrawals.
   var free: Amount { Int64(clamping: Int128(equity) - Int128(initial) - Int128(outageAddOn)) }

@@ -31,23 +31,29 @@ public struct Appraisal: Hashable, Sendable {
   public var initialMargin: Amount
 }
 
-extension HousePort {
-  /// A position with its instrument's number and its value at the mark.
-  private typealias Line = (number: Int32, lots: Quantity, worth: Amount, kind: InstrumentKind)
-
-  /// Everything that an account holds.
-  public func portfolio(of id: AccountID) -> NetPortfolio {
-    guard let account = house.pointee.accountNumber(id) else { return NetPortfolio(positions: [], netCash: 0) }
+extension ClearingHouse {
+  func netPortfolio(of account: Int32) -> NetPortfolio {
     var positions: [MovedPosition] = []
-    var cash: Int128 = Int128(house.pointee.cash(account))
-    for place in house.pointee.live.accounts[Int(account)].holdings {
-      let holding: Holding = house.pointee.live.holdings[Int(place)]
+    var cash: Int128 = Int128(self.cash(account))
+    for place in live.accounts[Int(account)].holdings {
+      let holding: Holding = live.holdings[Int(place)]
       guard holding.quantity != 0 else { continue }
-      let instrument: InstrumentID = house.pointee.live.instruments[Int(holding.instrument)].id
+      let instrument: InstrumentID = live.instruments[Int(holding.instrument)].id
       positions.append(MovedPosition(instrument: instrument, quantity: holding.quantity))
       if instrument.kind == .future { cash -= Int128(holding.entry) }
     }
     return NetPortfolio(positions: positions.sorted { $0.instrument < $1.instrument }, netCash: Amount(clamping: cash))
+  }
+}
+
+extension HousePort {
+  /// A position with its instrument's number and its value at the mark.
+  typealias Line = (number: Int32, lots: Quantity, worth: Amount, kind: InstrumentKind)
+
+  /// Everything that an account holds.
+  public func portfolio(of id: AccountID) -> NetPortfolio {
+    guard let account = house.pointee.accountNumber(id) else { return NetPortfolio(positions: [], netCash: 0) }
+    return house.pointee.netPortfolio(of: account)
   }
 
   /// Some of an account's positions, with cash. Futures enter at their marks.
@@ -88,24 +94,34 @@ extension HousePort {
     // A parcel that was partly liquidated stays in a margin call, and must still be emptied.
     let isEmptied: Bool =
       house.pointee.live.accounts[Int(giver)].holdings.count == lines.count && portfolio == self.portfolio(of: from)
+    try exchange(lines, cash: equity, from: giver, to: taker, mayBeCalled: isEmptied)
+  }
+
+  /// Trades the lines at their marks and moves the cash, all or nothing, under P2 and P3. `mayBeCalled`: the giver may be in a
+  /// margin call.
+  func exchange(_ lines: [Line], cash: Amount, from giver: Int32, to taker: Int32, mayBeCalled: Bool = false)
+    throws(Rejection)
+  {
     var margins: [MarginBefore] = []
     for party in [giver, taker] {
-      try house.pointee.checkHealth(party, mayBeCalled: party == giver && isEmptied)
+      try house.pointee.checkHealth(party, mayBeCalled: party == giver && mayBeCalled)
       house.pointee.noteMargin(of: party, in: &margins)
     }
     let before: [Amount] = [house.pointee.cash(giver), house.pointee.cash(taker)]
     let refusal: RejectionCode? = attempt { () throws(Rejection) in
       for line in lines { try move(line, from: giver, to: taker) }
       guard house.pointee.hasRoom(giver), house.pointee.hasRoom(taker) else { throw Rejection(.tooLarge) }
-      house.pointee.move(equity, from: giver, to: taker)
-      for (party, cash) in zip([giver, taker], before) { try requireSound(party, formerCash: cash) }
-      try house.pointee.requireOutageAddOn(of: margins, payer: equity == 0 ? nil : equity > 0 ? giver : taker)
+      house.pointee.move(cash, from: giver, to: taker)
+      for (party, former) in zip([giver, taker], before) { try requireSound(party, formerCash: former) }
+      try house.pointee.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
     }
     if let refusal { throw Rejection(refusal) }
+    let from: AccountID = house.pointee.live.accounts[Int(giver)].id
+    let to: AccountID = house.pointee.live.accounts[Int(taker)].id
     let count: UInt32 = UInt32(truncatingIfNeeded: lines.count)
     house.pointee.emit(
       .positionsTransferred(
-        PositionTransferEvent(from: from, to: to, positions: count, cash: equity, fromFee: 0, toFee: 0))
+        PositionTransferEvent(from: from, to: to, positions: count, cash: cash, fromFee: 0, toFee: 0))
     )
     house.pointee.endMarginCall(of: giver)
   }
@@ -122,7 +138,7 @@ extension HousePort {
   }
 
   /// P1: open instruments with fresh marks, in whole lots or as the whole of the giver's position.
-  private func lines(of positions: [MovedPosition], givenBy giver: Int32? = nil) throws(Rejection) -> [Line] {
+  func lines(of positions: [MovedPosition], givenBy giver: Int32? = nil) throws(Rejection) -> [Line] {
     guard positions.isEmpty || PositionTransfer(account: .zero, positions: positions, cash: 0).isAcceptable else {
       throw Rejection(.badTerms)
     }

@@ -1,4 +1,4 @@
-// The only way in which swaps, links and shards read or change the clearing house: the block, accounts and cash.
+// The only way in which swaps, links, shards and private books read or change the clearing house: the block, accounts and cash.
 
 import Governance
 import Ledger
@@ -42,6 +42,9 @@ public struct HousePort {
       return error.code
     }
   }
+
+  /// Reports the request as refused although its handler returns, so that its changes stay: the fee for a costly check.
+  public func refuse(_ code: RejectionCode) { house.pointee.block.refusal = code }
 
   // MARK: Accounts
 

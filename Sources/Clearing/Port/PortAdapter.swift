@@ -46,18 +46,19 @@ extension ClearingHouse {
     guard ownerID(of: sender.account) == AccountID(sender.key) else { return .notAuthorized }
     guard mayTakeBack(account) else { return .limitReached }
     switch request.system {
-    case .swap, .link: if isShard { return .notOnShard }
+    case .swap, .link, .book: if isShard { return .notOnShard }
     case .delivery: if !isShard { return .wrongPeer }
     case .shard: break
     }
     let news: Int = block.anchorNews.count
+    block.refusal = nil
     let code: RejectionCode? = withUnsafeMutablePointer(to: &self) { house in
       let port: HousePort = HousePort(house: house, sender: account)
       return port.attempt { () throws(Rejection) in try handler(.request(request, from: sender), port) }
     }
     // Prices are applied after the cancels, so only a delivery may bring any.
     if code != nil || request.system != .delivery { block.anchorNews.removeLast(block.anchorNews.count - news) }
-    return code
+    return code ?? block.refusal
   }
 
   // MARK: Shards

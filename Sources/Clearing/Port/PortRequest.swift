@@ -1,4 +1,4 @@
-// What the engine knows of swaps, links and shards: requests that it passes on without reading them.
+// What the engine knows of swaps, links, shards and private books: requests that it passes on without reading them.
 
 public import Primitives
 public import Wire
@@ -11,6 +11,8 @@ public struct PortRequest: Hashable, Sendable {
     case shard
     /// SHARD-3: an anchor's prices and messages, which a shard executes with the cancels.
     case delivery
+    /// A private book.
+    case book
   }
 
   /// Leaves room for the rest of a transaction.

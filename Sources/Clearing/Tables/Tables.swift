@@ -3,6 +3,7 @@
 public import Governance
 public import Ledger
 public import Outage
+import Primitives
 public import SealQueue
 
 /// The tables. The engine reads and writes state nowhere else. A new table does not compile until it is in `list`, from which
@@ -41,6 +42,7 @@ public struct ClearingTables: StateTables {
   public var volatilities = Table<AccountKey, VolatilityRecord>(id: TableID(42))
   public var surfaces = Table<FeedKey, SurfaceRecord>(id: TableID(43))
   public var smiles = Table<FeedKey, SmileRecord>(id: TableID(44), since: 2)
+  public var poolSales = Table<AccountKey, PoolSaleRecord>(id: TableID(45), limit: AccountID.poolsMax, since: 2)
   public var attestations = Table<AttestationKey, AttestationsRecord>(id: TableID(50))
   public var sources = Table<SourceKey, SourceRecord>(id: TableID(51))
   public var outflows = Table<AccountKey, OutflowRecord>(id: TableID(52))
@@ -63,7 +65,7 @@ public struct ClearingTables: StateTables {
       visitor.list(&delegations), visitor.list(&governance), visitor.list(&triggers), visitor.list(&links),
       visitor.list(&icebergs), visitor.list(&subAccounts), visitor.list(&acceptances), visitor.list(&turnovers),
       visitor.list(&solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
-      visitor.list(&attestations),
+      visitor.list(&poolSales), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
       visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals)
     )

@@ -322,6 +322,7 @@ extension Action: WireCodable {
     case .link: self = .port(try PortRequest(.link, from: &reader))
     case .shard: self = .port(try PortRequest(.shard, from: &reader))
     case .delivery: self = .port(try PortRequest(.delivery, from: &reader))
+    case .book: self = .port(try PortRequest(.book, from: &reader))
     }
   }
 }

@@ -51,6 +51,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   case link = 216
   case shard = 217
   case delivery = 218
+  case book = 219
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
   /// in its decoder, with `WireReader.require(version:)`.
@@ -62,7 +63,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
       .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .placeInVolatility, .withdrawFromSource,
       .cancelWithdrawal, .attest, .setListingRule:
       1
-    case .sealed, .swap, .link, .shard, .delivery: 2
+    case .sealed, .swap, .link, .shard, .delivery, .book: 2
     }
   }
 }
@@ -115,6 +116,7 @@ extension Action {
       case .link: .link
       case .shard: .shard
       case .delivery: .delivery
+      case .book: .book
       }
     }
   }

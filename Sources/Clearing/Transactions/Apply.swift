@@ -12,7 +12,7 @@ extension ClearingHouse {
   /// liquidation on the prices of the block before; class 0 (prices, money, cancels); completed rounds with their marks,
   /// settlements and margin calls; class 1 (post-only); triggers; class 2 (the rest); the close of the next batch.
   ///
-  /// `interchain` runs swaps, links and shards. Without it their requests are refused.
+  /// `interchain` runs swaps, links, shards and private books. Without it their requests are refused.
   public mutating func apply(
     _ input: BlockInput, into result: inout BlockResult,
     interchain: PortHandler = { _, _ throws(Rejection) in throw Rejection(.notAuthorized) }

@@ -26,6 +26,8 @@ struct BlockContext: Sendable {
   var touchedFeeds: [FeedKey] = []
   /// SHARD-2: delivered, and not yet applied.
   var anchorNews: [AnchorNews] = []
+  /// Set by `HousePort.refuse`, and cleared before each request.
+  var refusal: RejectionCode?
   /// Delegations as of the start of the block, for accounts that have changed them since.
   var earlierDelegations: [AccountID: [Delegation]] = [:]
   /// What the insurance fund has paid to bidders and backstop providers. A savepoint restores it.

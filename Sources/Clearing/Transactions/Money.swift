@@ -39,6 +39,11 @@ extension ClearingHouse {
   /// have back what they paid for it (LIQ-9).
   mutating func requireFree(_ amount: Amount, _ account: Int32) throws(Rejection) {
     try checkFree(account, amount)
+    try requireMargin(account, without: amount)
+  }
+
+  /// Rule 3, apart from the cash itself.
+  mutating func requireMargin(_ account: Int32, without amount: Amount) throws(Rejection) {
     if let record = tables.liquidations[AccountKey(live.accounts[Int(account)].id)], record.covered > 0 {
       throw Rejection(.insufficientMargin)
     }

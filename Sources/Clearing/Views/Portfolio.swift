@@ -121,9 +121,9 @@ extension FeedRecord {
 }
 
 extension ClearingHouse {
-  /// Nil if there is no such trader. It takes as long as one what-if query.
+  /// Nil if there is no such trader or pool. It takes as long as one what-if query.
   public func portfolio(of id: AccountID) -> Portfolio? {
-    guard let number = accountNumber(id), !SystemAccount.isReserved(id) else { return nil }
+    guard let number = accountNumber(id), !id.isReserved || id.isPool else { return nil }
     var held: [[InstrumentID]?] = Array(repeating: nil, count: genesis.underlyings.count)
     for place in live.accounts[Int(number)].holdings {
       let holding: Int = Int(place)

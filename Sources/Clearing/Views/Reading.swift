@@ -152,13 +152,14 @@ extension ClearingHouse {
     return age > Limits.cancelOnlyAfter ? .cancelOnly : state
   }
 
-  /// Every account in liquidation, ascending. Mutating because it may bring the risk arrays up to date.
+  /// Every account in liquidation and pool on sale, ascending. Mutating because it may bring the risk arrays up to date.
   public mutating func liquidations() -> [LiquidationView] {
-    tables.liquidations.sortedKeys().compactMap { key in
-      guard let record = tables.liquidations[key], let number = accountNumber(key.id) else { return nil }
-      let state = requirement(number)
+    let ids: Set<AccountID> = Set((tables.liquidations.sortedKeys() + tables.poolSales.sortedKeys()).map(\.id))
+    return ids.sorted().compactMap { id in
+      guard let number = accountNumber(id), let record = progress(of: number) else { return nil }
+      let state = standing(number)
       return LiquidationView(
-        account: key.id, stage: record.stage, found: record.found, equity: state.equity,
+        account: id, stage: record.stage, found: record.found, equity: state.equity,
         maintenance: state.maintenance, reward: reward(record, state))
     }
   }

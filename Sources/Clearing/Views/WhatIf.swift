@@ -95,7 +95,7 @@ extension ClearingHouse {
     guard question.trades.count + question.orders.count <= WhatIf.itemsMax,
       question.moves.count <= genesis.underlyings.count
     else { throw .tooManyItems }
-    guard let number = accountNumber(id), !SystemAccount.isReserved(id) else { throw .noAccount }
+    guard let number = accountNumber(id), !id.isReserved || id.isPool else { throw .noAccount }
     var scratch = part(of: number, for: question)
     guard let before = scratch.account(id), let mine = scratch.accountNumber(id) else { throw .noAccount }
     guard question.cash.magnitude <= Limits.maxTransfer.magnitude, scratch.hasRoom(mine) else { throw .badCash }

@@ -77,6 +77,7 @@ public struct InterchainSystem: StateTables {
     case .link: try links.run(request, from: sender, in: context, house: house)
     case .shard where !house.isShard: try shards.run(request, from: sender, in: context, house: house)
     case .shard, .delivery: try home.run(request, from: sender, in: context, house: house)
+    case .book: throw Rejection(.unknownBook)
     }
   }
 

@@ -1,0 +1,136 @@
+// POOL-1 and POOL-2: the pools of private books. The house margins and settles a pool like any account, but no key controls
+// it and no action can name it. Its money and positions move through the port, or by settlement and liquidation.
+
+import Ledger
+public import Primitives
+
+extension AccountID {
+  public static let poolsMax: Int = 192
+  private static let firstPool: UInt64 = 64
+
+  /// The pool of a book. For a number of `poolsMax` or more it is `zero`, which is no account.
+  public static func pool(_ book: UInt8) -> AccountID {
+    Int(book) < poolsMax ? AccountID(words: (0, 0, 0, firstPool + UInt64(book))) : .zero
+  }
+
+  public var isPool: Bool { isReserved && words.3 >= Self.firstPool }
+
+  /// The book whose pool this is.
+  public var poolNumber: UInt8? { isPool ? UInt8(truncatingIfNeeded: words.3 - Self.firstPool) : nil }
+}
+
+/// A pool at the present marks.
+public struct PoolState: Hashable, Sendable {
+  public var cash: Amount = 0
+  public var equity: Amount = 0
+  public var initialMargin: Amount = 0
+  public var maintenanceMargin: Amount = 0
+  public var portfolio: NetPortfolio = NetPortfolio(positions: [], netCash: 0)
+  /// Its shortfall is confirmed (LIQ-1); a warning is not enough.
+  public var isInLiquidation: Bool = false
+
+  public var isFlat: Bool { portfolio.positions.isEmpty }
+}
+
+extension ClearingHouse {
+  /// All zeros unless the pool is open. Mutating because it may bring the risk arrays up to date.
+  public mutating func state(ofPool pool: AccountID) -> PoolState {
+    guard let account = poolAccount(pool) else { return PoolState() }
+    let margin: Requirement = requirement(account)
+    return PoolState(
+      cash: cash(account), equity: margin.equity, initialMargin: margin.initial, maintenanceMargin: margin.maintenance,
+      portfolio: netPortfolio(of: account), isInLiquidation: isInLiquidation(AccountKey(pool)))
+  }
+
+  func poolAccount(_ pool: AccountID) -> Int32? { pool.isPool ? accountNumber(pool) : nil }
+
+  func isInLiquidation(_ key: AccountKey) -> Bool { tables.liquidations[key].map { $0.stage != .warned } ?? false }
+}
+
+extension HousePort {
+  public func isListingAuthority(_ key: PublicKey) -> Bool { key == house.pointee.genesis.listingAuthority }
+
+  public func emit(_ event: PrivateBookEvent) { house.pointee.emit(.privateBook(event)) }
+
+  public func openPool(_ pool: AccountID) throws(Rejection) {
+    guard pool.isPool else { throw Rejection(.unknownAccount) }
+    guard house.pointee.accountNumber(pool) == nil else { throw Rejection(.alreadyExists) }
+    _ = try open(pool)
+  }
+
+  public func state(ofPool pool: AccountID) -> PoolState { house.pointee.state(ofPool: pool) }
+
+  /// Rule 3, with nothing leaving.
+  public func requireMargin(ofPool pool: AccountID) throws(Rejection) {
+    try requireMargin(try number(ofPool: pool), without: 0)
+  }
+
+  // MARK: Cash
+
+  /// Moves the payer's free cash (rule 3). The amount must be positive.
+  public func pay(_ amount: Amount, from payer: AccountID, toPool pool: AccountID) throws(Rejection) {
+    let (from, to): (Int32, Int32) = (try number(of: payer), try number(ofPool: pool))
+    try house.pointee.requireFree(amount, from)
+    guard house.pointee.hasRoom(to) else { throw Rejection(.tooLarge) }
+    move(amount, from: from, to: to)
+  }
+
+  /// Moves the pool's free cash (rule 3). The amount must be positive.
+  public func pay(_ amount: Amount, fromPool pool: AccountID, to payee: AccountID) throws(Rejection) {
+    let (from, to): (Int32, Int32) = (try number(ofPool: pool), try number(of: payee))
+    try house.pointee.checkFree(from, amount)
+    try requireMargin(from, without: amount)
+    guard house.pointee.hasRoom(to) else { throw Rejection(.tooLarge) }
+    move(amount, from: from, to: to)
+  }
+
+  /// Moves the payer's free cash (rule 3) to the house's fees. A fee of zero needs none.
+  public func payFee(_ amount: Amount, from payer: AccountID) throws(Rejection) {
+    let (from, fees): (Int32, Int32) = (try number(of: payer), house.pointee.number(of: .fees))
+    guard amount != 0 else { return }
+    try house.pointee.requireFree(amount, from)
+    guard house.pointee.hasRoom(fees) else { throw Rejection(.tooLarge) }
+    move(amount, from: from, to: fees)
+  }
+
+  // MARK: Positions
+
+  /// POOL-2: the pool buys the signed lots from the member at their marks, without fees, and receives the signed cash. The
+  /// member need not hold them. P2 and P3 apply to both.
+  public func transfer(
+    _ positions: [MovedPosition], cash: Amount = 0, from member: AccountID, toPool pool: AccountID
+  ) throws(Rejection) {
+    let (giver, taker): (Int32, Int32) = (try number(of: member), try number(ofPool: pool))
+    guard cash.magnitude <= Limits.maxTransfer.magnitude else { throw Rejection(.badAmount) }
+    guard !positions.isEmpty else {
+      if cash > 0 { try pay(cash, from: member, toPool: pool) }
+      if cash < 0 { try pay(-cash, fromPool: pool, to: member) }
+      return
+    }
+    try exchange(try lines(of: positions, givenBy: giver), cash: cash, from: giver, to: taker)
+  }
+
+  // MARK: Closure
+
+  /// POOL-4: begins the forced sale of a pool, or changes what it reserves for the clients. Only equity above that amount pays
+  /// for the sale. Does nothing for a pool without positions, or on a network without liquidation.
+  public func sell(pool: AccountID, reserving reserved: Amount) {
+    guard house.pointee.genesis.liquidation.isOn, let account = house.pointee.poolAccount(pool),
+      !house.pointee.holdsNothing(account)
+    else { return }
+    let before: PoolSaleRecord? = house.pointee.tables.poolSales[AccountKey(pool)]
+    let now: Round = house.pointee.round(at: time)
+    var sale: PoolSaleRecord = before ?? PoolSaleRecord(found: now)
+    sale.reserved = max(0, reserved)
+    if sale.reserved != before?.reserved { house.pointee.tables.poolSales.put(sale, for: AccountKey(pool)) }
+  }
+
+  private func number(ofPool pool: AccountID) throws(Rejection) -> Int32 {
+    guard let account = house.pointee.poolAccount(pool) else { throw Rejection(.unknownAccount) }
+    return account
+  }
+
+  private func requireMargin(_ pool: Int32, without amount: Amount) throws(Rejection) {
+    if !Mutant.has(.bookPoolMarginUnchecked) { try house.pointee.requireMargin(pool, without: amount) }
+  }
+}

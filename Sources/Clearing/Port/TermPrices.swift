@@ -1,0 +1,126 @@
+// ZK-5 and ZK-12: what the engine knows of the series of a private book's term: marks, scenarios, charges and payoffs.
+
+import Ledger
+public import Primitives
+
+/// What one lot of a series is worth and is charged, in 1e-6 USD. A future counts with its whole price.
+public struct SeriesRisk: Hashable, Sendable {
+  public static let scenarios: Int = LiveState.slots
+
+  public var instrument: InstrumentID
+  public var mark: Amount
+  /// The mark plus the weighted change in each scenario (rule 21). Each is below 2^33.
+  public var values: [Amount]
+  /// An option's haircut (Z3), or 1 % of the index for a future.
+  public var longCharge: Amount
+  /// The charge for a short option (rule 22), or 1 % of the index for a future.
+  public var shortCharge: Amount
+
+  public init(instrument: InstrumentID, mark: Amount, values: [Amount], longCharge: Amount, shortCharge: Amount) {
+    self.instrument = instrument
+    self.mark = mark
+    self.values = values
+    self.longCharge = longCharge
+    self.shortCharge = shortCharge
+  }
+}
+
+/// The present prices of some series of one underlying and expiry.
+public struct TermPrices: Hashable, Sendable {
+  public var series: [SeriesRisk]
+  /// In the settlement window, the expected settlement price (MARK-1).
+  public var forward: Price
+  /// The largest move of the forward in the grid of scenarios (Z4).
+  public var priceRange: Price
+  /// At most three seconds old, and not in doubt.
+  public var isFresh: Bool
+  /// Y4: an option among the series stands on a degraded surface.
+  public var isDegraded: Bool
+
+  /// Whether a sheet can be made of them.
+  public var isUsable: Bool { isFresh && !isDegraded }
+
+  public init(series: [SeriesRisk], forward: Price, priceRange: Price, isFresh: Bool, isDegraded: Bool) {
+    self.series = series
+    self.forward = forward
+    self.priceRange = priceRange
+    self.isFresh = isFresh
+    self.isDegraded = isDegraded
+  }
+}
+
+extension ClearingHouse {
+  /// Of the index, for either side of a future, in parts per million.
+  private static let futureCharge: Int64 = 10_000
+
+  /// POOL-3: throws unless the series are listed, unexpired and marked. Stale or degraded prices are only flagged.
+  public func prices(of series: [InstrumentID]) throws(Rejection) -> TermPrices {
+    let numbers: [Int] = try numbers(ofTerm: series)
+    let key: FeedKey = FeedKey(series[0].underlying, series[0].expiry)
+    guard let feed = tables.feeds[key] ?? tables.feeds[FeedKey(key.underlying)] else { throw Rejection(.noMark) }
+    let forward: Price = live.instruments[numbers[0]].forecast?.price ?? feed.price
+    let range: Price = Price(clamping: Int128(forward) * Int128(priceRange(key.underlying)) / Self.million)
+    var prices: TermPrices = TermPrices(
+      series: [], forward: forward, priceRange: range, isFresh: true, isDegraded: false)
+    for (id, number) in zip(series, numbers) {
+      guard let mark = live.instruments[number].mark, let age = priceAge(id) else { throw Rejection(.noMark) }
+      if age > Limits.freshFor { prices.isFresh = false }
+      if live.instruments[number].isDegraded { prices.isDegraded = true }
+      prices.series.append(risk(of: number, mark: mark))
+    }
+    return prices
+  }
+
+  private func risk(of number: Int, mark: Amount) -> SeriesRisk {
+    let isOption: Bool = live.instruments[number].kind.isOption
+    let index: Int128 = Int128(live.index[live.instruments[number].underlying] / Limits.pricePerLot)
+    let charge: Amount = Amount(clamping: Self.share(index, isOption ? genesis.risk.shortOption : Self.futureCharge))
+    let changes: ArraySlice<Int64> = live.scenarios[number * LiveState.slots..<(number + 1) * LiveState.slots]
+    return SeriesRisk(
+      instrument: live.instruments[number].id, mark: mark, values: changes.map { mark &+ $0 },
+      longCharge: isOption ? live.instruments[number].bought.haircut : charge, shortCharge: charge)
+  }
+
+  /// Of distinct, unexpired series of one underlying and expiry; never empty.
+  func numbers(ofTerm series: [InstrumentID]) throws(Rejection) -> [Int] {
+    guard let first = series.first, series.count <= Limits.maxMovedPositions, Set(series).count == series.count,
+      series.allSatisfy({ !$0.isCombo && $0.underlying == first.underlying && $0.expiry == first.expiry })
+    else { throw Rejection(.badTerms) }
+    var numbers: [Int] = []
+    for id in series {
+      guard let number = live.instrumentNumbers[id], let record = tables.instruments[id] else {
+        throw Rejection(.unknownInstrument)
+      }
+      guard !record.state.hasExpired else { throw Rejection(.instrumentNotOpen) }
+      numbers.append(Int(number))
+    }
+    return numbers
+  }
+
+  /// After a long stop, one block can both settle and prune a series. Then only its events have the price.
+  func finalPrice(of id: InstrumentID) -> Price? {
+    if let record = tables.instruments[id] { return record.state == .settled ? record.settlementPrice : nil }
+    for event in block.events {
+      if case .expirySettled(id.underlying, id.expiry, let price, _, _) = event.kind { return price }
+    }
+    return nil
+  }
+}
+
+extension HousePort {
+  /// Whether this block has completed an oracle round.
+  public var completedRound: Bool { house.pointee.totals.rounds != house.pointee.block.roundsBefore }
+
+  /// Throws unless these are distinct, listed and unexpired series of one underlying and expiry. It needs no prices.
+  public func checkListed(_ series: [InstrumentID]) throws(Rejection) { _ = try house.pointee.numbers(ofTerm: series) }
+
+  /// See `ClearingHouse.prices(of:)`.
+  public func prices(of series: [InstrumentID]) throws(Rejection) -> TermPrices { try house.pointee.prices(of: series) }
+
+  /// POOL-3: what a lot of each series of one expiry has paid (rule 28), or nil if it has not settled. The engine forgets
+  /// settled series, so the answer is certain only at the end of the block that settles them.
+  public func payoffs(of series: [InstrumentID]) -> [Amount]? {
+    guard let first = series.first, let price = house.pointee.finalPrice(of: first) else { return nil }
+    return series.map { ClearingHouse.payoff($0.kind ?? .future, strike: $0.strike, price: price) }
+  }
+}
