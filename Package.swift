@@ -156,6 +156,7 @@ let tested: [Target] = [
   tests(of: "Sodium", ["Primitives"]),
   tests(of: "Pricing", ["Primitives"]),
   tests(of: "Tuning", ["Primitives"]),
+  tests(of: "Curve", ["CSodium", "Sodium", "Primitives"], settings: unoptimised),
   tests(of: "Threshold", ["Curve", "Sodium", "Wire", "Primitives"]),
   tests(of: "Sealing", ["Curve", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),
   tests(of: "Coin", ["Curve", "Election", "Sodium", "Threshold", "Wire", "Primitives"], settings: unoptimised),

@@ -5,10 +5,6 @@
 /// How many points share an inversion, or go to a backend together.
 enum { GROUP = 32 };
 
-static const field curve_d = {{0x34dca135978a3, 0x1a8283b156ebd, 0x5e7a26001c029, 0x739c663a03cbb, 0x52036cee2b6ff}};
-static const field root_of_minus_one = {
-    {0x61b274a0ea0b0, 0xd5a5fc8f189d, 0x7ef5e9cbd0c60, 0x78595a6804c9e, 0x2b8324804fc1d}};
-
 /// Out of line: this file needs many products, and none is in an inner loop.
 __attribute__((noinline)) static field mul(field a, field b) { return field_mul(a, b); }
 
@@ -41,7 +37,7 @@ static bool select_root(field *x, field u, field v, bool odd) {
   field found = mul(v, mul(*x, *x));
   if (!edwards_field_equal(found, u)) {
     if (!edwards_field_equal(found, field_negate(u))) return false;
-    *x = mul(*x, root_of_minus_one);
+    *x = mul(*x, edwards_root_of_minus_one);
   }
   if (edwards_field_is_odd(*x) != odd) *x = field_negate(*x);
   return edwards_field_is_odd(*x) == odd;  // Zero has no odd form.
@@ -56,7 +52,7 @@ static void decode_group(const edwards_backend *backend, point *points, bool *va
     points[i].y = edwards_field_from_bytes(encodings + 32 * i);
     field yy = mul(points[i].y, points[i].y);
     u[i] = field_sub(yy, field_one);
-    v[i] = field_add(mul(curve_d, yy), field_one);
+    v[i] = field_add(mul(edwards_d, yy), field_one);
     power[i] = mul(u[i], v[i]);
   }
   backend->root_powers(power, count);

@@ -189,6 +189,30 @@ point edwards_sum(const edwards_backend *backend, const void *scalars, const poi
   return sum;
 }
 
+void edwards_fold(const edwards_backend *backend, point *sums, const void *scalars, const point *points, size_t blocks,
+                  size_t length) {
+  static const uint8_t one[32] = {1};
+  for (size_t i = 0; i < length; i++) {
+    uint8_t factors[TERMS_MAX][32];
+    point terms[TERMS_MAX], sum = edwards_neutral();
+    size_t count = 0;
+    for (size_t block = 0; block < blocks; block++) {
+      const uint8_t *scalar = (const uint8_t *)scalars + 32 * block;
+      if (memcmp(scalar, one, 32) == 0) {
+        sum = edwards_add(sum, points[block * length + i]);
+      } else {
+        memcpy(factors[count], scalar, 32);
+        terms[count++] = points[block * length + i];
+      }
+      if (count == TERMS_MAX || (count > 0 && block == blocks - 1)) {
+        sum = edwards_add(sum, sum_group(backend, factors[0], terms, count, NULL));
+        count = 0;
+      }
+    }
+    sums[i] = sum;
+  }
+}
+
 void edwards_sum_twice(const edwards_backend *backend, point sums[2], const point points[2],
                        const uint8_t *const scalars[2], const uint8_t *const base_scalars[2]) {
   multiples tables[2];

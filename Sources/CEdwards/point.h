@@ -8,7 +8,7 @@
 typedef edwards_point point;
 typedef edwards_addend addend;
 
-extern const field edwards_twice_d;
+extern const field edwards_d, edwards_twice_d, edwards_root_of_minus_one;
 extern const addend edwards_neutral_addend;
 
 void edwards_prepare(addend *out, const point *p);

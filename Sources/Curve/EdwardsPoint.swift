@@ -81,14 +81,14 @@ public struct EdwardsPoint: Sendable {
 }
 
 /// 32 bytes in the order that C reads them. `Bytes32` holds big-endian words.
-private typealias MemoryWords = (UInt64, UInt64, UInt64, UInt64)
+typealias MemoryWords = (UInt64, UInt64, UInt64, UInt64)
 
 extension Bytes32 {
-  fileprivate var byteSwappedWords: MemoryWords {
+  var byteSwappedWords: MemoryWords {
     (words.0.bigEndian, words.1.bigEndian, words.2.bigEndian, words.3.bigEndian)
   }
 
-  fileprivate init(byteSwapping words: MemoryWords) {
+  init(byteSwapping words: MemoryWords) {
     self.init(words: (words.0.bigEndian, words.1.bigEndian, words.2.bigEndian, words.3.bigEndian))
   }
 }

@@ -1,6 +1,7 @@
 // Public integers modulo the order of the prime-order group of Edwards25519: challenges, binding factors, signature
 // shares. Secret ones are `SecretScalar`.
 
+import CEdwards
 import CSodium
 public import Primitives
 
@@ -19,12 +20,21 @@ public enum ScalarTag: Sendable {}
     bytes = Bytes32(words: (value.byteSwapped, 0, 0, 0))
   }
 
+  /// A negative value is L less its magnitude.
+  public init(signed value: Int128) {
+    let (low, high) = (UInt64(truncatingIfNeeded: value.magnitude), UInt64(value.magnitude >> 64))
+    let magnitude: Self = Self(edwards_scalar(word: (low, high, 0, 0)))
+    self = value < 0 ? -magnitude : magnitude
+  }
+
   /// Nil unless the value is below L: there is one encoding of each scalar (RFC 9591, section 6.1).
   public init?(canonical bytes: Bytes32<ScalarTag>) {
     // From the most significant word down; the words of `Bytes32` are big-endian, the number is little-endian.
-    let value = [bytes.words.3, bytes.words.2, bytes.words.1, bytes.words.0].map(\.byteSwapped)
-    let order: [UInt64] = [0x1000_0000_0000_0000, 0, 0x14de_f9de_a2f7_9cd6, 0x5812_631a_5cf5_d3ed]
-    guard value.lexicographicallyPrecedes(order) else { return nil }
+    let words: (UInt64, UInt64, UInt64, UInt64) = bytes.words
+    let value: (UInt64, UInt64, UInt64, UInt64) = (
+      words.3.byteSwapped, words.2.byteSwapped, words.1.byteSwapped, words.0.byteSwapped
+    )
+    guard value < (0x1000_0000_0000_0000, 0, 0x14de_f9de_a2f7_9cd6, 0x5812_631a_5cf5_d3ed) else { return nil }
     self.bytes = bytes
   }
 
@@ -43,9 +53,9 @@ public enum ScalarTag: Sendable {}
     self.init(reducing: SHA512.hash(input))
   }
 
-  public static func + (a: Self, b: Self) -> Self { combine(a, b) { crypto_core_ed25519_scalar_add($0, $1, $2) } }
-  public static func - (a: Self, b: Self) -> Self { combine(a, b) { crypto_core_ed25519_scalar_sub($0, $1, $2) } }
-  public static func * (a: Self, b: Self) -> Self { combine(a, b) { crypto_core_ed25519_scalar_mul($0, $1, $2) } }
+  public static func + (a: Self, b: Self) -> Self { Self(edwards_scalar_add(a.raw, b.raw)) }
+  public static func - (a: Self, b: Self) -> Self { Self(edwards_scalar_sub(a.raw, b.raw)) }
+  public static func * (a: Self, b: Self) -> Self { Self(edwards_scalar_mul(a.raw, b.raw)) }
   public static prefix func - (a: Self) -> Self { .zero - a }
 
   /// Nil for zero. About 20 microseconds.
@@ -57,12 +67,14 @@ public enum ScalarTag: Sendable {}
     return status == 0 ? Self(trusted: result) : nil
   }
 
-  @inline(__always)
-  private static func combine(
-    _ a: Self, _ b: Self,
-    _ body: (UnsafeMutablePointer<UInt8>, UnsafePointer<UInt8>, UnsafePointer<UInt8>) -> Void
-  ) -> Self {
-    Self(trusted: .written { out in a.bytes.withPointer { a in b.bytes.withPointer { body(out, a, $0) } } })
+  private init(_ raw: edwards_scalar) {
+    let word: (UInt64, UInt64, UInt64, UInt64) = raw.word
+    bytes = Bytes32(words: (word.0.byteSwapped, word.1.byteSwapped, word.2.byteSwapped, word.3.byteSwapped))
+  }
+
+  private var raw: edwards_scalar {
+    let words: (UInt64, UInt64, UInt64, UInt64) = bytes.words
+    return edwards_scalar(word: (words.0.byteSwapped, words.1.byteSwapped, words.2.byteSwapped, words.3.byteSwapped))
   }
 }
 

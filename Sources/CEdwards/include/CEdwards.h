@@ -1,4 +1,4 @@
-// Edwards25519 arithmetic and Ed25519 verification (docs/spec/signatures.md).
+// Edwards25519 and ristretto255 arithmetic, and Ed25519 verification (docs/spec/signatures.md).
 //
 // For public data only: running time and memory accesses depend on the values. All functions are thread-safe.
 // Encodings and scalars are 32 little-endian bytes, and a scalar must be below 2^253.
@@ -59,6 +59,48 @@ enum { EDWARDS_TABLE_SIZE = 65 };
 void edwards_table_build(edwards_addend *table, edwards_point point);
 edwards_point edwards_table_multiply(const edwards_backend *backend, const edwards_addend *table,
                                      const void *scalar);
+
+/// The same sum without the base point, by whichever of Straus' and Pippenger's methods is faster for `count`. It
+/// allocates at most 4 MiB, and falls back to `edwards_sum` if that fails.
+edwards_point edwards_sum_many(const edwards_backend *backend, const void *scalars, const edwards_point *points,
+                               size_t count);
+
+/// Reads `points` as `blocks` rows of `length`, and writes the sum of scalars[j] * (row j) to `sums`.
+void edwards_fold(const edwards_backend *backend, edwards_point *sums, const void *scalars,
+                  const edwards_point *points, size_t blocks, size_t length);
+
+// ristretto255 (RFC 9496). An element is represented by any of four points, so only these functions may compare or
+// encode it. Addition and multiplication are those of the points.
+
+/// Decodes `count` consecutive encodings. False if any is invalid; the points are then unspecified.
+bool ristretto_decode(const edwards_backend *backend, edwards_point *points, const void *encodings, size_t count);
+void ristretto_encode(const edwards_backend *backend, void *encodings, const edwards_point *points, size_t count);
+/// Derives one element from each 64 bytes (section 4.3.4).
+void ristretto_derive(const edwards_backend *backend, edwards_point *points, const void *bytes, size_t count);
+bool ristretto_equal(edwards_point a, edwards_point b);
+
+// Scalars
+
+/// An integer below the group order L, least significant word first. In memory it is its own encoding.
+typedef struct {
+  uint64_t word[4];
+} edwards_scalar;
+
+edwards_scalar edwards_scalar_add(edwards_scalar a, edwards_scalar b);
+edwards_scalar edwards_scalar_sub(edwards_scalar a, edwards_scalar b);
+edwards_scalar edwards_scalar_mul(edwards_scalar a, edwards_scalar b);
+
+/// sums[i] += factor * terms[i]
+void edwards_scalars_accumulate(edwards_scalar *sums, const edwards_scalar *terms, edwards_scalar factor,
+                                size_t count);
+/// products[i] *= factors[i]
+void edwards_scalars_mul(edwards_scalar *products, const edwards_scalar *factors, size_t count);
+edwards_scalar edwards_scalars_inner_product(const edwards_scalar *a, const edwards_scalar *b, size_t count);
+/// powers[i] = first * ratio^i
+void edwards_scalars_powers(edwards_scalar *powers, edwards_scalar first, edwards_scalar ratio, size_t count);
+/// Writes 2^count products: products[i] is `first` times factors[b] for every bit b that is set in i.
+void edwards_scalars_subset_products(edwards_scalar *products, edwards_scalar first, const edwards_scalar *factors,
+                                     size_t count);
 
 // Signatures
 
