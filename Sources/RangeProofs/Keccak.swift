@@ -43,14 +43,34 @@ struct KeccakState: Sendable {
 
   /// Pi moves all lanes but the first along one cycle, and rho rotates the t-th of them by the t-th triangular number.
   private static func rhoAndPi(_ lanes: UnsafeMutablePointer<UInt64>) {
-    var (x, y, step, rotation): (Int, Int, UInt64, UInt64) = (1, 0, 0, 0)
     var moving: UInt64 = lanes[1]
-    while step < 24 {
-      step += 1
-      rotation += step
-      (x, y) = (y, (2 * x + 3 * y) % 5)
-      (lanes[x + 5 * y], moving) = (rotated(moving, by: rotation), lanes[x + 5 * y])
+    func move(to lane: Int, rotatedBy count: UInt64) {
+      (lanes[lane], moving) = (rotated(moving, by: count), lanes[lane])
     }
+    move(to: 10, rotatedBy: 1)
+    move(to: 7, rotatedBy: 3)
+    move(to: 11, rotatedBy: 6)
+    move(to: 17, rotatedBy: 10)
+    move(to: 18, rotatedBy: 15)
+    move(to: 3, rotatedBy: 21)
+    move(to: 5, rotatedBy: 28)
+    move(to: 16, rotatedBy: 36)
+    move(to: 8, rotatedBy: 45)
+    move(to: 21, rotatedBy: 55)
+    move(to: 24, rotatedBy: 2)
+    move(to: 4, rotatedBy: 14)
+    move(to: 15, rotatedBy: 27)
+    move(to: 23, rotatedBy: 41)
+    move(to: 19, rotatedBy: 56)
+    move(to: 13, rotatedBy: 8)
+    move(to: 12, rotatedBy: 25)
+    move(to: 2, rotatedBy: 43)
+    move(to: 20, rotatedBy: 62)
+    move(to: 14, rotatedBy: 18)
+    move(to: 22, rotatedBy: 39)
+    move(to: 9, rotatedBy: 61)
+    move(to: 6, rotatedBy: 20)
+    move(to: 1, rotatedBy: 44)
   }
 
   private static func chi(_ lanes: UnsafeMutablePointer<UInt64>) {
