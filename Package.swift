@@ -147,8 +147,9 @@ let tested: [Target] = [
     name: "FuzzTargets",
     dependencies: [
       "Channel", "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip", "Governance",
-      "Interchain", "InterchainSimulator", "Ledger", "Links", "Primitives", "Reliability", "Replica", "SealQueue",
-      "Sealing", "Segments", "Shards", "Sodium", "StateSync", "Storage", "Swaps", "Threshold", "Tuning", "Wire",
+      "Interchain", "InterchainSimulator", "Ledger", "Links", "Primitives", "RangeProofs", "Reliability", "Replica",
+      "SealQueue", "Sealing", "Segments", "Shards", "Sodium", "StateSync", "Storage", "Swaps", "Threshold", "Tuning",
+      "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
@@ -240,8 +241,8 @@ let tested: [Target] = [
 let mutants: Target = .testTarget(
   name: "MutantTests",
   dependencies: [
-    "Clearing", "Governance", "InterchainSimulator", "Ledger", "Outage", "Primitives", "Reference", "Simulator",
-    "Tuning", "Wire",
+    "Clearing", "Curve", "Governance", "InterchainSimulator", "Ledger", "Outage", "Primitives", "RangeProofs",
+    "Reference", "Simulator", "Sodium", "Tuning", "Wire",
   ],
   swiftSettings: strict)
 

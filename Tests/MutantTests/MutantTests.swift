@@ -76,6 +76,8 @@ enum Arena: Sendable {
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
   case interchain(InterchainScenario)
+  /// A fixed forgery; the seed is not used.
+  case rangeProof(RangeForgery)
 
   var unhelped: Arena {
     switch self {
@@ -84,7 +86,7 @@ enum Arena: Sendable {
     case .upgrade: .upgrade(.none)
     case .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
-    case .resharing, .rekey, .lostShares, .market, .scripted, .interchain: self
+    case .resharing, .rekey, .lostShares, .market, .scripted, .rangeProof, .interchain: self
     }
   }
 
@@ -113,6 +115,7 @@ enum Arena: Sendable {
     case .election(let scenario): return violation(.elections(seed: scenario.seed(run: seed), validators: 4), .none)
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
+    case .rangeProof(let forgery): return forgery.violation()
     case .interchain(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .surfaces:
       var scenario = SurfaceScenario(seed: seed)
@@ -185,6 +188,12 @@ extension Mutant {
     case .backdatedCandidateAccepted: .election(.backdatedCandidates)
     case .coinShareUnchecked: .election(.falseShares)
     case .candidateForgottenOnRestart: .election(.crashAtEachStep)
+    case .rangeCommitmentsUnbound: .rangeProof(.commitmentsChosenLast)
+    case .rangePolynomialUnchecked: .rangeProof(.valueOutOfRange)
+    case .rangeInnerProductUnchecked: .rangeProof(.falseInnerProduct)
+    case .rangeWeightsEqual: .rangeProof(.cancellingErrors)
+    case .rangeScalarNoncanonical: .rangeProof(.secondEncoding)
+    case .rangeIdentityAccepted: .rangeProof(.noMasks)
     default: InterchainScenario.killers[self].map(Arena.interchain) ?? .network(.none)
     }
   }
