@@ -13,6 +13,13 @@ public struct RangeEquation: Sendable {
 }
 
 public enum RangeVerifier {
+  /// Derives all generators now and not at their first use. Call it before verifying on a thread of low priority, since
+  /// other threads would wait for that one to finish them.
+  public static func prepare() {
+    _ = Generators(bits: 1, values: RangeShape.valuesMax)
+    _ = Generators.blindingBase
+  }
+
   /// Whether every claim holds. Shapes may differ. Any input is safe: what is malformed is false.
   public static func verify(_ claims: [RangeClaim]) -> Bool {
     guard claims.allSatisfy({ $0.commitments.count == $0.proof.shape.values }) else { return false }
