@@ -109,21 +109,44 @@ VECTOR elements square(elements a) {
 
 #include "lanes.h"
 
+VECTOR elements load_term(const step *next) {
+  word limbs[5];
+  UNROLLED for (int i = 0; i < 5; i++) {
+    memcpy(&limbs[i], next->term->limb[i], sizeof(word));
+    limbs[i] = signed_limb(limbs[i], zero - (uint64_t)next->subtract, i);
+  }
+  return from_radix_51(limbs);
+}
+
 __attribute__((target(TARGET))) static point run(const step *chain, size_t length) {
   elements sum = neutral_points();
   for (const step *next = chain; next < chain + length; next++) {
     for (int i = 0; i < next->doublings; i++) sum = double_points(sum);
-    word limbs[5];
-    UNROLLED for (int i = 0; i < 5; i++) {
-      memcpy(&limbs[i], next->term->limb[i], sizeof(word));
-      limbs[i] = signed_limb(limbs[i], zero - (uint64_t)next->subtract, i);
-    }
-    sum = add_points(sum, from_radix_51(limbs));
+    sum = add_points(sum, load_term(next));
   }
   point result;
   store_points(&result, sum);
   return result;
 }
 
-const edwards_backend edwards_avx2 = {"avx2", run, NULL, tabulate, root_powers};
+/// Bucket m is in m of the running sums, and both sums stay in the lanes throughout.
+__attribute__((target(TARGET))) static point weigh(const step *steps, const uint32_t *end, unsigned buckets) {
+  const uint32_t ahead = 4;
+  const elements factors = addend_factors();
+  elements running = neutral_points(), sum = running;
+  for (unsigned m = buckets; m > 0; m--) {
+    for (uint32_t i = end[m]; i-- > end[m - 1];) {
+      // Sorting has scattered the terms.
+      const char *later = (const char *)steps[i < ahead ? 0 : i - ahead].term;
+      for (size_t offset = 0; offset < sizeof(addend); offset += 64) __builtin_prefetch(later + offset);
+      running = add_points(running, load_term(&steps[i]));
+    }
+    if (end[m - 1] < end[buckets]) sum = add_points(sum, carry(mul(difference_and_sum(running), factors)));
+  }
+  point result;
+  store_points(&result, sum);
+  return result;
+}
+
+const edwards_backend edwards_avx2 = {"avx2", run, NULL, tabulate, root_powers, weigh};
 #endif

@@ -133,5 +133,5 @@ __attribute__((target(TARGET))) static void run_two(point out[2], const step *fi
   store_points(out, sums);
 }
 
-const edwards_backend edwards_avx512_ifma = {"avx512-ifma", run, run_two, tabulate, root_powers};
+const edwards_backend edwards_avx512_ifma = {"avx512-ifma", run, run_two, tabulate, root_powers, NULL};
 #endif

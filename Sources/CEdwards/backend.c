@@ -27,7 +27,7 @@ static void root_powers(field *elements, size_t count) {
   for (size_t i = 0; i < count; i++) elements[i] = edwards_field_root_power(elements[i]);
 }
 
-static const edwards_backend portable = {"portable", run, NULL, tabulate, root_powers};
+static const edwards_backend portable = {"portable", run, NULL, tabulate, root_powers, NULL};
 
 static const edwards_backend *supported[3];
 static size_t supported_count;

@@ -25,6 +25,9 @@ struct edwards_backend {
   void (*tabulate)(multiples *tables, const point *points, size_t count);
   /// Replaces each tight element with its `edwards_field_root_power`.
   void (*root_powers)(field *elements, size_t count);
+  /// The sum of m times the steps from end[m - 1] to end[m], for m from 1 to `buckets`. No step has doublings. NULL if
+  /// the backend has nothing faster than running each bucket as a chain.
+  point (*weigh)(const step *steps, const uint32_t *end, unsigned buckets);
 };
 
 #ifdef __x86_64__

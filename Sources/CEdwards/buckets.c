@@ -12,8 +12,10 @@ enum {
   WIDTH_MAX = 11,
   BUCKETS_MAX = 1 << (WIDTH_MAX - 1),
 
-  /// Costs in additions by the backend: of one bucket in one window, and of one term of `edwards_sum`.
+  /// Costs in additions by the backend: of one bucket in one window, without and with the backend's `weigh`, and of
+  /// one term of `edwards_sum`.
   BUCKET_COST = 6,
+  WEIGHED_BUCKET_COST = 2,
   STRAUS_COST = 88,
 };
 
@@ -21,11 +23,12 @@ enum {
 static unsigned windows_of(unsigned width) { return (254 + width - 1) / width; }
 
 /// The cheapest window width, or zero if `edwards_sum` is cheaper still.
-static unsigned choose_width(size_t count) {
+static unsigned choose_width(const edwards_backend *backend, size_t count) {
+  const size_t bucket_cost = backend->weigh ? WEIGHED_BUCKET_COST : BUCKET_COST;
   unsigned best = 0;
   size_t least = STRAUS_COST * count;
   for (unsigned width = 2; width <= WIDTH_MAX; width++) {
-    size_t cost = windows_of(width) * (count + ((size_t)BUCKET_COST << (width - 1)));
+    size_t cost = windows_of(width) * (count + (bucket_cost << (width - 1)));
     if (cost < least) {
       least = cost;
       best = width;
@@ -60,6 +63,7 @@ static point sum_window(const edwards_backend *backend, const workspace *space, 
     int digit = space->digits[i];
     space->chains[end[abs(digit)]++] = (step){&space->addends[i], 0, digit < 0};
   }
+  if (backend->weigh) return backend->weigh(space->chains, end, buckets);
   // Bucket m is in m of the running sums.
   point running = edwards_neutral(), sum = running;
   for (unsigned m = buckets; m > 0; m--) {
@@ -91,7 +95,7 @@ static point sum_buckets(const edwards_backend *backend, const workspace *space,
 }
 
 static point sum_part(const edwards_backend *backend, const uint8_t *scalars, const point *points, size_t count) {
-  unsigned width = choose_width(count);
+  unsigned width = choose_width(backend, count);
   addend *memory = width == 0 ? NULL : malloc(count * (sizeof(addend) + sizeof(step) + sizeof(int16_t) + sizeof(bool)));
   if (!memory) return edwards_sum(backend, scalars, points, count, NULL);
   workspace space = {.addends = memory, .chains = (step *)(memory + count)};

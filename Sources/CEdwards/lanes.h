@@ -106,10 +106,16 @@ VECTOR void store_points(point out[LANES / 4], elements wide) {
   memcpy(out, parts, sizeof parts);
 }
 
-__attribute__((target(TARGET))) static void tabulate(multiples *tables, const point *points, size_t count) {
+/// (1, 1, 2, 2d), which turn the result of `difference_and_sum` into an addend.
+VECTOR elements addend_factors(void) {
   field parts[LANES];
   for (int lane = 0; lane < LANES; lane++) parts[lane] = lane % 4 == 3 ? edwards_twice_d : (field){{1 + lane % 4 / 2}};
-  const elements factors = load_elements(parts, LANES);  // (1, 1, 2, 2d)
+  return load_elements(parts, LANES);
+}
+
+__attribute__((target(TARGET))) static void tabulate(multiples *tables, const point *points, size_t count) {
+  field parts[LANES] = {{{0}}};
+  const elements factors = addend_factors();
   for (size_t first = 0; first < count; first += LANES / 4) {
     size_t taken = smaller(LANES / 4, count - first);
     memcpy(parts, points + first, taken * sizeof(point));

@@ -55,8 +55,13 @@ scalar edwards_scalar_sub(scalar a, scalar b) { return sub(a, b); }
 scalar edwards_scalar_mul(scalar a, scalar b) { return montgomery(lifted(a), b); }
 
 void edwards_scalars_accumulate(scalar *sums, const scalar *terms, scalar factor, size_t count) {
-  if (memcmp(&factor, &(scalar){{1}}, sizeof factor) == 0) {
+  const scalar one = {{1}}, minus_one = sub(order, one);
+  if (memcmp(&factor, &one, sizeof factor) == 0) {
     for (size_t i = 0; i < count; i++) sums[i] = add(sums[i], terms[i]);
+    return;
+  }
+  if (memcmp(&factor, &minus_one, sizeof factor) == 0) {
+    for (size_t i = 0; i < count; i++) sums[i] = sub(sums[i], terms[i]);
     return;
   }
   factor = lifted(factor);

@@ -85,9 +85,9 @@ import Testing
     #expect(points[1].multiplied(by: factors[40]).encoding == Libsodium.multiply(inputs[1], by: factors[40]))
   }
 
-  /// The counts reach every window width, and a sum in two parts. Point i is i times one element, so libsodium can
+  /// The counts reach narrow and wide windows, and a sum in two parts. Point i is i times one element, so libsodium can
   /// check the sum with one product.
-  @Test(arguments: CurveBackend.supported, [100, 150, 250, 600, 1500, 3000, 8000, 16_384, 16_385])
+  @Test(arguments: CurveBackend.supported, [36, 60, 100, 150, 250, 600, 1500, 3000, 8000, 16_384, 16_385])
   func longSumsAreLibsodiums(backend: CurveBackend, count: Int) {
     let element = RistrettoPoint(uniformBytes: noise("long", count))
     let points = Array(sequence(first: .identity) { $0 + element }.prefix(count))
