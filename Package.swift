@@ -90,10 +90,12 @@ let cores: [Target] = [
   module("Swaps", ["Clearing", "Interchain", "Ledger", "Primitives", "Sodium", "Wire"]),
   module("Links", ["Clearing", "Governance", "Interchain", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
   module("Shards", ["Clearing", "Governance", "Interchain", "Ledger", "Primitives", "Sodium", "Threshold", "Wire"]),
+  module("Books", ["BookProofs", "Clearing", "Interchain", "Ledger", "Primitives", "Sodium", "Wire"]),
   module(
     "Execution",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Gossip", "Governance", "Interchain", "Ledger", "Links", "Primitives",
+      "Books", "Clearing", "CommitteeKey", "Consensus", "Gossip", "Governance", "Interchain", "Ledger", "Links",
+      "Primitives",
       "SealQueue", "Sealing", "Shards", "Sodium", "Swaps", "Threshold", "Wire",
     ]),
   module(
@@ -108,7 +110,8 @@ let cores: [Target] = [
   module(
     "Replica",
     [
-      "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip", "Governance", "Ledger",
+      "Books", "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip", "Governance",
+      "Ledger",
       "Primitives", "SealQueue", "Sealing", "Sodium", "StateSync", "Threshold", "Tuning", "Wire",
     ]),
   module("Reliability", ["Consensus", "Governance", "Primitives", "Sodium", "Wire"]),
@@ -127,7 +130,8 @@ let cores: [Target] = [
   module(
     "InterchainSimulator",
     [
-      "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Interchain", "Ledger", "Links", "Primitives",
+      "Books", "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Interchain", "Ledger", "Links",
+      "Primitives",
       "Segments", "Shards", "Sodium", "Swaps", "Threshold", "Wire",
     ]),
   module("Training", ["Primitives", "Simulator", "Sodium", "Tuning"]),
@@ -146,7 +150,8 @@ let tested: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Channel", "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip", "Governance",
+      "Books", "Channel", "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip",
+      "Governance",
       "Interchain", "InterchainSimulator", "Ledger", "Links", "Primitives", "RangeProofs", "Reliability", "Replica",
       "SealQueue", "Sealing", "Segments", "Shards", "Sodium", "StateSync", "Storage", "Swaps", "Threshold", "Tuning",
       "Wire",
@@ -181,6 +186,12 @@ let tested: [Target] = [
   tests(
     of: "Swaps", ["Clearing", "Execution", "InterchainSimulator", "Primitives", "Sodium", "Wire"], settings: unoptimised
   ),
+  tests(
+    of: "Books",
+    [
+      "BookProofs", "Clearing", "Execution", "Interchain", "InterchainSimulator", "Ledger", "Primitives", "Sodium",
+      "Wire",
+    ], settings: unoptimised),
   tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
   tests(
     of: "History",

@@ -1,5 +1,6 @@
 // Applies blocks to the replicated state, and takes them back until they are final.
 
+import Books
 public import Clearing
 import CommitteeKey
 public import Consensus
@@ -140,7 +141,10 @@ public struct BlockExecutor: Sendable {
     if height.isMultiple(of: max(1, sumsEvery)), let broken = clearing.checkSums().first {
       return "invariant INV-\(broken.invariant) is violated at height \(height): \(broken.detail)"
     }
-    if height.isMultiple(of: max(1, sumsEvery)), let fault = escrowFault { return "at height \(height), \(fault)" }
+    if height.isMultiple(of: max(1, sumsEvery)), let fault = escrowFault ?? system.tables.interchain.books.inconsistency
+    {
+      return "at height \(height), \(fault)"
+    }
     return prematureRecords(at: height)
   }
 

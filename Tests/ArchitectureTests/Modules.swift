@@ -52,7 +52,7 @@ struct Module {
     Module("Shards", layer: 3, ["Clearing", "Governance", "Interchain", "Ledger", "Sodium", "Threshold", "Wire"]),
     Module("BookProofs", layer: 3, ["Curve", "RangeProofs", "Sodium", "Wire"]),
     Module(
-      "Books", layer: 3, ["BookProofs", "Clearing", "Curve", "Governance", "Ledger", "RangeProofs", "Sodium", "Wire"]),
+      "Books", layer: 3, ["BookProofs", "Clearing", "Interchain", "Ledger", "Sodium", "Wire"]),
     Module("Execution", layer: 4, machines),
     Module("Segments", layer: 4, machines.union(["Execution"])),
     Module("InterchainSimulator", layer: 4, machines.union(["Execution", "Segments"])),

@@ -1,5 +1,6 @@
 // Swaps, links and shards: their decoders, and the real engine under mutated requests, records and segments.
 
+import Books
 import Clearing
 import Execution
 import Interchain
@@ -124,7 +125,8 @@ extension FuzzTarget {
     for (time, inputs) in [(state.time, [input]), (state.time + 2 * Duration64.second, [])] {
       var result: BlockResult = BlockResult()
       house.apply(BlockInput(height: house.height + 1, timestamp: time, transactions: inputs), into: &result) {
-        step, port throws(Rejection) in try system.perform(step, port, groupKey: state.groupKey, scheme: .standIn)
+        step, port throws(Rejection) in
+        try system.perform(step, port, groupKey: state.groupKey, scheme: .standIn, judge: .immediate)
       }
       precondition(house.checkEvents(result.events).isEmpty, "the events do not explain the block")
       outcomes += result.outcomes

@@ -27,7 +27,7 @@ extension LedgerState {
     guard try store.head() == nil else { throw StoreError(.invalidCommit, "The ledger is not empty.") }
     var state = ClearingHouse(restoring: genesis.market, chain: genesis.chain)
     var kept: [RecordChange] = []
-    // Swaps, links and shards hold money, so their records go on too.
+    // Swaps, links, shards and private books hold money, so their records go on too.
     var interchain: InterchainSystem = InterchainSystem()
     let dropped: Set<TableID> = Set(SystemTables().ids).subtracting(interchain.ids)
     for record in exported.records where !dropped.contains(record.table) {

@@ -1,5 +1,6 @@
-// Swaps, links and shards as one part of the replicated state, with the running clock that they share.
+// Swaps, links, shards and private books as one part of the replicated state, with the running clock that they share.
 
+public import Books
 public import Clearing
 import Interchain
 public import Ledger
@@ -15,15 +16,17 @@ public struct InterchainSystem: StateTables {
   public private(set) var links: LinkRegistry = LinkRegistry()
   public private(set) var shards: ShardRegistry = ShardRegistry()
   public private(set) var home: HomeLink = HomeLink()
+  public private(set) var books: PrivateBooks = PrivateBooks()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
-      visitor.list(&clock), visitor.list(&swaps), visitor.list(&links), visitor.list(&shards), visitor.list(&home)
+      visitor.list(&clock), visitor.list(&swaps), visitor.list(&links), visitor.list(&shards), visitor.list(&home),
+      visitor.list(&books)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
 
-  /// False until the first swap, link or shard action has executed.
+  /// False until the first swap, link, shard or book action has executed.
   public var isInUse: Bool { clock.count > 0 }
 
   /// For the engine's time after the last block.
@@ -35,7 +38,7 @@ public struct InterchainSystem: StateTables {
   public var escrowed: Int128 { swaps.escrowed + links.escrowed + shards.escrowed }
 
   public mutating func perform(
-    _ step: PortStep, _ house: HousePort, groupKey: PublicKey?, scheme: SignatureScheme
+    _ step: PortStep, _ house: HousePort, groupKey: PublicKey?, scheme: SignatureScheme, judge: BatchJudge
   )
     throws(Rejection)
   {
@@ -46,8 +49,8 @@ public struct InterchainSystem: StateTables {
       record.chain = house.chain
       record.advance(by: house.time - house.previousTime)
       if record != clock[SingletonKey()] { clock.put(record, for: SingletonKey()) }
-      // Links stop and shards close before the new chain's first transaction.
-      if hasResumed { endBlock(in: context(house, groupKey, scheme, hasResumed: true), house: house) }
+      // Links stop, shards close and pending batches are voided before the new chain's first transaction.
+      if hasResumed { endBlock(in: context(house, groupKey, scheme, hasResumed: true), judge: judge, house: house) }
     case .request(let request, let sender):
       let marks: TableMarks = mark()
       do {
@@ -58,7 +61,7 @@ public struct InterchainSystem: StateTables {
       }
       if !isInUse { clock.put(RunningClock(chain: house.chain), for: SingletonKey()) }
     case .end:
-      if isInUse { endBlock(in: context(house, groupKey, scheme), house: house) }
+      if isInUse { endBlock(in: context(house, groupKey, scheme), judge: judge, house: house) }
     }
   }
 
@@ -77,14 +80,15 @@ public struct InterchainSystem: StateTables {
     case .link: try links.run(request, from: sender, in: context, house: house)
     case .shard where !house.isShard: try shards.run(request, from: sender, in: context, house: house)
     case .shard, .delivery: try home.run(request, from: sender, in: context, house: house)
-    case .book: throw Rejection(.unknownBook)
+    case .book: try books.run(request, from: sender, in: context, house: house)
     }
   }
 
-  private mutating func endBlock(in context: InterchainContext, house: HousePort) {
+  private mutating func endBlock(in context: InterchainContext, judge: BatchJudge, house: HousePort) {
     guard !house.isShard else { return home.endBlock(in: context, house: house) }
     links.endBlock(in: context, house: house)
     shards.endBlock(in: context, house: house)
+    books.endBlock(in: context, judge: judge, house: house)
   }
 }
 

@@ -1,5 +1,6 @@
 // Replicated state beside the clearing house: the group key, key generation, and the receipts' root of the last block.
 
+public import Books
 public import Clearing
 public import CommitteeKey
 import Consensus
@@ -20,7 +21,7 @@ public struct SystemTables: StateTables {
   public var committeeKeys: CommitteeKeyTables = CommitteeKeyTables()
   /// Tables 75 to 77.
   public var barrier: SealBarrier = SealBarrier()
-  /// Tables 80 to 117.
+  /// Tables 80 to 126.
   public var interchain: InterchainSystem = InterchainSystem()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
@@ -43,6 +44,8 @@ public struct SystemState: Sendable {
   public private(set) var keys: KeySchedule
   /// ASYNC-9. Derived from the tables.
   public private(set) var committeeKeys: CommitteeKeySchedules
+  /// ZK-8. Not a part of the state: every judge gives the same verdicts.
+  public var judge: BatchJudge = .immediate
   /// As they were before each applied block that may still be rolled back, oldest first.
   private var earlier: [(keys: KeySchedule, committeeKeys: CommitteeKeySchedules)] = []
   private let underlyings: [UnderlyingTerms]
@@ -135,7 +138,7 @@ public struct SystemState: Sendable {
 
   /// Called by the engine during a block.
   mutating func perform(_ step: PortStep, _ house: HousePort) throws(Rejection) {
-    try tables.interchain.perform(step, house, groupKey: keys.active?.groupKey, scheme: scheme)
+    try tables.interchain.perform(step, house, groupKey: keys.active?.groupKey, scheme: scheme, judge: judge)
   }
 
   /// Last of a block: keeps the root of its receipts, and binds its events to those before. Gives the link's bytes.

@@ -22,6 +22,10 @@ public struct SimulatedBlock: Sendable {
     events.compactMap { if case .interchain(let event) = $0.kind { event } else { nil } }
   }
 
+  public var bookEvents: [PrivateBookEvent] {
+    events.compactMap { if case .privateBook(let event) = $0.kind { event } else { nil } }
+  }
+
   public func outcome(of transaction: Digest) -> TransactionOutcome? {
     executed.result.outcomes.first { $0.hash == transaction }
   }

@@ -1,5 +1,6 @@
 // What scripts and tests do most often with a simulated network.
 
+public import Books
 public import Clearing
 public import Execution
 import Ledger
@@ -9,6 +10,7 @@ public import Sodium
 extension SimulatedNetwork {
   public var house: ClearingHouse { executor.clearing }
   public var interchain: InterchainSystem { executor.system.tables.interchain }
+  public var books: PrivateBooks { executor.system.tables.interchain.books }
   /// As of the newest block.
   public var runningTime: Timestamp { executor.system.tables.interchain.runningTime(at: executor.clearing.timestamp) }
 

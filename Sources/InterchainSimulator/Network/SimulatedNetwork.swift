@@ -2,6 +2,7 @@
 //
 // Consensus is not simulated here; `Simulator` does that. Every block is final unless `rollBack` takes it back.
 
+public import Books
 public import Clearing
 import Consensus
 public import Execution
@@ -21,6 +22,7 @@ public final class SimulatedNetwork {
   public let name: String
   public let clock: VirtualClock
   public let scheme: SignatureScheme
+  public let judge: BatchJudge
   public let market: SimulatedMarket
   /// The same keys on every network.
   public let traders: [Signer]
@@ -58,7 +60,7 @@ public final class SimulatedNetwork {
   /// A network with four validators whose traders have 1,000,000 USD each. Its first block, with prices, is made.
   public convenience init(
     _ name: String, clock: VirtualClock, traders: Int = 6, scheme: SignatureScheme = .standIn,
-    symbols: [String] = ["BTC", "ETH"], adjust: (inout Genesis) -> Void = { _ in }
+    symbols: [String] = ["BTC", "ETH"], judge: BatchJudge = .immediate, adjust: (inout Genesis) -> Void = { _ in }
   ) {
     let traders: [Signer] = (0..<traders).map { Self.signer("trader \($0)", scheme: scheme) }
     var genesis: Genesis = Self.genesis(name, time: clock.now, symbols: symbols, scheme: scheme)
@@ -67,7 +69,7 @@ public final class SimulatedNetwork {
     // No epoch ends, so the seeded key is never reshared.
     genesis.keys = KeyScheduleSettings(epochBlocks: 10_000_000)
     adjust(&genesis)
-    self.init(name, genesis: genesis, clock: clock, traders: traders, scheme: scheme)
+    self.init(name, genesis: genesis, clock: clock, traders: traders, scheme: scheme, judge: judge)
     installGroupKey(validators: validators.map(\.publicKey))
     makeBlock()
   }
@@ -83,15 +85,19 @@ public final class SimulatedNetwork {
     genesis.market.clockRate = terms.clockRate
     genesis.market.anchor = AnchorTerms(chain: anchor.chain, groupKey: anchor.groupKey)
     adjust(&genesis)
-    self.init(name, genesis: genesis, clock: anchor.clock, traders: anchor.traders, scheme: anchor.scheme)
+    self.init(
+      name, genesis: genesis, clock: anchor.clock, traders: anchor.traders, scheme: anchor.scheme, judge: anchor.judge)
   }
 
-  private init(_ name: String, genesis: Genesis, clock: VirtualClock, traders: [Signer], scheme: SignatureScheme) {
+  private init(
+    _ name: String, genesis: Genesis, clock: VirtualClock, traders: [Signer], scheme: SignatureScheme, judge: BatchJudge
+  ) {
     self.name = name
     self.genesis = genesis
     self.clock = clock
     self.traders = traders
     self.scheme = scheme
+    self.judge = judge
     chain = genesis.chain
     market = Self.market(of: genesis)
     custodian = Self.signer("custodian", scheme: scheme)
@@ -100,7 +106,7 @@ public final class SimulatedNetwork {
     groupSigners = [Self.key("\(name) group 0")]
     indexPrices = genesis.market.underlyings.map { SimulatedMarket.firstPrice(of: $0.symbol) }
     publishesPrices = genesis.market.anchor == nil
-    (executor, genesisRecords) = Self.open(InMemoryStore(), genesis: genesis, scheme: scheme)
+    (executor, genesisRecords) = Self.open(InMemoryStore(), genesis: genesis, scheme: scheme, judge: judge)
     genesisRoot = executor.tree.root
     history = RecordHistory(genesisRecords)
     committee = Committee(of: executor.clearing)
@@ -151,11 +157,13 @@ public final class SimulatedNetwork {
   }
 
   private static func open(
-    _ store: InMemoryStore, genesis: Genesis, scheme: SignatureScheme
+    _ store: InMemoryStore, genesis: Genesis, scheme: SignatureScheme, judge: BatchJudge
   ) -> (BlockExecutor, [RecordChange]) {
     do {
       let state: LedgerState = try LedgerState(of: store, genesis: genesis, scheme: scheme)
-      return (BlockExecutor(clearing: state.clearing, system: state.system, tree: state.tree), store.allRecords())
+      var system: SystemState = state.system
+      system.judge = judge
+      return (BlockExecutor(clearing: state.clearing, system: system, tree: state.tree), store.allRecords())
     } catch { preconditionFailure("the genesis does not open: \(error)") }
   }
 
@@ -281,6 +289,7 @@ public final class SimulatedNetwork {
     }
     clearing.rebuildIndices()
     system.rebuild()
+    system.judge = judge
     var tree: StateTree = StateTree()
     tree.update(records)
     executor = BlockExecutor(clearing: clearing, system: system, tree: tree)
@@ -350,7 +359,7 @@ public final class SimulatedNetwork {
     do { try LedgerState.resume(exported, into: store, genesis: genesis, scheme: scheme) } catch {
       preconditionFailure("the exported state does not resume: \(error)")
     }
-    (executor, genesisRecords) = Self.open(store, genesis: genesis, scheme: scheme)
+    (executor, genesisRecords) = Self.open(store, genesis: genesis, scheme: scheme, judge: judge)
     genesisRoot = root
     history = RecordHistory(genesisRecords)
     (blocks, tips, queue, observedRound) = ([], [ChainTip(genesis: genesis, chain: chain)], [], nil)
