@@ -150,11 +150,10 @@ let tested: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Books", "Channel", "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution", "Gossip",
-      "Governance",
-      "Interchain", "InterchainSimulator", "Ledger", "Links", "Primitives", "RangeProofs", "Reliability", "Replica",
-      "SealQueue", "Sealing", "Segments", "Shards", "Sodium", "StateSync", "Storage", "Swaps", "Threshold", "Tuning",
-      "Wire",
+      "BookProofs", "Books", "Channel", "Clearing", "Coin", "CommitteeKey", "Consensus", "Election", "Execution",
+      "Gossip", "Governance", "Interchain", "InterchainSimulator", "Ledger", "Links", "Primitives", "RangeProofs",
+      "Reliability", "Replica", "SealQueue", "Sealing", "Segments", "Shards", "Sodium", "StateSync", "Storage", "Swaps",
+      "Threshold", "Tuning", "Wire",
     ],
     path: "Tests/FuzzTargets", swiftSettings: strict),
   .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: strict),
@@ -252,8 +251,8 @@ let tested: [Target] = [
 let mutants: Target = .testTarget(
   name: "MutantTests",
   dependencies: [
-    "Clearing", "Curve", "Governance", "InterchainSimulator", "Ledger", "Outage", "Primitives", "RangeProofs",
-    "Reference", "Simulator", "Sodium", "Tuning", "Wire",
+    "BookProofs", "Clearing", "Curve", "Governance", "InterchainSimulator", "Ledger", "Outage", "Primitives",
+    "RangeProofs", "Reference", "Simulator", "Sodium", "Tuning", "Wire",
   ],
   swiftSettings: strict)
 

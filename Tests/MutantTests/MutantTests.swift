@@ -78,6 +78,8 @@ enum Arena: Sendable {
   case interchain(InterchainScenario)
   /// A fixed forgery; the seed is not used.
   case rangeProof(RangeForgery)
+  /// A false statement about a private book; the seed is not used.
+  case statement(StatementScenario)
 
   var unhelped: Arena {
     switch self {
@@ -86,7 +88,7 @@ enum Arena: Sendable {
     case .upgrade: .upgrade(.none)
     case .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
-    case .resharing, .rekey, .lostShares, .market, .scripted, .rangeProof, .interchain: self
+    case .resharing, .rekey, .lostShares, .market, .scripted, .statement, .rangeProof, .interchain: self
     }
   }
 
@@ -117,6 +119,7 @@ enum Arena: Sendable {
     case .scripted(let scenario): return scenario.violation()
     case .rangeProof(let forgery): return forgery.violation()
     case .interchain(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
+    case .statement(let scenario): return scenario.violation()
     case .surfaces:
       var scenario = SurfaceScenario(seed: seed)
       return scenario.run().violations.first?.description
@@ -194,6 +197,12 @@ extension Mutant {
     case .rangeWeightsEqual: .rangeProof(.cancellingErrors)
     case .rangeScalarNoncanonical: .rangeProof(.secondEncoding)
     case .rangeIdentityAccepted: .rangeProof(.noMasks)
+    case .bookLotsUnproven: .statement(.negativeLots)
+    case .bookScenarioSkipped: .statement(.shortInLastScenario)
+    case .bookLastSeatSkipped: .statement(.lastSeatInDebt)
+    case .bookCashTotalUnchecked: .statement(.falseCash)
+    case .bookLotTotalUnchecked: .statement(.falseLots)
+    case .bookStatementUnbound: .statement(.replayOnAnotherChain)
     default: InterchainScenario.killers[self].map(Arena.interchain) ?? .network(.none)
     }
   }
