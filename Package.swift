@@ -195,7 +195,8 @@ let tested: [Target] = [
   tests(
     of: "History",
     [
-      "Clearing", "Consensus", "Execution", "FuzzTargets", "Gossip", "Governance", "InterchainSimulator", "Ledger",
+      "BookProofs", "Books", "Clearing", "Consensus", "Execution", "FuzzTargets", "Gossip", "Governance",
+      "InterchainSimulator", "Ledger",
       "Primitives", "Reference", "Wire",
     ], settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
@@ -281,20 +282,23 @@ let shell: [Target] = [
   module(
     "APIModel",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Interchain", "Ledger", "Links",
-      "Outage", "Platform", "Pricing", "Primitives", "SealQueue", "Shards", "Threshold", "Wire",
+      "BookProofs", "Books", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Interchain",
+      "Ledger", "Links",
+      "Outage", "Platform", "Pricing", "Primitives", "SealQueue", "Shards", "Sodium", "Threshold", "Wire",
     ]),
   module(
     "Verifier",
     [
-      "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger", "Outage", "Platform",
+      "APIModel", "BookProofs", "Books", "Clearing", "CommitteeKey", "Consensus", "Execution", "Governance", "Ledger",
+      "Outage", "Platform",
       "Primitives", "SealQueue", "Sodium", "Threshold", "Wire",
     ]),
   module(
     "Client",
     [
-      "APIModel", "Clearing", "Consensus", "Execution", "HostNames", "Interchain", "Platform", "Primitives", "Sealing",
-      "Sodium", "Verifier", "Wire",
+      "APIModel", "BookProofs", "Books", "Clearing", "Consensus", "Execution", "HostNames", "Interchain", "Ledger",
+      "Platform", "Primitives", "Sealing",
+      "Sodium", "Threshold", "Verifier", "Wire",
     ],
     [
       .product(name: "NIOCore", package: nio), .product(name: "NIOHTTP1", package: nio),
@@ -334,7 +338,8 @@ let shell: [Target] = [
   module(
     "Server",
     [
-      "APIModel", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "History",
+      "APIModel", "BookProofs", "Books", "CLinux", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip",
+      "Governance", "History",
       "HostNames", "Interchain", "Ledger", "Links", "Node", "Outage", "Platform", "Primitives", "Reliability",
       "Replica", "SealQueue", "Shards", "Sodium", "StateSync", "Storage", "Survival", "Threshold", "Throttle",
       "Transport", "Tuning", "Wire",
@@ -428,7 +433,8 @@ let shell: [Target] = [
   tests(
     of: "Node",
     [
-      "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution", "FuzzTargets", "Gossip",
+      "APIModel", "BookProofs", "Books", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution",
+      "FuzzTargets", "Gossip",
       "Governance", "Interchain", "InterchainSimulator", "Ledger", "LinkProxy", "Links", "Shards",
       "OptionChains", "Platform", "Pricing", "Primitives", "Reference",
       "Reliability",
@@ -440,7 +446,7 @@ let shell: [Target] = [
   .testTarget(
     name: "LibraryTests",
     dependencies: [
-      "APIModel", "Clearing", "Client", "Execution", "Links", "NovationClient", "NovationTypes", "Platform",
+      "APIModel", "Books", "Clearing", "Client", "Execution", "Links", "NovationClient", "NovationTypes", "Platform",
       "Primitives", "Shards", "Sodium", "Swaps", "Wire",
     ], swiftSettings: unoptimised),
   .testTarget(name: "ArchitectureTests", swiftSettings: unoptimised),

@@ -980,6 +980,120 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/private-books:
+    get:
+      operationId: listPrivateBooks
+      tags: [reads]
+      summary: "The private books, and the queue of their batches"
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "All books, open and closed."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PrivateBooks"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/private-books/{book}:
+    get:
+      operationId: getPrivateBook
+      tags: [reads]
+      summary: "A private book with its seats"
+      parameters:
+        - $ref: "#/components/parameters/PrivateBookNumber"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+        - $ref: "#/components/parameters/Proof"
+      responses:
+        "200":
+          description: "The book. Its proof has the records of the book, of every seat and of the sheet."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PrivateBookRead"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/private-books/{book}/seats/{seat}:
+    get:
+      operationId: getSeat
+      tags: [reads]
+      summary: "A seat with its commitments"
+      parameters:
+        - $ref: "#/components/parameters/PrivateBookNumber"
+        - name: seat
+          in: path
+          required: true
+          description: "The seat's number."
+          schema:
+            type: integer
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+        - $ref: "#/components/parameters/Proof"
+      responses:
+        "200":
+          description: "The seat. One that has been paid out is removed."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SeatRead"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/private-books/{book}/sheet:
+    get:
+      operationId: getSheet
+      tags: [reads]
+      summary: "The prices and deposits that a book's next batch is proven against"
+      parameters:
+        - $ref: "#/components/parameters/PrivateBookNumber"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+        - $ref: "#/components/parameters/Proof"
+      responses:
+        "200":
+          description: "The sheet."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SheetRead"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/records:
     post:
       operationId: readRecords
@@ -1221,7 +1335,7 @@ paths:
         - name: account
           in: query
           required: false
-          description: "The account of the topic account, which sends its fills and then its changed orders for each final block. It also limits the topic interchain."
+          description: "The account of the topic account, which sends its fills and then its changed orders for each final block. It also limits the topics interchain and private."
           schema:
             type: string
         - name: instruments
@@ -1252,7 +1366,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -1496,6 +1610,13 @@ paths:
           $ref: "#/components/responses/Unavailable"
 components:
   parameters:
+    PrivateBookNumber:
+      name: book
+      in: path
+      required: true
+      description: "The book's number, from 0 to 191."
+      schema:
+        type: integer
     AccountId:
       name: id
       in: path
@@ -1720,7 +1841,7 @@ components:
       name: topics
       in: query
       required: false
-      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, certificates and greeks. greeks covers the instruments listed in instruments."
+      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, private, certificates and greeks. greeks covers the instruments listed in instruments."
       schema:
         type: string
         default: "blocks,trades"
@@ -4478,7 +4599,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, or an event of a swap, link or shard (spec/http.md)"
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/http.md)"
         account:
           $ref: "#/components/schemas/Hash"
         counterparty:
@@ -4504,7 +4625,7 @@ components:
           description: "taker or maker"
         detail:
           type: string
-          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, or the state of an envelope."
+          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, the state of an envelope, or the kind of a private book's event."
         outageAddOn:
           description: "Only for that type, whose account is the house's external one."
           $ref: "#/components/schemas/OutageAddOnEvent"
@@ -4514,6 +4635,9 @@ components:
         interchain:
           description: "Only for the events of swaps, links and shards. One that concerns no user has the escrow account."
           $ref: "#/components/schemas/InterchainEvent"
+        privateBook:
+          description: "Only for the events of private books. One that concerns no user has the pool's account."
+          $ref: "#/components/schemas/PrivateBookEvent"
     Reliability:
       type: object
       required: [summary, probes, probeWindow, timeline, predictionError, deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
@@ -6033,6 +6157,301 @@ components:
           oneOf:
             - $ref: "#/components/schemas/HomeLink"
             - type: "null"
+    PrivateBook:
+      type: object
+      required: [number, state, closure, member, pool, terms, term, series, seats, cash, netDeposits, unpaid, sheets, batches, lastBatch]
+      properties:
+        number:
+          type: integer
+        state:
+          description: "open or closed"
+          type: string
+        closure:
+          description: "silence, notice, thinShare or liquidation"
+          type: ["string", "null"]
+        member:
+          $ref: "#/components/schemas/Hash"
+        pool:
+          description: "The keyless account that holds the book's money and net positions."
+          $ref: "#/components/schemas/Hash"
+        terms:
+          $ref: "#/components/schemas/PrivateBookTerms"
+        term:
+          type: integer
+        series:
+          type: array
+          items:
+            $ref: "#/components/schemas/PrivateBookSeries"
+        seats:
+          description: "Active seats, and opened ones that are still owed money."
+          type: integer
+        cash:
+          description: "The trading cash of all active seats."
+          $ref: "#/components/schemas/Decimal"
+        netDeposits:
+          description: "Their deposits less their withdrawals."
+          $ref: "#/components/schemas/Decimal"
+        unpaid:
+          description: "What opened seats are owed."
+          $ref: "#/components/schemas/Decimal"
+        sheets:
+          description: "Taken so far."
+          type: integer
+        batches:
+          description: "Committed so far."
+          type: integer
+        lastBatch:
+          oneOf:
+            - $ref: "#/components/schemas/BatchOutcome"
+            - type: "null"
+    PrivateBookTerms:
+      type: object
+      description: "Fixed when the book is created."
+      required: [sheetAgeMilliseconds, silenceMilliseconds, noticeMilliseconds, claimPeriodMilliseconds, spacingMilliseconds, reserve]
+      properties:
+        sheetAgeMilliseconds:
+          type: integer
+        silenceMilliseconds:
+          type: integer
+        noticeMilliseconds:
+          type: integer
+        claimPeriodMilliseconds:
+          type: integer
+        spacingMilliseconds:
+          type: integer
+        reserve:
+          description: "What the member's share must have to spare after each batch."
+          $ref: "#/components/schemas/Decimal"
+    PrivateBookSeries:
+      type: object
+      required: [instrument, quantity, payoffPerLot]
+      properties:
+        instrument:
+          type: string
+        quantity:
+          description: "The net position of all active seats."
+          $ref: "#/components/schemas/Decimal"
+        payoffPerLot:
+          description: "Set from the settlement until the batch that begins the next term. A lot is 0.001 contracts."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    BatchOutcome:
+      type: object
+      required: [sheet, height, digest, refusal]
+      properties:
+        sheet:
+          type: integer
+        height:
+          type: integer
+        digest:
+          description: "Of everything that was judged, as novation verify prints it. Null for a voided batch."
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        refusal:
+          description: "A rejection code, or null if the batch was committed."
+          type: ["string", "null"]
+    PendingBatch:
+      type: object
+      required: [book, sheet, admittedAt, dueAt, voided]
+      properties:
+        book:
+          type: integer
+        sheet:
+          type: integer
+        admittedAt:
+          $ref: "#/components/schemas/Time"
+        dueAt:
+          $ref: "#/components/schemas/Time"
+        voided:
+          description: "A voided batch keeps its place until it is due."
+          type: boolean
+    Seat:
+      type: object
+      required: [number, state, client, sequence, deposited, withdrawn, noticeGiven, owed]
+      properties:
+        number:
+          type: integer
+        state:
+          description: "active or opened"
+          type: string
+        client:
+          $ref: "#/components/schemas/Hash"
+        sequence:
+          description: "Of the last committed state, or 0."
+          type: integer
+        deposited:
+          description: "Cumulative."
+          $ref: "#/components/schemas/Decimal"
+        withdrawn:
+          description: "Cumulative."
+          $ref: "#/components/schemas/Decimal"
+        noticeGiven:
+          type: boolean
+        owed:
+          description: "Null while the seat is active."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    SeatCommitments:
+      type: object
+      description: "Compressed ristretto255 points. The lists are in the order of the book's series."
+      required: [cash, long, short]
+      properties:
+        cash:
+          $ref: "#/components/schemas/Hash"
+        long:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        short:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+    Sheet:
+      type: object
+      required: [number, time, term, forward, priceRange, series, deposits]
+      properties:
+        number:
+          type: integer
+        time:
+          $ref: "#/components/schemas/Time"
+        term:
+          type: integer
+        forward:
+          $ref: "#/components/schemas/Decimal"
+        priceRange:
+          description: "The largest move of the forward in the scenarios."
+          $ref: "#/components/schemas/Decimal"
+        series:
+          type: array
+          items:
+            $ref: "#/components/schemas/SheetSeries"
+        deposits:
+          description: "Of the active seats, by ascending number."
+          type: array
+          items:
+            $ref: "#/components/schemas/Decimal"
+    SheetSeries:
+      type: object
+      description: "All amounts are for one lot of 0.001 contracts."
+      required: [instrument, values, longCharge, shortCharge]
+      properties:
+        instrument:
+          type: string
+        values:
+          description: "In each of the forty scenarios."
+          type: array
+          items:
+            $ref: "#/components/schemas/Decimal"
+        longCharge:
+          $ref: "#/components/schemas/Decimal"
+        shortCharge:
+          $ref: "#/components/schemas/Decimal"
+    PrivateBooks:
+      type: object
+      required: [books, queue, height, stateRoot, consistency]
+      properties:
+        books:
+          type: array
+          items:
+            $ref: "#/components/schemas/PrivateBook"
+        queue:
+          description: "By due time."
+          type: array
+          items:
+            $ref: "#/components/schemas/PendingBatch"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    PrivateBookRead:
+      type: object
+      required: [privateBook, seats, sheet, pendingBatch, height, stateRoot, consistency]
+      properties:
+        privateBook:
+          $ref: "#/components/schemas/PrivateBook"
+        seats:
+          type: array
+          items:
+            $ref: "#/components/schemas/Seat"
+        sheet:
+          description: "The number of the sheet that a batch can be proven against."
+          type: ["integer", "null"]
+        pendingBatch:
+          oneOf:
+            - $ref: "#/components/schemas/PendingBatch"
+            - type: "null"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+        proof:
+          $ref: "#/components/schemas/Proof"
+    SeatRead:
+      type: object
+      required: [book, seat, commitments, height, stateRoot, consistency]
+      properties:
+        book:
+          type: integer
+        seat:
+          $ref: "#/components/schemas/Seat"
+        commitments:
+          $ref: "#/components/schemas/SeatCommitments"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+        proof:
+          $ref: "#/components/schemas/Proof"
+    SheetRead:
+      type: object
+      required: [book, sheet, height, stateRoot, consistency]
+      properties:
+        book:
+          type: integer
+        sheet:
+          $ref: "#/components/schemas/Sheet"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+        proof:
+          $ref: "#/components/schemas/Proof"
+    PrivateBookEvent:
+      type: object
+      description: "An event of a private book (spec/http.md). The cash and positions that it moves have events of their own."
+      required: [height, kind, book, seat, number, account, amount, reason]
+      properties:
+        kind:
+          type: string
+        height:
+          type: integer
+        book:
+          type: integer
+        seat:
+          type: integer
+        number:
+          description: "Of the sheet, batch or term, or the reason for a closure, depending on the kind."
+          type: integer
+        account:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        amount:
+          $ref: "#/components/schemas/Decimal"
+        reason:
+          description: "A rejection code."
+          type: ["string", "null"]
     InterchainEvent:
       type: object
       description: "An event of a swap, link or shard (spec/http.md). The cash and positions that it moves have events of their own."

@@ -69,6 +69,20 @@ extension RejectionCode {
     case .shardClosed: "Once its accounts are valued, `novation shard exit` pays each owner."
     case .shardFull: "Try again after the shard's next accepted checkpoint, or cancel orders that are not needed."
     case .notOnShard: "Send it to the anchor; `novation shard` moves money between the two."
+    case .unknownBook: "`novation query private-book` lists the books."
+    case .unknownSeat, .bookOpen: "`novation query private-book BOOK` shows the book's state and its seats."
+    case .bookClosed: "Each client gets its money with `novation private claim`."
+    case .batchPending: "Wait until the batch is due; `novation query private-book BOOK` shows when."
+    case .noSheet, .sheetTooOld, .batchVoided, .forwardMoved:
+      "Run `novation private prove` again, which takes a new sheet. The signed trades are kept."
+    case .wrongTerm, .staleSeatState, .seatStateExpired, .withdrawalReduced, .badSeatSignature:
+      "The client must sign a new offer; `novation private prove --without SEAT` leaves its last one out."
+    case .wrongTotals, .badRangeProof, .malformedBatch, .batchTooLarge:
+      "Check that the member's wallet has the latest openings of every seat, and prove the batch again."
+    case .foreignSeries: "`novation query private-book BOOK` lists the series of the term."
+    case .shareUncovered:
+      "Add the member's cash with `novation private fund`, or reduce its risk with `novation private hedge`."
+    case .badOpening: "Use the wallet that holds the seat's committed state; `novation private check` compares the two."
     default: ""
     }
   }

@@ -12,7 +12,7 @@ public struct ActionDocument: Sendable {
   public static let types = """
     place, cancel, amend, quote, protect, lease, transfer, withdraw, bid, backstop, fund, createCombo, negotiate, \
     delegate, revoke, setState, trigger, link, openSubAccount, transferPositions, acceptPositions, setMarginMode, \
-    cancelWithdrawal, attest, interchain, list or setListingRule
+    cancelWithdrawal, attest, interchain, privateBook, list or setListingRule
     """
 
   public var clientID: UInt64?
@@ -64,6 +64,7 @@ public struct ActionDocument: Sendable {
       return .transfer(to: to, amount: try fields.money("amount"))
     case "withdraw", "cancelWithdrawal", "attest": return try custody(entry, at: place, terms)
     case "interchain": return try interchain(entry, at: place)
+    case "privateBook": return try privateBook(entry, at: place)
     case "list": return .list(try listings(entry, at: place, terms))
     case "setListingRule": return try listingRule(entry, at: place, terms)
     case "quote", "protect", "lease": return try making(entry, at: place, terms)

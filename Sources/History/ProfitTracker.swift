@@ -125,6 +125,8 @@ struct ProfitTracker {
     // Cash that a shard sends home.
     case .transfer(let account, to: SystemAccount.external.id, let amount):
       try add(0 &- amount, to: \.deposits, of: account)
+    // A private book's fee.
+    case .transfer(let account, to: SystemAccount.fees.id, let fee): try add(fee, to: \.fees, of: account)
     case .interchain(let event) where event.kind == .shardBondSlashed:
       try add(event.amount, to: \.transfers, of: event.account)
       try add(0 &- event.amount, to: \.liquidation, of: event.account)

@@ -23,6 +23,7 @@ public struct ProofFault: Error, Equatable, CustomStringConvertible {
 public struct ProofReport: Codable, Sendable, Equatable {
   public enum Kind: String, Codable, Sendable {
     case certificate, block, receipt, account, order, instrument, withdrawal, reliability, sealing
+    case privateBook, seat, sheet, batch
   }
 
   public struct Unproven: Codable, Sendable, Equatable {
@@ -44,6 +45,8 @@ public struct ProofReport: Codable, Sendable, Equatable {
   /// Paths of the fields that were recomputed and found equal.
   public var proven: [String]
   public var unproven: [Unproven]
+  /// Only for a batch of a private book.
+  public var batch: BatchReport?
   /// The document as its proof determines it, whatever was printed or left out. It is not printed.
   public var values: JSONValue = .null
   /// The network's underlyings in the order of their numbers, where the proof consists of records. It is not printed.
@@ -52,7 +55,7 @@ public struct ProofReport: Codable, Sendable, Equatable {
   var certifiedHeader: Header?
 
   private enum CodingKeys: String, CodingKey {
-    case kind, chainId, height, stateRoot, timestamp, groupKey, voters, proven, unproven
+    case kind, chainId, height, stateRoot, timestamp, groupKey, voters, proven, unproven, batch
   }
 }
 
@@ -98,8 +101,15 @@ public struct ProofVerifier: Sendable {
     if members["enabled"] != nil { return try verifySealing(document).report }
     if members["signature"] != nil { return try verifyCertificate(document) }
     if members["parent"] != nil { return try verifyBlock(document) }
+    if members["batch"] != nil { return try verifyBatch(document) }
+    if members["privateBook"] != nil { return try verifyPrivateBook(document).report }
+    if members["seat"] != nil { return try verifySeat(document) }
+    if members["sheet"] != nil { return try verifySheet(document) }
     throw ProofFault(
-      "the document is not a certificate, block, receipt, account, order, instrument or withdrawal, nor a reliability record or a sealing key"
+      """
+      the document is not a certificate, block, receipt, account, order, instrument or withdrawal, nor a reliability \
+      record, a sealing key, or a private book, seat, sheet or batch
+      """
     )
   }
 
@@ -235,6 +245,7 @@ extension ProofReport {
   public func render(style: Style) -> String {
     var facts = Facts()
     facts.add("proven", .init("\(kind.rawValue) at height \(height)", .green))
+    batch?.add(to: &facts)
     facts.add("state root", stateRoot)
     facts.add("time", timestamp)
     if let groupKey { facts.add("signed by", "the group \(groupKey)") }
@@ -242,6 +253,7 @@ extension ProofReport {
     facts.add("chain id", chainId)
     facts.add("fields", printable(proven.joined(separator: " ")))
     var text = facts.render(style: style)
+    if let batch { text += "\n" + batch.scope }
     if !unproven.isEmpty {
       var table = TextTable([.init("not proven"), .init("reason")])
       // Once for all entries of a list.

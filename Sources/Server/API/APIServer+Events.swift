@@ -19,7 +19,7 @@ extension APIServer {
     "deposit", "withdrawal", "withdrawalPaid", "withdrawalRefused", "transfer", "trade", "settlement", "positionMoved",
     "gain",
     "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn",
-    "sealQueued", "sealResolved", "sealClosed", "sealOpened", "sealAbandoned",
+    "sealQueued", "sealResolved", "sealClosed", "sealOpened", "sealAbandoned", PrivateBookEventDocument.type,
   ])
   /// A request that names no types gets those that concern an account.
   private static let defaultEventTypes: Set<String> = eventTypes.subtracting([

@@ -183,6 +183,11 @@ struct APIServer: Sendable {
     router.get("/v1/links/{id}") { request, context in try await interchain.link(request, context) }
     router.get("/v1/shards") { request, _ in try await interchain.shards(request) }
     router.get("/v1/shards/{id}") { request, context in try await interchain.shard(request, context) }
+    let books: PrivateBookRoutes = PrivateBookRoutes(api: self)
+    router.get("/v1/private-books") { request, _ in try await books.list(request) }
+    router.get("/v1/private-books/{book}") { request, context in try await books.book(request, context) }
+    router.get("/v1/private-books/{book}/seats/{seat}") { request, context in try await books.seat(request, context) }
+    router.get("/v1/private-books/{book}/sheet") { request, context in try await books.sheet(request, context) }
     router.get("/v1/reliability") { request, _ in try await reliability(request) }
     router.get("/v1/tuning") { _, _ in try await tuning() }
     router.get("/v1/reliability/{underlying}") { request, context in try await chainReliability(request, context) }

@@ -29,7 +29,7 @@ struct RecordProofs: Sendable {
   var items: [Item]
   var solvency: ProofDocument.Solvency?
 
-  private init(of replica: Replica) {
+  init(of replica: Replica) {
     (height, stateRoot, items) = (replica.finalHeight, replica.finalRoot, [])
   }
 
@@ -107,7 +107,7 @@ struct RecordProofs: Sendable {
   }
 
   /// The record that says which underlyings the numbers in the others mean.
-  private mutating func addNames(_ replica: Replica) { add(replica.system.tables.blocks, SystemKey(), replica) }
+  mutating func addNames(_ replica: Replica) { add(replica.system.tables.blocks, SystemKey(), replica) }
 
   private mutating func add<Key, Record>(_ table: Table<Key, Record>, _ key: Key, _ replica: Replica) {
     add(table.id, key, value: table[key]?.wireBytes, replica)

@@ -15,7 +15,7 @@ public struct EventDocument: Codable, Sendable {
   public var sequence: UInt64
   /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
   /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn |
-  /// sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned, or a kind of `InterchainEvent`
+  /// sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned | privateBook, or a kind of `InterchainEvent`
   public var type: String
   public var account: String
   /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
@@ -42,6 +42,8 @@ public struct EventDocument: Codable, Sendable {
   public var seal: SealEventDocument?
   /// Of an event of a swap, link or shard. One that concerns no user has the escrow account.
   public var interchain: InterchainEventDocument?
+  /// Of an event of a private book. One that concerns no user has the pool's account.
+  public var privateBook: PrivateBookEventDocument?
 }
 
 public struct EventsDocument: Codable, Sendable {
@@ -97,7 +99,7 @@ struct EventDocuments {
     case .transfer(let from, let to, let amount):
       let fund: String? =
         SystemAccount.allCases.first { $0.id == from || $0.id == to }.map { "\($0)" }
-        ?? (from == .escrow || to == .escrow ? "escrow" : nil)
+        ?? (from == .escrow || to == .escrow ? "escrow" : from.isPool || to.isPool ? "pool" : nil)
       for (account, other, amount) in [(from, to, -amount), (to, from, amount)] {
         append(sequence, "transfer", account, other) {
           $0.amount = money(amount)
@@ -185,6 +187,12 @@ struct EventDocuments {
       append(sequence, "\(event.kind)", event.account == .zero ? .escrow : event.account) {
         $0.detail = document.subject
         $0.interchain = document
+      }
+    case .privateBook(let event):
+      let document: PrivateBookEventDocument = PrivateBookEventDocument(event, height: height)
+      append(sequence, PrivateBookEventDocument.type, event.account == .zero ? .pool(event.book) : event.account) {
+        $0.detail = document.kind
+        $0.privateBook = document
       }
     default: break
     }

@@ -15,7 +15,7 @@ import Threshold
 struct StreamTopics: Sendable {
   static let names: Set<String> = [
     "blocks", "trades", "books", "orders", "marks", "settlements", "margin", "liquidations", "certificates", "greeks",
-    "sealing", "account", "interchain",
+    "sealing", "account", "interchain", "private",
   ]
   /// Instruments that may be named.
   static let instrumentsMax = 64
@@ -25,7 +25,7 @@ struct StreamTopics: Sendable {
   var instruments: [InstrumentID] = []
   /// Whose orders and fills; set with the topic `account`.
   var account: AccountID?
-  /// Limits the topic `interchain` to the events of one account.
+  /// Limits the topics `interchain` and `private` to the events of one account.
   var party: AccountID?
 
   /// Certificates and greeks have no id, so a stream of nothing else has nothing to resume.
@@ -242,6 +242,8 @@ struct StreamEvents {
           height: height), to: &list)
     case .interchain(let event) where wanted.has("interchain") && (wanted.party ?? event.account) == event.account:
       add("\(event.kind)", id, InterchainEventDocument(event, height: height), to: &list)
+    case .privateBook(let event) where wanted.has("private") && (wanted.party ?? event.account) == event.account:
+      add(PrivateBookEventDocument.type, id, PrivateBookEventDocument(event, height: height), to: &list)
     default:
       if wanted.has("sealing"), let (name, seal) = SealEventDocument.named(event.kind, height: height) {
         add(name, id, seal, to: &list)

@@ -44,12 +44,13 @@ struct StreamRequest: Sendable {
       throw .malformed("the greeks topic needs a list of instruments", hint: "Add instruments=NAME,NAME.")
     }
     let followsAccount: Bool = topics.contains("account")
-    guard followsAccount || (topics.contains("interchain") && query["account"] != nil) else {
+    let limited: String? = ["account", "interchain", "private"].first(where: topics.contains)
+    guard let limited, followsAccount || query["account"] != nil else {
       return StreamTopics(topics: topics, instruments: instruments)
     }
     guard let account = query["account"].flatMap({ AccountID(hex: String($0)) }) else {
       throw .malformed(
-        "the \(followsAccount ? "account" : "interchain") topic needs an account of 64 hex digits",
+        "the \(limited) topic needs an account of 64 hex digits",
         hint: "Add account=PUBLIC_KEY.")
     }
     return StreamTopics(

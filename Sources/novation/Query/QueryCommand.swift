@@ -14,7 +14,7 @@ struct QueryCommand: AsyncParsableCommand {
       Block.self, TransactionQuery.self,
       CertificateQuery.self, KeysQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self,
       ListingRules.self,
-      ParametersQuery.self, ReliabilityQuery.self, SurvivalQuery.self, SealingQuery.self,
+      ParametersQuery.self, ReliabilityQuery.self, SurvivalQuery.self, SealingQuery.self, PrivateBookQuery.self,
     ])
 
   struct Account: AsyncParsableCommand {

@@ -19,6 +19,9 @@ struct VerifyCommand: ParsableCommand {
       PROOF may also be a file from `novation export-state`. Its state root is recomputed and checked against the \
       votes, using each of --genesis, --group-key and --config that you give.
 
+      PROOF may also be a batch from `novation private prove --out`. Its clients' signatures, totals and range \
+      proofs are checked against the certified records in the file. That does not show that it was committed.
+
       With --trust, the chain ID and group key come from a file that this command keeps up to date. The first run \
       creates it from --chain and --group-key. With --successions (`novation query keys --json`), the file \
       follows a group key replacement signed by a quorum of its pinned validators, provided that the pin is at \
