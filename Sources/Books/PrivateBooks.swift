@@ -16,11 +16,12 @@ public struct PrivateBooks: StateTables {
   var queue: Table<SingletonKey, BatchQueue> = Table(id: BatchQueue.table, limit: 1, since: 2)
   var parts: Table<PartKey, BatchPart> = Table(id: BatchPart.table, since: 2)
   var openings: Table<PrivateBookKey, OpeningCount> = Table(id: OpeningCount.table, since: 2)
+  var closures: Table<PrivateBookKey, ClosureRecord> = Table(id: ClosureRecord.table, since: 2)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(&books), visitor.list(&seats), visitor.list(&sheets), visitor.list(&queue), visitor.list(&parts),
-      visitor.list(&openings)
+      visitor.list(&openings), visitor.list(&closures)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -74,7 +75,7 @@ public struct PrivateBooks: StateTables {
     case .open(_, let seat, let opening, let transfer):
       return try open(seat, of: book, opening, transfer, from: sender, house: house)
     case .notice(_, let seat): try giveNotice(for: seat, of: &book, from: sender, in: context, house: house)
-    case .claim: throw Rejection(.bookOpen)
+    case .claim(_, let seat, let opening): return try claim(seat, of: book, opening, from: sender, house: house)
     }
     store(book)
   }
@@ -86,6 +87,7 @@ public struct PrivateBooks: StateTables {
     guard !context.hasResumed else { return updateEachBook { $0.discardSheet(of: &$1, house: house) } }
     updateEachBook { $0.followExpiry(of: &$1, house: house) }
     decideDueBatch(in: context, judge: judge, house: house)
+    updateEachBook { $0.watch(&$1, in: context, house: house) }
   }
 
   private mutating func updateEachBook(_ change: (inout PrivateBooks, inout BookRecord) -> Void) {
