@@ -383,6 +383,12 @@ let shell: [Target] = [
       "Wire",
     ], [.product(name: "Logging", package: "swift-log")]),
   module(
+    "BookWallet",
+    [
+      "APIModel", "BookProofs", "Books", "Clearing", "Client", "Interchain", "Ledger", "Platform", "Primitives",
+      "Sodium", "Wire",
+    ]),
+  module(
     "Maintenance",
     [
       "APIModel", "Clearing", "Client", "CommitteeKey", "Consensus", "Execution", "Ledger", "Node", "Platform",
@@ -410,6 +416,7 @@ let shell: [Target] = [
       "Interchain", "InterchainSimulator", "Ledger", "Swaps",
       "Segments", "Shards", "ShardServices",
       "Links", "Relay", "Threshold",
+      "BookProofs", "BookWallet", "Books",
       .product(name: "ArgumentParser", package: "swift-argument-parser"),
     ],
     swiftSettings: strict,

@@ -39,9 +39,8 @@ struct Novation: AsyncParsableCommand {
         subcommands: [
           OrderCommand.self, CancelCommand.self, ComboCommand.self, QuoteCommand.self, RFQCommand.self,
           LeaseCommand.self, SubmitCommand.self, AccountCommand.self, TransferCommand.self,
-          WithdrawCommand.self, SwapCommand.self, LinkCommand.self, ShardCommand.self, LiquidationCommand.self,
-          FundCommand.self,
-          KeyCommand.self,
+          WithdrawCommand.self, SwapCommand.self, LinkCommand.self, ShardCommand.self, PrivateCommand.self,
+          LiquidationCommand.self, FundCommand.self, KeyCommand.self,
         ]),
       CommandGroup(
         name: "Query",

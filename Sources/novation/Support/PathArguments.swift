@@ -9,7 +9,7 @@ enum PathArguments {
     "--home", "--html", "--into", "--key", "--keystore", "--like", "--link", "--model", "--out", "--password-file",
     "--socket",
     "--sockets", "--state",
-    "--successions", "--to", "--to-key", "--topology", "--trust", "--tuning-model", "--what-if",
+    "--successions", "--to", "--to-key", "--topology", "--trust", "--tuning-model", "--wallet", "--what-if",
   ]
 
   static func expanded(_ arguments: [String]) -> [String] {
