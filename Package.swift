@@ -328,7 +328,7 @@ let shell: [Target] = [
     [
       "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform",
       "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync", "Storage", "Threshold", "Throttle",
-      "Transport", "Tuning", "Wire",
+      "Transport", "Tuning", "Wire", "Books", "RangeProofs",
     ],
     [
       .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),
@@ -444,7 +444,7 @@ let shell: [Target] = [
       "FuzzTargets", "Gossip",
       "Governance", "Interchain", "InterchainSimulator", "Ledger", "LinkProxy", "Links", "Shards",
       "OptionChains", "Platform", "Pricing", "Primitives", "Reference",
-      "Reliability",
+      "Reliability", "BookProofs", "Books",
       "Replica", "SealQueue", "Server", "Simulator", "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets",
       "Training", "Transport", "Tuning", "Verifier", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),

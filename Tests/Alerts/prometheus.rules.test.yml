@@ -779,3 +779,20 @@ tests:
               summary: "a holds a packet that is unsettled long after its deadline"
               description: "The link has no relayer, or its peer is down. `novation link list` shows which link."
       - { eval_time: 12m, alertname: NovationShardPricesStale, exp_alerts: [] }
+
+  - name: two nodes verify private batches late, and one of them is catching up
+    interval: 1m
+    input_series:
+      - { series: 'novation_private_stall_seconds_sum{job="novation",instance="a"}', values: '0x5 0.5+0.5x9' }
+      - { series: 'novation_private_stall_seconds_sum{job="novation",instance="b"}', values: '0x5 0.5+0.5x9' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0x15' }
+      - { series: 'novation_syncing{job="novation",instance="b"}', values: '0x5 1x5 0x3' }
+    alert_rule_test:
+      - { eval_time: 7m, alertname: NovationSlowProofs, exp_alerts: [] }
+      - eval_time: 14m
+        alertname: NovationSlowProofs
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a holds up blocks to verify the batches of private books"
+              description: "Its processors are overloaded, or a book's spacing is too short for the book's size."

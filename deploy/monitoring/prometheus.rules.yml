@@ -184,6 +184,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} holds a packet that is unsettled long after its deadline"
           description: "The link has no relayer, or its peer is down. `novation link list` shows which link."
+      - alert: NovationSlowProofs
+        expr: increase(novation_private_stall_seconds_sum[10m]) > 2 unless max_over_time(novation_syncing[10m]) == 1
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} holds up blocks to verify the batches of private books"
+          description: "Its processors are overloaded, or a book's spacing is too short for the book's size."
       - alert: NovationLaneForked
         expr: novation_lane_forks_total > 0
         labels: { severity: ticket }

@@ -1,5 +1,6 @@
 // Opens the ledger and builds the replica with its host and threads.
 
+import Books
 import Clearing
 import Consensus
 import Execution
@@ -54,14 +55,16 @@ extension NodeSetup {
     let head = opened.recovery.head?.proposal.header.height
     opened.recovery.fetched = states.begun(above: head ?? genesis.base)
     let secrets = SecretsFile(home: configuration.node.home, identity: identity, chain: genesis.chain)
+    let judge: BackgroundJudge = BackgroundJudge(metrics: metrics, log: log)
+    let kept: ShareKeeper = try secrets.loadOrQuarantine(log: log)
     let host = ReplicaHost(
-      replica: makeReplica(opened, identity: identity, life: life, kept: try secrets.loadOrQuarantine(log: log), log),
+      replica: makeReplica(opened, identity: identity, life: life, kept: kept, judge: judge.judge, log),
       store: opened.store,
       journal: journal, loop: group.next(), workers: workers, writer: writer, secrets: secrets, states: states,
       metrics: metrics,
       retention: RetentionPolicy(configuration.ledger),
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
-      mayVote: configuration.node.role == .validator, log: log)
+      judge: judge, mayVote: configuration.node.role == .validator, log: log)
     return Works(
       host: host, states: states, journal: journal, group: group, pools: [workers, writer, probeWriter],
       known: KnownValidators(opened.state, genesis), height: head ?? 0)
@@ -76,7 +79,7 @@ extension NodeSetup {
   }
 
   private func makeReplica(
-    _ opened: LedgerOpening, identity: SigningKey, life: Life, kept: ShareKeeper, _ log: Logger
+    _ opened: LedgerOpening, identity: SigningKey, life: Life, kept: ShareKeeper, judge: BatchJudge, _ log: Logger
   ) -> Replica {
     var settings = ReplicaSettings()
     settings.catchUpBy = configuration.ledger.history == .full ? .stateIfNeeded : .whicheverIsFaster
@@ -91,9 +94,11 @@ extension NodeSetup {
     settings.overlay.port = SocketAddressText(configuration.network.listen)?.port ?? 0
     settings.rejoins = configuration.node.role == .validator && configuration.node.rejoin == .automatic
     settings.newestVersion = newestVersion
+    var system: SystemState = opened.state.system
+    system.judge = judge
     let replica = Replica(
       chain: genesis.chain, signer: .ed25519(identity), scheme: .ed25519, settings: settings,
-      clearing: opened.state.clearing, system: opened.state.system, tree: opened.state.tree, recovery: opened.recovery,
+      clearing: opened.state.clearing, system: system, tree: opened.state.tree, recovery: opened.recovery,
       secrets: ReplicaSecrets(seed: .random(32), kept: kept), bootId: life.bootId)
     if configuration.node.role == .validator, replica.index == nil {
       log.info(

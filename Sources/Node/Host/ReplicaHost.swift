@@ -48,6 +48,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let journal: JournalDriver
   private let committer: LedgerCommitter
   private let checker: BatchChecker
+  private let privateBatches: BatchWatcher
   private let workers: NIOThreadPool
   private let log: Logger
   private let secrets: SecretsFile
@@ -113,7 +114,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsFile, states: StateKeeper, metrics: NodeMetrics, retention: RetentionPolicy,
-    probes: ProbeDriver, mayVote: Bool, log: Logger
+    probes: ProbeDriver, judge: BackgroundJudge, mayVote: Bool, log: Logger
   ) {
     self.probes = probes
     forecaster = Forecaster(validators: replica.committee.n, loop: loop)
@@ -131,6 +132,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer = LedgerCommitter(
       store: store, retention: retention, states: states, thread: writer, loop: loop, metrics: metrics)
     checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
+    privateBatches = BatchWatcher(judge: judge, loop: loop)
     wake = LoopTimer(loop: loop)
     submissions = Submissions(loop: loop, metrics: metrics)
     reads = WaitingClients(loop: loop) { $0(.noQuorum) }
@@ -149,6 +151,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     checker.onVerified = { [weak self] in self?.feed($0) }
     journal.onTimed = { [weak self] in self?.replica.noteSync(took: $0) }
     checker.onTimed = { [weak self] in self?.replica.noteVerification(of: $0, took: $1) }
+    privateBatches.onUrgent = { [weak self] in self?.feed(.tick) }
     probes.onResult = metrics.probed
     parked.onOverdue = { [weak self] in self?.discardSpeculation() }
   }
@@ -287,6 +290,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if isSettleDue || checker.hasQueued { scheduleTurn() }
     transmit()
     hub.follow(&replica)
+    privateBatches.follow(&replica)
     probes.note(view: replica.consensus.view)
     metrics.turn.recordNanoseconds(Clock.monotonic - began)
   }
@@ -457,6 +461,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer.stop()
     probes.stop()
     forecaster.stop()
+    privateBatches.stop()
     discardSpeculation()
   }
 

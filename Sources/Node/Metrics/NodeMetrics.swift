@@ -25,6 +25,7 @@ public struct NodeMetrics: Sendable {
   let commit: CoreMetrics.Timer
   let committedBlocks: Counter
   let peerFaults: Counter
+  let books: BookMetrics
   private let transactions: Counter
   private let bytes: Counter
   private let rejections: [RejectionCode: Counter]
@@ -74,10 +75,11 @@ public struct NodeMetrics: Sendable {
   ]
 
   public init() {
-    let registry = PrometheusRegistry(Self.families)
+    let registry = PrometheusRegistry(Self.families + BookMetrics.families)
     func timer(_ name: String) -> CoreMetrics.Timer { CoreMetrics.Timer(label: name, factory: registry) }
     func counter(_ name: String) -> Counter { Counter(label: name, factory: registry) }
     self.registry = registry
+    books = BookMetrics(registry)
     finality = timer("novation_finality_seconds")
     sealed = timer("novation_sealed_seconds")
     blockFinality = timer("novation_block_finality_seconds")
@@ -114,6 +116,7 @@ public struct NodeMetrics: Sendable {
     blockFinality.recordNanoseconds(max(0, now - block.header.timestamp))
     transactions.increment(by: block.executed.result.outcomes.count)
     bytes.increment(by: block.transactionBytes)
+    books.finalized(block.executed.result.events)
     for outcome in block.executed.result.outcomes {
       if let code = outcome.rejection, outcome.errors.isEmpty { count(code) }
       for error in outcome.errors { count(error.code) }

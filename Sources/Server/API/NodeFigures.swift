@@ -44,6 +44,7 @@ struct NodeFigures: Sendable {
   private let sealing: SealingReport
   private let fallback: FallbackReport
   private let tuning: TuningFigures
+  private let privateBooks: BookFigures
   private let now = Clock.wall
 
   /// On the host's loop.
@@ -79,6 +80,7 @@ struct NodeFigures: Sendable {
     sealing = SealingReport(replica, host)
     fallback = FallbackReport(replica, host)
     tuning = TuningFigures(replica)
+    privateBooks = BookFigures(replica)
   }
 
   func render(into text: inout PrometheusText) {
@@ -87,6 +89,7 @@ struct NodeFigures: Sendable {
     shares.render(into: &text)
     sealing.render(into: &text)
     tuning.render(into: &text)
+    privateBooks.render(into: &text)
     renderNetwork(&text)
     renderLanes(&text)
     renderEngine(&text)
