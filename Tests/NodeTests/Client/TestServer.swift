@@ -7,6 +7,7 @@ import NIOPosix
 /// What the server does with a request.
 enum TestAnswer: Sendable {
   case reply(status: Int, type: String = "application/json", body: String, close: Bool = false)
+  case bytes([UInt8])
   /// Pieces of a body that end with the connection still open.
   case stream([String], ends: Bool)
   case silence
@@ -80,6 +81,10 @@ private final class TestHandler: ChannelInboundHandler {
       write(body, context)
       context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
       if close { context.close(promise: nil) }
+    case .bytes(let body):
+      head(200, ["Content-Type": "application/octet-stream", "Content-Length": "\(body.count)"], context)
+      context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: body)))), promise: nil)
+      context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
     case .stream(let pieces, let ends):
       head(200, ["Content-Type": "text/event-stream", "Transfer-Encoding": "chunked"], context)
       for piece in pieces { write(piece, context) }
