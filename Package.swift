@@ -401,6 +401,7 @@ let shell: [Target] = [
       "Governance", "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica",
       "Simulator", "SmileFit", "Sodium", "StateSync", "Storage", "Threshold", "Training", "Transport", "Tuning", "Wire",
       "Interchain", "InterchainSimulator", "Links", "Relay", "Segments", "ShardServices", "Shards",
+      "BookProofs", "Books", "BookWallet", "RangeProofs",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),

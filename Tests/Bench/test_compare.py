@@ -72,6 +72,7 @@ class TableTests(unittest.TestCase):
     def test_some_phase_measures_every_figure(self) -> None:
         networks = [value for value in vars(measure).values() if isinstance(value, measure.Network)]
         measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
+        measured |= {*measure.PROOFS.figures, *measure.BATCHES.figures}
         self.assertEqual(measured | {"puts"}, {figure for figure, _ in table.needed(table.TARGETS)})
 
     def test_the_table_fits_80_columns(self) -> None:

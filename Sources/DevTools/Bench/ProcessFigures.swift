@@ -6,9 +6,14 @@ import Primitives
 
 enum ProcessFigures {
   /// Resident bytes that no file backs; nil if the process is not there.
-  static func anonymousBytes(of pid: Int32) -> Int64? {
+  static func anonymousBytes(of pid: Int32) -> Int64? { statusBytes("RssAnon:", of: pid) }
+
+  /// The most resident bytes that this process has had.
+  static var ownPeakBytes: Int64? { statusBytes("VmHWM:", of: getpid()) }
+
+  private static func statusBytes(_ field: String, of pid: Int32) -> Int64? {
     guard let bytes = try? FileAccess.read("/proc/\(pid)/status", limit: 64 << 10) else { return nil }
-    for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") where line.hasPrefix("RssAnon:") {
+    for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") where line.hasPrefix(field) {
       return line.split(separator: " ").compactMap { Int64($0) }.first.map { $0 * 1024 }
     }
     return nil

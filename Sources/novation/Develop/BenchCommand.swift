@@ -59,9 +59,23 @@ struct BenchCommand: AsyncParsableCommand {
       """)
   var shard: Bool = false
   @Option(help: "With --shard: scale states and loads down to this percentage. (default: 100)") var scale: Int?
+  @Flag(
+    name: .customLong("private"),
+    help: """
+      Measure private books instead. Alone: the cost of proving and verifying on this machine. With --dir: the \
+      finality of --rate orders a second (default: 200) with and without batches.
+      """)
+  var isPrivate: Bool = false
+  @Option(
+    help: ArgumentHelp(
+      "With --private: sizes of books, separated by commas. (default: 8,32,320; with --dir: 32)", valueName: "counts"))
+  var clients: String?
+  @Option(help: "With --private and --dir: batches to submit, from 1 to 32. Each takes 9 s. (default: 16)")
+  var batches: Int?
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
+    if isPrivate || clients != nil || batches != nil { return try validatePrivate() }
     if shard || scale != nil { return try validateShard() }
     if link != nil { try validateLink() }
     if etcdPorts.isEmpty { try validateNetwork() } else { try validateEtcd() }
@@ -142,6 +156,7 @@ struct BenchCommand: AsyncParsableCommand {
     options.isSealed = sealed
     options.phases = try phases()
     options.actions = actions ?? options.actions
+    if isPrivate { return try await measurePrivate(options) }
     if let link { return try await measureLink(to: link, options) }
     let progress = Progress("bench")
     let report: BenchReport

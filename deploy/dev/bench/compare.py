@@ -82,6 +82,7 @@ def compare(options: argparse.Namespace) -> None:
         say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
         session.measure_round(index)
     session.measure_network(FILLED, "new")
+    session.measure_private_books()
     say(f"measured in {time.monotonic() - began:.0f} s")
 
     results = [table.judge(target, session.samples) for target in targets]

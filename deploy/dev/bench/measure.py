@@ -117,6 +117,26 @@ FILLED: Network = Network(
     "",
     (Phase("1.2 M actions", "--only memory --actions 1200000 --connections 384", {"memory": largest_megabytes}),),
 )
+# Needs no devnet, and runs while there is none.
+PROOFS: Phase = Phase(
+    "proofs",
+    "--private --clients 32",
+    {
+        "verifyUnits": lambda report: float(report["rangeProof"]["verifyUnits"]),
+        "proveUnits": lambda report: float(report["rangeProof"]["proveUnits"]),
+        "bookVerify": lambda report: float(report["books"][0]["verifySeconds"]),
+        "bookProve": lambda report: float(report["books"][0]["proveSeconds"]),
+        "bookMemory": lambda report: float(report["books"][0]["peakBytes"]) / 1e6,
+    },
+)
+BATCHES: Phase = Phase(
+    "finality",
+    "--private",
+    {
+        "p99Books": lambda report: float(report["finality"]["withBatches"]["p99Milliseconds"]),
+        "p99Quiet": lambda report: float(report["finality"]["withoutBatches"]["p99Milliseconds"]),
+    },
+)
 
 
 def load_faults(load: Report) -> list[str]:
@@ -185,6 +205,21 @@ class Session:
         with systems.etcd(self.executables["etcd"], self.directory) as ports:
             report = self.bench("etcd", load_faults, *(f"--etcd={port}" for port in ports))
         self.record("puts", "etcd", {"puts": report["transactionsPerSecond"]})
+
+    def measure_private_books(self) -> None:
+        """Once, since both phases repeat their measurements themselves."""
+        if any((name, "new") in self.wanted for name in PROOFS.figures):
+            say("  new, private books without a network")
+            self.measure_private(PROOFS)
+        if any((name, "new") in self.wanted for name in BATCHES.figures):
+            say("  new, orders beside a private book")
+            with systems.devnet(self.executables["new"], self.directory) as directory:
+                self.measure_private(BATCHES, "--dir", str(directory))
+
+    def measure_private(self, phase: Phase, *arguments: str) -> None:
+        name = f"new, private books, {phase.title}"
+        report = self.bench(name, lambda report: report.get("warnings", []), *arguments, *phase.arguments.split())
+        self.record(phase.title, "new", {figure: read(report) for figure, read in phase.figures.items()})
 
     def bench(self, name: str, faults: Callable[[Report], list[str]], *arguments: str) -> Report:
         command = [str(self.executables["new"]), "bench", "--json", f"--seconds={self.seconds}", *arguments]

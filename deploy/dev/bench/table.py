@@ -31,6 +31,10 @@ def against_no_fallback(title: str, figure: str, bound: Literal[">=", "<="], lim
     return Target("fallback", title, (f"{figure}On", "new"), (f"{figure}NoFallback", "new"), bound, limit)
 
 
+def at_most(row: str, title: str, figure: str, limit: int) -> Target:
+    return Target(row, title, (figure, "new"), None, "<=", Fraction(limit))
+
+
 THIRD: Fraction = Fraction(1, 3)
 TARGETS: tuple[Target, ...] = (
     against_release("single", "single-action transactions/s", "single", ">=", Fraction(3)),
@@ -63,6 +67,14 @@ TARGETS: tuple[Target, ...] = (
     against_no_fallback("tx/s, fallback on against off", "single", ">=", Fraction(95, 100)),
     against_no_fallback("  p50 at 1,000 tx/s, ms", "p50", "<=", Fraction(105, 100)),
     against_no_fallback("  p99 at 1,000 tx/s, ms", "p99", "<=", Fraction(105, 100)),
+    at_most("proofs", "verify 64 bits, in signatures", "verifyUnits", 25),
+    at_most("proofs", "prove 64 bits, in signatures", "proveUnits", 500),
+    at_most("proofs", "verify a book of 32 clients, s", "bookVerify", 1),
+    at_most("proofs", "prove a book of 32 clients, s", "bookProve", 40),
+    at_most("proofs", "  peak memory, MB", "bookMemory", 500),
+    Target(
+        "books", "p99 with batches against none, ms", ("p99Books", "new"), ("p99Quiet", "new"), "<=", Fraction(6, 5)
+    ),
 )
 ROWS: tuple[str, ...] = tuple(dict.fromkeys(target.row for target in TARGETS))
 
