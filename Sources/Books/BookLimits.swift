@@ -16,8 +16,10 @@ public enum BookLimits {
   public static let partBytes: Int = 120 << 10
   /// Enough for a full book in which every seat has changed.
   public static let parts: Int = 10
-  /// Openings that one book checks in a block, beside its clients' first attempts on their own seats.
+  /// Openings that one book checks in a block, beside its clients' first claims of their own seats.
   public static let openingsPerBlock: Int = 8
+  /// A batch waits at least this long for each active seat, whatever the book's spacing: four seconds for a full book.
+  public static let waitPerSeat: Timestamp = Duration64.second / 80
   /// 0.10 USD, for each sheet, part of a batch and opening.
   public static let fee: Amount = 100_000
 }

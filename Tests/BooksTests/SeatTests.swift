@@ -71,6 +71,21 @@ import Testing
     #expect(network.violations() == [])
   }
 
+  @Test func `ZK-2 ZK-8 A book has 320 seats, whose batch waits four seconds whatever the terms say`() {
+    let crowd = SimulatedNetwork("crowd", clock: VirtualClock(), traders: BookLimits.seats + 1)
+    let full = TestBook(on: crowd, seats: 0)
+    let admissions = crowd.traders.map {
+      crowd.submit(BookAction.admit(0, client: $0.publicKey).request, by: full.member)
+    }
+    let block = crowd.makeBlock()
+    #expect(admissions.compactMap(block.rejection(of:)) == [.limitReached])
+    #expect(full.takeSheet() == nil)
+    crowd.restart()
+    #expect(full.sheet?.deposits.count == 320)
+    #expect(full.send(.submit(0, BatchPart(sheet: 1, index: 0, count: 1, bytes: [0]))) == nil)
+    #expect(crowd.books.pending.map { $0.due - $0.admitted } == [4 * Duration64.second])
+  }
+
   @Test func `ZK-2 Only its client deposits in a seat, out of free cash, until it is opened`() {
     let alice = book.clients[0]
     #expect(book.send(.deposit(0, seat: 0, amount: 1), by: book.clients[1]) == .notAuthorized)
@@ -92,7 +107,7 @@ import Testing
     book.trade(1, market.call, lots: -1_000)
     #expect(book.commit() == nil)
     let marks = book.record.series.map { book.risk(of: $0).mark }
-    let (call, equity) = (book.record.series.firstIndex(of: market.call)!, book.share.equity(at: marks))
+    let (call, equity) = (sure(book.record.series.firstIndex(of: market.call)), book.share.equity(at: marks))
     #expect(book.share.lots[call] == -2_000)
     #expect(book.hedge(market.call, lots: 2_000) == nil)
     #expect(book.share.lots == [0, 0])

@@ -24,7 +24,7 @@ public struct SeatRecord: TableRecord, Hashable {
   public var notice: Timestamp?
   /// ZK-10: the equity of an opened seat that has not been paid. Nil while the seat is active.
   public var owed: Int128?
-  /// Whether the client has used its one free attempt to open the seat.
+  /// Whether the client has used its one free attempt to claim the seat.
   public var hasTriedOpening: Bool = false
 
   /// An empty seat in a term of so many series.

@@ -48,8 +48,9 @@ extension PrivateBooks {
   private mutating func payForOpening(of seat: SeatRecord, in book: BookID, from sender: PortSender, house: HousePort)
     throws(Rejection)
   {
-    // All of a client's money may be in the pool, so its first attempt is free, and nobody can crowd it out.
-    if sender.account == seat.account, !seat.hasTriedOpening {
+    // All of a client's money may be in the pool, so its first claim is free, and nobody can crowd it out. An open book has no
+    // free attempts, since its member could admit itself again and again.
+    if sender.account == seat.account, !seat.hasTriedOpening, self.book(book)?.closure != nil {
       seats.update(SeatKey(book, seat.number)) { $0.hasTriedOpening = true }
       return
     }

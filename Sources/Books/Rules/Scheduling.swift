@@ -37,7 +37,7 @@ extension PrivateBooks {
     try house.payFee(BookLimits.fee, from: book.member)
     if part.index == 0 { removeParts(of: book.number) }
     parts.put(part, for: PartKey(book.number, part.index))
-    if part.index + 1 == part.count { enqueue(endingWith: part, for: book, house: house) }
+    if part.index + 1 == part.count { enqueue(endingWith: part, for: book, seats: sheet.deposits.count, house: house) }
   }
 
   func storedBytes(of book: BookID) -> [UInt8] {
@@ -54,7 +54,8 @@ extension PrivateBooks {
 
   // MARK: The queue
 
-  private mutating func enqueue(endingWith last: BatchPart, for book: BookRecord, house: HousePort) {
+  private mutating func enqueue(endingWith last: BatchPart, for book: BookRecord, seats: Int, house: HousePort) {
+    let wait: Timestamp = max(book.terms.spacing, Timestamp(seats) * BookLimits.waitPerSeat)
     var record: BatchQueue = queue[SingletonKey()] ?? BatchQueue()
     let start: Timestamp = Mutant.has(.bookQueueUnspaced) ? house.time : max(house.time, record.lastDue)
     var heading: WireWriter = WireWriter(capacity: 64)
@@ -62,7 +63,7 @@ extension PrivateBooks {
     heading.write(book.number)
     heading.write(last.sheet)
     let batch: PendingBatch = PendingBatch(
-      book: book.number, sheet: last.sheet, admitted: house.time, due: start.saturatingAdding(book.terms.spacing),
+      book: book.number, sheet: last.sheet, admitted: house.time, due: start.saturatingAdding(wait),
       parts: last.count,
       digest: Blake2b.hash(domain: "novation/book-batch/v1", heading.bytes, storedBytes(of: book.number)))
     record.pending.append(batch)

@@ -31,6 +31,12 @@ extension BookTerms {
     claimPeriod: Duration64.minute, spacing: Duration64.second, reserve: dollars(10_000))
 }
 
+/// For what the fixture itself has set up.
+func sure<Value>(_ value: Value?, file: StaticString = #file, line: UInt = #line) -> Value {
+  guard let value else { preconditionFailure("the test's setup went wrong", file: file, line: line) }
+  return value
+}
+
 final class TestBook {
   /// A seat's state that its client has signed.
   struct Offer {
@@ -68,7 +74,7 @@ final class TestBook {
 
   // MARK: Reading
 
-  var record: BookRecord { network.books.book(number)! }
+  var record: BookRecord { sure(network.books.book(number)) }
   var sheet: SheetRecord? { network.books.sheet(of: number) }
   var pool: PoolState {
     var house = network.house
@@ -80,13 +86,13 @@ final class TestBook {
   func seat(_ seat: SeatNumber) -> SeatRecord? { network.books.seat(seat, of: number) }
 
   /// Per lot, at present.
-  func risk(of series: InstrumentID) -> SeriesRisk { try! network.house.prices(of: [series]).series[0] }
+  func risk(of series: InstrumentID) -> SeriesRisk { sure(try? network.house.prices(of: [series])).series[0] }
 
   /// With the trades that are signed and not yet committed.
-  func position(_ seat: SeatNumber) -> SeatPosition { (offers[seat]?.openings ?? openings[seat]!).position }
+  func position(_ seat: SeatNumber) -> SeatPosition { (offers[seat]?.openings ?? sure(openings[seat])).position }
 
   /// Of the committed state.
-  func opening(_ seat: SeatNumber) -> PublishedOpening { openings[seat]!.published() }
+  func opening(_ seat: SeatNumber) -> PublishedOpening { sure(openings[seat]).published() }
 
   // MARK: Actions
 
@@ -119,7 +125,7 @@ final class TestBook {
   /// The seat buys the signed lots from the member, at the mark unless a price per lot is given.
   func trade(_ seat: SeatNumber, _ series: InstrumentID, lots: Quantity, price: Amount? = nil) {
     var net = position(seat).net
-    net[record.series.firstIndex(of: series)!] += lots
+    net[sure(record.series.firstIndex(of: series))] += lots
     sign(
       seat, SeatPosition(cash: position(seat).cash - Int128(lots) * Int128(price ?? risk(of: series).mark), net: net))
   }
@@ -130,7 +136,7 @@ final class TestBook {
     change: (inout SeatState) -> Void = { _ in }
   ) {
     let openings = SeatOpenings(position ?? self.position(seat), seed: nextSeed())
-    let (stored, last) = (self.seat(seat)!, offers[seat]?.signed.state)
+    let (stored, last) = (sure(self.seat(seat)), offers[seat]?.signed.state)
     var state = SeatState(
       chain: network.chain, book: number, seat: seat, term: record.term, series: record.series.map(\.raw),
       sequence: (last?.sequence ?? stored.sequence) + 1, deadline: network.clock.now + 3 * Duration64.hour,
@@ -154,12 +160,12 @@ final class TestBook {
   /// Of the active seats, with the offers applied.
   private var latest: [(seat: SeatNumber, openings: SeatOpenings)] {
     network.books.seats(of: number).filter(\.isActive).map {
-      ($0.number, offers[$0.number]?.openings ?? openings[$0.number]!)
+      ($0.number, offers[$0.number]?.openings ?? sure(openings[$0.number]))
     }
   }
 
   private func rolled(_ openings: SeatOpenings) -> SeatOpenings {
-    record.payoffs.map { openings.rolled(payoffs: $0, series: sheet!.series.count)! } ?? openings
+    record.payoffs.map { sure(openings.rolled(payoffs: $0, series: sure(sheet).series.count)) } ?? openings
   }
 
   /// All offers against the present sheet, for `BatchJudge.clearText`.
@@ -168,7 +174,8 @@ final class TestBook {
     proof.write(latest.map(\.openings))
     return BookBatch(
       states: offers.sorted { $0.key < $1.key }.map(\.value.signed),
-      totals: BookTotals(of: latest.map { rolled($0.openings) }, series: sheet!.series.count)!, transfer: transfer,
+      totals: sure(BookTotals(of: latest.map { rolled($0.openings) }, series: sure(sheet).series.count)),
+      transfer: transfer,
       proof: proof.bytes)
   }
 
@@ -183,7 +190,8 @@ final class TestBook {
 
   func batchCase(_ batch: BookBatch) -> BatchCase {
     BatchCase(
-      chain: network.chain, book: record, sheet: sheet!, seats: network.books.seats(of: number), batch: batch.wireBytes)
+      chain: network.chain, book: record, sheet: sure(sheet), seats: network.books.seats(of: number),
+      batch: batch.wireBytes)
   }
 
   /// Sends the parts, and returns why the first was refused.
