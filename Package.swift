@@ -388,6 +388,13 @@ let shell: [Target] = [
       "APIModel", "BookProofs", "Books", "Clearing", "Client", "Interchain", "Ledger", "Platform", "Primitives",
       "Sodium", "Wire",
     ]),
+  tests(
+    of: "BookWallet",
+    [
+      "BookProofs", "Books", "Clearing", "Client", "Execution", "FuzzTargets", "Interchain", "InterchainSimulator",
+      "Platform",
+      "Primitives", "Sodium", "TestSupport", "Wire",
+    ], settings: unoptimised),
   module(
     "Maintenance",
     [

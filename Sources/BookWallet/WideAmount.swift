@@ -11,7 +11,7 @@ public enum WideAmount {
     return "\(amount < 0 ? "-" : "")\(padded.dropLast(Decimal.moneyScale)).\(padded.suffix(Decimal.moneyScale))"
   }
 
-  /// For people: "-1,234.5 USD".
+  /// For people: "-1234.5 USD".
   public static func text(_ amount: some BinaryInteger) -> String { HumanText.decimal(plain(amount)) + " USD" }
 }
 
