@@ -404,7 +404,8 @@ let shell: [Target] = [
   module(
     "DevTools",
     [
-      "APIModel", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Coin", "Consensus", "Execution", "Gossip",
+      "APIModel", "BookProofs", "BookWallet", "Books", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Coin",
+      "Consensus", "Execution", "Gossip",
       "Governance", "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica",
       "Simulator", "SmileFit", "Sodium", "StateSync", "Storage", "Threshold", "Training", "Transport", "Tuning", "Wire",
       "Interchain", "InterchainSimulator", "Links", "Relay", "Segments", "ShardServices", "Shards",
