@@ -30,7 +30,6 @@ extension DevnetBook {
   /// batch with one unit less withdrawn against the same sheet, which shows that this unit was the reason.
   public func overdraw(seat: UInt32, progress: @escaping (String) -> Void) async throws -> [Attempt] {
     let lock: WalletLock = try member.lockForProving()
-    defer { lock.release() }
     let sender: BatchSender = BatchSender(api: api, wallet: member, key: memberKey)
     let state: BookState = try await sender.takeSheet()
     let pool: PoolHoldings = try await sender.pool(of: state)
@@ -64,6 +63,7 @@ extension DevnetBook {
           height: outcome.height, refusal: outcome.refusal?.name, file: file))
       if outcome.refusal == nil { break }
     }
+    lock.release()
     return attempts
   }
 }
