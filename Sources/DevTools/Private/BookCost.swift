@@ -27,18 +27,18 @@ public struct BookCost: Codable, Sendable {
   static func measure(clients: Int, progress: @Sendable (String) -> Void) async throws -> BookCost {
     var book: SyntheticBook = try SyntheticBook()
     for seat in 0..<clients {
-      progress("\(clients) clients: signing the state of seat \(seat)")
+      progress("book of \(clients): signing the state of seat \(seat)")
       book.addSeat()
     }
     var batch: BookBatch = try book.unprovenBatch()
     let start: Instant = Clock.monotonic
     let prover: BookProver = try BookProver(
       book.batchCase(batch.wireBytes).statement(), openings: book.openings, seed: .random(32))
-    progress("\(clients) clients: proving")
-    batch.proof = await ParallelProver.prove(prover) { progress("\(clients) clients: proving, \($0) of \($1)") }
+    progress("book of \(clients): proving")
+    batch.proof = await ParallelProver.prove(prover) { progress("book of \(clients): proving, \($0) of \($1)") }
     let proving: Int64 = Clock.monotonic - start
 
-    progress("\(clients) clients: verifying")
+    progress("book of \(clients): verifying")
     let bytes: [UInt8] = batch.wireBytes
     let times: [Int64] = try (0..<verifications).map { _ in
       let start: Int64 = ProcessFigures.threadProcessorTime

@@ -42,6 +42,8 @@ public struct FinalityBench: Codable, Sendable {
 
   /// Allowed for a window beyond the book's spacing: the parts must become final, and the outcome be read.
   private static let slack: Int64 = Duration64.second / 2
+  /// With fewer pairs of windows, drawing them again understates the noise.
+  private static let pairsMin: Int = 8
 
   public static func measure(
     _ options: BenchOptions, clients: Int, batches: Int, progress: @escaping @Sendable (String) -> Void
@@ -60,10 +62,11 @@ public struct FinalityBench: Codable, Sendable {
 
     var phases: BenchPhases = BenchPhases(bench, traders: traders.dropLast(1 + clients))
     let rate: Double = options.rate ?? standardRate
-    let length: Int64 = Bench.warmup + Int64(2 * batches) * (BenchBook.terms.spacing + slack)
+    // Orders for one more window keep a single late batch from outlasting them.
+    let length: Int64 = Bench.warmup + Int64(2 * batches + 1) * (BenchBook.terms.spacing + slack)
     let seconds: Double = Double(length) / Double(Duration64.second)
     let plan: LoadPlan = LoadPlan(
-      endpoints: bench.network.endpoints, scripts: try await phases.sign(rate * seconds, spare: 20, seconds: seconds),
+      endpoints: bench.network.endpoints, scripts: try await phases.sign(rate * seconds, spare: 2, seconds: seconds),
       pacing: .open(perSecond: rate), seconds: seconds)
     async let load: LoadOutcome = plan.run { _ in }
     let windows: [(loaded: Window, quiet: Window)] = try await alternate(
@@ -116,6 +119,8 @@ public struct FinalityBench: Codable, Sendable {
     warnings = outcome.warnings(of: "orders")
     // These would be the slowest, so leaving them out flatters the figures.
     if outcome.busy + outcome.unknown > 0 { warnings.append("\(outcome.busy + outcome.unknown) orders got no receipt") }
+    if outcome.rejected > outcome.sent / 20 { warnings.append("\(outcome.rejected) transactions were rejected") }
+    if covered.count < Self.pairsMin { warnings.append("the interval needs at least \(Self.pairsMin) batches") }
     if covered.count < windows.count {
       warnings.append("batches were so late that the orders lasted for only \(covered.count) of \(windows.count)")
     }
