@@ -189,7 +189,7 @@ let tested: [Target] = [
     of: "Books",
     [
       "BookProofs", "Clearing", "Execution", "Interchain", "InterchainSimulator", "Ledger", "Primitives", "Sodium",
-      "Wire",
+      "StateSync", "TestSupport", "Wire",
     ], settings: unoptimised),
   tests(of: "Outage", ["Ledger", "Wire", "Primitives"]),
   tests(
@@ -210,9 +210,9 @@ let tested: [Target] = [
   tests(
     of: "Replica",
     [
-      "Clearing", "CommitteeKey", "Consensus", "Curve", "Election", "Execution", "Gossip", "Governance", "Ledger",
-      "Primitives", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "TestSupport", "Threshold", "Tuning",
-      "Wire",
+      "BookProofs", "Books", "Clearing", "CommitteeKey", "Consensus", "Curve", "Election", "Execution", "Gossip",
+      "Governance", "Ledger", "Primitives", "SealQueue", "Sealing", "Sodium", "StateSync", "Storage", "TestSupport",
+      "Threshold", "Tuning", "Wire",
     ]),
   tests(
     of: "Shards",

@@ -93,6 +93,24 @@ import Wire
     #expect(network.violations() == [])
   }
 
+  @Test func `ZK-10 Each book has its own eight openings in a block`() {
+    let books = [book, TestBook(on: network, number: 1), TestBook(on: network, number: 2)]
+    var wrong = book.opening(0)
+    wrong.position.cash += 1
+    func open(_ number: BookID, _ opening: PublishedOpening) -> Digest {
+      network.submit(BookAction.open(number, seat: 0, opening, .none).request, by: book.member)
+    }
+    // Books 0 and 1 take turns, so a shared count would stop both after four.
+    let failures = (0..<16).map { open($0 % 2, wrong) }
+    let honest = books.map { open($0.number, $0.opening(0)) }
+    let block = network.makeBlock()
+    #expect(failures.map(block.rejection(of:)) == Array(repeating: .badOpening, count: 16))
+    #expect(honest.map(block.rejection(of:)) == [.limitReached, .limitReached, nil])
+    #expect(books.map { $0.seat(0)?.isActive } == [true, true, false])
+    #expect([books[0].open(0), books[1].open(0)] == [nil, nil])
+    #expect(network.violations() == [])
+  }
+
   @Test func `ZK-10 A member pays for opening a seat of its own`() {
     book.admit(book.member, deposit: 0)
     let cash = network.cash(book.member.account)

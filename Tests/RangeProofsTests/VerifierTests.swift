@@ -75,6 +75,20 @@ import Testing
     #expect(!RangeVerifier.verify(pair))
   }
 
+  /// A private book is verified in this form.
+  @Test(arguments: [1, 2]) func `RANGE-4: errors of two implicit proofs do not cancel`(fromEnd: Int) throws {
+    let statement = try Statement(bits: 8, [3])
+    let proof = statement.implicitProof()
+    func holds(_ pair: [RangeProof]) throws -> Bool {
+      let equation = try #require(RangeVerifier.equation(implicit: pair.map { ($0, statement.transcript) }))
+      let sums = equation.weights.map { RistrettoPoint.sum($0, statement.commitments.map(\.point)) }
+      return sums.reduce(equation.remainder, +).isIdentity
+    }
+    let element = proof.elements.count - fromEnd
+    #expect(try holds([proof, proof]))
+    #expect(try !holds([proof.shifting(element, by: .one), proof.shifting(element, by: -.one)]))
+  }
+
   @Test func `RANGE-4: the weights depend on every byte of every proof`() throws {
     let statement = try Statement(bits: 8, [3])
     let proof = statement.implicitProof()
