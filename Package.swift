@@ -134,6 +134,12 @@ let cores: [Target] = [
       "Primitives",
       "Segments", "Shards", "Sodium", "Swaps", "Threshold", "Wire",
     ]),
+  module(
+    "BookSimulator",
+    [
+      "BookProofs", "Books", "Clearing", "Consensus", "Execution", "Gossip", "InterchainSimulator", "Ledger",
+      "Primitives", "Reference", "Sodium", "Wire",
+    ]),
   module("Training", ["Primitives", "Simulator", "Sodium", "Tuning"]),
 ]
 
@@ -240,6 +246,7 @@ let tested: [Target] = [
       "Clearing", "Consensus", "Execution", "Gossip", "Governance", "Interchain", "InterchainSimulator", "Ledger",
       "Primitives", "SealQueue", "Shards", "Simulator", "Sodium", "TestSupport", "Wire",
     ], settings: unoptimised),
+  tests(of: "BookSimulator", ["TestSupport"], settings: unoptimised),
   tests(of: "Training", ["Primitives", "Simulator", "Tuning"], settings: unoptimised),
   tests(
     of: "Simulator",
@@ -252,8 +259,8 @@ let tested: [Target] = [
 let mutants: Target = .testTarget(
   name: "MutantTests",
   dependencies: [
-    "BookProofs", "Clearing", "Curve", "Governance", "InterchainSimulator", "Ledger", "Outage", "Primitives",
-    "RangeProofs", "Reference", "Simulator", "Sodium", "Tuning", "Wire",
+    "BookProofs", "BookSimulator", "Clearing", "Curve", "Governance", "InterchainSimulator", "Ledger", "Outage",
+    "Primitives", "RangeProofs", "Reference", "Simulator", "Sodium", "Tuning", "Wire",
   ],
   swiftSettings: strict)
 
@@ -422,7 +429,7 @@ let shell: [Target] = [
       "APIModel", "Clearing", "Client", "Consensus", "DevTools", "Execution", "Feeder", "Governance", "Maintenance",
       "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Server", "Simulator", "Sodium", "Survival",
       "Verifier", "Training", "Tuning", "Wire",
-      "Interchain", "InterchainSimulator", "Ledger", "Swaps",
+      "BookSimulator", "Interchain", "InterchainSimulator", "Ledger", "Swaps",
       "Segments", "Shards", "ShardServices",
       "Links", "Relay", "Threshold",
       "BookProofs", "BookWallet", "Books",

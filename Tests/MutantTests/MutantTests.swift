@@ -80,6 +80,7 @@ enum Arena: Sendable {
   case rangeProof(RangeForgery)
   /// A false statement about a private book; the seed is not used.
   case statement(StatementScenario)
+  case book(BookScenario)
 
   var unhelped: Arena {
     switch self {
@@ -88,7 +89,7 @@ enum Arena: Sendable {
     case .upgrade: .upgrade(.none)
     case .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
-    case .resharing, .rekey, .lostShares, .market, .scripted, .statement, .rangeProof, .interchain: self
+    case .resharing, .rekey, .lostShares, .market, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
   }
 
@@ -120,6 +121,7 @@ enum Arena: Sendable {
     case .rangeProof(let forgery): return forgery.violation()
     case .interchain(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .statement(let scenario): return scenario.violation()
+    case .book(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .surfaces:
       var scenario = SurfaceScenario(seed: seed)
       return scenario.run().violations.first?.description
@@ -203,7 +205,9 @@ extension Mutant {
     case .bookCashTotalUnchecked: .statement(.falseCash)
     case .bookLotTotalUnchecked: .statement(.falseLots)
     case .bookStatementUnbound: .statement(.replayOnAnotherChain)
-    default: InterchainScenario.killers[self].map(Arena.interchain) ?? .network(.none)
+    default:
+      InterchainScenario.killers[self].map(Arena.interchain) ?? BookScenario.killers[self].map(Arena.book)
+        ?? .network(.none)
     }
   }
 
@@ -219,6 +223,8 @@ extension Mutant {
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
     .seedNotRenewed: 6, .epochIgnoresTime: 2,
     .undoForgetsChange: 2, .stalledChainNotCut: 5,
+    .seatWithdrawalFalls: 2, .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6,
+    .openingLeavesShareUncovered: 3, .bookLiquidationIgnored: 2,
   ]
 }
 
@@ -254,6 +260,13 @@ extension Mutant {
     if seed != mutant.seed { print("\(mutant): the seed is now \(seed), no longer \(mutant.seed): \(rule)") }
     let sound = mutant.arena.violation(seed: seed, with: nil)
     #expect(sound == nil, "without a mutant, seed \(seed): \(sound ?? "")")
+  }
+
+  /// A mutant without an arena gets plain storms, which have no private books.
+  @Test func everyMutantOfPrivateBooksHasAnArena() {
+    for mutant in Mutant.allCases.drop(while: { $0 != .rangeCommitmentsUnbound }) {
+      if case .network(.none) = mutant.arena { Issue.record("\(mutant) has no arena") }
+    }
   }
 
   /// `NOVATION_CAMPAIGN=300` gives each mutant so many fresh seeds, from `NOVATION_SEED` on.

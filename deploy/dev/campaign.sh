@@ -4,6 +4,7 @@
 #                                                  all Twins scenarios of three views; both go on where they stopped
 #   deploy/dev/campaign.sh succession [SEEDS]          committees that change hundreds of times an hour (default 2000 seeds)
 #   deploy/dev/campaign.sh interchain [SEEDS] [FIRST]  swaps, linked networks and shards under faults (default 10000 seeds)
+#   deploy/dev/campaign.sh books [SEEDS] [FIRST]       private books against their model (default 2000 seeds)
 #   deploy/dev/campaign.sh mutants [SEEDS] [FIRST]     kills every mutant with fresh seeds, at most SEEDS each (default 300)
 #   deploy/dev/campaign.sh crash [FACTOR]              disk images of crashes: FACTOR x 1,600 images, and rot (default 13)
 #   deploy/dev/campaign.sh fuzz [SECONDS] [TARGET...]  libFuzzer with AddressSanitizer, SECONDS for each target (default 600)
@@ -37,6 +38,12 @@ interchain() {
   [ -x .build/novation ] || refuse "no .build/novation: run make build first"
   say "swaps, links and shards, ${1:-10000} seeds from ${2:-1} on"
   nice -n 10 .build/novation simulate --interchain --seeds "${1:-10000}" --seed "${2:-1}"
+}
+
+books() {
+  [ -x .build/novation ] || refuse "no .build/novation: run make build first"
+  say "private books, ${1:-2000} seeds from ${2:-1} on"
+  nice -n 10 .build/novation simulate --private --seeds "${1:-2000}" --seed "${2:-1}"
 }
 
 mutants() {
@@ -86,15 +93,16 @@ run_fuzzer() (
 )
 
 case "${1:-}" in
-simulate | succession | interchain | mutants | crash | fuzz | texts) "$@" ;;
+simulate | succession | interchain | books | mutants | crash | fuzz | texts) "$@" ;;
 "")
   simulate
   succession
   interchain
+  books
   mutants
   crash
   fuzz
   texts
   ;;
-*) refuse "usage: deploy/dev/campaign.sh [simulate [HOURS] | succession [SEEDS] | interchain [SEEDS] [FIRST] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...]]" ;;
+*) refuse "usage: deploy/dev/campaign.sh [simulate [HOURS] | succession [SEEDS] | interchain [SEEDS] [FIRST] | books [SEEDS] [FIRST] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...]]" ;;
 esac

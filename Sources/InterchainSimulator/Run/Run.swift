@@ -1,19 +1,21 @@
 // What all parts of one run share: its step, its chance, and its findings.
 
-import Primitives
+package import Primitives
 
-struct Dice {
+package struct Dice {
   private var random: SeededRandom
 
-  init(_ random: SeededRandom) { self.random = random }
+  package init(_ random: SeededRandom) { self.random = random }
 
-  mutating func chance(_ percent: Int) -> Bool { random.below(100) < percent }
+  package mutating func chance(_ percent: Int) -> Bool { random.below(100) < percent }
 
-  mutating func number<Number: FixedWidthInteger>(in range: ClosedRange<Number>) -> Number {
+  package mutating func number<Number: FixedWidthInteger>(in range: ClosedRange<Number>) -> Number {
     range.lowerBound + Number(random.below(UInt64(range.upperBound - range.lowerBound) + 1))
   }
 
-  mutating func pick<Element>(_ elements: [Element]) -> Element { elements[Int(random.below(UInt64(elements.count)))] }
+  package mutating func pick<Element>(_ elements: [Element]) -> Element {
+    elements[Int(random.below(UInt64(elements.count)))]
+  }
 }
 
 final class Run {

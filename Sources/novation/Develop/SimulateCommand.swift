@@ -53,6 +53,8 @@ struct SimulateCommand: AsyncParsableCommand {
   var frontRunning: Bool = false
   @Flag(help: "Simulate swaps, linked networks and shards instead, under faults and adversaries.")
   var interchain: Bool = false
+  @Flag(name: .customLong("private"), help: "Simulate private books instead, against their plain-text model.")
+  var privateBooks: Bool = false
   @Option(help: "Parallel runs. (default: one per processor)") var jobs: Int?
   @Option(help: "Forecast finality instead, for the validators and latencies in this file.", completion: .file())
   var topology: String?
@@ -92,10 +94,12 @@ struct SimulateCommand: AsyncParsableCommand {
       throw ValidationError("--front-running takes only --seed, --seeds, --validators, --jobs and --json.")
     }
     let shapesNetwork: Bool = family != nil || validators != nil || asynchronous || fallback != nil || duration != nil
-    guard !interchain || !(isOtherKind || shapesNetwork || frontRunning || campaign != nil || hours != nil) else {
-      throw ValidationError("--interchain takes only --seed, --seeds, --jobs and --json.")
+    if let flag: String = interchain ? "--interchain" : privateBooks ? "--private" : nil {
+      guard !(isOtherKind || shapesNetwork || frontRunning || campaign != nil || hours != nil),
+        interchain != privateBooks
+      else { throw ValidationError("\(flag) takes only --seed, --seeds, --jobs and --json.") }
+      guard seeds ?? 1 <= 100_000 else { throw ValidationError("\(flag) runs at most 100000 seeds.") }
     }
-    guard !interchain || seeds ?? 1 <= 100_000 else { throw ValidationError("--interchain runs at most 100000 seeds.") }
     guard seeds == nil || hours == nil else { throw ValidationError("Give either --seeds or --hours.") }
   }
 
@@ -122,6 +126,7 @@ struct SimulateCommand: AsyncParsableCommand {
 
   func run() async throws {
     if interchain { return try simulateInterchain() }
+    if privateBooks { return try simulatePrivateBooks() }
     if frontRunning { return try measureFrontRunning() }
     if let topology { return try forecast(topology) }
     if let operations { return try judge(operations) }

@@ -1,0 +1,140 @@
+// What the model of private books takes from the clearing engine, and the payments and transfers that it makes there.
+
+public import Clearing
+public import Primitives
+
+public struct PlainAccount: Sendable {
+  /// Cash less the entry values of futures.
+  public var netCash: Int128 = 0
+  public var lots: [InstrumentID: Quantity] = [:]
+  /// The entry values of all futures. They only decide whether a pool has the cash for a payment.
+  public var entries: Int128 = 0
+  public var isInMarginCall: Bool = false
+  public var isInLiquidation: Bool = false
+
+  public init() {}
+
+  var cash: Int128 { netCash + entries }
+}
+
+/// The engine after a block, as it would be if no book had done anything in that block.
+public struct PlainMarket: Sendable {
+  public var time: Timestamp = 0
+  public var completedRound: Bool = false
+  public var index: Price = 0
+  /// R of Z4, in 1e-6.
+  public var priceRange: Int64 = 0
+  /// By expiry: every listed series that has not expired.
+  public var prices: [Timestamp: TermPrices] = [:]
+  /// By expiry.
+  public var settlementPrices: [Timestamp: Price] = [:]
+  public var accounts: [AccountID: PlainAccount] = [:]
+
+  public init() {}
+
+  public subscript(id: AccountID) -> PlainAccount {
+    get { accounts[id] ?? PlainAccount() }
+    set { accounts[id] = newValue }
+  }
+
+  /// Stale or not. Nil once the series have expired.
+  public func prices(of series: [InstrumentID]) -> TermPrices? {
+    guard let first = series.first, var term = prices[first.expiry] else { return nil }
+    term.series = series.compactMap { id in term.series.first { $0.instrument == id } }
+    return term.series.count == series.count ? term : nil
+  }
+
+  func usablePrices(of series: [InstrumentID]) throws(Rejection) -> TermPrices {
+    guard let term = prices(of: series) else { throw Rejection(.instrumentNotOpen) }
+    try require(term.isFresh, .stalePrice)
+    try require(!term.isDegraded, .degradedSurface)
+    return term
+  }
+
+  /// Rule 28
+  func payoffs(of series: [InstrumentID]) -> [Amount]? {
+    guard let price = settlementPrices[series[0].expiry] else { return nil }
+    return series.map { max(0, $0.kind == .put ? $0.strike - price : price - $0.strike) / 1_000 }
+  }
+
+  /// Rules 20, 22 and 23 for a pool, which has one expiry and no orders, with the default risk parameters. Nil while its
+  /// positions await their settlement price.
+  public func margin(of id: AccountID) -> (equity: Int128, initial: Int128, maintenance: Int128)? {
+    let account: PlainAccount = self[id]
+    guard let series = account.lots.isEmpty ? [] : prices(of: Array(account.lots.keys))?.series else { return nil }
+    func up(_ millionths: Int128) -> Int128 { (millionths + 999_999) / 1_000_000 }
+    func moved(_ move: Int64) -> Int128 { (Int128(index) * Int128(1_000_000 + move) / 1_000_000 + 500) / 1_000 }
+    var (equity, delta, shortLots, haircut): (Int128, Int128, Int128, Int128) = (account.netCash, 0, 0, 0)
+    var changes: [Int128] = Array(repeating: 0, count: 40)
+    for risk in series {
+      let lots: Int128 = Int128(account.lots[risk.instrument] ?? 0)
+      equity += lots * Int128(risk.mark)
+      for scenario in 0..<40 { changes[scenario] += lots * Int128(risk.values[scenario] - risk.mark) }
+      let slope: Int128 = Int128(risk.values[16] - risk.values[10]) * 1_000_000
+      delta += lots * (slope / (moved(priceRange / 4) - moved(-priceRange / 4)))
+      guard risk.instrument.kind != .future else { continue }
+      shortLots += max(0, -lots)
+      haircut += max(0, lots) * Int128(risk.longCharge)
+    }
+    let worst: Int128 = -changes.reduce(0, min)
+    let short: Int128 = up(shortLots * Int128(index / 1_000) * 5_000)
+    let (dollars, full): (Int128, Int128) = (up(abs(delta) * Int128(index / 1_000)), 200_000_000_000_000)
+    let charge: Int128 = up(dollars * 10_000) + min((dollars * dollars + full - 1) / full, (dollars + 9) / 10)
+    return (equity, worst + short + charge + haircut, up(worst * 800_000) + up(short * 600_000) + (charge + 1) / 2)
+  }
+
+  /// Rule 3. Members are taken to be rich, and clients to hold no public positions.
+  func requireFree(_ amount: Int128, of id: AccountID) throws(Rejection) {
+    try require(isFresh(id), .stalePrice)
+    guard id.isPool, let margin = margin(of: id) else { return }
+    try require(margin.equity - amount >= margin.initial, .insufficientMargin)
+  }
+
+  mutating func pay(_ amount: Int128, from payer: AccountID, to payee: AccountID) throws(Rejection) {
+    try require(amount > 0 && amount <= self[payer].cash, .badAmount)
+    try requireFree(amount, of: payer)
+    move(amount, from: payer, to: payee)
+  }
+
+  mutating func move(_ amount: Int128, from payer: AccountID, to payee: AccountID) {
+    self[payer].netCash -= amount
+    self[payee].netCash += amount
+  }
+
+  /// P1 to P3
+  mutating func transfer(_ transfer: PlainTransfer, from member: AccountID, to pool: AccountID) throws(Rejection) {
+    guard !transfer.positions.isEmpty else {
+      if transfer.cash > 0 { try pay(Int128(transfer.cash), from: member, to: pool) }
+      if transfer.cash < 0 { try pay(Int128(-transfer.cash), from: pool, to: member) }
+      return
+    }
+    guard let term = prices(of: transfer.positions.map(\.instrument)) else { throw Rejection(.instrumentNotOpen) }
+    try require(term.isFresh && isFresh(member), .stalePrice)
+    try require(!self[pool].isInMarginCall && !self[pool].isInLiquidation, .marginCall)
+    if let margin = margin(of: pool) { try require(margin.equity >= margin.maintenance, .marginCall) }
+    let cashBefore: Int128 = self[pool].cash
+    for (position, risk) in zip(transfer.positions, term.series) {
+      buy(position.quantity, of: risk, for: pool)
+      buy(-position.quantity, of: risk, for: member)
+    }
+    move(Int128(transfer.cash), from: member, to: pool)
+    try require(self[pool].cash >= min(0, cashBefore), .badAmount)
+    try requireFree(0, of: pool)
+  }
+
+  private mutating func buy(_ lots: Quantity, of risk: SeriesRisk, for id: AccountID) {
+    let held: Quantity = self[id].lots[risk.instrument] ?? 0
+    self[id].netCash -= Int128(lots) * Int128(risk.mark)
+    self[id].lots[risk.instrument] = held + lots == 0 ? nil : held + lots
+    guard risk.instrument.kind == .future else { return }
+    let closed: Quantity = held.signum() == -lots.signum() ? min(abs(held), abs(lots)) : 0
+    if closed > 0 { self[id].entries -= self[id].entries * Int128(closed) / Int128(abs(held)) }
+    self[id].entries += Int128(lots - lots.signum() * closed) * Int128(risk.mark)
+  }
+
+  private func isFresh(_ id: AccountID) -> Bool { self[id].lots.keys.allSatisfy { prices[$0.expiry]?.isFresh == true } }
+}
+
+func require(_ condition: Bool, _ code: RejectionCode) throws(Rejection) {
+  if !condition { throw Rejection(code) }
+}
