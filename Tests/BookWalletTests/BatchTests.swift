@@ -84,12 +84,4 @@ import Testing
     try await desk.commit()
     #expect(try desk.state().book.lots == [200])
   }
-
-  @Test func theHedgeMovesWholeSteps() {
-    let instrument = InstrumentID(raw: 1)
-    func hedge(_ held: Quantity, to wanted: Quantity) -> [Quantity] {
-      PoolHoldings([.init(instrument: instrument, lots: held, step: 10)]).hedge(to: [wanted]).map(\.quantity)
-    }
-    #expect(hedge(20, to: 55) == [30] && hedge(20, to: -15) == [-30] && hedge(20, to: 29) == [])
-  }
 }

@@ -93,9 +93,8 @@ final class Desk {
 
   func draft(without: Set<SeatNumber> = []) throws -> BatchDraft {
     let state = try state()
-    let pool = try #require(state.sheet).series.map {
-      PoolHoldings.Holding(instrument: $0, lots: network.lots(state.book.pool, $0), step: 1)
-    }
+    let series = try #require(state.sheet).series
+    let pool = Dictionary(uniqueKeysWithValues: series.map { ($0, network.lots(state.book.pool, $0)) })
     return try member.draft(state: state, pool: PoolHoldings(pool), without: without)
   }
 

@@ -100,8 +100,9 @@ extension MemberWallet {
     }
     guard proven.count == seats.count, let totals: BookTotals = BookTotals(of: proven, series: sheet.series.count)
     else { throw CommandFailure(.failed, "the seats' totals are too large for a batch") }
+    let hedge: [MovedPosition] = pool?.hedge(to: totals.lots, of: sheet.series) ?? []
     let batch: BookBatch = BookBatch(
-      states: states, totals: totals, transfer: PoolTransfer(positions: pool?.hedge(to: totals.lots) ?? [], cash: cash),
+      states: states, totals: totals, transfer: PoolTransfer(positions: hedge, cash: cash),
       proof: [])
     let statement: BookStatement = try statement(of: batch, sheet: sheet, state: state)
     return BatchDraft(

@@ -13,6 +13,8 @@ public import Sodium
 import Wire
 
 public struct BatchSender: Sendable {
+  private static let positionsTable: TableID = TableID(3)
+
   private let api: NodeAPI
   private let wallet: MemberWallet
   private let key: SigningKey
@@ -54,20 +56,14 @@ public struct BatchSender: Sendable {
   /// leaves risk in the member's share, which the network margins.
   public func pool(of state: BookState) async throws(CommandFailure) -> PoolHoldings {
     let series: [InstrumentID] = state.sheet?.series ?? state.book.series
-    let names: [RecordName] = series.flatMap {
-      [RecordName(Self.positions, PositionKey(state.book.pool, $0)), RecordName(Self.instruments, $0)]
-    }
+    let names: [RecordName] = series.map { RecordName(Self.positionsTable, PositionKey(state.book.pool, $0)) }
     let values: [[UInt8]?] = try await api.records(names, atLeast: state.height, timeout: timeout).values
-    return PoolHoldings(
-      series.enumerated().map { place, instrument in
-        let position: PositionRecord? = values[2 * place].flatMap { try? WireReader.decode(from: $0) }
-        let listing: InstrumentRecord? = values[2 * place + 1].flatMap { try? WireReader.decode(from: $0) }
-        return PoolHoldings.Holding(instrument: instrument, lots: position?.quantity ?? 0, step: listing?.lot ?? 1)
-      })
+    var lots: [InstrumentID: Quantity] = [:]
+    for case (let instrument, let bytes?) in zip(series, values) {
+      lots[instrument] = try? WireReader.decode(PositionRecord.self, from: bytes).quantity
+    }
+    return PoolHoldings(lots)
   }
-
-  private static let positions: TableID = TableID(3)
-  private static let instruments: TableID = TableID(4)
 
   /// Sends the parts in order, and returns the height at which the batch joined the queue.
   public func submit(
@@ -137,6 +133,6 @@ public struct BatchSender: Sendable {
 extension CommandFailure {
   /// `what` happened for one of the engine's reasons.
   public init(refusal code: RejectionCode, _ what: String) {
-    self.init(.failed, "\(what): \(code.message) (\(code.name))", hint: code.hint.isEmpty ? nil : code.hint)
+    self.init(.failed, "\(what) (\(code.name)): \(code.message)", hint: code.hint.isEmpty ? nil : code.hint)
   }
 }

@@ -4,30 +4,15 @@ public import Clearing
 public import Primitives
 
 public struct PoolHoldings: Hashable, Sendable {
-  public struct Holding: Hashable, Sendable {
-    public var instrument: InstrumentID
-    public var lots: Quantity
-    /// The instrument's lot size: the house moves only multiples of it.
-    public var step: Quantity
+  private let lots: [InstrumentID: Quantity]
 
-    public init(instrument: InstrumentID, lots: Quantity, step: Quantity) {
-      self.instrument = instrument
-      self.lots = lots
-      self.step = step
-    }
-  }
+  /// The pool holds nothing of a series that is missing.
+  public init(_ lots: [InstrumentID: Quantity]) { self.lots = lots }
 
-  /// One for each series of the sheet, in its order.
-  public var holdings: [Holding]
-
-  public init(_ holdings: [Holding]) { self.holdings = holdings }
-
-  /// What the pool must buy from the member to hold the seats' net `lots`. Less than a step stays with the member's share.
-  public func hedge(to lots: [Quantity]) -> [MovedPosition] {
-    zip(holdings, lots).compactMap { (holding: Holding, wanted: Quantity) -> MovedPosition? in
-      let missing: Quantity = Quantity(clamping: Int128(wanted) - Int128(holding.lots))
-      let moved: Quantity = missing - missing % max(1, holding.step)
-      return moved == 0 ? nil : MovedPosition(instrument: holding.instrument, quantity: moved)
-    }
+  /// What the pool must buy from the member to hold the seats' net `totals` of `series`.
+  func hedge(to totals: [Quantity], of series: [InstrumentID]) -> [MovedPosition] {
+    zip(series, totals).map { (instrument: InstrumentID, total: Quantity) -> MovedPosition in
+      MovedPosition(instrument: instrument, quantity: Quantity(clamping: Int128(total) - Int128(lots[instrument] ?? 0)))
+    }.filter { $0.quantity != 0 }
   }
 }

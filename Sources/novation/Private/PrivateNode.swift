@@ -90,13 +90,21 @@ struct PrivateRequestOptions: ParsableArguments {
     try await PrivateNode(api: submit.api(), socket: submit.socket, timeout: submit.timeout.timeout, wallet: wallet)
   }
 
-  /// Prints the receipt, with what `facts` says of a request that was executed at a height.
+  /// Prints the receipt, with what `facts` says of a request that was executed at a height. `reasons` replaces the
+  /// sentences of rejection codes that other systems share.
   func send(
-    _ action: BookAction, on node: PrivateNode, facts: (Height) async -> [String: JSONValue] = { _ in [:] }
+    _ action: BookAction, on node: PrivateNode, reasons: [RejectionCode: String] = [:],
+    facts: (Height) async -> [String: JSONValue] = { _ in [:] }
   ) async throws {
-    let submission: NodeAPI.Submission = try await submit.submit(
+    var submission: NodeAPI.Submission = try await submit.submit(
       [.port(action.request)], key: try key.open(socket: submit.socket.socket), account: nil, mode: .allOrNothing,
       clientID: nil, terms: node.terms, seal: nil)
+    if let code: RejectionCode = submission.rejection, let reason: String = reasons[code],
+      var receipt: [String: JSONValue] = submission.receipt.object
+    {
+      receipt["error"] = ["code": .string(code.name), "message": .string(reason), "hint": ""]
+      (submission.receipt, submission.failure) = (.object(receipt), CommandFailure(.failed, "rejected: \(reason)"))
+    }
     var added: [String: JSONValue] = [:]
     if submission.failure == nil, let height: Height = submission.height { added = await facts(height) }
     try await submit.report(submission) { _ in added }

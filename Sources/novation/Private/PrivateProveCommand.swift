@@ -43,6 +43,10 @@ extension PrivateCommand {
       try every?.require(in: Duration64.second...Duration64.day, "--every")
       try fund?.requirePositive("--fund")
       try withdraw?.requirePositive("--withdraw")
+      // The file is written only after the proof, which can take minutes.
+      if let out, !FileAccess.exists(FilePaths.directory(of: out)) {
+        throw ValidationError("--out is \"\(out)\", but its directory does not exist.")
+      }
       if fund != nil, withdraw != nil { throw ValidationError("Give either --fund or --withdraw.") }
       if every != nil, fund != nil || withdraw != nil {
         throw ValidationError("--fund and --withdraw apply to one batch, so they cannot be used with --every.")
@@ -179,7 +183,10 @@ private struct BatchView {
     facts.add("proof", .init("\(size) bytes, made in \(HumanText.duration(provingTime))"))
     if outcome.refusal == nil {
       if draft.statement.payoffs != nil { facts.add("term", .init("\(draft.statement.term) has begun")) }
-      for (name, contracts) in hedge { facts.add("pool bought", .init("\(HumanText.decimal(contracts)) \(name)")) }
+      for (name, contracts) in hedge {
+        let amount: String = HumanText.decimal(String(contracts.trimmingPrefix("-")))
+        facts.add(contracts.hasPrefix("-") ? "pool sold" : "pool bought", .init("\(amount) \(name)"))
+      }
     }
     return facts.render(style: style)
   }

@@ -53,7 +53,12 @@ extension PrivateCommand {
       let account: AccountID = try request.locator.account(member)
       let node: PrivateNode = try await request.connect()
       try await request.send(
-        .create(book.number, member: account, series: try node.terms.series(series), terms: terms), on: node)
+        .create(book.number, member: account, series: try node.terms.series(series), terms: terms), on: node,
+        reasons: [
+          .alreadyExists: "Book \(book.number) exists. Choose a number that `novation private list` does not show.",
+          .notAuthorized: "Only the network's listing authority can create a book.",
+          .limitReached: "The network has no room for another open book.",
+        ])
     }
   }
 
@@ -67,7 +72,11 @@ extension PrivateCommand {
     func run() async throws {
       let key: PublicKey = try request.locator.client(client)
       let node: PrivateNode = try await request.connect()
-      try await request.send(.admit(book.number, client: key), on: node) { height in
+      let reasons: [RejectionCode: String] = [
+        .alreadyExists: "The client has a seat already; `novation private status \(book.number)` shows it.",
+        .notAuthorized: "Only the book's member can admit a client.",
+      ]
+      try await request.send(.admit(book.number, client: key), on: node, reasons: reasons) { height in
         let state: BookState? = try? await node.api.privateBook(
           book.number, atLeast: height, timeout: node.timeout.duration)
         guard let seat: SeatRecord = try? state?.activeSeat(of: key) else { return [:] }
@@ -155,7 +164,8 @@ extension PrivateCommand {
       let node: PrivateNode = try await request.connect()
       let state: BookState = try await node.state(of: book.number)
       let seat: SeatRecord = try state.activeSeat(of: try request.publicKey())
-      try await request.send(.notice(book.number, seat: seat.number), on: node) { _ in
+      let reasons: [RejectionCode: String] = [.alreadyExists: "Seat \(seat.number) has given notice already."]
+      try await request.send(.notice(book.number, seat: seat.number), on: node, reasons: reasons) { _ in
         ["note": .string("the member has \(TimeSpan.format(state.book.terms.notice)) to pay seat \(seat.number)")]
       }
     }

@@ -61,7 +61,7 @@ extension PrivateCommand {
       let openings: SeatOpenings = try node.member(of: book.number).openings(of: seat, state: state)
       try await request.send(
         .open(book.number, seat: seat, openings.published(), try transfer.transfer(node.terms)), on: node
-      ) { height in await node.debt(to: seat, of: book.number, at: height, paid: "by the next batch") }
+      ) { height in await node.debt(to: seat, of: book.number, at: height) }
     }
   }
 
@@ -96,7 +96,7 @@ extension PrivateCommand {
         ? try node.member(of: book.number).openings(of: record.number, state: state)
         : try node.client(of: book.number).openings(of: record.number, state: state)
       try await request.send(.claim(book.number, seat: record.number, openings.published()), on: node) { height in
-        await node.debt(to: record.number, of: book.number, at: height, paid: "with the book's other claims")
+        await node.debt(to: record.number, of: book.number, at: height)
       }
     }
   }
@@ -104,14 +104,18 @@ extension PrivateCommand {
 
 extension PrivateNode {
   /// What a receipt says of a seat that has just been opened.
-  fileprivate func debt(to seat: SeatNumber, of book: BookID, at height: Height, paid: String) async
+  fileprivate func debt(to seat: SeatNumber, of book: BookID, at height: Height) async
     -> [String: JSONValue]
   {
     guard let state: BookState = try? await api.privateBook(book, atLeast: height, timeout: timeout.duration) else {
       return [:]
     }
     let owed: Int128 = state.seats.first { $0.number == seat }?.owed ?? 0
-    let note: String = owed > 0 ? "is owed \(WideAmount.text(owed)), to be paid \(paid)" : "is owed nothing more"
+    let (paid, gone): (String, String) =
+      state.book.closure == nil
+      ? ("by the next batch", "had no positive equity, and is removed")
+      : ("with the book's other claims", "is settled: any equity has been paid to the client's account")
+    let note: String = owed > 0 ? "is owed \(WideAmount.text(owed)), to be paid \(paid)" : gone
     return ["owed": .string(WideAmount.plain(owed)), "note": .string("seat \(seat) \(note)")]
   }
 }
