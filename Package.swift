@@ -203,7 +203,7 @@ let tested: [Target] = [
     [
       "BookProofs", "Books", "Clearing", "Consensus", "Execution", "FuzzTargets", "Gossip", "Governance",
       "InterchainSimulator", "Ledger",
-      "Primitives", "Reference", "Wire",
+      "Primitives", "Reference", "Sodium", "Wire",
     ], settings: unoptimised),
   tests(of: "Reference", ["Clearing", "Ledger", "Primitives", "SealQueue", "TestSupport"]),
   .testTarget(name: "BarrierModelTests", dependencies: ["Sealing", "TestSupport"], swiftSettings: strict),

@@ -1,6 +1,7 @@
 // Holds docs/spec/transactions.md and its vectors, which a second encoder wrote, against the node's encoder and decoder.
 
 import APIModel
+import Books
 import Clearing
 import Client
 import Execution
@@ -89,6 +90,7 @@ import Wire
       case .link: #expect(try request.decode(LinkAction.self).request == request)
       case .shard: #expect(try request.decode(ShardAction.self).request == request)
       case .delivery: #expect(try request.decode(ShardDelivery.self).request == request)
+      case .book: #expect(try request.decode(BookAction.self) == .deposit(3, seat: 7, amount: 50_000_000_000))
       }
     }
   }
