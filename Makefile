@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo demo-interchain test test-full test-mutants test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
+.PHONY: help build demo demo-interchain demo-private test test-full test-mutants test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 18
@@ -13,6 +13,9 @@ demo: build ## four validators on this machine, one real session, end to end
 
 demo-interchain: build ## a spread moves between two networks, and a shard's forged checkpoint is reverted
 	@deploy/dev/demo-interchain.py
+
+demo-private: build ## a private book: 1,000 off-chain trades in one proof, an expiry, a refused batch and a closure
+	@deploy/dev/demo-private.py
 
 test: ## the quick test suite; FILTER=REGEX runs the tests whose names match, FULL=1 is test-full
 	@$(if $(FULL),deploy/dev/test-full.sh,deploy/dev/test.sh $${FILTER:+--filter "$$FILTER"})
