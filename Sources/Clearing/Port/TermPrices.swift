@@ -111,9 +111,6 @@ extension HousePort {
   /// Whether this block has completed an oracle round.
   public var completedRound: Bool { house.pointee.totals.rounds != house.pointee.block.roundsBefore }
 
-  /// Throws unless these are distinct, listed and unexpired series of one underlying and expiry. It needs no prices.
-  public func checkListed(_ series: [InstrumentID]) throws(Rejection) { _ = try house.pointee.numbers(ofTerm: series) }
-
   /// See `ClearingHouse.prices(of:)`.
   public func prices(of series: [InstrumentID]) throws(Rejection) -> TermPrices { try house.pointee.prices(of: series) }
 
