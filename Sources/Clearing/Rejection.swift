@@ -218,7 +218,7 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .wrongPeer: "The proof or request belongs to another network, key, link or shard."
     case .alreadyRelayed: "Everything in this delivery has been relayed already."
     case .outOfSequence: "An earlier packet, message or checkpoint must come first."
-    case .alreadyExists: "This lock, link or shard already exists."
+    case .alreadyExists: "This lock, link, shard, private book, seat or notice already exists."
     case .alreadyVoted: "This key has already signed, attested or approved the same thing."
     case .alreadyDecided: "The outcome has already been decided."
     case .tooEarly: "The time for this action has not come yet."
