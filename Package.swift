@@ -412,11 +412,10 @@ let shell: [Target] = [
     "DevTools",
     [
       "APIModel", "BookProofs", "BookWallet", "Books", "CLinux", "CPoll", "CSV", "Clearing", "Client", "Coin",
-      "Consensus", "Execution", "Gossip",
+      "Consensus", "Execution", "Gossip", "RangeProofs",
       "Governance", "Ledger", "LinkProxy", "Node", "OptionChains", "Platform", "Pricing", "Primitives", "Replica",
       "Simulator", "SmileFit", "Sodium", "StateSync", "Storage", "Threshold", "Training", "Transport", "Tuning", "Wire",
       "Interchain", "InterchainSimulator", "Links", "Relay", "Segments", "ShardServices", "Shards",
-      "BookProofs", "Books", "BookWallet", "RangeProofs",
     ],
     [
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),
@@ -457,10 +456,8 @@ let shell: [Target] = [
     of: "Node",
     [
       "APIModel", "BookProofs", "Books", "Clearing", "Client", "CommitteeKey", "Consensus", "DevTools", "Execution",
-      "FuzzTargets", "Gossip",
-      "Governance", "Interchain", "InterchainSimulator", "Ledger", "LinkProxy", "Links", "Shards",
-      "OptionChains", "Platform", "Pricing", "Primitives", "Reference",
-      "Reliability", "BookProofs", "Books",
+      "FuzzTargets", "Gossip", "Governance", "Interchain", "InterchainSimulator", "Ledger", "LinkProxy", "Links",
+      "Shards", "OptionChains", "Platform", "Pricing", "Primitives", "Reference", "Reliability",
       "Replica", "SealQueue", "Server", "Simulator", "Sodium", "StateSync", "Storage", "TestSupport", "TextFuzzTargets",
       "Training", "Transport", "Tuning", "Verifier", "Wire",
       .product(name: "Logging", package: "swift-log"), .product(name: "NIOCore", package: nio),

@@ -243,7 +243,7 @@ import Wire
   private static let types =
     "actions[0].type: expected place, cancel, amend, quote, protect, lease, transfer, withdraw, bid, backstop, fund, "
     + "createCombo, negotiate, delegate, revoke, setState, trigger, link, openSubAccount, transferPositions, "
-    + "acceptPositions, setMarginMode, cancelWithdrawal, attest, interchain, list or setListingRule"
+    + "acceptPositions, setMarginMode, cancelWithdrawal, attest, interchain, privateBook, list or setListingRule"
 
   @Test(arguments: [
     (#"{"type":"dance"}"#, Self.types),
