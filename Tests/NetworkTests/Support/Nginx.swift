@@ -15,8 +15,9 @@ final class Nginx {
   }
 
   static let executable: String? = {
-    let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":") + ["/usr/sbin"]
-    return folders.map { "\($0)/nginx" }.first { access($0, X_OK) == 0 }
+    let path: String = (ProcessInfo.processInfo.environment["PATH"] ?? "") + ":/usr/sbin"
+    let files: [String] = path.split(separator: ":").map { "\($0)/nginx" }
+    return files.first { access($0, X_OK) == 0 }
   }()
 
   static let hasIPv6 = TemporaryFolder.contents(of: "/proc/net/if_inet6").contains(
