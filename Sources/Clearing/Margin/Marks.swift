@@ -167,12 +167,15 @@ extension ClearingHouse {
   }
 
   /// Market time at a real time.
-  public func marketTime(at time: Timestamp) -> Timestamp {
-    let elapsed = max(0, time - genesis.time)
-    guard let passed = elapsed.multiplied(by: genesis.clockRate) else { return Self.latestTime }
-    return min(genesis.clockStart.saturatingAdding(passed), Self.latestTime)
-  }
+  public func marketTime(at time: Timestamp) -> Timestamp { genesis.marketTime(atRealTime: time) }
 
   /// No time in the engine is later, so that differences and small sums of times fit.
   static let latestTime: Timestamp = 1 << 62
+}
+
+extension MarketGenesis {
+  func marketTime(atRealTime now: Timestamp) -> Timestamp {
+    guard let passed = max(0, now - time).multiplied(by: clockRate) else { return ClearingHouse.latestTime }
+    return min(clockStart.saturatingAdding(passed), ClearingHouse.latestTime)
+  }
 }

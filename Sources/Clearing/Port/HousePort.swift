@@ -21,7 +21,8 @@ public struct HousePort {
   public var time: Timestamp { house.pointee.totals.timestamp }
   /// The time of the block before.
   public var previousTime: Timestamp { house.pointee.block.timeBefore }
-  public var marketTime: Timestamp { house.pointee.marketTime(at: time) }
+  /// Read from the genesis, because calling the house's own method would copy the house.
+  public var marketTime: Timestamp { terms.marketTime(atRealTime: time) }
   public var chain: Digest { house.pointee.chain }
   public var terms: MarketGenesis { house.pointee.genesis }
   public var isShard: Bool { house.pointee.isShard }
