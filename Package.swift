@@ -335,7 +335,7 @@ let shell: [Target] = [
     [
       "APIModel", "Clearing", "CommitteeKey", "Consensus", "Execution", "Gossip", "Governance", "Ledger", "Platform",
       "Primitives", "Reliability", "Replica", "SealQueue", "Sodium", "StateSync", "Storage", "Threshold", "Throttle",
-      "Transport", "Tuning", "Wire", "Books", "RangeProofs",
+      "Transport", "Tuning", "Wire", "Books",
     ],
     [
       .product(name: "CoreMetrics", package: "swift-metrics"), .product(name: "Logging", package: "swift-log"),

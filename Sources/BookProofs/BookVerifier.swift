@@ -6,22 +6,23 @@ import RangeProofs
 import Sodium
 
 extension BookStatement {
-  /// A pure function of the statement and the proof, whatever bytes they hold.
-  public func verify(proof: [UInt8]) -> BookVerdict {
+  /// A pure function of the statement and the proof, whatever bytes they hold. It calls `pause` about once a
+  /// millisecond, while it holds no lock, so that the caller can spread the work over time.
+  public func verify(proof: [UInt8], pause: () -> Void = {}) -> BookVerdict {
     do {
-      return .valid(rolledCash: try check(proof))
+      return .valid(rolledCash: try check(proof, pause: pause))
     } catch {
       return .invalid(error)
     }
   }
 
-  private func check(_ proof: [UInt8]) throws(StatementFault) -> [RistrettoEncoding] {
+  private func check(_ proof: [UInt8], pause: () -> Void) throws(StatementFault) -> [RistrettoEncoding] {
     if let defect { throw defect }
     let layout: ProofLayout = ProofLayout(self)
     let proofs: [RangeProof] = try Self.split(proof, by: layout)
-    let points: [[RistrettoPoint]] = try provenCommitments()
-    try checkTotals(points, series: layout.series)
-    try checkRanges(proofs, layout, points)
+    let points: [[RistrettoPoint]] = try provenCommitments(pause: pause)
+    try checkTotals(points, series: layout.series, pause: pause)
+    try checkRanges(proofs, layout, points, pause: pause)
     return payoffs == nil ? [] : RistrettoPoint.encode(points.map { $0[0] })
   }
 
@@ -40,23 +41,25 @@ extension BookStatement {
   }
 
   /// Each seat's commitments in the order of `SeatPosition.values`. After a roll, only the new cash is left.
-  private func provenCommitments() throws(StatementFault) -> [[RistrettoPoint]] {
+  private func provenCommitments(pause: () -> Void) throws(StatementFault) -> [[RistrettoPoint]] {
     let roll: Roll? = payoffs.flatMap(Roll.init(payoffs:))
     var all: [[RistrettoPoint]] = []
     for seat in seats {
+      pause()
       guard let points = RistrettoPoint.decode(seat.commitments.all) else { throw .commitmentEncoding }
       all.append(roll.map { [$0.cash(of: points)] } ?? points)
     }
     return all
   }
 
-  private func checkTotals(_ points: [[RistrettoPoint]], series: Int) throws(StatementFault) {
+  private func checkTotals(_ points: [[RistrettoPoint]], series: Int, pause: () -> Void) throws(StatementFault) {
     let cash: RistrettoPoint = points.reduce(.identity) { $0 + $1[0] }
     guard
       cash.commits(to: Scalar25519(signed: Int128(totals.cash)), blinding: totals.cashBlinding)
         || Mutant.has(.bookCashTotalUnchecked)
     else { throw .cashTotal }
     for (index, lots) in totals.lots.enumerated() {
+      pause()
       let net: RistrettoPoint =
         index < series ? points.reduce(.identity) { $0 + $1[1 + index] - $1[1 + series + index] } : .identity
       guard
@@ -69,17 +72,18 @@ extension BookStatement {
   /// The range proofs reduce to one equation with a weight for each proven value. A margin is a linear combination of its
   /// seat's values, so its weight is spread over the seat's commitments, which takes only scalar arithmetic.
   private func checkRanges(
-    _ proofs: [RangeProof], _ layout: ProofLayout, _ points: [[RistrettoPoint]]
+    _ proofs: [RangeProof], _ layout: ProofLayout, _ points: [[RistrettoPoint]], pause: () -> Void
   ) throws(StatementFault) {
     let digest: Digest = digest
     let claims: [(proof: RangeProof, transcript: Transcript)] = proofs.enumerated().map {
       ($1, ProofLayout.transcript(statement: digest, part: $0))
     }
-    guard let equation = RangeVerifier.equation(implicit: claims) else { throw .proofEncoding }
+    guard let equation = RangeVerifier.equation(implicit: claims, pause: pause) else { throw .proofEncoding }
     let rows: [ScalarVector] = layout.rows(of: sheet).map { ScalarVector($0) }
     let width: Int = 1 + 2 * layout.series
     var scalars: ScalarVector = ScalarVector(zeros: seats.count * width)
     for (part, weights) in zip(layout.parts, equation.weights) {
+      pause()
       var used: Int = 0
       for run in part.runs {
         let own: ScalarVector = weights.part(used..<used + run.items.count)
@@ -98,7 +102,7 @@ extension BookStatement {
       $0 + scalars[$1 * width] * Scalar25519(signed: seats[$1].funds)
     }
     scalars.append(funds)
-    let committed: RistrettoPoint = RistrettoPoint.sum(scalars, Array(points.joined()) + [.base])
+    let committed: RistrettoPoint = RistrettoPoint.sum(scalars, Array(points.joined()) + [.base], pause: pause)
     guard (equation.remainder + committed).isIdentity else { throw .rangeProof }
   }
 }

@@ -76,12 +76,13 @@ static point sum_window(const edwards_backend *backend, const workspace *space, 
 }
 
 static point sum_buckets(const edwards_backend *backend, const workspace *space, const uint8_t *scalars,
-                         const point *points, size_t count, unsigned width) {
+                         const point *points, size_t count, unsigned width, void (*pause)(void *), void *context) {
   const int buckets = 1 << (width - 1);
   point sums[254 / 2];
   for (size_t i = 0; i < count; i++) edwards_prepare(&space->addends[i], &points[i]);
   memset(space->carries, 0, count);
   for (unsigned window = 0; window < windows_of(width); window++) {
+    pause(context);
     for (size_t i = 0; i < count; i++) {
       int digit = bits_at(scalars + 32 * i, window * width, width) + space->carries[i];
       space->carries[i] = digit > buckets;
@@ -94,24 +95,27 @@ static point sum_buckets(const edwards_backend *backend, const workspace *space,
   return sum;
 }
 
-static point sum_part(const edwards_backend *backend, const uint8_t *scalars, const point *points, size_t count) {
+static point sum_part(const edwards_backend *backend, const uint8_t *scalars, const point *points, size_t count,
+                      void (*pause)(void *), void *context) {
   unsigned width = choose_width(backend, count);
   addend *memory = width == 0 ? NULL : malloc(count * (sizeof(addend) + sizeof(step) + sizeof(int16_t) + sizeof(bool)));
   if (!memory) return edwards_sum(backend, scalars, points, count, NULL);
   workspace space = {.addends = memory, .chains = (step *)(memory + count)};
   space.digits = (int16_t *)(space.chains + count);
   space.carries = (bool *)(space.digits + count);
-  point sum = sum_buckets(backend, &space, scalars, points, count, width);
+  point sum = sum_buckets(backend, &space, scalars, points, count, width, pause, context);
   free(memory);
   return sum;
 }
 
-point edwards_sum_many(const edwards_backend *backend, const void *scalars, const point *points, size_t count) {
+point edwards_sum_many(const edwards_backend *backend, const void *scalars, const point *points, size_t count,
+                       void (*pause)(void *), void *context) {
   point sum = edwards_neutral();
   // Parts of equal size, since a short last part would have narrow windows.
   for (size_t parts = (count + TERMS_MAX - 1) / TERMS_MAX, first = 0; parts > 0; parts--) {
     size_t taken = (count - first) / parts;
-    sum = edwards_add(sum, sum_part(backend, (const uint8_t *)scalars + 32 * first, points + first, taken));
+    const uint8_t *own = (const uint8_t *)scalars + 32 * first;
+    sum = edwards_add(sum, sum_part(backend, own, points + first, taken, pause, context));
     first += taken;
   }
   return sum;

@@ -63,11 +63,18 @@ public struct RistrettoPoint: Sendable, Equatable {
   public func multiplied(by scalar: Scalar25519) -> Self { Self.sum([(scalar, self)]) }
 
   /// The sum of scalars[i] * points[i]; the counts must match. The longer the sum, the less a term costs.
+  /// A long sum calls `pause` between its steps.
   public static func sum(
-    _ scalars: ScalarVector, _ points: [RistrettoPoint], backend: CurveBackend = .fastest
+    _ scalars: ScalarVector, _ points: [RistrettoPoint], backend: CurveBackend = .fastest, pause: () -> Void = {}
   ) -> RistrettoPoint {
     precondition(scalars.count == points.count)
-    return reading(points) { Self(raw: edwards_sum_many(backend.handle, scalars.raw, $0, points.count)) }
+    let call: @convention(c) (UnsafeMutableRawPointer?) -> Void = { $0?.load(as: Pause.self).call() }
+    return withoutActuallyEscaping(pause) { pause in
+      var context: Pause = Pause(call: pause)
+      return withUnsafeMutablePointer(to: &context) { context in
+        reading(points) { Self(raw: edwards_sum_many(backend.handle, scalars.raw, $0, points.count, call, context)) }
+      }
+    }
   }
 
   public static func sum(_ terms: [(Scalar25519, RistrettoPoint)], backend: CurveBackend = .fastest) -> RistrettoPoint {
@@ -84,6 +91,11 @@ public struct RistrettoPoint: Sendable, Equatable {
     return written(count: length) { sums in
       reading(points) { edwards_fold(backend.handle, sums, factors.raw, $0, factors.count, length) }
     }
+  }
+
+  /// Carries a closure through C.
+  private struct Pause {
+    let call: () -> Void
   }
 
   private static func reading<R>(_ points: [RistrettoPoint], _ body: (UnsafePointer<edwards_point>?) -> R) -> R {

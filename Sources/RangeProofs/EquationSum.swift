@@ -98,14 +98,17 @@ struct EquationSum {
     }
   }
 
-  func terms(proofPoints: [RistrettoPoint]) -> Terms {
+  func terms(proofPoints: [RistrettoPoint], pause: () -> Void) -> Terms {
     let generators: Generators = Generators(bits: bits, values: values)
+    pause()
     var terms: Terms = Terms()
+    terms.reserve(points: 2 + proofPoints.count + g.count + h.count)
     terms.append(valueBase, .base)
     terms.append(blindingBase, Generators.blindingBase)
     terms.append(ScalarVector(proofScalars), proofPoints)
     terms.append(g, generators.g)
     terms.append(h, generators.h)
+    pause()
     return terms
   }
 }

@@ -13,20 +13,13 @@ public struct RangeEquation: Sendable {
 }
 
 public enum RangeVerifier {
-  /// Derives all generators now and not at their first use. Call it before verifying on a thread of low priority, since
-  /// other threads would wait for that one to finish them.
-  public static func prepare() {
-    _ = Generators(bits: 1, values: RangeShape.valuesMax)
-    _ = Generators.blindingBase
-  }
-
   /// Whether every claim holds. Shapes may differ. Any input is safe: what is malformed is false.
   public static func verify(_ claims: [RangeClaim]) -> Bool {
     guard claims.allSatisfy({ $0.commitments.count == $0.proof.shape.values }) else { return false }
     let replayed: [ReplayedProof] = claims.map {
       ReplayedProof($0.proof, transcript: $0.transcript, commitments: $0.commitments.map(\.encoding))
     }
-    guard let combined = combine(replayed) else { return false }
+    guard let combined = combine(replayed, pause: {}) else { return false }
     var terms: Terms = combined.terms
     for (claim, weights) in zip(claims, combined.weights) { terms.append(weights, claim.commitments.map(\.point)) }
     return terms.sum.isIdentity
@@ -36,14 +29,23 @@ public enum RangeVerifier {
   ///
   /// RANGE-5: each transcript must already have absorbed everything that its proof's commitments are derived from.
   /// Otherwise a prover can choose them after the challenges, and prove anything.
-  public static func equation(implicit proofs: [(proof: RangeProof, transcript: Transcript)]) -> RangeEquation? {
-    combine(proofs.map { ReplayedProof($0.proof, transcript: $0.transcript, commitments: nil) })
-      .map { RangeEquation(remainder: $0.terms.sum, weights: $0.weights) }
+  ///
+  /// `pause` is called between the steps of the work.
+  public static func equation(
+    implicit proofs: [(proof: RangeProof, transcript: Transcript)], pause: () -> Void = {}
+  ) -> RangeEquation? {
+    let replayed: [ReplayedProof] = proofs.map {
+      pause()
+      return ReplayedProof($0.proof, transcript: $0.transcript, commitments: nil)
+    }
+    guard let combined = combine(replayed, pause: pause) else { return nil }
+    return RangeEquation(remainder: combined.terms.sum(pause: pause), weights: combined.weights)
   }
 
   /// The weighted sum of both equations of every proof, without the commitments, and the weights of those.
-  private static func combine(_ proofs: [ReplayedProof]) -> (terms: Terms, weights: [ScalarVector])? {
-    guard let points = RistrettoPoint.decode(proofs.flatMap(\.proof.points)) else { return nil }
+  private static func combine(_ proofs: [ReplayedProof], pause: () -> Void) -> (terms: Terms, weights: [ScalarVector])?
+  {
+    var points: [RistrettoPoint] = []
     var weights: Transcript = Transcript(label: "novation/range-proof/weights")
     for proof in proofs { weights.append("proof", proof.digest) }
     func nextWeight(unless mutant: Mutant) -> Scalar25519 {
@@ -52,14 +54,18 @@ public enum RangeVerifier {
     var sum: EquationSum = EquationSum(shapes: proofs.map(\.proof.shape))
     var commitmentWeights: [ScalarVector] = []
     for proof in proofs {
-      guard let inverses = ScalarVector([proof.y] + proof.u).inverted() else { return nil }
+      pause()
+      guard let decoded = RistrettoPoint.decode(proof.proof.points),
+        let inverses = ScalarVector([proof.y] + proof.u).inverted()
+      else { return nil }
+      points += decoded
       let polynomial: Scalar25519 = nextWeight(unless: .rangePolynomialUnchecked)
       let innerProduct: Scalar25519 = nextWeight(unless: .rangeInnerProductUnchecked)
       sum.add(proof, inverses: Array(inverses), polynomialWeight: polynomial, innerProductWeight: innerProduct)
       commitmentWeights.append(
         ScalarVector(powersOf: proof.z, count: proof.proof.shape.values, first: polynomial * proof.z * proof.z))
     }
-    return (sum.terms(proofPoints: points), commitmentWeights)
+    return (sum.terms(proofPoints: points, pause: pause), commitmentWeights)
   }
 }
 

@@ -16,5 +16,9 @@ struct Terms {
     self.points += points
   }
 
-  var sum: RistrettoPoint { RistrettoPoint.sum(scalars, points) }
+  mutating func reserve(points count: Int) { points.reserveCapacity(count) }
+
+  var sum: RistrettoPoint { sum(pause: {}) }
+
+  func sum(pause: () -> Void) -> RistrettoPoint { RistrettoPoint.sum(scalars, points, pause: pause) }
 }

@@ -16,6 +16,13 @@ import Wire
     #expect(try WireReader.decode(BookStatement.self, from: proven.statement.wireBytes) == proven.statement)
   }
 
+  @Test func `ZK-8 verification pauses within its longest sum too, with the same verdict`() throws {
+    let proven = try ProvenBook.shared.get()
+    var pauses = 0
+    #expect(proven.statement.verify(proof: proven.proof) { pauses += 1 } == .valid(rolledCash: []))
+    #expect(pauses > 24 + proven.statement.seats.count)
+  }
+
   @Test func `ZK-6 margins follow the formula`() throws {
     let series = try #require(
       SeriesCoefficients(instrument: 1, values: (0..<40).map { 100 + $0 }, longCharge: 2, shortCharge: 5))

@@ -94,8 +94,10 @@ import Testing
     var factors = ScalarVector(powersOf: scalars("long", 1)[0], count: count - edgeScalars.count)
     factors.append(contentsOf: ScalarVector(edgeScalars))
     let logarithm = factors.innerProduct(ScalarVector((0..<UInt64(count)).map { Scalar25519($0) }))
-    let sum = RistrettoPoint.sum(factors, points, backend: backend)
+    var pauses = 0
+    let sum = RistrettoPoint.sum(factors, points, backend: backend) { pauses += 1 }
     #expect(sum.encoding == Libsodium.multiply(element.encoding, by: logarithm))
+    #expect(count < 600 || pauses >= 24, "a pause before each window")
   }
 
   @Test(arguments: CurveBackend.supported)

@@ -32,7 +32,7 @@ public struct BatchCase: Sendable {
   /// The statement that the batch must prove. It does not depend on the batch's proof, signatures or transfer.
   public func statement() throws(Rejection) -> BookStatement { statement(of: try checkedBatch()) }
 
-  /// All costly checks of a batch: its clients' signatures, its totals and its range proofs. A full book takes about a second.
+  /// All costly checks of a batch: its clients' signatures, its totals and its range proofs.
   public func verdict(
     scheme: SignatureScheme, proofs: (BookStatement, [UInt8]) -> BookVerdict = { $0.verify(proof: $1) }
   ) -> BatchRuling {
@@ -45,6 +45,11 @@ public struct BatchCase: Sendable {
     case .valid(let rolledCash): return .proven(rolledCash: rolledCash)
     case .invalid(let fault): return .refused(RejectionCode(fault))
     }
+  }
+
+  /// The same verdict, with calls of `pause` between the steps of the work.
+  public func pausingVerdict(scheme: SignatureScheme, pause: () -> Void) -> BatchRuling {
+    verdict(scheme: scheme) { $0.verify(proof: $1, pause: pause) }
   }
 
   /// The batch, if it passes the cheap checks. Deadlines are checked only if the time of its admission is given.

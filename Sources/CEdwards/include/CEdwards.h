@@ -61,9 +61,10 @@ edwards_point edwards_table_multiply(const edwards_backend *backend, const edwar
                                      const void *scalar);
 
 /// The same sum without the base point, by whichever of Straus' and Pippenger's methods is faster for `count`. It
-/// allocates at most 4 MiB, and falls back to `edwards_sum` if that fails.
+/// allocates at most 4 MiB, and falls back to `edwards_sum` if that fails. Pippenger's method calls `pause(context)`
+/// before each window.
 edwards_point edwards_sum_many(const edwards_backend *backend, const void *scalars, const edwards_point *points,
-                               size_t count);
+                               size_t count, void (*pause)(void *), void *context);
 
 /// Reads `points` as `blocks` rows of `length`, and writes the sum of scalars[j] * (row j) to `sums`.
 void edwards_fold(const edwards_backend *backend, edwards_point *sums, const void *scalars,

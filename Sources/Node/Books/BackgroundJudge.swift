@@ -3,31 +3,45 @@
 
 public import Books
 import CoreMetrics
+import Glibc
 public import Logging
 import Platform
-import Primitives
-import RangeProofs
+public import Primitives
 import Sodium
 import Synchronization
 
-/// Remembers verdicts by `BatchCase.digest`, and computes them ahead on two threads that exist only while they have work.
+/// Remembers verdicts by `BatchCase.digest`, and computes them ahead on a thread that exists only while it has work.
 ///
-/// The idle thread costs other work nothing, but a busy machine can starve it. So nobody ever waits for it: the ordinary
-/// thread and execution both start again on a batch that it has not finished. Execution does wait for the ordinary thread.
+/// The thread rests most of the time, and stops resting once a batch is nearly due or execution waits for it. A lower
+/// priority would not do: the service's sandbox forbids it, and Linux applies it only within one session or cgroup.
 public final class BackgroundJudge: Sendable {
   /// Who computes a verdict.
   public enum Worker: String, CaseIterable, Sendable {
-    case idle, ordinary, execution
+    case background, execution
   }
+
+  public struct Job: Sendable {
+    public let batch: BatchCase
+    /// In block time.
+    public let due: Timestamp
+
+    public init(_ batch: BatchCase, due: Timestamp) { (self.batch, self.due) = (batch, due) }
+  }
+
+  /// Computes a verdict under Ed25519, and calls `pause` between the steps.
+  public typealias Verifier = @Sendable (BatchCase, _ pause: () -> Void) -> BatchRuling
 
   /// Twice as many as can be pending, so a verdict outlasts its batch's time in the queue.
   public static let verdictsMax: Int = 2 * BookLimits.openBooks
+  /// A batch is urgent from this long before it is due, which is enough to verify the largest book.
+  public static let lead: Timestamp = 1500 * Duration64.millisecond
 
   private final class Verdict: Sendable {
     let digest: Digest
     let ruling: Mutex<BatchRuling?> = Mutex(nil)
-    /// Held while the ordinary thread or execution computes the ruling.
+    /// Held while the ruling is computed.
     let computing: Mutex<Void> = Mutex(())
+    let isAwaited: Atomic<Bool> = Atomic(false)
 
     init(_ digest: Digest) { self.digest = digest }
 
@@ -37,18 +51,28 @@ public final class BackgroundJudge: Sendable {
   private struct State {
     /// Oldest first.
     var verdicts: [Verdict] = []
-    var waiting: [Worker: [BatchCase]] = [:]
-    var running: Set<Worker> = []
+    var waiting: [Job] = []
+    var isRunning: Bool = false
   }
 
   private let state: Mutex<State> = Mutex(State())
-  private let verifier: BatchJudge
+  private let verifier: Verifier
+  private let sleep: @Sendable (_ nanoseconds: Int64) -> Void
   private let metrics: BookMetrics
   private let log: Logger
 
-  /// `verifier` does the computing, on whichever thread asks it.
-  public init(verifier: BatchJudge = .immediate, metrics: NodeMetrics, log: Logger) {
+  public convenience init(metrics: NodeMetrics, log: Logger) {
+    self.init(
+      verifier: { $0.pausingVerdict(scheme: .ed25519, pause: $1) },
+      sleep: { usleep(UInt32(clamping: $0 / Duration64.microsecond)) }, metrics: metrics, log: log)
+  }
+
+  public init(
+    verifier: @escaping Verifier, sleep: @escaping @Sendable (_ nanoseconds: Int64) -> Void, metrics: NodeMetrics,
+    log: Logger
+  ) {
     self.verifier = verifier
+    self.sleep = sleep
     self.metrics = metrics.books
     self.log = log
   }
@@ -61,58 +85,57 @@ public final class BackgroundJudge: Sendable {
       if let ruling = verdict.known { return ruling }
       let began: Instant = Clock.monotonic
       defer { metrics.stall.recordNanoseconds(Clock.monotonic - began) }
-      return decide(verdict, batch, by: .execution)
+      verdict.isAwaited.store(true, ordering: .relaxed)
+      return decide(verdict, batch, by: .execution, pause: {})
     }
   }
 
-  /// Whether a thread is at work.
-  public var isBusy: Bool { state.withLock { !$0.running.isEmpty } }
+  /// Whether the thread is at work.
+  public var isBusy: Bool { state.withLock { $0.isRunning } }
 
-  /// Replaces the batches that wait for each thread, in the order given. A verification that has begun runs to its end.
-  public func prepare(urgent: [BatchCase], later: [BatchCase]) {
-    for (worker, batches) in [(Worker.ordinary, urgent), (.idle, later)] {
-      let needsThread: Bool = state.withLock { state in
-        state.waiting[worker] = batches
-        return !batches.isEmpty && state.running.insert(worker).inserted
-      }
-      if needsThread { start(worker) }
+  /// Replaces the waiting jobs, which are in order of due time. A verification that has begun runs to its end.
+  public func prepare(_ jobs: [Job]) {
+    let open: [Job] = jobs.filter { verdict(on: $0.batch).known == nil }
+    let needsThread: Bool = state.withLock { state in
+      state.waiting = open
+      guard !open.isEmpty, !state.isRunning else { return false }
+      state.isRunning = true
+      return true
     }
+    if needsThread { start() }
   }
 
   /// Without a thread nothing is lost but time: execution computes what is missing.
-  private func start(_ worker: Worker) {
-    let code: Int32 = DetachedThread.start { [self] in work(as: worker) }
+  private func start() {
+    let code: Int32 = DetachedThread.start { [self] in
+      while let job = next() { work(on: job) }
+    }
     guard code != 0 else { return }
-    state.withLock { _ = $0.running.remove(worker) }
+    state.withLock { $0.isRunning = false }
     log.warning("cannot start a thread to verify private batches", metadata: ["errno": "\(code)"])
   }
 
-  private func work(as worker: Worker) {
-    guard worker == .idle else { return drain(as: worker) }
-    // Whoever needs the generators waits for the thread that first builds them, so that must not be a starved one.
-    RangeVerifier.prepare()
-    guard ThreadPriority.becomeIdle() != 0 else { return drain(as: worker) }
-    // The sandbox of the packaged service allows no change of priority.
-    ThreadPriority.yielding { drain(as: worker) }
-  }
-
-  private func drain(as worker: Worker) {
-    while let batch = next(for: worker) {
-      let verdict: Verdict = verdict(on: batch)
-      guard verdict.known == nil else { continue }
-      _ = worker == .idle ? compute(verdict, batch, by: worker) : decide(verdict, batch, by: worker)
-    }
-  }
-
   /// Nil ends the thread.
-  private func next(for worker: Worker) -> BatchCase? {
+  private func next() -> Job? {
     state.withLock { state in
-      guard state.waiting[worker]?.isEmpty == false else {
-        state.running.remove(worker)
-        return nil
-      }
-      return state.waiting[worker]?.removeFirst()
+      state.isRunning = !state.waiting.isEmpty
+      return state.isRunning ? state.waiting.removeFirst() : nil
     }
+  }
+
+  private func work(on job: Job) {
+    let verdict: Verdict = verdict(on: job.batch)
+    var cycle: DutyCycle = DutyCycle(threadTime: Clock.threadTime)
+    _ = decide(verdict, job.batch, by: .background) {
+      guard let rest = cycle.rest(threadTime: Clock.threadTime) else { return }
+      if !verdict.isAwaited.load(ordering: .relaxed), !isUrgent(job) { sleep(rest) }
+    }
+  }
+
+  /// After a rollback, a waiting job can be due before the one that has begun.
+  private func isUrgent(_ job: Job) -> Bool {
+    let due: Timestamp = state.withLock { min(job.due, $0.waiting.first?.due ?? .max) }
+    return due <= Clock.wall.saturatingAdding(Self.lead)
   }
 
   private func verdict(on batch: BatchCase) -> Verdict {
@@ -124,15 +147,14 @@ public final class BackgroundJudge: Sendable {
     }
   }
 
-  private func decide(_ verdict: Verdict, _ batch: BatchCase, by worker: Worker) -> BatchRuling {
-    verdict.computing.withLock { _ in verdict.known ?? compute(verdict, batch, by: worker) }
-  }
-
-  private func compute(_ verdict: Verdict, _ batch: BatchCase, by worker: Worker) -> BatchRuling {
-    let began: Instant = Clock.monotonic
-    let ruling: BatchRuling = verifier.verdict(on: batch, scheme: .ed25519)
-    verdict.ruling.withLock { $0 = ruling }
-    metrics.computed(by: worker, nanoseconds: Clock.monotonic - began)
-    return ruling
+  private func decide(_ verdict: Verdict, _ batch: BatchCase, by worker: Worker, pause: () -> Void) -> BatchRuling {
+    verdict.computing.withLock { _ in
+      if let ruling = verdict.known { return ruling }
+      let began: Instant = Clock.monotonic
+      let ruling: BatchRuling = verifier(batch, pause)
+      verdict.ruling.withLock { $0 = ruling }
+      metrics.computed(by: worker, nanoseconds: Clock.monotonic - began)
+      return ruling
+    }
   }
 }

@@ -48,7 +48,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let journal: JournalDriver
   private let committer: LedgerCommitter
   private let checker: BatchChecker
-  private let privateBatches: BatchWatcher
+  private let judge: BackgroundJudge
+  private var privateBatches: BatchAgenda = BatchAgenda()
   private let workers: NIOThreadPool
   private let log: Logger
   private let secrets: SecretsFile
@@ -132,7 +133,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer = LedgerCommitter(
       store: store, retention: retention, states: states, thread: writer, loop: loop, metrics: metrics)
     checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
-    privateBatches = BatchWatcher(judge: judge, loop: loop)
+    self.judge = judge
     wake = LoopTimer(loop: loop)
     submissions = Submissions(loop: loop, metrics: metrics)
     reads = WaitingClients(loop: loop) { $0(.noQuorum) }
@@ -151,7 +152,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     checker.onVerified = { [weak self] in self?.feed($0) }
     journal.onTimed = { [weak self] in self?.replica.noteSync(took: $0) }
     checker.onTimed = { [weak self] in self?.replica.noteVerification(of: $0, took: $1) }
-    privateBatches.onUrgent = { [weak self] in self?.feed(.tick) }
     probes.onResult = metrics.probed
     parked.onOverdue = { [weak self] in self?.discardSpeculation() }
   }
@@ -290,7 +290,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if isSettleDue || checker.hasQueued { scheduleTurn() }
     transmit()
     hub.follow(&replica)
-    privateBatches.follow(&replica)
+    if let jobs = privateBatches.follow(replica.pendingBatches, load: { replica.batchCase(of: $0) }) {
+      judge.prepare(jobs)
+    }
     probes.note(view: replica.consensus.view)
     metrics.turn.recordNanoseconds(Clock.monotonic - began)
   }
@@ -461,7 +463,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer.stop()
     probes.stop()
     forecaster.stop()
-    privateBatches.stop()
+    judge.prepare([])
     discardSpeculation()
   }
 

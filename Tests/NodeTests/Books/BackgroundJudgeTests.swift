@@ -1,9 +1,8 @@
-// Which thread computes a verdict, and who waits for whom. The verdicts are real; a gate stands in for a starved thread.
+// Which thread computes a verdict, when it rests, and who waits for whom. The verdicts are real.
 
 import Books
 import Clearing
 import Dispatch
-import Glibc
 import Logging
 import Node
 import Platform
@@ -13,31 +12,42 @@ import Synchronization
 import Testing
 
 @Suite struct BackgroundJudgeTests {
-  /// A judge whose first verification can be held up.
+  /// A judge whose verifications each begin with a whole slice of work. The first can be held up.
   private final class Fixture: Sendable {
     final class Gate: Sendable {
       let opened = DispatchSemaphore(value: 0)
-      /// For each verification that has begun, whether its thread was idle.
-      let begun = Mutex<[Bool]>([])
+      let begun = Atomic(0)
+      let rests = Atomic(0)
     }
 
     let gate = Gate()
     let metrics = NodeMetrics()
     let judge: BackgroundJudge
 
-    init(holdsFirst: Bool = false) {
-      let verifier = BatchJudge { [gate] batch, scheme in
-        let count = gate.begun.withLock {
-          $0.append(ThreadPriority.isIdle)
-          return $0.count
-        }
-        if holdsFirst, count == 1 { gate.opened.wait() }
-        return batch.verdict(scheme: scheme)
+    /// `isEndless` makes a verification pause again and again, for as long as it is given rests.
+    init(holdsFirst: Bool = false, isEndless: Bool = false) {
+      let verifier: BackgroundJudge.Verifier = { [gate] batch, pause in
+        if gate.begun.add(1, ordering: .relaxed).newValue == 1, holdsFirst { gate.opened.wait() }
+        var rests = 0
+        repeat {
+          rests = gate.rests.load(ordering: .relaxed)
+          let end = Clock.threadTime + Duration64.millisecond
+          while Clock.threadTime < end {}
+          pause()
+        } while isEndless && gate.rests.load(ordering: .relaxed) > rests
+        return batch.pausingVerdict(scheme: .ed25519, pause: pause)
       }
-      judge = BackgroundJudge(verifier: verifier, metrics: metrics, log: Logger(label: "test"))
+      judge = BackgroundJudge(
+        verifier: verifier, sleep: { [gate] _ in gate.rests.add(1, ordering: .relaxed) }, metrics: metrics,
+        log: Logger(label: "test"))
     }
 
-    var begun: [Bool] { gate.begun.withLock { $0 } }
+    var begun: Int { gate.begun.load(ordering: .relaxed) }
+    var rests: Int { gate.rests.load(ordering: .relaxed) }
+
+    func prepare(_ batches: [BatchCase], dueIn wait: Timestamp = 10 * Duration64.minute) {
+      judge.prepare(batches.map { BackgroundJudge.Job($0, due: Clock.wall + wait) })
+    }
 
     func execute(_ batch: BatchCase) -> BatchRuling { judge.judge.verdict(on: batch, scheme: .ed25519) }
 
@@ -57,89 +67,84 @@ import Testing
       return line?.split(separator: " ").last.flatMap { Int($0) }
     }
 
-    /// By the idle thread, the ordinary thread and execution.
+    /// By the background thread and by execution.
     var verdicts: [Int?] { BackgroundJudge.Worker.allCases.map { metric("verdicts_total{thread=\"\($0)\"}") } }
   }
 
   @Test func `ZK-8: verdicts computed ahead are the real ones, and execution computes nothing`() async throws {
     let node = Fixture()
     let (valid, invalid) = (try JudgedBatches.valid(), try JudgedBatches.invalid(0))
-    node.judge.prepare(urgent: [valid], later: [invalid])
+    node.prepare([valid, invalid])
     try await node.finish()
     #expect(node.execute(valid) == .proven(rolledCash: []))
     #expect(node.execute(invalid) == .refused(.badRangeProof))
-    #expect(node.verdicts == [1, 1, 0])
-    #expect(node.begun.filter { $0 }.count == 1)
+    #expect(node.verdicts == [2, 0] && node.rests >= 2)
     #expect(node.metric("stall_seconds_count") == 0 && node.metric("verify_seconds_count") == 2)
   }
 
-  @Test func executionComputesAMissingVerdictOnce() async throws {
+  @Test func executionComputesAMissingVerdictOnceAndWithoutRest() async throws {
     let node = Fixture()
     let valid = try JudgedBatches.valid()
     #expect(node.execute(valid) == .proven(rolledCash: []))
     #expect(node.execute(valid) == .proven(rolledCash: []))
-    node.judge.prepare(urgent: [valid], later: [valid])
+    node.prepare([valid])
     try await node.finish()
-    #expect(node.verdicts == [0, 0, 1])
+    #expect(node.verdicts == [0, 1] && node.rests == 0)
     #expect(node.metric("stall_seconds_count") == 1)
   }
 
-  @Test func nobodyWaitsForAStarvedThread() async throws {
-    let node = Fixture(holdsFirst: true)
-    let (first, second) = (try JudgedBatches.invalid(1), try JudgedBatches.invalid(2))
-    node.judge.prepare(urgent: [], later: [first, second])
-    try await node.wait { !node.begun.isEmpty }
-    #expect(node.execute(first) == .refused(.badRangeProof))
-    node.judge.prepare(urgent: [second], later: [])
-    try await node.wait { node.verdicts[1] == 1 }
+  @Test func anUrgentBatchIsVerifiedWithoutRest() async throws {
+    let node = Fixture()
+    node.prepare([try JudgedBatches.valid()], dueIn: BackgroundJudge.lead)
     try await node.finish()
-    #expect(node.begun == [true, false, false])
-    #expect(node.verdicts == [1, 1, 1])
+    #expect(node.verdicts == [1, 0] && node.rests == 0)
   }
 
-  @Test func executionSharesTheWorkOfTheOrdinaryThread() async throws {
-    let node = Fixture(holdsFirst: true)
-    let valid = try JudgedBatches.valid()
-    node.judge.prepare(urgent: [valid], later: [])
-    try await node.wait { !node.begun.isEmpty }
-    DispatchQueue.global().asyncAfter(deadline: .now() + .milliseconds(20)) { node.gate.opened.signal() }
-    let ruling: BatchRuling = await withCheckedContinuation { caller in
-      let code = DetachedThread.start { caller.resume(returning: node.execute(valid)) }
-      #expect(code == 0)
-    }
+  @Test func anUrgentBatchThatWaitsEndsTheRests() async throws {
+    let node = Fixture(isEndless: true)
+    node.prepare([try JudgedBatches.invalid(1)])
+    try await node.wait { node.rests > 0 }
+    node.prepare([try JudgedBatches.invalid(2)], dueIn: 0)
     try await node.finish()
-    #expect(ruling == .proven(rolledCash: []))
-    #expect(node.verdicts == [0, 1, 0])
+    #expect(node.verdicts == [2, 0])
+  }
+
+  @Test func anUrgentBatchWithAVerdictHurriesNoOther() async throws {
+    let node = Fixture(holdsFirst: true)
+    let (decided, later) = (try JudgedBatches.invalid(1), try JudgedBatches.invalid(2))
+    node.prepare([later])
+    try await node.wait { node.begun > 0 }
+    #expect(node.execute(decided) == .refused(.badRangeProof))
+    node.prepare([decided], dueIn: 0)
+    try await node.finish()
+    #expect(node.verdicts == [1, 1] && node.rests > 0)
+  }
+
+  @Test func executionEndsTheRestsAndSharesTheWork() async throws {
+    let node = Fixture(isEndless: true)
+    let valid = try JudgedBatches.valid()
+    node.prepare([valid])
+    try await node.wait { node.rests > 0 }
+    #expect(node.execute(valid) == .proven(rolledCash: []))
+    try await node.finish()
+    #expect(node.verdicts == [1, 0] && node.metric("stall_seconds_count") == 1)
   }
 
   @Test func aBatchThatLeftTheQueueIsNotVerified() async throws {
     let node = Fixture(holdsFirst: true)
-    node.judge.prepare(urgent: try (0..<3).map(JudgedBatches.invalid), later: [])
-    try await node.wait { !node.begun.isEmpty }
-    node.judge.prepare(urgent: [], later: [])
+    node.prepare(try (0..<3).map(JudgedBatches.invalid))
+    try await node.wait { node.begun > 0 }
+    node.prepare([])
     try await node.finish()
-    #expect(node.verdicts == [0, 1, 0])
+    #expect(node.verdicts == [1, 0])
   }
 
   @Test func onlyTheNewestVerdictsAreKept() throws {
     let node = Fixture()
     let batches = try (0...BackgroundJudge.verdictsMax).map(JudgedBatches.invalid)
     for batch in batches + batches.dropFirst() { _ = node.execute(batch) }
-    #expect(node.begun.count == batches.count)
+    #expect(node.begun == batches.count)
     _ = node.execute(batches[0])
-    #expect(node.begun.count == batches.count + 1)
-  }
-
-  /// The timer's signal shows by ending a long sleep.
-  @Test func aYieldingThreadIsInterruptedOnlyMeanwhile() async {
-    let (inside, after): (Int32, Int32) = await withCheckedContinuation { caller in
-      let code = DetachedThread.start {
-        var inside: Int32 = 0
-        ThreadPriority.yielding { inside = usleep(30_000_000) }
-        caller.resume(returning: (inside, usleep(5000)))
-      }
-      #expect(code == 0)
-    }
-    #expect(inside == -1 && after == 0)
+    #expect(node.begun == batches.count + 1)
   }
 }
