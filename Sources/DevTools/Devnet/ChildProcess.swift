@@ -13,12 +13,10 @@ enum ChildProcess {
   /// POSIX_SPAWN_SETSID of spawn.h, which is a GNU extension that the module of the C library does not show.
   private static let newSession: Int16 = 0x80
 
-  /// Starts a program, by default in a session of its own, so that closing the terminal does not end it. Standard input is
+  /// Starts a program in a session of its own, so that closing the terminal does not end it. Standard input is
   /// /dev/null; both outputs are appended to `log`. Nothing else that is open here is handed on: whoever waits for the end
   /// of a pipe must not wait for the node.
-  static func start(_ program: String, _ arguments: [String], log: String, isDetached: Bool = true)
-    throws(ChildProcessError) -> pid_t
-  {
+  static func start(_ program: String, _ arguments: [String], log: String) throws(ChildProcessError) -> pid_t {
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
@@ -32,7 +30,7 @@ enum ChildProcess {
     var unblocked: sigset_t = sigset_t()
     sigemptyset(&unblocked)
     posix_spawnattr_setsigmask(&attributes, &unblocked)
-    posix_spawnattr_setflags(&attributes, (isDetached ? newSession : 0) | Int16(POSIX_SPAWN_SETSIGMASK))
+    posix_spawnattr_setflags(&attributes, newSession | Int16(POSIX_SPAWN_SETSIGMASK))
     var argv: [UnsafeMutablePointer<CChar>?] = ([program] + arguments).map { strdup($0) }
     argv.append(nil)
     defer { for pointer in argv { free(pointer) } }

@@ -293,7 +293,7 @@ public struct Devnet: Sendable {
   private func stopped(_ node: Int) -> DevnetError { process(node).endedWhileStarting(name: layout.name(node)) }
 
   /// Starts a node that is not running; nothing to do for one that is.
-  public mutating func start(_ node: Int, clockAhead: Int32 = 0, isDetached: Bool = true) throws {
+  public mutating func start(_ node: Int, clockAhead: Int32 = 0) throws {
     guard document.nodes.indices.contains(node) else {
       throw DevnetError("there is no node \(node); the nodes are 0 to \(document.nodes.count - 1)")
     }
@@ -303,7 +303,7 @@ public struct Devnet: Sendable {
     let prices: [String] = document.anchorChainId == nil ? ["--synthetic-seed", String(document.seed)] : []
     document.nodes[node].pid = try process(node).start(
       ["start", "--config", layout.configuration(node)] + prices + claim
-        + (clockAhead == 0 ? [] : ["--clock-ahead=\(clockAhead)"]), isDetached: isDetached)
+        + (clockAhead == 0 ? [] : ["--clock-ahead=\(clockAhead)"]))
     try save()
   }
 
@@ -329,16 +329,6 @@ public struct Devnet: Sendable {
     await stop([node])
     if let version { document.nodes[node].protocolVersion = version }
     try start(node, clockAhead: clockAhead)
-  }
-
-  /// Restarts the running nodes one at a time, each in a session of its own or all in the caller's.
-  mutating func restartRunning(isDetached: Bool, progress: (String) -> Void) async throws {
-    for node in document.nodes.indices where isRunning(node) {
-      progress("restarting \(layout.name(node))")
-      await stop([node])
-      try start(node, isDetached: isDetached)
-      try await waitServing(node, timeoutSeconds: startSeconds) { _ in }
-    }
   }
 
   /// How long nodes may take to start: they read their ledgers first, all at one time.

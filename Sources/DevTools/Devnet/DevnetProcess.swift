@@ -21,8 +21,8 @@ struct DevnetProcess: Sendable {
   var runningID: Int32? { recordedID.flatMap { ChildProcess.isRunning($0, argument: marker) ? $0 : nil } }
 
   /// Starts this executable with `arguments`, which must include `marker`.
-  @discardableResult func start(_ arguments: [String], isDetached: Bool = true) throws -> Int32 {
-    let id: Int32 = try ChildProcess.start(ChildProcess.ownProgram(), arguments, log: log, isDetached: isDetached)
+  @discardableResult func start(_ arguments: [String]) throws -> Int32 {
+    let id: Int32 = try ChildProcess.start(ChildProcess.ownProgram(), arguments, log: log)
     do {
       try FileAccess.write(Array("\(id)\n".utf8), to: pidFile, mode: 0o600)
     } catch {

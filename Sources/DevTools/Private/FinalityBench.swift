@@ -45,28 +45,10 @@ public struct FinalityBench: Codable, Sendable {
   /// With fewer pairs of windows, drawing them again understates the noise.
   private static let pairsMin: Int = 8
 
-  /// Linux shares the processors between sessions first, and applies a thread's priority only within its own (sched(7)).
-  /// Detached validators would therefore delay each other with idle threads, so they run in this session meanwhile.
   public static func measure(
     _ options: BenchOptions, clients: Int, batches: Int, progress: @escaping @Sendable (String) -> Void
   ) async throws -> FinalityBench {
-    var devnet: Devnet = try Devnet(at: options.directory ?? "")
-    do {
-      try await devnet.restartRunning(isDetached: false, progress: progress)
-      let report: FinalityBench = try await measure(
-        options, on: devnet, clients: clients, batches: batches, progress: progress)
-      try await devnet.restartRunning(isDetached: true, progress: progress)
-      return report
-    } catch {
-      try? await devnet.restartRunning(isDetached: true, progress: progress)
-      throw error
-    }
-  }
-
-  private static func measure(
-    _ options: BenchOptions, on devnet: Devnet, clients: Int, batches: Int,
-    progress: @escaping @Sendable (String) -> Void
-  ) async throws -> FinalityBench {
+    let devnet: Devnet = try Devnet(at: options.directory ?? "")
     var options: BenchOptions = options
     options.sockets = devnet.document.nodes.prefix(devnet.validatorCount).map(\.socket)
     options.connections += 1 + clients

@@ -63,7 +63,7 @@ struct BenchCommand: AsyncParsableCommand {
     name: .customLong("private"),
     help: """
       Measure private books instead. Alone: the cost of proving and verifying on this machine. With --dir: the \
-      finality of --rate orders a second (default: 200) with and without batches, which restarts the nodes.
+      finality of --rate orders a second (default: 200) with and without batches.
       """)
   var isPrivate: Bool = false
   @Option(
