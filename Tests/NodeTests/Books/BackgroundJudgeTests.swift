@@ -20,11 +20,13 @@ import Testing
       let rests = Atomic(0)
     }
 
+    static let restsMax = 60_000
+
     let gate = Gate()
     let metrics = NodeMetrics()
     let judge: BackgroundJudge
 
-    /// `isEndless` makes a verification pause again and again, for as long as it is given rests.
+    /// `isEndless` makes a verification pause again and again, for as long as it is given rests, up to `restsMax`.
     init(holdsFirst: Bool = false, isEndless: Bool = false) {
       let verifier: BackgroundJudge.Verifier = { [gate] batch, pause in
         if gate.begun.add(1, ordering: .relaxed).newValue == 1, holdsFirst { gate.opened.wait() }
@@ -34,7 +36,7 @@ import Testing
           let end = Clock.threadTime + Duration64.millisecond
           while Clock.threadTime < end {}
           pause()
-        } while isEndless && gate.rests.load(ordering: .relaxed) > rests
+        } while isEndless && rests < Self.restsMax && gate.rests.load(ordering: .relaxed) > rests
         return batch.pausingVerdict(scheme: .ed25519, pause: pause)
       }
       judge = BackgroundJudge(
@@ -52,7 +54,11 @@ import Testing
     func execute(_ batch: BatchCase) -> BatchRuling { judge.judge.verdict(on: batch, scheme: .ed25519) }
 
     func wait(until condition: () -> Bool) async throws {
-      while !condition() { try await Task.sleep(for: .milliseconds(2)) }
+      let deadline = Clock.monotonic + 5 * Duration64.minute
+      while !condition() {
+        try #require(Clock.monotonic < deadline)
+        try await Task.sleep(for: .milliseconds(2))
+      }
     }
 
     func finish() async throws {
@@ -106,7 +112,7 @@ import Testing
     try await node.wait { node.rests > 0 }
     node.prepare([try JudgedBatches.invalid(2)], dueIn: 0)
     try await node.finish()
-    #expect(node.verdicts == [2, 0])
+    #expect(node.verdicts == [2, 0] && node.rests < Fixture.restsMax)
   }
 
   @Test func anUrgentBatchWithAVerdictHurriesNoOther() async throws {
@@ -127,7 +133,8 @@ import Testing
     try await node.wait { node.rests > 0 }
     #expect(node.execute(valid) == .proven(rolledCash: []))
     try await node.finish()
-    #expect(node.verdicts == [1, 0] && node.metric("stall_seconds_count") == 1)
+    #expect(node.verdicts == [1, 0] && node.rests < Fixture.restsMax)
+    #expect(node.metric("stall_seconds_count") == 1)
   }
 
   @Test func aBatchThatLeftTheQueueIsNotVerified() async throws {
