@@ -12,7 +12,7 @@ import Sodium
 import Testing
 
 @Suite struct WalletFileTests {
-  @Test func `ZK-3 A client that is killed between storing and signing loses nothing`() async throws {
+  @Test func `ZK-3 A client stores a state before it signs, and signs it again from the wallet`() async throws {
     let desk = try Desk()
     let offer = try desk.offer(desk.buying(1_000))
     // The signature leaves the process, and nothing is written after it.
