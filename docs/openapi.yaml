@@ -6370,7 +6370,7 @@ components:
           type: string
     PrivateBookRead:
       type: object
-      required: [privateBook, seats, sheet, pendingBatch, height, stateRoot, consistency]
+      required: [privateBook, seats, sheet, pendingBatch, deadline, height, stateRoot, consistency]
       properties:
         privateBook:
           $ref: "#/components/schemas/PrivateBook"
@@ -6384,6 +6384,18 @@ components:
         pendingBatch:
           oneOf:
             - $ref: "#/components/schemas/PendingBatch"
+            - type: "null"
+        deadline:
+          description: "The running time until the book closes, unless its member acts. Null for a closed book."
+          oneOf:
+            - type: object
+              required: [reason, millisecondsLeft]
+              properties:
+                reason:
+                  type: string
+                  enum: [silence, notice]
+                millisecondsLeft:
+                  type: integer
             - type: "null"
         height:
           type: integer

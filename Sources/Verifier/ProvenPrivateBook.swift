@@ -18,9 +18,10 @@ extension ProofVerifier {
       try Self.number(document["privateBook"]?["number"], "privateBook.number"))
     var expected: [String: JSONValue] = Self.members(
       of: PrivateBookDocument(book, underlyings: try records.underlyings(), at: certified.point))
-    expected["pendingBatch"] = nil
+    let unproven: [String: String] = ["pendingBatch": Self.otherRecord, "deadline": Self.otherRecord]
+    for field in unproven.keys { expected[field] = nil }
     let report: ProofReport = try report(
-      .privateBook, certified, records, document, expected: expected, reasons: ["pendingBatch": Self.otherRecord])
+      .privateBook, certified, records, document, expected: expected, reasons: unproven)
     return (report, book)
   }
 

@@ -26,6 +26,8 @@ extension NetworkTests.OpenAPITests {
 
     #expect(read(list, list)["books"][0]["netDeposits"].text == "250.000000")
     #expect(read(book, list + "/9?proof=true")["seats"][0]["client"].text == devnet.account("maker1"))
+    #expect(read(book, list + "/9")["deadline"]["reason"].text == "silence")
+    #expect(devnet.run(["private", "status", "9", "--socket", devnet.socket(0)]).output.contains("unless a batch"))
     #expect(read(seat, list + "/9/seats/0?proof=true")["commitments"]["long"].list.count == 1)
     #expect(read(sheet, list + "/9/sheet?proof=true")["sheet"]["series"][0]["values"].list.count == 40)
     for (path, target, status) in [

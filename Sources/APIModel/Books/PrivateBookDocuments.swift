@@ -3,6 +3,7 @@
 public import BookProofs
 public import Books
 public import Clearing
+public import Primitives
 
 public struct PrivateBooksDocument: Codable, Sendable {
   public var books: [PrivateBookSummary]
@@ -41,21 +42,35 @@ public struct PrivateBookRecords: Hashable, Sendable {
 }
 
 public struct PrivateBookDocument: Codable, Sendable {
+  /// When the book closes unless its member acts.
+  public struct Deadline: Codable, Sendable {
+    /// silence | notice
+    public var reason: String
+    public var millisecondsLeft: Int64
+  }
+
   public var privateBook: PrivateBookSummary
   public var seats: [SeatSummary]
   /// The number of the sheet that a batch can be proven against.
   @Nullable public var sheet: UInt64?
   @Nullable public var pendingBatch: PendingBatchSummary?
+  @Nullable public var deadline: Deadline?
   public var height: UInt64
   public var stateRoot: String
   public var consistency: String
   public var proof: ProofDocument?
 
-  public init(_ records: PrivateBookRecords, underlyings: [UnderlyingTerms], at point: ReadPoint) {
+  /// Without `runningTime`, there is no `deadline`.
+  public init(
+    _ records: PrivateBookRecords, underlyings: [UnderlyingTerms], runningTime: Timestamp? = nil, at point: ReadPoint
+  ) {
     privateBook = PrivateBookSummary(records.book, underlyings: underlyings)
     seats = records.seats.map(SeatSummary.init)
     sheet = records.sheet?.number
     pendingBatch = records.pending.map(PendingBatchSummary.init)
+    deadline = runningTime.flatMap(records.book.deadline).map {
+      Deadline(reason: "\($0.reason)", millisecondsLeft: $0.left / Duration64.millisecond)
+    }
     (height, stateRoot, consistency) = (point.height, point.stateRoot, point.consistency)
   }
 }

@@ -57,6 +57,17 @@ public struct BookRecord: TableRecord, Hashable {
   /// Book time, on which silence and notices are measured.
   public func time(at runningTime: Timestamp) -> Timestamp { runningTime &- paused }
 
+  /// ZK-13: which of the periods of silence and notice ends first, and how much of it is left. Nil for a closed book.
+  public func deadline(at runningTime: Timestamp) -> (reason: ClosureReason, left: Timestamp)? {
+    guard closure == nil else { return nil }
+    func left(of period: Timestamp, since start: Timestamp) -> Timestamp {
+      max(0, start.saturatingAdding(period).subtracting(time(at: runningTime)) ?? 0)
+    }
+    let silence: Timestamp = left(of: terms.silence, since: lastCommit)
+    let notice: Timestamp = oldestNotice.map { left(of: terms.notice, since: $0) } ?? .max
+    return notice <= silence ? (.notice, notice) : (.silence, silence)
+  }
+
   public func encode(to writer: inout WireWriter) {
     writer.write(number)
     writer.write(member)

@@ -34,7 +34,8 @@ struct PrivateBookRoutes: Sendable {
       try ReadOptions(request, hasProof: true),
       { replica, point in
         guard let records = PrivateBookRecords(number, in: replica.privateBooks) else { throw Self.noBook(number) }
-        return PrivateBookDocument(records, underlyings: underlyings, at: point)
+        let runningTime: Timestamp = replica.system.tables.interchain.runningTime(at: replica.clearing.timestamp)
+        return PrivateBookDocument(records, underlyings: underlyings, runningTime: runningTime, at: point)
       }, proofs: { RecordProofs.privateBook(number, in: $0) })
   }
 

@@ -26,6 +26,7 @@ enum PrivateBookQueryView {
     var facts: Facts = Facts()
     facts.add("book", cell(book, "number"))
     facts.add("state", state(book))
+    facts.add("closes", document["deadline"].flatMap(closing))
     for name in ["member", "pool", "term"] { facts.add(name, cell(book, name)) }
     facts.add("net deposits", dollars(book, "netDeposits"))
     facts.add("trading cash", dollars(book, "cash"))
@@ -115,6 +116,14 @@ enum PrivateBookQueryView {
   private static func addProof(of document: JSONValue, to facts: inout Facts) {
     guard let height: Int64 = document["proof"]?["certificate"]?["height"]?.integer else { return }
     facts.add("proof", "certificate of height \(height); --json prints it")
+  }
+
+  private static func closing(_ deadline: JSONValue) -> String? {
+    guard let left: Int64 = deadline["millisecondsLeft"]?.integer?.multiplied(by: Duration64.millisecond) else {
+      return nil
+    }
+    let remedy: String = deadline["reason"] == "notice" ? "the seat that gave notice is paid" : "a batch commits"
+    return "in \(HumanText.duration(left)), unless \(remedy)"
   }
 
   private static func state(_ book: JSONValue) -> TextTable.Cell {

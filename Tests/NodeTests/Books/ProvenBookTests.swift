@@ -31,10 +31,11 @@ import Wire
     return file(batch)
   }
 
-  @Test func aBookIsProvenButForItsPendingBatch() throws {
+  @Test func aBookIsProvenButForItsPendingBatchAndDeadline() throws {
     let document = fixture.committed.bookDocument
     let report = try verifier.verify(document.bytes)
-    #expect(report.kind == .privateBook && Set(report.unproven.map(\.field)) == ["consistency", "pendingBatch"])
+    #expect(report.kind == .privateBook)
+    #expect(Set(report.unproven.map(\.field)) == ["consistency", "pendingBatch", "deadline"])
     #expect(report.values["privateBook"]?["cash"] == "6000.000000" && report.values["sheet"] == .null)
     #expect(report.values["privateBook"]?["series"]?.array?[0]["quantity"] == "-1.000")
     #expect(
