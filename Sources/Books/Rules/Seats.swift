@@ -64,8 +64,10 @@ extension PrivateBooks {
   ) throws(Rejection) {
     var seat: SeatRecord = try ownSeat(number, of: book, sender)
     guard seat.notice == nil else { throw Rejection(.alreadyExists) }
-    seat.notice = book.time(at: context.runningTime)
-    book.oldestNotice = book.oldestNotice ?? seat.notice
+    // While the clock is paused, book time goes back at the end of each block, so a later notice can be the older one.
+    let now: Timestamp = book.time(at: context.runningTime)
+    seat.notice = now
+    book.oldestNotice = min(book.oldestNotice ?? now, now)
     store(seat, in: book)
     house.emit(.noticeGiven, in: book, seat: number, account: seat.account)
   }

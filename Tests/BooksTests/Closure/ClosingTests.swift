@@ -21,6 +21,20 @@ import Testing
     book.expectSound()
   }
 
+  @Test(arguments: [(5, ClosureReason.notice), (25, .silence)])
+  func `ZK-13 The deadline says when and why the book closes`(noticeAfter: Int, reason: ClosureReason) throws {
+    let book = TestBook.closing()
+    book.wait(noticeAfter)
+    #expect(book.send(.notice(0, seat: 0), by: book.clients[0]) == nil)
+    let start = book.network.runningTime
+    let deadline = try #require(book.record.deadline(at: start))
+    book.waitForClosure()
+    let closure = try #require(book.record.closure)
+    #expect(deadline.reason == reason && closure.reason == reason)
+    #expect((0...Duration64.second).contains(closure.time - start - deadline.left))
+    #expect(book.record.deadline(at: book.network.runningTime) == nil)
+  }
+
   @Test func `ZK-13 A notice closes the book unless the seat is opened and paid`() {
     let book = TestBook.closing(seats: 3)
     #expect(book.send(.notice(0, seat: 0), by: book.clients[0]) == nil)
@@ -57,6 +71,30 @@ import Testing
     book.network.clock.now += Duration64.hour
     book.network.makeBlock()
     #expect((23...25).contains(book.waitForClosure()) && book.reason == .silence)
+  }
+
+  /// A node that finds a book inconsistent stops, and so would all the others.
+  @Test func `ZK-13 Notices in blocks of any length keep a paused book consistent`() {
+    var reversals = 0
+    for seed: UInt64 in 1...8 {
+      var random = SeededRandom(seed: seed)
+      let book = TestBook.closing(seats: 3)
+      book.network.publishesPrices = false
+      book.wait(5)
+      for seat in 0..<3 {
+        book.network.clock.now += Timestamp(random.below(2_500)) * Duration64.millisecond
+        #expect(book.send(.notice(0, seat: SeatNumber(seat)), by: book.clients[seat]) == nil)
+        #expect(book.network.violations() == [], "seed \(seed)")
+      }
+      let notices = book.network.books.seats(of: 0).compactMap(\.notice)
+      if notices.first != notices.min() { reversals += 1 }
+      book.network.publishesPrices = true
+      book.wait(1)
+      #expect(book.open(SeatNumber(random.below(3))) == nil && book.commit() == nil)
+      #expect(book.network.violations() == [], "seed \(seed)")
+      #expect(book.waitForClosure() <= 12 && book.reason == .notice)
+    }
+    #expect(reversals > 0)
   }
 
   @Test func `ZK-13 A share below half its worst loss closes the book, and voids its batch`() {
