@@ -74,8 +74,8 @@ public struct BlockExecutor: Sendable {
       sealing: input.sealing, barrier: wasSealing || sealing != nil ? BarrierReport(passage, status: sealing) : nil)
   }
 
-  /// Whether the rules and parameters ask for a key of this purpose.
-  private func isOn(_ purpose: KeyPurpose) -> Bool {
+  /// Whether the rules and parameters ask for a key of this purpose. Inlined into `apply`, it would copy the executor.
+  @inline(never) private func isOn(_ purpose: KeyPurpose) -> Bool {
     switch purpose {
     case .sealing: clearing.isSealingOn
     case .coin: clearing.rules.electsLeaders && clearing.parameter(.fallback) == 1
