@@ -399,8 +399,7 @@ let shell: [Target] = [
     of: "BookWallet",
     [
       "BookProofs", "Books", "Clearing", "Client", "Execution", "FuzzTargets", "Interchain", "InterchainSimulator",
-      "Platform",
-      "Primitives", "Sodium", "TestSupport", "Wire",
+      "Ledger", "Platform", "Primitives", "Sodium", "TestSupport", "Wire",
     ], settings: unoptimised),
   module(
     "Maintenance",

@@ -33,7 +33,7 @@ public struct ClientWallet: Sendable {
 
   private let store: SeatStore
 
-  /// Unless `trustsNode`, only proven records make the wallet discard the openings of earlier states.
+  /// Unless `trustsNode`, the wallet needs proven records for everything but `check`.
   public init(directory: String, chain: Digest, book: BookID, trustsNode: Bool = true) {
     store = SeatStore(
       folder: WalletFolder(directory: directory, chain: chain, book: book), party: .client, trustsNode: trustsNode)
@@ -71,6 +71,7 @@ public struct ClientWallet: Sendable {
   public func requestWithdrawal(
     _ amount: Amount?, key: SigningKey, state: BookState, validFor span: Timestamp = Offer.standardValidity
   ) throws(CommandFailure) -> Offer {
+    try store.requireTrusted(state)
     try state.requireOpen()
     let offer: Offer = try store.update(try state.activeSeat(of: key.publicKey), in: state) {
       history throws(CommandFailure) in
@@ -99,10 +100,12 @@ public struct ClientWallet: Sendable {
 
   /// Of the committed state.
   public func openings(of seat: SeatNumber, state: BookState) throws(CommandFailure) -> SeatOpenings {
-    try store.history(of: try state.activeSeat(numbered: seat), in: state).committedOpenings()
+    try store.requireTrusted(state)
+    return try store.history(of: try state.activeSeat(numbered: seat), in: state).committedOpenings()
   }
 
   private func seat(of offer: Offer, client: PublicKey, _ state: BookState) throws(CommandFailure) -> SeatRecord {
+    try store.requireTrusted(state)
     let seat: SeatRecord = try state.seat(of: offer, in: store.folder)
     guard seat.client == client else {
       throw CommandFailure(

@@ -19,7 +19,7 @@ public struct MemberWallet: Sendable {
 
   let store: SeatStore
 
-  /// Unless `trustsNode`, only proven records make the wallet discard the openings of earlier states.
+  /// Unless `trustsNode`, the wallet needs proven records.
   public init(directory: String, chain: Digest, book: BookID, trustsNode: Bool = true) {
     store = SeatStore(
       folder: WalletFolder(directory: directory, chain: chain, book: book), party: .member, trustsNode: trustsNode)
@@ -31,6 +31,7 @@ public struct MemberWallet: Sendable {
     _ trade: PrivateTrade, seat: SeatNumber, key: SigningKey, state: BookState,
     validFor span: Timestamp = Offer.standardValidity, after previous: UInt64? = nil, allowShort: Bool = false
   ) throws(CommandFailure) -> Offer {
+    try store.requireTrusted(state)
     try state.requireMember(key.publicKey)
     try state.requireOpen()
     return try store.update(try state.activeSeat(numbered: seat), in: state) { history throws(CommandFailure) in
@@ -55,12 +56,14 @@ public struct MemberWallet: Sendable {
   /// The seat's other open offers lapse, since they build on what is no longer the last state.
   @discardableResult
   public func record(_ signed: Offer, state: BookState, allowShort: Bool = false) throws(CommandFailure) -> Recording {
+    try store.requireTrusted(state)
     let seat: SeatRecord = try state.seat(of: signed, in: store.folder)
     return try store.update(seat, in: state) { history throws(CommandFailure) in
       let isKnown: Bool = history.restore(signed) || history.uncommitted.contains(signed)
       if !isKnown {
         try state.requireOpen()
         try history.requireCommittable(signed)
+        try history.requireUnexpiredSeries(signed.trade)
         try Self.requireExpected(signed, history)
         guard signed.isSigned(as: .client, by: seat.client) else {
           throw CommandFailure(
@@ -78,7 +81,8 @@ public struct MemberWallet: Sendable {
 
   /// Of the committed state.
   public func openings(of seat: SeatNumber, state: BookState) throws(CommandFailure) -> SeatOpenings {
-    try store.history(of: try state.activeSeat(numbered: seat), in: state).committedOpenings()
+    try store.requireTrusted(state)
+    return try store.history(of: try state.activeSeat(numbered: seat), in: state).committedOpenings()
   }
 
   /// Keeps a second prover from replacing the sheet that this one works on.
@@ -107,19 +111,21 @@ public struct MemberWallet: Sendable {
     guard signed.previous == latest.sequence else {
       throw CommandFailure(
         .failed, "the request builds on state \(signed.previous), but the last signed state is \(latest.sequence)",
-        hint: "record the client's earlier files first, or have it ask again after the next batch")
+        hint: "record the client's earlier files first, or answer with `offer --after \(signed.previous) --withdraw`")
     }
     try history.require(signed, follows: latest)
   }
 
-  /// A seat that is short already may still reduce its shortfall.
+  /// A seat that is short already may still reduce its shortfall, but not with a withdrawal still to be paid.
   private func requireMargin(_ offer: Offer, _ history: SeatHistory, _ state: BookState) throws(CommandFailure) {
     let sheet: SheetRecord? = lastSheet(state)
-    guard let after: Int128 = history.surplus(of: SeatHistory.Base(offer), under: sheet), after < 0,
-      after < history.surplus(of: try history.latest(), under: sheet) ?? 0
-    else { return }
+    guard let after: Int128 = history.surplus(of: SeatHistory.Base(offer), under: sheet), after < 0 else { return }
+    let before: Int128 = history.surplus(of: try history.latest(), under: sheet) ?? 0
+    guard after < before || offer.withdrawn > history.record.withdrawn else { return }
+    let withdrawal: Offer? = history.lineage.first { $0.trade.withdrawal > 0 }
+    let cancel: String = withdrawal.map { "cancel its withdrawal with `offer --after \($0.previous)`, " } ?? ""
     throw CommandFailure(
       .failed, "seat \(offer.seat) would be \(usd(-after)) short of margin, which blocks every batch",
-      hint: "have the client deposit first, or go on with --allow-short")
+      hint: "have the client deposit first, \(cancel)or go on with --allow-short")
   }
 }

@@ -66,6 +66,74 @@ import Testing
     #expect(try desk.draft().expiredSeats.isEmpty && desk.draft().batch.totals.lots.max() == 1_000)
   }
 
+  @Test func anExpiredRequestDoesNotUndoTheTradeBeforeIt() async throws {
+    let desk = try Desk()
+    try desk.trade(desk.buying(1_000))
+    let request = try desk.client.requestWithdrawal(
+      1, key: desk.keys[0], state: desk.state(), validFor: 10 * Duration64.second)
+    try desk.member.record(request, state: desk.state())
+    desk.network.advance(by: 10 * Duration64.second)
+    try await desk.commit()
+    #expect(try desk.check().position.net.max() == 1_000 && desk.check().seat.withdrawn == 0)
+  }
+
+  @Test func aRequestBeyondTheMarginWaitsAndTheTradeBeforeItCommits() async throws {
+    let desk = try Desk()
+    try desk.trade(desk.buying(-1_000))
+    let request = try desk.client.requestWithdrawal(dollars(50_000), key: desk.keys[0], state: desk.state())
+    try desk.member.record(request, state: desk.state())
+    try desk.takeSheet()
+    #expect(try desk.draft().deferredSeats == [0] && desk.draft().expiredSeats.isEmpty)
+    try await desk.commit()
+    #expect(try desk.check().position.net.min() == -1_000 && desk.check().seat.withdrawn == 0)
+    #expect(failure { try desk.offer(PrivateTrade()) }.contains("offer --after 1"))
+    try desk.send(.deposit(0, seat: 0, amount: dollars(50_000)), by: desk.keys[0])
+    try await desk.commit()
+    #expect(try desk.check().seat.withdrawn == dollars(50_000))
+  }
+
+  @Test func aCancelledTradeDoesNotReturnWhenItsReplacementExpires() throws {
+    let desk = try Desk()
+    try desk.trade(desk.buying(1_000))
+    try desk.trade(desk.buying(2_000))
+    let offer = try desk.member.offer(
+      PrivateTrade(), seat: 0, key: desk.memberKey, state: desk.state(), validFor: 10 * Duration64.second, after: 1)
+    try desk.member.record(desk.sign(offer, replacing: true), state: desk.state())
+    desk.network.advance(by: 10 * Duration64.second)
+    try desk.takeSheet()
+    #expect(try desk.draft().expiredSeats == [0] && desk.draft().batch.states.map(\.state.sequence) == [1])
+  }
+
+  @Test func halfOfARoundTripIsNotCommitted() throws {
+    let desk = try Desk()
+    try desk.trade(desk.buying(1_000))
+    let offer = try desk.member.offer(
+      desk.buying(-1_000), seat: 0, key: desk.memberKey, state: desk.state(), validFor: 10 * Duration64.second)
+    try desk.member.record(desk.sign(offer), state: desk.state())
+    desk.network.advance(by: 10 * Duration64.second)
+    try desk.takeSheet()
+    #expect(try desk.draft().expiredSeats == [0] && desk.draft().batch.states.isEmpty)
+  }
+
+  @Test func theHedgeLeavesOutOddLotsAndSeriesThatAreNotOpen() async throws {
+    let desk = try Desk(lot: 10)
+    try desk.trade(desk.buying(-15))
+    try desk.trade(desk.buying(20, desk.future, at: 100_000))
+    try #require(desk.network.send(.setState(desk.future, .halted), by: desk.network.authority) == nil)
+    try await desk.commit()
+    let pool = try desk.state().book.pool
+    #expect(desk.network.lots(pool, desk.call) == -10 && desk.network.lots(pool, desk.future) == 0)
+  }
+
+  @Test func `ZK-12 A trade that comes back after the settlement is not recorded`() throws {
+    let desk = try Desk()
+    let offer = try desk.member.offer(
+      desk.buying(1_000), seat: 0, key: desk.memberKey, state: desk.state(), validFor: 7 * Duration64.day)
+    let signed = try desk.sign(offer)
+    _ = try desk.expire(at: dollars(101_000))
+    #expect(failure { try desk.member.record(signed, state: desk.state()) }.contains("have expired"))
+  }
+
   @Test func `ZK-12 A client rolls its openings alone, and trades on in the next term`() async throws {
     let desk = try Desk(clients: 2)
     try desk.trade(desk.buying(1_000))

@@ -9,6 +9,7 @@ import Execution
 import Foundation
 import Interchain
 import InterchainSimulator
+import Ledger
 import Platform
 import Primitives
 import Sodium
@@ -16,7 +17,7 @@ import Testing
 import Wire
 
 final class Desk {
-  let network = SimulatedNetwork("desk", clock: VirtualClock(), scheme: .ed25519)
+  let network: SimulatedNetwork
   let directory = FileManager.default.temporaryDirectory.appendingPathComponent("wallet-\(UUID().uuidString)").path
   let memberKey = SimulatedNetwork.key("trader 0")
   let keys = [SimulatedNetwork.key("trader 1"), SimulatedNetwork.key("trader 2")]
@@ -28,7 +29,12 @@ final class Desk {
   var terms: NetworkTerms { NetworkTerms(chain: network.chain, underlyings: network.genesis.market.underlyings) }
 
   /// Each client has deposited 50,000 USD.
-  init(clients: Int = 1) throws {
+  init(clients: Int = 1, lot: Quantity = 1) throws {
+    network = SimulatedNetwork("desk", clock: VirtualClock(), scheme: .ed25519) { genesis in
+      genesis.market.listings = genesis.market.listings.map {
+        Listing(instrument: $0.instrument, tick: $0.tick, lot: lot)
+      }
+    }
     let account = AccountID(memberKey.publicKey)
     let terms = BookTerms(silence: Duration64.day, spacing: Duration64.second)
     let create = BookAction.create(0, member: account, series: [call, future].sorted(), terms: terms)
@@ -95,7 +101,9 @@ final class Desk {
     let state = try state()
     let series = try #require(state.sheet).series
     let pool = Dictionary(uniqueKeysWithValues: series.map { ($0, network.lots(state.book.pool, $0)) })
-    return try member.draft(state: state, pool: PoolHoldings(pool), without: without)
+    var instruments: [InstrumentID: InstrumentRecord] = [:]
+    for id in series { instruments[id] = network.house.tables.instruments[id] }
+    return try member.draft(state: state, pool: PoolHoldings(pool, instruments: instruments), without: without)
   }
 
   /// Returns why the network refused the batch.

@@ -99,7 +99,7 @@ import Testing
     // Nor can it pass off a state that the client never signed.
     let unsigned = try desk.offer(desk.buying(1_000))
     #expect(
-      failure { try wary.sign(unsigned, key: desk.keys[0], state: state(committing: unsigned)) }.contains("committed"))
+      failure { try wary.sign(unsigned, key: desk.keys[0], state: state(committing: unsigned)) }.contains("not proven"))
     #expect(failure { try wary.check(client: key, state: state(committing: unsigned)) }.contains("has no openings"))
 
     _ = try wary.check(client: key, state: state(committing: second, isProven: true))
@@ -116,6 +116,48 @@ import Testing
     #expect(try desk.sign(signed).clientSignature == nil)
     try desk.member.record(signed, state: desk.state())
     #expect(try desk.trade(desk.buying(1)).position.net.max() == 1_001)
+  }
+
+  @Test func `ZK-3 Nothing is signed, recorded or published on a remote node's word`() throws {
+    let desk = try Desk()
+    let client = ClientWallet(directory: desk.directory, chain: desk.network.chain, book: 0, trustsNode: false)
+    let member = MemberWallet(directory: desk.directory, chain: desk.network.chain, book: 0, trustsNode: false)
+    let (offer, key) = (try desk.offer(desk.buying(1_000)), desk.keys[0])
+    try desk.takeSheet()
+    var state = try desk.state()
+    for isProven in [false, true] {
+      state.isProven = isProven
+      let messages = [
+        failure { try client.sign(offer, key: key, state: state) },
+        failure { try member.record(offer.signed(as: .client, by: key), state: state) },
+        failure { try client.requestWithdrawal(1, key: key, state: state) },
+        failure { try member.offer(desk.buying(1), seat: 0, key: desk.memberKey, state: state) },
+        failure { try member.draft(state: state, pool: nil) },
+        failure { try member.openings(of: 0, state: state) },
+        failure { try client.openings(of: 0, state: state) },
+      ]
+      #expect(messages.allSatisfy { $0.contains(isProven ? "no failure" : "not proven") }, "\(messages)")
+      #expect(try desk.check().uncommitted.count == (isProven ? 2 : 0))
+    }
+  }
+
+  @Test func walletsOpenTheirSeatsOnAResumedChain() async throws {
+    let desk = try Desk(clients: 2)
+    try desk.trade(desk.buying(1_000))
+    var idle = try desk.trade(desk.buying(-300), seat: 1)
+    try await desk.commit()
+    // Signed for the old chain, so it lapses.
+    try desk.trade(desk.buying(500))
+    desk.network.resume()
+    desk.network.advance(by: 2 * Duration64.second)
+    #expect(try desk.trade(desk.buying(1)).position.net.max() == 1_001)
+    try await desk.commit()
+    #expect(try desk.check().position.net.max() == 1_001 && desk.check(1).position == idle.position)
+
+    try FileManager.default.removeItem(atPath: desk.directory)
+    idle.chain = desk.network.chain
+    _ = try desk.sign(idle)
+    try desk.send(.open(0, seat: 1, desk.client.openings(of: 1, state: desk.state()).published(), .none))
   }
 
   /// Wallets and offers store seeds, so a change in the derivation of blindings would make their openings useless.

@@ -31,6 +31,8 @@ public struct BatchDraft: Sendable {
   public let margins: [SeatMargin]
   /// Seats whose last signed state is left out, because it expires before the batch could arrive.
   public let expiredSeats: [SeatNumber]
+  /// Seats whose request for a withdrawal is left out, because it would leave them short of margin.
+  public let deferredSeats: [SeatNumber]
 
   public var shortSeats: [SeatMargin] { margins.filter { $0.surplus < 0 } }
 
@@ -70,28 +72,33 @@ public struct BatchDraft: Sendable {
 }
 
 extension MemberWallet {
-  /// Takes each seat's last signed state, except for the seats in `without`. With `pool`, the batch moves the positions
+  /// Takes each seat's last usable state, except for the seats in `without`. With `pool`, the batch moves the positions
   /// that make the pool match the seats. `cash` goes from the member to the pool; a negative amount is a withdrawal.
   public func draft(
     state: BookState, pool: PoolHoldings?, cash: Amount = 0, without: Set<SeatNumber> = [],
     progress: (_ done: Int, _ total: Int) -> Void = { _, _ in }
   ) throws(CommandFailure) -> BatchDraft {
+    try store.requireTrusted(state)
     guard let sheet: SheetRecord = state.sheet else {
       throw CommandFailure(.failed, "the sheet was discarded, by a new or opened seat or an expiry", hint: "try again")
     }
     let seats: [SeatRecord] = state.activeSeats
     // Deadlines are judged when the batch arrives, and a full seat takes up to two seconds to prove on one core.
     let arrival: Timestamp = state.time + Int64(1 + 2 * seats.count / ParallelProver.cores) * Duration64.second
-    var (states, openings, expired): ([SignedSeatState], [SeatOpenings], [SeatNumber]) = ([], [], [])
+    var (states, openings): ([SignedSeatState], [SeatOpenings]) = ([], [])
+    var (expired, deferred): ([SeatNumber], [SeatNumber]) = ([], [])
     for seat in seats {
       progress(openings.count, seats.count)
       let history: SeatHistory = try store.history(of: seat, in: state)
-      let last: Offer? = without.contains(seat.number) ? nil : history.uncommitted.last
-      if let last, let signature: Signature = last.clientSignature, last.deadline >= arrival {
-        states.append(SignedSeatState(state: last.state(), signature: signature))
-        openings.append(last.openings)
+      let isIncluded: Bool = !without.contains(seat.number)
+      let usable: Offer? = isIncluded ? history.usable(at: arrival, under: sheet) : nil
+      if isIncluded, let last: Offer = history.uncommitted.last, last != usable {
+        if last.deadline < arrival { expired.append(seat.number) } else { deferred.append(seat.number) }
+      }
+      if let usable, let signature: Signature = usable.clientSignature {
+        states.append(SignedSeatState(state: usable.state(), signature: signature))
+        openings.append(usable.openings)
       } else {
-        if last != nil { expired.append(seat.number) }
         openings.append(try history.committedOpenings())
       }
     }
@@ -107,8 +114,7 @@ extension MemberWallet {
     let statement: BookStatement = try statement(of: batch, sheet: sheet, state: state)
     return BatchDraft(
       sheet: sheet.number, batch: batch, statement: statement, openings: openings,
-      margins: Self.margins(of: proven, in: statement),
-      expiredSeats: expired)
+      margins: Self.margins(of: proven, in: statement), expiredSeats: expired, deferredSeats: deferred)
   }
 
   private func statement(

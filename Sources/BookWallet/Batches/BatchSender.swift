@@ -14,6 +14,7 @@ import Wire
 
 public struct BatchSender: Sendable {
   private static let positionsTable: TableID = TableID(3)
+  private static let instrumentsTable: TableID = TableID(4)
 
   private let api: NodeAPI
   private let wallet: MemberWallet
@@ -37,6 +38,7 @@ public struct BatchSender: Sendable {
     nextSeries: [InstrumentID] = [], waiting: (PendingBatch) -> Void = { _ in }
   ) async throws(CommandFailure) -> BookState {
     let before: BookState = try await wait(from: 0, waiting) { $0.pending == nil }
+    try wallet.store.requireTrusted(before)
     try before.requireMember(key.publicKey)
     try before.requireOpen()
     let rolls: Bool = before.book.payoffs != nil
@@ -55,14 +57,25 @@ public struct BatchSender: Sendable {
   /// The pool's positions in the series of the sheet, on the node's word: a wrong hedge only gets the batch refused, or
   /// leaves risk in the member's share, which the network margins.
   public func pool(of state: BookState) async throws(CommandFailure) -> PoolHoldings {
-    let series: [InstrumentID] = state.sheet?.series ?? state.book.series
-    let names: [RecordName] = series.map { RecordName(Self.positionsTable, PositionKey(state.book.pool, $0)) }
-    let values: [[UInt8]?] = try await api.records(names, atLeast: state.height, timeout: timeout).values
-    var lots: [InstrumentID: Quantity] = [:]
-    for case (let instrument, let bytes?) in zip(series, values) {
-      lots[instrument] = try? WireReader.decode(PositionRecord.self, from: bytes).quantity
+    let positions: [InstrumentID: PositionRecord] = try await records(ofSeriesIn: state) {
+      RecordName(Self.positionsTable, PositionKey(state.book.pool, $0))
     }
-    return PoolHoldings(lots)
+    let instruments: [InstrumentID: InstrumentRecord] = try await records(ofSeriesIn: state) {
+      RecordName(Self.instrumentsTable, $0)
+    }
+    return PoolHoldings(positions.mapValues(\.quantity), instruments: instruments)
+  }
+
+  private func records<Record: WireDecodable>(
+    ofSeriesIn state: BookState, named name: (InstrumentID) -> RecordName
+  ) async throws(CommandFailure) -> [InstrumentID: Record] {
+    let series: [InstrumentID] = state.sheet?.series ?? state.book.series
+    let values: [[UInt8]?] = try await api.records(series.map(name), atLeast: state.height, timeout: timeout).values
+    var found: [InstrumentID: Record] = [:]
+    for case (let instrument, let bytes?) in zip(series, values) {
+      found[instrument] = try? WireReader.decode(Record.self, from: bytes)
+    }
+    return found
   }
 
   /// Sends the parts in order, and returns the height at which the batch joined the queue.

@@ -3,16 +3,26 @@
 public import Clearing
 public import Primitives
 
-public struct PoolHoldings: Hashable, Sendable {
+public struct PoolHoldings: Sendable {
   private let lots: [InstrumentID: Quantity]
+  private let instruments: [InstrumentID: InstrumentRecord]
 
-  /// The pool holds nothing of a series that is missing.
-  public init(_ lots: [InstrumentID: Quantity]) { self.lots = lots }
+  /// The pool holds nothing of a series that is missing from `lots`.
+  public init(_ lots: [InstrumentID: Quantity], instruments: [InstrumentID: InstrumentRecord]) {
+    self.lots = lots
+    self.instruments = instruments
+  }
 
-  /// What the pool must buy from the member to hold the seats' net `totals` of `series`.
+  /// What the pool must buy from the member to hold the seats' net `totals` of `series`. The house moves only whole lots of
+  /// open series (POOL-2), so the rest stays in the member's share.
   func hedge(to totals: [Quantity], of series: [InstrumentID]) -> [MovedPosition] {
-    zip(series, totals).map { (instrument: InstrumentID, total: Quantity) -> MovedPosition in
-      MovedPosition(instrument: instrument, quantity: Quantity(clamping: Int128(total) - Int128(lots[instrument] ?? 0)))
-    }.filter { $0.quantity != 0 }
+    zip(series, totals).compactMap { (instrument: InstrumentID, total: Quantity) -> MovedPosition? in
+      guard let record: InstrumentRecord = instruments[instrument], record.state == .open, record.lot > 0 else {
+        return nil
+      }
+      let missing: Quantity = Quantity(clamping: Int128(total) - Int128(lots[instrument] ?? 0))
+      let whole: Quantity = missing - missing % record.lot
+      return whole == 0 ? nil : MovedPosition(instrument: instrument, quantity: whole)
+    }
   }
 }

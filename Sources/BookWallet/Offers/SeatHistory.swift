@@ -36,6 +36,13 @@ struct SeatHistory {
   /// The states that the client has signed and a batch could still commit, or a later state could renew.
   var uncommitted: [Offer] { offers.filter { isAhead($0) && (party == .client || $0.clientSignature != nil) } }
 
+  /// The last signed state and the uncommitted ones that it builds on, newest first. Cancelled states are not among them.
+  var lineage: [Offer] {
+    uncommitted.reversed().reduce(into: []) { (found: inout [Offer], offer: Offer) in
+      if found.isEmpty || found.last?.previous == offer.sequence { found.append(offer) }
+    }
+  }
+
   private func isAhead(_ offer: Offer) -> Bool {
     offer.term == book.term && offer.sequence > record.sequence && offer.withdrawn >= record.withdrawn
   }
@@ -110,12 +117,16 @@ struct SeatHistory {
       seed: Bytes32(words: (random(), random(), random(), random())))
   }
 
-  private func result(of trade: PrivateTrade, after base: Base) throws(CommandFailure) -> Base {
+  func requireUnexpiredSeries(_ trade: PrivateTrade) throws(CommandFailure) {
     guard book.payoffs == nil || trade.legs.isEmpty else {
       throw CommandFailure(
         .failed, "the series of book \(book.number) have expired",
         hint: "the member begins the next term with `novation private prove \(book.number) --series NAME`")
     }
+  }
+
+  private func result(of trade: PrivateTrade, after base: Base) throws(CommandFailure) -> Base {
+    try requireUnexpiredSeries(trade)
     guard trade.withdrawal >= 0, let withdrawn: Amount = base.withdrawn.adding(trade.withdrawal),
       withdrawn <= Limits.maxTransfer
     else { throw CommandFailure(.failed, "a withdrawal of \(usd(trade.withdrawal)) is out of range") }
@@ -192,6 +203,17 @@ struct SeatHistory {
     if let payoffs: [Amount] = book.payoffs { return state.position.value(at: payoffs).map { $0 + funds } }
     guard let sheet, sheet.term == book.term else { return nil }
     return sheet.coefficients.worstMargin(of: state.position, funds: funds)?.margin
+  }
+
+  /// The state for a batch that arrives at that time. A client chooses the deadline and amount of its request, and neither may
+  /// cost the member the trades before it. An expired trade is not passed over, since it may have closed an earlier one.
+  func usable(at arrival: Timestamp, under sheet: SheetRecord) -> Offer? {
+    for offer in lineage {
+      let isOverdraft: Bool = offer.memberSignature == nil && surplus(of: Base(offer), under: sheet) ?? 0 < 0
+      if offer.deadline >= arrival, !isOverdraft { return offer }
+      if !offer.trade.legs.isEmpty { return nil }
+    }
+    return nil
   }
 }
 

@@ -21,14 +21,34 @@ struct SeatStore: Sendable {
 
   let folder: WalletFolder
   let party: SeatState.Party
-  /// Whether the node's word is enough to discard or restore openings. A proven state always is.
+  /// Whether the node's word is enough to sign, or to discard or restore openings. A proven state always is.
   let trustsNode: Bool
+
+  /// A node that misreports the records could make a new state erase a seat's balance, or get a seat's positions published.
+  func requireTrusted(_ state: BookState) throws(CommandFailure) {
+    guard !trustsNode, !state.isProven else { return }
+    throw CommandFailure(
+      .failed, "nothing was signed or sent: the remote node's records of the book are not proven",
+      hint: "give --group-key or --trust, or use your own node's --socket")
+  }
 
   func history(of seat: SeatRecord, in state: BookState) throws(CommandFailure) -> SeatHistory {
     let offers: [Offer] = try folder.read(Content.self, named: name(of: seat.number))?.offers ?? []
-    return SeatHistory(
+    var history: SeatHistory = SeatHistory(
       offers: offers, party: party, record: seat, book: state.book, chain: folder.chain, time: state.time,
       isTrusted: trustsNode || state.isProven, path: folder.path(of: name(of: seat.number)))
+    if seat.sequence > 0, !offers.contains(where: { $0.sequence == seat.sequence }) { inherit(into: &history) }
+    return history
+  }
+
+  /// A resumed chain has a new ID but the same commitments, so their openings may be in an earlier chain's folder.
+  private func inherit(into history: inout SeatHistory) {
+    for earlier in folder.siblings {
+      let content: Content? = try? earlier.read(Content.self, named: name(of: history.record.number))
+      for offer in content?.offers ?? [] {
+        if history.restore(offer) { return }
+      }
+    }
   }
 
   /// Runs `change` under the seat's lock, and returns when its result is durable. If it throws, nothing is written.

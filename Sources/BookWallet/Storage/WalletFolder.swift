@@ -35,6 +35,13 @@ public struct WalletFolder: Sendable {
     return FilePaths.directory(of: Keystore.standard.directory) + "/books"
   }
 
+  /// The same book's folders for the wallet's other chains.
+  var siblings: [WalletFolder] {
+    let directory: String = FilePaths.directory(of: FilePaths.directory(of: path))
+    return FileAccess.names(in: directory).compactMap { Digest(hex: $0) }.filter { $0 != chain }
+      .map { WalletFolder(directory: directory, chain: $0, book: book) }
+  }
+
   func path(of name: String) -> String { path + "/" + name }
 
   /// Nil if there is no such file.

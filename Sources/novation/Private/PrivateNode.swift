@@ -57,12 +57,6 @@ struct PrivateNode {
     ClientWallet(directory: wallet, chain: terms.chain, book: book, trustsNode: isLocal)
   }
 
-  /// Before a signature that depends on the records.
-  func warnIfUnproven(_ state: BookState) {
-    guard !isLocal, !state.isProven else { return }
-    Terminal.warn("without --group-key or --trust, the book's member, series and payoffs are the node's word")
-  }
-
   /// Documents of the listed instruments by name; none if the node does not answer. It reads all, so that the node does not
   /// learn which are traded.
   func instruments() async -> [String: JSONValue] {

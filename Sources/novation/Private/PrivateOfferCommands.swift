@@ -48,7 +48,6 @@ extension PrivateCommand {
       let opened: SigningKey = try key.open(socket: options.socket.socket)
       let node: PrivateNode = try await options.connect()
       let state: BookState = try await node.state(of: book.number)
-      node.warnIfUnproven(state)
       let legs: [PrivateTrade.Leg] = try zip(leg, price).map {
         PrivateTrade.Leg(instrument: try node.terms.instrument($0.name), quantity: $0.lots, price: $1.value)
       }
@@ -86,7 +85,6 @@ extension PrivateCommand {
       let offer: Offer = try Offer(file: input.bytes, name: input.name, terms: node.terms)
       let wallet: ClientWallet = node.client(of: offer.book)
       var state: BookState = try await node.state(of: offer.book)
-      node.warnIfUnproven(state)
       let effect: ClientWallet.Effect = try wallet.review(offer, client: client, state: state, replacing: replace)
       var view: OfferView = OfferView(offer: offer, terms: node.terms, instruments: await node.instruments())
       if effect == .committed {
@@ -173,7 +171,6 @@ extension PrivateCommand {
       let opened: SigningKey = try key.open(socket: options.socket.socket)
       let node: PrivateNode = try await options.connect()
       let state: BookState = try await node.state(of: book.number)
-      node.warnIfUnproven(state)
       let request: Offer = try node.client(of: book.number)
         .requestWithdrawal(amount?.value, key: opened, state: state, validFor: validity.span)
       let view: OfferView = OfferView(offer: request, terms: node.terms, instruments: [:])

@@ -125,7 +125,10 @@ extension PrivateCommand {
 
     private func warn(of draft: BatchDraft, _ state: BookState) {
       for seat in draft.expiredSeats {
-        Terminal.warn("seat \(seat)'s new trades are left out, because their deadline is over; a new offer renews them")
+        Terminal.warn("seat \(seat)'s last state is left out, because its deadline is over; a new offer renews it")
+      }
+      for seat in draft.deferredSeats {
+        Terminal.warn("seat \(seat)'s withdrawal is left out, because it would leave the seat short of margin")
       }
       for seat in state.activeSeats where seat.notice != nil {
         Terminal.warn(
@@ -166,6 +169,7 @@ private struct BatchView {
       "height": number(outcome.height), "digest": .string(outcome.digest.hex), "seats": .array(margins),
       "changedSeats": .array(draft.batch.states.map { number($0.state.seat) }),
       "expiredSeats": .array(draft.expiredSeats.map(number)),
+      "deferredSeats": .array(draft.deferredSeats.map(number)),
       "hedge": .array(hedge.map { ["instrument": .string($0.name), "quantity": .string($0.contracts)] }),
       "proofBytes": number(draft.statement.proofBytes), "provingMs": number(provingTime / Duration64.millisecond),
     ]
