@@ -131,7 +131,7 @@ PROOFS: Phase = Phase(
 )
 BATCHES: Phase = Phase(
     "finality",
-    "--private",
+    "--private --batches 32",
     {
         "p99Books": lambda report: float(report["finality"]["withBatches"]["p99Milliseconds"]),
         "p99Quiet": lambda report: float(report["finality"]["withoutBatches"]["p99Milliseconds"]),
