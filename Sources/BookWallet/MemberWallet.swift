@@ -85,6 +85,9 @@ public struct MemberWallet: Sendable {
     return try store.history(of: try state.activeSeat(numbered: seat), in: state).committedOpenings()
   }
 
+  /// Fails unless the records are proven or the node is trusted.
+  public func requireTrusted(_ state: BookState) throws(CommandFailure) { try store.requireTrusted(state) }
+
   /// Keeps a second prover from replacing the sheet that this one works on.
   public func lockForProving() throws(CommandFailure) -> WalletLock { try store.folder.lock("prove", patience: 0) }
 
@@ -111,7 +114,7 @@ public struct MemberWallet: Sendable {
     guard signed.previous == latest.sequence else {
       throw CommandFailure(
         .failed, "the request builds on state \(signed.previous), but the last signed state is \(latest.sequence)",
-        hint: "record the client's earlier files first, or answer with `offer --after \(signed.previous) --withdraw`")
+        hint: "record the client's earlier files first, or answer with `novation private offer --withdraw`")
     }
     try history.require(signed, follows: latest)
   }
@@ -122,7 +125,8 @@ public struct MemberWallet: Sendable {
     guard let after: Int128 = history.surplus(of: SeatHistory.Base(offer), under: sheet), after < 0 else { return }
     let before: Int128 = history.surplus(of: try history.latest(), under: sheet) ?? 0
     guard after < before || offer.withdrawn > history.record.withdrawn else { return }
-    let withdrawal: Offer? = history.lineage.first { $0.trade.withdrawal > 0 }
+    // The hint must not cancel a trade.
+    let withdrawal: Offer? = history.lineage.prefix { $0.trade.legs.isEmpty }.first { $0.trade.withdrawal > 0 }
     let cancel: String = withdrawal.map { "cancel its withdrawal with `offer --after \($0.previous)`, " } ?? ""
     throw CommandFailure(
       .failed, "seat \(offer.seat) would be \(usd(-after)) short of margin, which blocks every batch",

@@ -57,6 +57,7 @@ extension PrivateCommand {
       let opened: SigningKey = try key.open(socket: options.socket.socket)
       let node: PrivateNode = try await options.connect()
       let state: BookState = try await node.state(of: book.number)
+      try node.member(of: book.number).requireTrusted(state)
       try state.requireMember(opened.publicKey)
       for seat in without { _ = try state.activeSeat(numbered: seat) }
       let next: [InstrumentID] = try node.terms.series(series)
