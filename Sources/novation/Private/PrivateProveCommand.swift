@@ -126,7 +126,7 @@ extension PrivateCommand {
 
     private func warn(of draft: BatchDraft, _ state: BookState) {
       for seat in draft.expiredSeats {
-        Terminal.warn("seat \(seat)'s last state is left out, because its deadline is over; a new offer renews it")
+        Terminal.warn("seat \(seat)'s last state has expired, so its new trades may be left out; an offer renews them")
       }
       for seat in draft.deferredSeats {
         Terminal.warn("seat \(seat)'s withdrawal is left out, because it would leave the seat short of margin")
