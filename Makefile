@@ -30,8 +30,8 @@ test-upgrade: ## upgrade a network of the released executable to this one and to
 	@deploy/dev/test-upgrade.sh
 
 test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, four hosts (root)
-	@Tests/System/test-systemd.sh
-	@Tests/System/test-hosts.sh
+	@Tests/EndToEnd/System/test-systemd.sh
+	@Tests/EndToEnd/System/test-hosts.sh
 
 soak: ## four validators with retention under load for 30 minutes, with a kill, a pause or a lost disk every minute
 	@deploy/dev/soak.sh

@@ -29,8 +29,8 @@ require_release() {
 swift_flags=(-c release)
 
 # The tests that are not written in Swift, as options of run_tests.
-script_tests=(--script Tests/System/test-package.sh)
-for tested in Soak Runner Bench; do
+script_tests=(--script Tests/EndToEnd/System/test-package.sh)
+for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench; do
   script_tests+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
 done
 

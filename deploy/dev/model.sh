@@ -5,7 +5,7 @@
 novation=${1:+$(realpath -m -- "$1")}
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-shipped=Sources/Node/Tuning/ShippedModel.swift
+shipped=Sources/Node/Node/Tuning/ShippedModel.swift
 if [ -z "$novation" ]; then
   deploy/build.sh
   novation=.build/novation

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Writes Sources/Pricing/Tables.swift: the constants of the fixed-point mathematics, computed with mpmath at 60 digits.
+"""Writes Sources/Market/Pricing/Tables.swift: the constants of the fixed-point mathematics, computed with mpmath at 60 digits.
 
-usage: deploy/dev/pricing-tables.py > Sources/Pricing/Tables.swift     (needs mpmath; the output depends on nothing else)
+usage: deploy/dev/pricing-tables.py > Sources/Market/Pricing/Tables.swift     (needs mpmath; the output depends on nothing else)
 
 Layouts are described in the output. The digest is FNV-1a over the 64-bit words; a unit test and the node's start-up
 check recompute it, so that a damaged or edited table is noticed before it prices anything.

@@ -17,4 +17,4 @@ case " $* " in
   *" --executable"[\ =]* | *" --help "* | *" -h "*) ;;
   *) deploy/build.sh ;;
 esac
-PYTHONPATH=Tests/Release exec "$python" -B Tests/Soak/soak.py "$@"
+PYTHONPATH=Tests/Compatibility/Release exec "$python" -B Tests/EndToEnd/Soak/soak.py "$@"

@@ -44,5 +44,5 @@ if [ -z "$new" ]; then
 fi
 
 say "upgrading from $old to $new"
-exec "$python" Tests/Release/upgrade.py --old "$old" --new "$new" --verifier "$release_cache/verify.py" \
+exec "$python" Tests/Compatibility/Release/upgrade.py --old "$old" --new "$new" --verifier "$release_cache/verify.py" \
   --data "$data" --seconds "$seconds"

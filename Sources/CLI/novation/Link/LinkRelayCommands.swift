@@ -1,0 +1,172 @@
+// `novation link relay`, which novation-relay@.service runs, and the two proofs that anybody may submit by hand.
+
+import APIModel
+import ArgumentParser
+import Clearing
+import Client
+import DevTools
+import Interchain
+import InterchainServices
+import Platform
+import Primitives
+import Sodium
+import Threshold
+
+extension LinkCommand {
+  struct RelayCommand: AsyncParsableCommand {
+    enum Format: String, WordArgument { case text, json }
+
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "relay", abstract: "Relay all links between two networks, or an anchor's deliveries to its shard.",
+      discussion: """
+        Links are relayed in both directions, with replacements of either group key. The relayer stores nothing and \
+        pays nothing, so it can be killed at any moment, and several can run at once. It waits for nodes that are \
+        away. Runs in the foreground until SIGTERM or SIGINT, and logs to standard error.
+        """)
+    @Option(help: ArgumentHelp("Socket or URL of a node of one network, or of the anchor.", valueName: "node"))
+    var from: NodeArgument
+    @Option(help: ArgumentHelp("Socket or URL of a node of the other network, or of the shard.", valueName: "node"))
+    var to: NodeArgument
+    @Option(
+      help: "Key with an account on both networks, or on the shard: a file, credential:NAME or a name in the keystore.",
+      completion: .file())
+    var key: String = "relayer"
+    @Option(help: "Another key for the network of --to.", completion: .file()) var toKey: String?
+    @OptionGroup var password: PasswordOption
+    @Option(
+      help: ArgumentHelp("For https:// URLs: PEM certificates to trust instead of the system's.", valueName: "file"))
+    var caFile: String?
+    @Flag(help: "Relay what is waiting, and exit. Fails if a node is away or a link is blocked.") var once: Bool = false
+    @Flag(help: "With --once: print one JSON document.") var json: Bool = false
+    @Option(help: "Format of the log.") var logFormat: Format = .text
+
+    func validate() throws {
+      if from.endpoint == to.endpoint { throw ValidationError("--from and --to name the same node.") }
+      if json, !once { throw ValidationError("--json needs --once; to change the log format, give --log-format.") }
+      if caFile != nil, !from.endpoint.usesTLS, !to.endpoint.usesTLS {
+        throw ValidationError("--ca-file needs an https:// URL.")
+      }
+    }
+
+    func run() async throws {
+      let apis: (from: NodeAPI, to: NodeAPI) = (try from.api(caFile: caFile), try to.api(caFile: caFile))
+      let files: (from: LoadedKeyFile, to: LoadedKeyFile) = (
+        try load(key, near: from, or: to), try load(toKey ?? key, near: to, or: from)
+      )
+      let first: SigningKey = try open(files.from)
+      let second: SigningKey = files.to.file.publicKey == first.publicKey ? first : try open(files.to)
+      let relayer: Relayer = Relayer(
+        between: RelayEnd(api: apis.from, key: first), and: RelayEnd(api: apis.to, key: second))
+      if once { return try await runOnce(relayer) }
+      let format: LogFormat = logFormat == .json ? .json : .text
+      _ = try await StopSignals.unlessStopped { try await relayer.run(logFormat: format) }
+    }
+
+    /// Each of two devnets may have its own key of that name.
+    private func load(_ name: String, near node: NodeArgument, or other: NodeArgument) throws -> LoadedKeyFile {
+      do {
+        return try KeyLocator(socket: node.endpoint.socketPath).load(name)
+      } catch {
+        if let found: LoadedKeyFile = try? KeyLocator(socket: other.endpoint.socketPath).load(name) { return found }
+        guard name == "relayer", error.code == .failed else { throw error }
+        throw CommandFailure(
+          .usage, "there is no key named \"relayer\"",
+          hint: "give --key, with any key that has an account on both networks")
+      }
+    }
+
+    private func open(_ loaded: LoadedKeyFile) throws -> SigningKey {
+      for warning in loaded.warnings { Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning) }
+      return try loaded.open(password: password.existing(for: loaded.file.name))
+    }
+
+    private func runOnce(_ relayer: Relayer) async throws {
+      let progress: Progress = Progress("relaying")
+      defer { progress.finish() }
+      func describe(_ tally: RelayTally) -> String {
+        "transactions \(tally.transactions), packets \(tally.packets), answers \(tally.answers)"
+          + (tally.messages > 0 ? ", messages \(tally.messages)" : "")
+          + (tally.successions > 0 ? ", successions \(tally.successions)" : "")
+      }
+      let (tally, obstacles): (RelayTally, [String]) = try await relayer.runOnce { progress.update(describe($0)) }
+      progress.finish()
+      Terminal.output.line(
+        json ? JSONText.render(tally) : tally.transactions == 0 ? "nothing to relay" : "relayed: " + describe(tally))
+      guard obstacles.isEmpty else { throw CommandFailure(.failed, obstacles.joined(separator: "\n")) }
+    }
+  }
+
+  struct Rekey: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Prove to a link that the peer has replaced its group key.",
+      discussion: """
+        A running relayer does this by itself. The link's allowances on this network fall to zero, until its sponsor \
+        confirms the new key with `novation link limit --peer`.
+        """)
+    @OptionGroup var link: LinkArgument
+    @Option(help: ArgumentHelp("Socket or URL of a node of the peer.", valueName: "node")) var from: NodeArgument
+    @OptionGroup var signing: SigningOptions
+
+    func run() async throws {
+      let signer: LinkSigner = try await LinkSigner(signing)
+      let (id, record, _): (LinkID, Link, Timestamp) = try await signer.read(link)
+      let source: NodeAPI = try from.api(caFile: signing.submit.socket.caFile)
+      let peer: NetworkIdentity = try await NetworkIdentity(of: source, timeout: signer.timeout)
+      guard peer.chain == record.peer.chain else {
+        throw CommandFailure(.failed, "--from is not a node of the link's peer, chain \(record.peer.chain.hex)")
+      }
+      guard peer.groupKey != record.pin.groupKey else {
+        throw CommandFailure(.failed, "the link already has the peer's present key")
+      }
+      let values: [[UInt8]?] = try await source.records(record.pin.successionNames, timeout: signer.timeout).values
+      guard let succession: KeySuccession = record.pin.nextSuccession(among: values) else {
+        throw CommandFailure(.failed, "the peer has no succession of key \(record.pin.groupKey.hex)")
+      }
+      var facts: Facts = Facts()
+      facts.add("peer key", succession.newKey.hex)
+      facts.add("note", "the allowances are zero until the sponsor raises them")
+      try await signer.report(
+        try await signer.submit(.rekey(id, succession)),
+        members: ["link": .string(id.hex), "groupKey": .string(succession.newKey.hex)], facts: facts
+      ) { $0 == .stalePin ? "the link cannot follow any more; end its packets with `novation link concede`" : nil }
+    }
+  }
+
+  struct Conflict: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Stop a link for good, by proving that the peer certified two blocks at one height.",
+      discussion: "Each file is the output of `novation query certificate HEIGHT --json` from a node of the peer.")
+    @OptionGroup var link: LinkArgument
+    @Argument(help: "One certificate.", completion: .file()) var first: String
+    @Argument(help: "Another one of the same height.", completion: .file()) var second: String
+    @OptionGroup var signing: SigningOptions
+
+    func run() async throws {
+      let (one, other): (GroupCertificate, GroupCertificate) = (try Self.read(first), try Self.read(second))
+      let signer: LinkSigner = try await LinkSigner(signing)
+      let (id, record, _): (LinkID, Link, Timestamp) = try await signer.read(link)
+      guard record.pin.isConflict(one, other) else {
+        throw CommandFailure(
+          .failed, "the certificates do not conflict",
+          hint: "they must be of one height, for different blocks or states, and signed by \(record.pin.groupKey.hex)")
+      }
+      try await signer.report(try await signer.submit(.conflict(id, one, other)), members: ["link": .string(id.hex)])
+    }
+
+    private static func read(_ path: String) throws -> GroupCertificate {
+      let bytes: [UInt8] = try explained { try FileAccess.read(path, limit: 1 << 20) }
+      guard let document: CertificateDocument = JSONText.parse(CertificateDocument.self, bytes),
+        let chain: Digest = Digest(hex: document.chainId), let header: Digest = Digest(hex: document.headerHash),
+        let root: Digest = Digest(hex: document.stateRoot),
+        let signature: Signature = Hex.decode(document.signature).flatMap({ Signature($0) })
+      else {
+        throw CommandFailure(
+          .failed, "\(printable(path)) is not a certificate", hint: "save one with `novation query certificate --json`")
+      }
+      let statement: CertificateStatement = CertificateStatement(
+        chain: chain, epoch: document.epoch, view: document.view, height: document.height, headerHash: header,
+        stateRoot: root)
+      return GroupCertificate(statement, signature: signature)
+    }
+  }
+}

@@ -1,0 +1,144 @@
+// `novation shard sign`, `attest` and `watch`: the long-running processes of a shard, and their replay child.
+
+import APIModel
+import ArgumentParser
+import Client
+import DevTools
+import Execution
+import InterchainServices
+import Platform
+
+/// What all three processes take.
+struct ShardServiceOptions: ParsableArguments {
+  enum Format: String, ExpressibleByArgument, CaseIterable { case text, json }
+
+  @Option(help: "Name or chain ID of the shard.") var shard: String
+  @OptionGroup var key: KeyOption
+  @Option(help: "Directory of the shard's archive; created if missing. One for each process.", completion: .directory)
+  var dir: String
+  @Option(help: ArgumentHelp("Another archive of the shard to download from; repeatable.", valueName: "url"))
+  var from: [String] = []
+  @Option(
+    help: ArgumentHelp("Serve the archive to anybody at this address, such as 0.0.0.0:7490.", valueName: "address"))
+  var listen: String?
+  @Option(help: "Format of the log.") var logFormat: Format = .text
+
+  func validate() throws {
+    if dir.isEmpty { throw ValidationError("--dir is empty, but must be a directory.") }
+    if let listen, SocketAddressText(listen) == nil {
+      throw ValidationError("--listen is \"\(listen)\", but must be an address and a port, such as 0.0.0.0:7490.")
+    }
+    _ = try sources()
+  }
+
+  func requireSource(_ whose: String) throws {
+    if from.isEmpty { throw ValidationError("Give --from with the URL of \(whose).") }
+  }
+
+  /// Until SIGTERM or SIGINT. `socket` is the anchor's, beside which a devnet keeps its keys.
+  func run(_ role: ShardService.Role, anchor: NodeAPI, socket: String?) async throws {
+    let service: ShardService = ShardService(
+      role, shard: shard, anchor: anchor, key: try key.open(socket: socket), directory: dir,
+      listen: listen.flatMap { SocketAddressText($0) }, sources: try sources(),
+      logFormat: logFormat == .json ? .json : .text
+    )
+    _ = try await StopSignals.unlessStopped { try await service.run() }
+  }
+
+  private func sources() throws -> [Endpoint] {
+    do {
+      return try from.map(Endpoint.init(url:))
+    } catch {
+      throw ValidationError("--from: \(error).")
+    }
+  }
+}
+
+extension ShardCommand {
+  struct Sign: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Build and sign a shard's checkpoints, as one of its validators.",
+      discussion: """
+        Executes the final blocks of the validator's node again, stores them as segments, serves those to the \
+        anchor's validators, and signs each checkpoint on the anchor. --key is the validator's identity key. With \
+        --from, it can start from another archive if the node has pruned old blocks. Runs until SIGTERM or SIGINT, \
+        and logs to standard error.
+        """)
+
+    @Option(help: "Unix socket of a node of the anchor; NOVATION_SOCKET sets the default.", completion: .file())
+    var socket: String = SocketOption.named ?? ServiceLayout(instance: nil).socket
+    @Option(help: ArgumentHelp("Unix socket of the shard's node.", valueName: "socket"), completion: .file())
+    var node: String
+    @Option(help: "Genesis file of the shard.", completion: .file()) var genesis: String
+    @OptionGroup var options: ShardServiceOptions
+
+    func validate() throws {
+      if [socket, node].contains(where: { $0.contains("://") }) {
+        throw ValidationError("--socket and --node take the path of a Unix socket here.")
+      }
+      if options.listen == nil { throw ValidationError("Give --listen: the anchor's validators download from there.") }
+    }
+
+    func run() async throws {
+      let role: ShardService.Role = .signer(
+        node: NodeAPI(socket: TypedPath.expandingHome(node)), genesis: try GenesisFile.read(genesis))
+      try await options.run(role, anchor: NodeAPI(socket: socket), socket: socket)
+    }
+  }
+
+  struct Attest: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Store and attest a shard's segments, as a validator of the anchor.",
+      discussion: """
+        Also replays challenged checkpoints in a child process, starts the halt clock of a silent shard, and values \
+        the accounts of a closed one. --key is the validator's identity key. Give --from for the shard's signers and \
+        for the other validators. Runs until SIGTERM or SIGINT, and logs to standard error.
+        """)
+
+    @OptionGroup var socket: SocketOption
+    @OptionGroup var options: ShardServiceOptions
+
+    func validate() throws {
+      try options.requireSource("a signer's archive")
+      if options.listen == nil { throw ValidationError("Give --listen: watchers and owners download from there.") }
+    }
+
+    func run() async throws {
+      try socket.requireSocket()
+      try await options.run(.attester, anchor: socket.api, socket: socket.socket)
+    }
+  }
+
+  struct Watch: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Replay a shard's checkpoints, and challenge an invalid one.",
+      discussion: """
+        Anybody may run it. The key's account on the anchor pays the stake of a challenge, and gets it back with a \
+        reward. It also submits the claims of all owners. Give --from for several of the anchor's validators. Runs \
+        until SIGTERM or SIGINT, and logs to standard error.
+        """)
+
+    @OptionGroup var socket: SocketOption
+    @OptionGroup var options: ShardServiceOptions
+    @Flag(help: "Leave it to the owners to claim their cash.") var noClaims: Bool = false
+    @Flag(help: "Also challenge a checkpoint that is still unjudged at 3/4 of its challenge period. Risks the stake.")
+    var challengeUnjudged: Bool = false
+
+    func validate() throws { try options.requireSource("an anchor validator's archive") }
+
+    func run() async throws {
+      try await options.run(
+        .watcher(claims: !noClaims, challengesUnjudged: challengeUnjudged), anchor: socket.api, socket: socket.socket)
+    }
+  }
+
+  struct Replay: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Replay segments for `attest` or `watch`, which start this themselves.", shouldDisplay: false)
+
+    @Option(help: "Directory of the shard's archive.") var dir: String
+    @Flag(help: "Run at a low priority.") var background: Bool = false
+
+    func run() { ReplayWorker.run(directory: dir, isBackground: background) }
+  }
+}

@@ -1,0 +1,84 @@
+// ZK-13: a book closes when its member fails it. Its seats are then fixed, and the house sells its pool.
+
+import Clearing
+import Interchain
+import Ledger
+import Primitives
+public import ZeroKnowledge
+
+extension PrivateBooks {
+  /// Nil until the book has closed and its seats are fixed.
+  public func closure(of book: BookID) -> ClosureRecord? { closures[PrivateBookKey(book)] }
+
+  /// Runs for every book at the end of every block, after the due batch.
+  ///
+  /// The house moves positions only at fresh marks. So the seats are fixed, and their equity reserved, before any liquidation
+  /// of the pool can spend it.
+  mutating func watch(_ book: inout BookRecord, in context: InterchainContext, house: HousePort) {
+    if book.closure == nil { closeIfFailed(&book, in: context, house: house) }
+    guard book.closure != nil, let closure = closure(of: book.number) ?? fixSeats(of: book, in: context, house: house)
+    else { return }
+    guard house.state(ofPool: book.pool).isFlat else {
+      return house.sell(pool: book.pool, reserving: Amount(clamping: book.unpaid + closure.unopenedEquity(of: book)))
+    }
+    guard closure.unopened == 0 || context.runningTime - closure.fixedAt >= book.terms.claimPeriod else { return }
+    distribute(&book, closure, house: house)
+  }
+
+  private mutating func closeIfFailed(_ book: inout BookRecord, in context: InterchainContext, house: HousePort) {
+    let prices: TermPrices? = try? house.prices(of: book.series)
+    // A member cannot commit without the prices for a sheet. After settlement it can choose any series that has them.
+    if book.payoffs == nil, prices?.isUsable != true {
+      book.paused = book.paused.saturatingAdding(min(house.time - house.previousTime, RunningClock.stepMax))
+    }
+    guard let reason = failure(of: book, at: prices, in: context, house: house) else { return }
+    book.closure = BookClosure(reason: reason, time: context.runningTime)
+    discardSheet(of: &book, house: house)
+    house.emit(.closed, in: book, number: UInt64(reason.rawValue), account: book.member)
+  }
+
+  private func failure(of book: BookRecord, at prices: TermPrices?, in context: InterchainContext, house: HousePort)
+    -> ClosureReason?
+  {
+    let pool: PoolState = house.state(ofPool: book.pool)
+    if pool.isInLiquidation, !Mutant.has(.bookLiquidationIgnored) { return .liquidation }
+    if house.completedRound, MemberShare(of: book, pool: pool).isThin(at: prices, payoffs: book.payoffs),
+      !Mutant.has(.bookThinShareIgnored)
+    {
+      return .thinShare
+    }
+    // Other members decide how long a batch waits. If it is refused, the book closes before another can be queued.
+    guard !hasLiveBatch(book.number) else { return nil }
+    let now: Timestamp = book.time(at: context.runningTime)
+    if let notice = book.oldestNotice, now - notice >= book.terms.notice, !Mutant.has(.bookNoticeIgnored) {
+      return .notice
+    }
+    return now - book.lastCommit >= book.terms.silence && !Mutant.has(.bookSilenceIgnored) ? .silence : nil
+  }
+
+  /// Nil while there are neither payoffs nor fresh marks. A degraded surface does not delay this, since it does not delay
+  /// liquidation.
+  private mutating func fixSeats(of book: BookRecord, in context: InterchainContext, house: HousePort) -> ClosureRecord?
+  {
+    let fresh: TermPrices? = (try? house.prices(of: book.series)).flatMap { $0.isFresh ? $0 : nil }
+    guard let marks = book.payoffs ?? fresh?.series.map(\.mark) else { return nil }
+    let closure: ClosureRecord = ClosureRecord(
+      marks: marks, fixedAt: context.runningTime, unopened: UInt32(storedSeats(of: book).count(where: \.isActive)))
+    closures.put(closure, for: PrivateBookKey(book.number))
+    house.emit(.seatsFixed, in: book, number: book.term)
+    return closure
+  }
+}
+
+extension MemberShare {
+  /// Whether its equity is below half its worst scenario loss. Stale prices decide nothing.
+  fileprivate func isThin(at prices: TermPrices?, payoffs: [Amount]?) -> Bool {
+    if let payoffs { return equity(at: payoffs) < 0 }
+    guard let prices, prices.isFresh else { return false }
+    let present: Int128 = equity(at: prices.series.map(\.mark))
+    let worst: Int128 = (0..<SeriesRisk.scenarios).reduce(present) { worst, scenario in
+      min(worst, equity(at: prices.series.map { $0.values[scenario] }))
+    }
+    return 2 * present < present - worst
+  }
+}

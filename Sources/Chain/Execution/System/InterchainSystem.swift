@@ -1,0 +1,96 @@
+// Swaps, links, shards and private books as one part of the replicated state, with the running clock that they share.
+
+public import Books
+public import Clearing
+public import Interchain
+public import Ledger
+public import Primitives
+public import Shards
+public import Sodium
+
+public struct InterchainSystem: StateTables {
+  private var clock: Table<SingletonKey, RunningClock> = Table(id: RunningClock.table, limit: 1, since: 2)
+  public private(set) var swaps: SwapLocks = SwapLocks()
+  public private(set) var links: LinkRegistry = LinkRegistry()
+  public private(set) var shards: ShardRegistry = ShardRegistry()
+  public private(set) var home: HomeLink = HomeLink()
+  public private(set) var books: PrivateBooks = PrivateBooks()
+
+  public mutating func list(_ visitor: inout some TableVisitor) {
+    let listed = (
+      visitor.list(&clock), visitor.list(&swaps), visitor.list(&links), visitor.list(&shards), visitor.list(&home),
+      visitor.list(&books)
+    )
+    _ = { Self.requireEveryTable(of: Self.init, in: listed) }
+  }
+
+  /// False until the first swap, link, shard or book action has executed.
+  public var isInUse: Bool { clock.count > 0 }
+
+  /// For the engine's time after the last block.
+  public func runningTime(at blockTime: Timestamp) -> Timestamp {
+    clock[SingletonKey()]?.runningTime(at: blockTime) ?? blockTime
+  }
+
+  /// What `AccountID.escrow` must hold.
+  public var escrowed: Int128 { swaps.escrowed + links.escrowed + shards.escrowed }
+
+  public mutating func perform(
+    _ step: PortStep, _ house: HousePort, groupKey: PublicKey?, scheme: SignatureScheme, judge: BatchJudge
+  )
+    throws(Rejection)
+  {
+    switch step {
+    case .begin:
+      guard var record = clock[SingletonKey()] else { return }
+      let hasResumed: Bool = record.chain != house.chain
+      record.chain = house.chain
+      record.advance(by: house.time - house.previousTime)
+      if record != clock[SingletonKey()] { clock.put(record, for: SingletonKey()) }
+      // Links stop, shards close and pending batches are voided before the new chain's first transaction.
+      if hasResumed { endBlock(in: context(house, groupKey, scheme, hasResumed: true), judge: judge, house: house) }
+    case .request(let request, let sender):
+      let marks: TableMarks = mark()
+      do {
+        try run(request, from: sender, in: context(house, groupKey, scheme), house: house)
+      } catch {
+        rollback(to: marks)
+        throw error
+      }
+      if !isInUse { clock.put(RunningClock(chain: house.chain), for: SingletonKey()) }
+    case .end:
+      if isInUse { endBlock(in: context(house, groupKey, scheme), judge: judge, house: house) }
+    }
+  }
+
+  private func context(_ house: HousePort, _ groupKey: PublicKey?, _ scheme: SignatureScheme, hasResumed: Bool = false)
+    -> InterchainContext
+  {
+    InterchainContext(
+      groupKey: groupKey, scheme: scheme, runningTime: runningTime(at: house.time), hasResumed: hasResumed)
+  }
+
+  private mutating func run(
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
+  ) throws(Rejection) {
+    switch request.system {
+    case .swap: try swaps.run(request, from: sender, in: context, house: house)
+    case .link: try links.run(request, from: sender, in: context, house: house)
+    case .shard where !house.isShard: try shards.run(request, from: sender, in: context, house: house)
+    case .shard, .delivery: try home.run(request, from: sender, in: context, house: house)
+    case .book: try books.run(request, from: sender, in: context, house: house)
+    }
+  }
+
+  private mutating func endBlock(in context: InterchainContext, judge: BatchJudge, house: HousePort) {
+    guard !house.isShard else { return home.endBlock(in: context, house: house) }
+    links.endBlock(in: context, house: house)
+    shards.endBlock(in: context, house: house)
+    books.endBlock(in: context, judge: judge, house: house)
+  }
+}
+
+extension InterchainSystem {
+  /// Empty tables. Declared in an extension, and with an unused parameter, so that Swift still synthesizes its initializers.
+  public init(_: Void = ()) { self.init() }
+}

@@ -1,0 +1,146 @@
+// What users, sponsors and relayers ask of links. Each is the body of an `PortRequest`.
+
+public import Clearing
+public import Primitives
+public import Threshold
+public import Wire
+
+public enum LinkAction: Hashable, Sendable, WireCodable {
+  /// LINK-1. The sending account pays the opening fee; `account` is a sub-account of the same owner.
+  case open(account: AccountID, peer: LinkEnd, terms: LinkTerms)
+  /// LINK-9, by the sponsor. A raise confirms `peerKey`, which must then be the peer's present group key.
+  case limit(LinkID, terms: LinkTerms, peerKey: PublicKey)
+  /// LINK-5 and LINK-6.
+  case send(LinkTransfer)
+  /// LINK-7, by the recipient. Without positions it withdraws the acceptance for that link and sender.
+  case accept(LinkAcceptance)
+  /// LINK-2, by anybody: the peer's link record, the records that refresh the pin, packets and answers.
+  case relay(LinkID, CertifiedRecords)
+  /// LINK-11, by anybody.
+  case rekey(LinkID, KeySuccession)
+  /// LINK-10, by anybody.
+  case conflict(LinkID, GroupCertificate, GroupCertificate)
+  /// LINK-10: the sender leaves a packet's escrow and parcel to the sponsor, or the sponsor to the sender.
+  case concede(LinkID, number: UInt64)
+  /// LINK-7: empties a parcel into the sending account, which may be any account of the parcel's owner.
+  case collect(parcel: AccountID)
+
+  private enum Tag: UInt8, WireByte {
+    case open, limit, send, accept, relay, rekey, conflict, concede, collect
+  }
+
+  public var request: PortRequest { PortRequest(.link, body: wireBytes) }
+
+  public func encode(to writer: inout WireWriter) {
+    switch self {
+    case .open(let account, let peer, let terms):
+      writer.write(Tag.open)
+      writer.write(account)
+      writer.write(peer)
+      writer.write(terms)
+    case .limit(let link, let terms, let peerKey):
+      writer.write(Tag.limit)
+      writer.write(link)
+      writer.write(terms)
+      writer.write(peerKey)
+    case .send(let transfer):
+      writer.write(Tag.send)
+      writer.write(transfer)
+    case .accept(let acceptance):
+      writer.write(Tag.accept)
+      writer.write(acceptance)
+    case .relay(let link, let records):
+      writer.write(Tag.relay)
+      writer.write(link)
+      writer.write(records)
+    case .rekey(let link, let succession):
+      writer.write(Tag.rekey)
+      writer.write(link)
+      writer.write(succession)
+    case .conflict(let link, let first, let second):
+      writer.write(Tag.conflict)
+      writer.write(link)
+      writer.write(first)
+      writer.write(second)
+    case .concede(let link, let number):
+      writer.write(Tag.concede)
+      writer.write(link)
+      writer.write(number)
+    case .collect(let parcel):
+      writer.write(Tag.collect)
+      writer.write(parcel)
+    }
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    switch try Tag(from: &reader) {
+    case .open:
+      self = .open(
+        account: try reader.readBytes32(), peer: try LinkEnd(from: &reader), terms: try LinkTerms(from: &reader))
+    case .limit:
+      self = .limit(try reader.readBytes32(), terms: try LinkTerms(from: &reader), peerKey: try reader.readBytes32())
+    case .send: self = .send(try LinkTransfer(from: &reader))
+    case .accept: self = .accept(try LinkAcceptance(from: &reader))
+    case .relay: self = .relay(try reader.readBytes32(), try CertifiedRecords(from: &reader))
+    case .rekey: self = .rekey(try reader.readBytes32(), try KeySuccession(from: &reader))
+    case .conflict:
+      self = .conflict(
+        try reader.readBytes32(), try GroupCertificate(from: &reader), try GroupCertificate(from: &reader))
+    case .concede: self = .concede(try reader.readBytes32(), number: try reader.readOrdinal())
+    case .collect: self = .collect(parcel: try reader.readBytes32())
+    }
+  }
+}
+
+/// What a sender signs.
+public struct LinkTransfer: Hashable, Sendable, WireCodable {
+  public var link: LinkID
+  /// The network that the sender trusts, and its present group key.
+  public var peerChain: Digest
+  public var peerKey: PublicKey
+  public var recipient: AccountID
+  /// With positions, the cash that goes into the parcel besides them.
+  public var amount: Amount
+  /// Signed lots, ascending by instrument; none for a cash packet.
+  public var positions: [MovedPosition]
+  /// Nanoseconds from the sending block's time to the deadline.
+  public var lifetime: Int64
+  /// The most that the packet fee and the sponsor's fee may be together. Both are paid on top of `amount`.
+  public var feeMax: Amount
+
+  public init(
+    link: LinkID, peerChain: Digest, peerKey: PublicKey, recipient: AccountID, amount: Amount,
+    positions: [MovedPosition] = [], lifetime: Int64 = Duration64.minute, feeMax: Amount
+  ) {
+    self.link = link
+    self.peerChain = peerChain
+    self.peerKey = peerKey
+    self.recipient = recipient
+    self.amount = amount
+    self.positions = positions
+    self.lifetime = lifetime
+    self.feeMax = feeMax
+  }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(link)
+    writer.write(peerChain)
+    writer.write(peerKey)
+    writer.write(recipient)
+    writer.write(amount)
+    writer.write(positions)
+    writer.write(lifetime)
+    writer.write(feeMax)
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    link = try reader.readBytes32()
+    peerChain = try reader.readBytes32()
+    peerKey = try reader.readBytes32()
+    recipient = try reader.readBytes32()
+    amount = try reader.read()
+    positions = try reader.readArray(limit: Limits.maxMovedPositions)
+    lifetime = try reader.read()
+    feeMax = try reader.read()
+  }
+}

@@ -1,0 +1,84 @@
+// What is checked after every block: the records and accounts against the model, and the bounds of a forced sale.
+
+import Books
+import Clearing
+import Ledger
+import Primitives
+import Reference
+import ZeroKnowledge
+
+extension World {
+  func compare() {
+    let books: PrivateBooks = network.books
+    same(books.numbers, model.books.map(\.number), "the list of books")
+    for book in model.books { if let record = books.book(book.number) { compare(record, book) } }
+    same(
+      books.pending.map { [Int64($0.book), $0.admitted, $0.due, $0.isVoid ? 1 : 0] },
+      model.queue.map { [Int64($0.book), $0.admitted, $0.due, $0.batch == nil ? 1 : 0] }, "the queue")
+    // The model only ever moves money between two accounts, so this is conservation too. The variation account holds the
+    // entry values, which are deducted here.
+    for (id, account) in PlainMarket.accounts(of: network.house).sorted(by: { $0.key < $1.key })
+    where id != SystemAccount.variation.id {
+      same(account.netCash, model.market[id].netCash, "the cash of \(id.hex)")
+      same(account.lots, model.market[id].lots, "the lots of \(id.hex)")
+    }
+  }
+
+  private func compare(_ record: BookRecord, _ book: PlainBook) {
+    let (books, name): (PrivateBooks, String) = (network.books, "of book \(book.number)")
+    same(record.lastBatch?.refusal, book.lastRefusal, "the refusal of the last batch \(name)")
+    same(record.closure.map { "\($0.reason)" }, book.closure.map { "\($0)" }, "the closure \(name)")
+    same([record.term, record.sheets, record.batches], [book.term, book.sheets, book.batches], "the counts \(name)")
+    same(record.series, book.series, "the series \(name)")
+    same(record.payoffs, book.payoffs, "the payoffs \(name)")
+    same(record.lots, book.totals.net, "N \(name)")
+    same(
+      [record.cash, record.netDeposits, record.unpaid], [book.totals.cash, book.funds, book.unpaid], "sums \(name)")
+    same(books.closure(of: book.number)?.marks, book.fixed?.marks, "the fixed marks \(name)")
+    same(record.seats, book.seats.map(\.number), "the seats \(name)")
+    for (stored, seat) in zip(books.seats(of: book.number), book.seats) {
+      same(
+        [Int128(stored.sequence), Int128(stored.deposited), Int128(stored.withdrawn), stored.owed],
+        [Int128(seat.sequence), Int128(seat.deposited), Int128(seat.withdrawn), seat.owed],
+        "seat \(seat.number) \(name)")
+    }
+    let sheet: SheetRecord? = books.sheet(of: book.number)
+    same(sheet?.number, book.sheet?.number, "the sheet \(name)")
+    same(
+      sheet?.coefficients.series.map { $0.values + [$0.longCharge, $0.shortCharge] },
+      book.sheet?.prices.series.map { $0.values + [$0.longCharge, $0.shortCharge] }, "the coefficients \(name)")
+    if let sale = network.house.tables.poolSales[AccountKey(book.pool)], !model.market[book.pool].lots.isEmpty {
+      same(Int128(sale.reserved), model.reserved(Int(book.number)), "what the sale reserves \(name)")
+    }
+  }
+
+  /// ZK-13: a sale costs only the member's share, and there is no tear-up while that has equity and the pool is sound.
+  /// `market` is the engine's work in the block, which it does at the marks from before.
+  func checkSales(in block: SimulatedBlock, before: BookModel, market: PlainMarket) {
+    let isDefault: Bool = block.events.contains { if case .waterfall = $0.kind { true } else { false } }
+    for book in before.books {
+      guard let reserved = before.reserved(Int(book.number)), let equity = before.market.margin(of: book.pool)?.equity
+      else { continue }
+      var isTornUp: Bool = false
+      for case .liquidation(let turn) in block.events.map(\.kind) where turn.account == book.pool {
+        isTornUp = isTornUp || turn.stage == .tearUp
+      }
+      let pool: PlainAccount = before.market[book.pool]
+      require(
+        !isTornUp || equity <= reserved || pool.isInLiquidation, "ZK-13",
+        "pool \(book.number) was torn up although the member's share was \(equity - reserved)")
+      guard market[book.pool].lots != pool.lots else { continue }
+      guard market.prices(of: book.series) != nil else {
+        count(.poolsRunToExpiry)
+        continue
+      }
+      count(isTornUp ? .poolsTornUp : .poolsSold)
+      var unmoved: PlainMarket = before.market
+      unmoved[book.pool] = market[book.pool]
+      let left: Int128 = unmoved.margin(of: book.pool)?.equity ?? 0
+      require(
+        isDefault || left >= min(equity, reserved), "ZK-13",
+        "the sale of pool \(book.number) took its equity from \(equity) to \(left), but \(reserved) is its clients'")
+    }
+  }
+}

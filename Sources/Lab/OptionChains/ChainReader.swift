@@ -1,0 +1,217 @@
+// Reads option chains from files and directories in one pass and in bounded memory (docs/replay.md).
+
+import Glibc
+import Platform
+import Primitives
+
+public struct ChainReader {
+  private static let extensions: [String] = [".csv", ".csv.gz", ".tsv", ".tsv.gz"]
+
+  private let format: ChainFormat
+  private let limits: ChainLimits
+  private let progress: (String) -> Void
+  private var instruments: ChainInstruments
+  private var sampler: SnapshotSampler?
+  private var files: [ChainFile] = []
+  private var skipped: [ChainSummary.Skipped] = []
+  private var notes: ChainNotes = ChainNotes()
+  private var rows: Int = 0
+
+  /// Reads every path, then passes the snapshots to `take` in order of time.
+  /// - Parameter progress: Is told what is being read, every few megabytes.
+  public static func read(
+    _ paths: [String], format: ChainFormat = ChainFormat(), limits: ChainLimits = ChainLimits(),
+    progress: @escaping (String) -> Void = { _ in }, take: (ChainSnapshot) -> Void
+  ) throws(CSVError) -> ChainSummary {
+    var reader: ChainReader = ChainReader(
+      format: format, limits: limits, progress: progress,
+      instruments: ChainInstruments(wanted: format.underlyings, limit: limits.instruments))
+    do throws(CSVError) {
+      for path in paths { try reader.read(path) }
+    } catch {
+      throw withRemedy(error)
+    }
+    return try reader.finish(take)
+  }
+
+  private static func withRemedy(_ error: CSVError) -> CSVError {
+    switch error.kind {
+    case .ambiguousNumber: CSVError("\(error); give --decimal point or --decimal comma", kind: error.kind)
+    case .ambiguousDate: CSVError("\(error), or give --date-order dmy or mdy", kind: error.kind)
+    case .invalid, .notCSV: error
+    }
+  }
+
+  // MARK: Files
+
+  private static func isDirectory(_ path: String) -> Bool {
+    var status: stat = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+  }
+
+  private mutating func read(_ path: String) throws(CSVError) {
+    guard Self.isDirectory(path) else { return try readFile(path, isOptional: false) }
+    for name in FileAccess.names(in: path) {
+      let file: String = path.hasSuffix("/") ? path + name : path + "/" + name
+      if Self.isDirectory(file) {
+        skip(file, "a directory")
+      } else if !Self.extensions.contains(where: name.lowercased().hasSuffix) {
+        skip(file, "neither .csv nor .csv.gz")
+      } else {
+        do throws(CSVError) {
+          try readFile(file, isOptional: true)
+        } catch {
+          guard error.kind == .notCSV else { throw error }
+          skip(file, error.description)
+        }
+      }
+    }
+  }
+
+  private mutating func skip(_ path: String, _ reason: String) {
+    skipped.append(ChainSummary.Skipped(path: path, reason: reason))
+  }
+
+  /// - Parameter isOptional: A file without the columns is skipped instead of refused.
+  private mutating func readFile(_ path: String, isOptional: Bool) throws(CSVError) {
+    let name: String = String(FilePaths.name(of: path).suffix(20))
+    let reader: CSVReader = try CSVReader(path: path) { [progress] (state: CSVReader.Progress) in
+      progress("\(state.percent.map { "\($0) % of " } ?? "")\(name), \(counted(state.rows, "row"))")
+    }
+    let mapping: [ChainColumn: String] = format.columns
+    guard let header: CSVHeader = try reader.findHeader(missing: { ChainLayout($0, mapping: mapping).missing.count })
+    else {
+      guard isOptional else { throw CSVError("\(path) is empty") }
+      return skip(path, "empty")
+    }
+    let layout: ChainLayout = ChainLayout(header, mapping: mapping)
+    guard layout.missing.isEmpty else {
+      let lack: String = "no column \(printable(layout.missing.joined(separator: ", ")))"
+      guard isOptional else {
+        throw CSVError(
+          path: path, line: header.line, "the header has \(lack); map other names with --column NAME=HEADER")
+      }
+      return skip(path, lack)
+    }
+    if let conflict: String = layout.conflict { throw CSVError(path: path, line: header.line, conflict) }
+    try readRows(reader, layout, path: path)
+  }
+
+  private mutating func readRows(_ reader: CSVReader, _ layout: ChainLayout, path: String) throws(CSVError) {
+    var cells: ChainCells = ChainCells(reader, layout, format)
+    var sampler: SnapshotSampler = try takeSampler(for: meaning(of: &cells), path: path)
+    let file: Int32 = Int32(clamping: files.count)
+    var withoutForward: Int = 0
+    instruments.startFile(layout)
+    files.append(ChainFile(path: path, layout: layout, cellUnits: [:]))
+    while try reader.next() {
+      guard let instrument: Int32 = try instruments.identify(&cells) else { continue }
+      guard let row: ChainRow = try cells.row(file: file, instrument: instrument, mayLackForward: layout.isTardis)
+      else {
+        withoutForward += 1
+        continue
+      }
+      do throws(SnapshotSampler.Fault) {
+        try sampler.add(row)
+      } catch {
+        throw reader.error(describe(error, row))
+      }
+    }
+    if rows + reader.rowCount > 0 { self.sampler = sampler }
+    files[Int(file)].cellUnits = cells.units
+    rows += reader.rowCount
+    describe(reader, layout, withoutForward: withoutForward, path: path)
+  }
+
+  // MARK: Snapshots or updates
+
+  /// Rows are updates if their times are too close for snapshots, or if nearly every row has a time of its own.
+  private func meaning(of cells: inout ChainCells) -> RowMeaning {
+    if let stated: RowMeaning = format.rows { return stated }
+    let reader: CSVReader = cells.reader
+    if cells.layout.isTardis { return .updates }
+    var times: [Timestamp] = []
+    var names: Set<[String?]> = []
+    reader.preview {
+      guard let time: Timestamp = try? cells.timestamp() else { return }
+      times.append(time)
+      if names.count < 3 { names.insert([.name, .kind, .strike, .expiry].map(cells.text)) }
+    }
+    let distinct: [Timestamp] = Set(times).sorted()
+    guard let gap: Double = median(zip(distinct, distinct.dropFirst()).map { Double($1 - $0) / 1e9 }) else {
+      return .snapshots
+    }
+    let isFrequent: Bool = gap < 1 && distinct.count >= 5
+    let isPolled: Bool = gap < 60 && names.count >= 3 && 2 * distinct.count > times.count
+    return isFrequent || isPolled ? .updates : .snapshots
+  }
+
+  /// The first file decides. Snapshots can also be read as updates, but not the reverse.
+  private mutating func takeSampler(for meaning: RowMeaning, path: String) throws(CSVError) -> SnapshotSampler {
+    guard let current: SnapshotSampler = sampler.take() else { return SnapshotSampler(meaning, format, limits) }
+    guard current.meaning == .updates || meaning == .snapshots else {
+      throw CSVError("\(path) has updates, but earlier files have snapshots; give --rows updates to read all that way")
+    }
+    return current
+  }
+
+  // MARK: Messages
+
+  private var tooMany: String {
+    "more than the limit of \(counted(limits.snapshots, "snapshot")) or \(counted(limits.rows, "row")) in snapshots; "
+      + "give a longer --interval"
+  }
+
+  private func describe(_ fault: SnapshotSampler.Fault, _ row: ChainRow) -> String {
+    guard case .duplicate(let first) = fault else { return tooMany }
+    let place: String = first.file == row.file ? "line \(first.line)" : "\(files[Int(first.file)].path):\(first.line)"
+    return "\(instruments.name(row.instrument)) appears twice at \(ISO8601.format(row.time)): first in \(place)"
+  }
+
+  private mutating func describe(_ reader: CSVReader, _ layout: ChainLayout, withoutForward: Int, path: String) {
+    if layout.isTardis { notes.add("read as Tardis options_chain", path: path) }
+    if layout[.index] == nil { notes.add("no index price; used the nearest expiry's forward", path: path) }
+    if instruments.assumedExpiryHour {
+      let source: String = layout[.name] == nil ? "08:00 UTC" : "that of \(layout.name(.name))"
+      notes.add("\(layout.name(.expiry)) has no time of day; used \(source)", path: path)
+    }
+    if withoutForward > 0 {
+      notes.add("left out \(counted(withoutForward, "row")) without \(layout.name(.forward))", path: path)
+    }
+    for aside in CSVReader.Aside.allCases where aside != .header {
+      guard let (count, line): (Int, Int) = reader.asides[aside] else { continue }
+      notes.add("skipped \(counted(count, "\(aside.rawValue) row")), starting at line \(line)", path: path)
+    }
+  }
+
+  // MARK: End
+
+  private mutating func finish(_ take: (ChainSnapshot) -> Void) throws(CSVError) -> ChainSummary {
+    if !instruments.leftOut.isEmpty {
+      let names: String = instruments.leftOut.sorted().joined(separator: ", ")
+      notes.add("left out \(names); read only \(printable(format.underlyings.joined(separator: ", ")))")
+    }
+    var sampler: SnapshotSampler = self.sampler.take() ?? SnapshotSampler(.snapshots, format, limits)
+    var buckets: [SnapshotSampler.Bucket] = sampler.finish()
+    var assembler: SnapshotAssembler = try SnapshotAssembler(
+      buckets, instruments, files: files, meaning: sampler.meaning, format: format, notes: &notes)
+    let total: Int = buckets.count
+    var options: Int = 0
+    // Each bucket is freed as soon as its snapshot exists.
+    buckets.reverse()
+    while let bucket: SnapshotSampler.Bucket = buckets.popLast() {
+      progress("snapshot \(total - buckets.count) of \(total)")
+      let snapshot: ChainSnapshot = try assembler.snapshot(of: bucket)
+      options += snapshot.expiries.reduce(0) { $0 + $1.options.count }
+      guard options <= limits.rows else { throw CSVError(tooMany) }
+      if !snapshot.expiries.isEmpty { take(snapshot) }
+    }
+    if total > 0, sampler.interval > 1 {
+      let spacing: String = total > 1 ? ", at most one in \(TimeSpan.format(sampler.interval))" : ""
+      let what: String = counted(rows, sampler.meaning == .updates ? "update" : "row")
+      notes.add("sampled \(what) into \(counted(total, "snapshot"))\(spacing)")
+    }
+    assembler.describe(&notes)
+    return ChainSummary(symbols: assembler.symbols, rows: rows, skipped: skipped, notes: notes.sentences)
+  }
+}

@@ -1,0 +1,763 @@
+// The full mesh of validators over TCP: one encrypted session per pair, dialled by the lower index, re-dialled with
+// growing, jittered delays; and the sessions of observers, who dial validators and each other (`PeerNetwork+Overlay`) and
+// have places and budgets of their own.
+// A peer's number is a validator's index, or from the number of validators on an observer's place. Another committee numbers
+// its members anew: sessions belong to keys and stay. Everything runs on the event loop that carries the replica, so a
+// message goes from the socket to the replica without changing threads.
+
+import Channel
+import Clearing
+import Execution
+import Glibc
+public import Gossip
+public import Governance
+public import Logging
+public import NIOCore
+import NIOPosix
+import Networking
+import Platform
+public import Primitives
+public import Replica
+public import Sodium
+import Wire
+
+/// What the mesh needs to know of the network and of this node.
+public struct PeerNetworkConfiguration {
+  public var chain: Digest
+  public var identity: SigningKey
+  /// Validators, by identity key, that are to be met at another address than the network says.
+  public var addresses: [PublicKey: (host: String, port: Int)]
+  /// The validators that an observer dials, as far as they are validators; empty for all.
+  public var fed: Set<PublicKey>
+  /// Where observers are that the operator named.
+  public var named: [AgreementPublicKey: (host: String, port: Int)] = [:]
+  /// Places for observers.
+  public var observersMax: Int
+  public var listenHost: String
+  public var listenPort: Int
+  /// Largest message and largest unsent backlog of one peer, in bytes.
+  public var messageBytesMax: Int
+  public var backlogBytesMax: Int
+  /// Which start of the node this is (DUP-1); nil for one that need not wait for its place.
+  public var life: Life?
+  /// V15: of the protocol.
+  public var newestVersion: ProtocolVersion
+  public var timeouts: SessionTimeouts = SessionTimeouts()
+
+  public init(
+    chain: Digest, identity: SigningKey, addresses: [PublicKey: (host: String, port: Int)] = [:],
+    fed: Set<PublicKey> = [], observersMax: Int = 0, listenHost: String, listenPort: Int, messageBytesMax: Int,
+    backlogBytesMax: Int, life: Life? = nil, newestVersion: ProtocolVersion = newestProtocolVersion
+  ) {
+    self.chain = chain
+    self.identity = identity
+    self.addresses = addresses
+    self.fed = fed
+    self.observersMax = observersMax
+    self.listenHost = listenHost
+    self.listenPort = listenPort
+    self.messageBytesMax = messageBytesMax
+    self.backlogBytesMax = backlogBytesMax
+    self.life = life
+    self.newestVersion = newestVersion
+  }
+}
+
+/// Receives what happens on the mesh; on the event loop.
+public protocol PeerNetworkDelegate: AnyObject {
+  func peerConnected(_ peer: ValidatorIndex)
+  func peerDisconnected(_ peer: ValidatorIndex)
+  func peerMessage(_ message: [UInt8], from peer: ValidatorIndex)
+  /// DUP-3: this node may speak for its key; once, and before it hears of any peer.
+  func mayWork()
+  /// DUP-4: another life of this node's key goes on, and this one must not. A sentence for the operator.
+  func mustStop(_ reason: String)
+  /// Told after `peerConnected` of a node that is no validator. The port is 0 where it dialled this node.
+  func observerConnected(_ peer: ValidatorIndex, _ contact: Contact, isDialled: Bool)
+  /// `dial` led to no session.
+  func unreachable(_ key: AgreementPublicKey)
+}
+
+extension PeerNetworkDelegate {
+  public func observerConnected(_ peer: ValidatorIndex, _ contact: Contact, isDialled: Bool) {}
+  public func unreachable(_ key: AgreementPublicKey) {}
+  public func mayWork() {}
+  public func mustStop(_ reason: String) {}
+}
+
+/// Confined to `loop`: every method must be called there.
+public final class PeerNetwork: @unchecked Sendable {
+  /// Of the handshake itself; what nodes say after it is agreed on in their greetings.
+  private static let handshakeVersion: UInt32 = 1
+  /// Largest message that an observer may send, and what may wait to go to one: above a transaction, and above the
+  /// answers that may be under way to it.
+  static let observerMessageBytesMax = TransactionCheck.bytesMax + 64
+  static let observerBacklogBytesMax = 32 << 20
+  private static let receiveBuffers = AdaptiveRecvByteBufferAllocator(minimum: 4096, initial: 65536, maximum: 1 << 20)
+
+  let loop: any EventLoop
+  public let configuration: PeerNetworkConfiguration
+  let log: Logger
+  weak var delegate: (any PeerNetworkDelegate)?
+
+  private let agreementKey: AgreementKey
+  private let resolver: HostResolver
+  /// The committee and this node's place in it; nil for an observer.
+  var members: [Validator] = []
+  var index: Int?
+  var keys: [AgreementPublicKey?] = []
+  var sessions: [PeerSession?] = []
+  private var dirty: [Int] = []
+  /// OBS-7. Connections from elsewhere in their handshake, by place; those dialled from here are not counted: where
+  /// many validators are unreachable they would leave no room for anybody.
+  private var gate = HandshakeGate(at: Clock.monotonic)
+  private var guests = [PeerSession?](repeating: nil, count: HandshakeGate.places)
+  /// Dialling since the last session, by the key of the one who is dialled.
+  var attempts: [AgreementPublicKey: Int] = [:]
+  private var listener: (any NIOCore.Channel)?
+  private var isListening = false
+  /// When the log last said that the listener cannot be bound.
+  private var bindFailureLoggedAt: Instant?
+  private var overdue: Scheduled<Void>?
+  private var isOverdue = false
+  /// Whose sessions are on their way.
+  var dialling: Set<AgreementPublicKey> = []
+  /// ASYNC-11: validators to which a slow dial is under way, with the timer after which ordinary dials go on beside it.
+  /// Once that has fired, the slow dial no longer counts in `dialling`.
+  private var slowDials: [AgreementPublicKey: (timer: Scheduled<Void>, hasFired: Bool)] = [:]
+  /// Who is dialled again after a pause.
+  private var resting: Set<AgreementPublicKey> = []
+  /// Validators that had no place for this observer.
+  private var full: Set<AgreementPublicKey> = []
+  var stopped = false
+  private var jitter: SeededRandom
+  /// By validator.
+  public private(set) var traffic: [PeerTraffic] = []
+  /// Of all observers together.
+  public private(set) var observerTraffic = PeerTraffic()
+  /// Who has a place among the observers before all others.
+  private var expected: Set<AgreementPublicKey> = []
+  /// By place.
+  private var observerKeys: [AgreementPublicKey?] = []
+  var closings = LogLimit()
+  private var failures = LogLimit()
+  /// When it is to be said that somebody cannot be reached.
+  private var unreached: [AgreementPublicKey: Instant] = [:]
+  /// DUP-3, DUP-4.
+  var lives: LifeGuard
+  var strangers = LogLimit()
+  /// Sessions that were refused and are left open for a moment, so that what they were told arrives.
+  var leaving: [AgreementPublicKey: PeerSession] = [:]
+  /// When a peer was last told of another life of its key.
+  var toldAt: [AgreementPublicKey: Instant] = [:]
+
+  /// - Parameters: the committee at the start, and this node's place in it.
+  public init(
+    configuration: PeerNetworkConfiguration, members: [Validator], index: Int?, loop: any EventLoop, log: Logger
+  ) {
+    self.configuration = configuration
+    self.loop = loop
+    self.log = log
+    agreementKey = configuration.identity.agreementKey()
+    resolver = HostResolver(loop: loop, log: log)
+    jitter = SeededRandom(seed: SecureRandom.uint64())
+    lives = LifeGuard(configuration.life ?? Life(began: 0, bootId: 0), at: Clock.monotonic)
+    observerKeys = Array(repeating: nil, count: configuration.observersMax)
+    number(members, index)
+  }
+
+  private func number(_ members: [Validator], _ index: Int?) {
+    self.members = members
+    self.index = index
+    keys = members.map { Ed25519.agreementKey(of: $0.key) }
+    sessions = Array(repeating: nil, count: members.count + configuration.observersMax)
+    traffic = Array(repeating: PeerTraffic(), count: members.count)
+    toldAt = [:]
+    tellGate()
+  }
+
+  private func tellGate() { gate.expect(expected.union(keys.compactMap(\.self))) }
+
+  var ownKey: AgreementPublicKey { agreementKey.publicKey }
+  var validatorCount: Int { members.count }
+  /// Validators with whom there is a session.
+  public var connectedCount: Int { members.indices.count(where: isConnected) }
+  /// Those of them that speak: a session with a machine that has stopped stays open.
+  public var heardCount: Int {
+    let since = Clock.monotonic - LifeGuard.lease
+    return sessions.prefix(validatorCount).count { $0.map { $0.heardAt > since } ?? false }
+  }
+  public func isConnected(_ peer: Int) -> Bool { sessions.indices.contains(peer) && sessions[peer]?.isSilent == false }
+  /// The newest version of the protocol that a peer runs; nil without a session.
+  public func newestVersion(of peer: Int) -> ProtocolVersion? {
+    sessions.indices.contains(peer) ? sessions[peer]?.newestVersion : nil
+  }
+
+  /// The number of a connected node that is no validator.
+  public func observer(_ key: AgreementPublicKey) -> ValidatorIndex? {
+    guard let place = observerKeys.firstIndex(of: key), sessions[validatorCount + place]?.isUp == true else {
+      return nil
+    }
+    return ValidatorIndex(truncatingIfNeeded: validatorCount + place)
+  }
+
+  /// Nanoseconds to each validator and back, smoothed by the kernel; nil without a session.
+  public func roundTrips() -> EventLoopFuture<[Int64?]> {
+    let times = sessions.map { session -> EventLoopFuture<Int64?> in
+      guard let options = session?.channel as? any SocketOptionProvider else { return loop.makeSucceededFuture(nil) }
+      let time = options.getTCPInfo().map { info -> Int64? in Int64(info.tcpi_rtt) * Duration64.microsecond }
+      return time.recover { _ in nil }
+    }
+    return EventLoopFuture.whenAllSucceed(times, on: loop)
+  }
+
+  /// Binds the listener and dials every validator of a higher index. The future fails if the address cannot be bound.
+  /// If only the lookup of its name fails for now, the node dials its peers and binds later.
+  ///
+  /// The delegate is given here because it must hear of every session: one that is established before anybody listens
+  /// would count as not connected for as long as it lasts.
+  public func start(reportingTo delegate: any PeerNetworkDelegate) -> EventLoopFuture<Void> {
+    self.delegate = delegate
+    watchSessions(lookedAt: Clock.monotonic)
+    guard index != nil else {
+      beginLife()
+      dialMissing()
+      // Others may follow it, but it does not need them.
+      if mayListen { listenSoon() }
+      return loop.makeSucceededVoidFuture()
+    }
+    return listen().flatMapErrorThrowing { [self] error in
+      guard let lookup = error as? HostLookupError else { throw error }
+      guard lookup.isTemporary else { throw NodeError("network.listen: \(lookup)") }
+      retryListening(after: lookup)
+    }.map { [self] in
+      beginLife()
+      dialMissing()
+      dialOverdue()
+    }
+  }
+
+  /// For an observer's session until its node is at work.
+  private static let beginningMax: Instant = Duration64.minute
+
+  private func watchSessions(lookedAt: Instant) {
+    guard !stopped else { return }
+    let now = Clock.monotonic
+    for (peer, session) in sessions.enumerated() {
+      guard let session else { continue }
+      if peer >= validatorCount {
+        let isLate = !session.isUp && lives.own.isWorking && now - session.openedAt > Self.beginningMax
+        if isLate { session.fail("the session did not become active in time") }
+      } else if index == nil, session.isUp, now / Duration64.second % 4 == 0 {
+        // Whoever catches up as an observer is a validator to others, and says nothing to most of them.
+        session.say(.taken(lives.own.standing))
+      } else if session.isReported, session.silence(at: now) > configuration.timeouts.silence,
+        // While this loop was held up it heard nobody.
+        now - lookedAt < 2 * Duration64.second
+      {
+        suspend(session, as: peer)
+      }
+    }
+    loop.scheduleTask(in: .seconds(1)) { [self] in watchSessions(lookedAt: now) }
+  }
+
+  /// ASYNC-11: the link may only be slow, so the session stays open and messages are still sent in it. It ends when a new one
+  /// replaces it, or when its backlog is full.
+  private func suspend(_ session: PeerSession, as peer: Int) {
+    log.info("peer is silent; dialling it again", metadata: ["peer": "\(name(peer))"])
+    session.isSilent = true
+    // DUP-3: the peer may give this node's lease to another incarnation meanwhile.
+    lives.left(members[peer].key)
+    delegate?.peerDisconnected(ValidatorIndex(peer))
+    if let key: AgreementPublicKey = session.remoteKey { redial(key) }
+  }
+
+  /// A silent session speaks again.
+  func resume(_ session: PeerSession) {
+    session.isSilent = false
+    guard let peer: Int = session.peer, session.isUp else { return }
+    if members.indices.contains(peer) { lives.taken(by: members[peer].key) }
+    judge()
+    tellUp(session, as: peer)
+  }
+
+  /// Another committee, or other addresses: on the loop. Sessions stay with their keys, and the delegate hears of each
+  /// by its new number; those for which there is no place any more end. Where only addresses change, numbers mean the same
+  /// as before and nothing is told: the next dial takes the new address.
+  ///
+  /// `isNewCommittee`: after an upgrade the keys are the same, but the replica has forgotten all sessions (VER-3).
+  public func reconfigure(_ members: [Validator], index: Int?, isNewCommittee: Bool = false) {
+    guard isNewCommittee || index != self.index || members.map(\.key) != self.members.map(\.key) else {
+      return self.members = members
+    }
+    // A session that breaks while it is flushed has a number that will mean somebody else when the delegate looks at it.
+    let told = delegate
+    delegate = nil
+    flush()
+    delegate = told
+    let open = sessions.compactMap { $0 }
+    let known = zip(keys, traffic).map { ($0, $1) }
+    number(members, index)
+    for (key, counted) in known {
+      if let key, let place = keys.firstIndex(of: key) { traffic[place] = counted }
+    }
+    for (place, key) in observerKeys.enumerated() where key.map({ keys.contains($0) }) ?? false {
+      observerKeys[place] = nil
+    }
+    if !mayListen {
+      listener?.close(promise: nil)
+      listener = nil
+      isListening = false
+    }
+    for session in open {
+      let isSilentStranger: Bool = session.isSilent && !keys.contains(session.remoteKey)
+      guard !isSilentStranger, let peer = place(of: session), peer != index else {
+        session.peer = nil
+        session.fail("not in the current committee")
+        continue
+      }
+      take(session, as: peer)
+    }
+    if mayListen, !isListening { listenSoon() }
+    dialMissing()
+    dialOverdue()
+    for (peer, session) in sessions.enumerated() {
+      if let session, session.isReported { tellUp(session, as: peer) }
+    }
+    judge()
+  }
+
+  /// OBS-6: from now on these have a place, and somebody else has none where there are too few.
+  public func expect(_ nodes: Set<AgreementPublicKey>) {
+    expected = nodes
+    tellGate()
+  }
+
+  private var mayListen: Bool { index != nil || configuration.observersMax > 0 }
+
+  private func listenSoon() {
+    listen().whenFailure { [self] error in retryListening(after: error) }
+  }
+
+  private func retryListening(after error: any Error) {
+    guard !isListening, !stopped else { return }
+    let now: Instant = Clock.monotonic
+    if bindFailureLoggedAt.map({ now - $0 >= Duration64.minute }) ?? true {
+      bindFailureLoggedAt = now
+      log.log(
+        level: index == nil ? .notice : .error,
+        "cannot bind the listen address; peers cannot connect to this node",
+        metadata: [
+          "listen": "\(configuration.listenHost):\(configuration.listenPort)", "reason": "\(error)",
+        ])
+    }
+    let isUrgent: Bool = index != nil || (error as? HostLookupError)?.isTemporary == true
+    loop.scheduleTask(in: .seconds(isUrgent ? 1 : 60)) { [self] in
+      if mayListen, !isListening, !stopped { listenSoon() }
+    }
+  }
+
+  private func listen() -> EventLoopFuture<Void> {
+    isListening = true
+    return resolver.resolve(configuration.listenHost, port: configuration.listenPort).flatMap { [self] addresses in
+      bind(to: addresses[0])
+    }.map { [self] channel in
+      // Meanwhile this node may have ceased to be a validator, or have become one again.
+      guard isListening, listener == nil, !stopped else { return channel.close(promise: nil) }
+      listener = channel
+    }.flatMapErrorThrowing { [self] error in
+      isListening = listener != nil
+      throw error
+    }
+  }
+
+  private func bind(to address: SocketAddress) -> EventLoopFuture<any NIOCore.Channel> {
+    ServerBootstrap(group: loop)
+      .serverChannelOption(.backlog, value: 256)
+      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+      .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .childChannelOption(.maxMessagesPerRead, value: 16)
+      .childChannelOption(.recvAllocator, value: Self.receiveBuffers)
+      .childChannelInitializer { [self] channel in accept(channel) }
+      .bind(to: address)
+  }
+
+  public func stop() {
+    stopped = true
+    overdue?.cancel()
+    resolver.stop()
+    listener?.close(promise: nil)
+    for session in sessions { session?.channel.close(promise: nil) }
+  }
+
+  // MARK: Sending
+
+  /// Queues a message; it leaves with the next `flush`.
+  /// VER-9: a peer that does not run `minimumVersion` gets nothing.
+  public func send(_ message: [UInt8], to peer: Int, minimumVersion: ProtocolVersion = 1) {
+    guard sessions.indices.contains(peer), let session = sessions[peer], session.isUp,
+      session.newestVersion >= minimumVersion
+    else { return }
+    if session.pending.isEmpty { dirty.append(peer) }
+    session.pending.append(message)
+    if peer < validatorCount { traffic[peer].send(message) } else { observerTraffic.send(message) }
+  }
+
+  /// To every validator.
+  public func broadcast(_ message: [UInt8], minimumVersion: ProtocolVersion = 1) {
+    for peer in 0..<validatorCount { send(message, to: peer, minimumVersion: minimumVersion) }
+  }
+
+  /// Ends the session with an observer, or with a validator that has no place for this one.
+  public func dismiss(_ peer: Int, _ reason: String) {
+    guard sessions.indices.contains(peer), let session = sessions[peer] else { return }
+    if peer < validatorCount, let key = session.remoteKey { full.insert(key) }
+    session.fail(reason)
+  }
+
+  /// OBS-8: what the peer sends waits in the kernel until then, and in time with the peer.
+  public func rest(_ peer: Int, until end: Instant) {
+    guard sessions.indices.contains(peer), let session = sessions[peer] else { return }
+    session.restsUntil = end
+    let channel = session.channel
+    log.warning("temporarily ignoring a validator that sent invalid signatures", metadata: ["peer": "\(name(peer))"])
+    _ = channel.setOption(.autoRead, value: false)
+    loop.scheduleTask(in: .nanoseconds(max(0, end - Clock.monotonic))) { _ = channel.setOption(.autoRead, value: true) }
+  }
+
+  /// Encrypts and writes what was queued in this turn, one write a peer.
+  public func flush() {
+    for peer in dirty {
+      guard let session = sessions[peer] else { continue }
+      session.flush(
+        backlogMax: peer < validatorCount ? configuration.backlogBytesMax : Self.observerBacklogBytesMax)
+    }
+    dirty.removeAll(keepingCapacity: true)
+  }
+
+  // MARK: Connections
+
+  private var greeting: Greeting {
+    Greeting(newest: configuration.newestVersion, life: configuration.life == nil ? nil : lives.own)
+  }
+
+  private var prologue: [UInt8] {
+    SecureChannel.prologue(chain: configuration.chain, version: Self.handshakeVersion)
+  }
+
+  private var limits: ChannelLimits {
+    var limits = ChannelLimits()
+    limits.messageBytesMax = configuration.messageBytesMax
+    return limits
+  }
+
+  private func accept(_ channel: any NIOCore.Channel) -> EventLoopFuture<Void> {
+    // Before a key is made for it.
+    let origin = NodeAddress(channel.remoteAddress, port: 0)?.origin ?? 0
+    guard !stopped, let place = gate.enter(from: origin, at: Clock.monotonic) else { return channel.close() }
+    // Anybody may observe, where there are places.
+    let allowed = configuration.observersMax > 0 ? nil : Set(keys.compactMap { $0 })
+    let secure = SecureChannel.responder(
+      identity: agreementKey, ephemeral: AgreementKey.generate(), prologue: prologue, limits: limits, allow: allowed,
+      payload: greeting.wireBytes)
+    let session = PeerSession(network: self, channel: channel, secure: secure, dialled: nil, isSlowDial: false)
+    let former = guests[place]
+    guests[place] = session
+    former?.fail("evicted to make room for another handshake")
+    return install(session)
+  }
+
+  /// A validator dials those after it, and whoever has not come for a while: a node that has missed a change of the
+  /// committee does not know that nobody dials it any more. An observer dials those who feed it.
+  private func isDialled(_ peer: Int) -> Bool {
+    guard members.indices.contains(peer) else { return false }
+    if let index { return peer > index || (peer < index && isOverdue) }
+    let fed = configuration.fed
+    return fed.contains(members[peer].key) || !members.contains { fed.contains($0.key) }
+  }
+
+  /// Without a session to a peer before this one in the order, it has had this long to dial.
+  private static let overdueMilliseconds: Int64 = 3000
+  /// A life that waits for its place dials sooner: those before it look for the key elsewhere, where another life is.
+  private static let overdueAtStartMilliseconds: Int64 = 1000
+
+  private func dialOverdue() {
+    overdue?.cancel()
+    isOverdue = false
+    guard index != nil, !stopped else { return }
+    let wait = lives.own.isWorking ? Self.overdueMilliseconds : Self.overdueAtStartMilliseconds
+    overdue = loop.scheduleTask(in: .milliseconds(wait)) { [self] in
+      isOverdue = true
+      dialMissing()
+    }
+  }
+
+  private func dialMissing() {
+    for peer in members.indices where isDialled(peer) {
+      if let key = keys[peer] { dial(key) }
+    }
+  }
+
+  private func dial(_ remote: AgreementPublicKey) {
+    guard !stopped, let peer = keys.firstIndex(of: remote), isDialled(peer), !isConnected(peer),
+      !dialling.contains(remote)
+    else { return }
+    let member = members[peer]
+    let target = configuration.addresses[member.key] ?? (member.host, Int(member.port))
+    dialling.insert(remote)
+    let isSlow: Bool = slowDials[remote] == nil
+    if isSlow {
+      let timer: Scheduled<Void> = loop.scheduleTask(in: dialTimeout(isSlow: false)) { [self] in
+        slowDials[remote]?.hasFired = true
+        dialling.remove(remote)
+        redial(remote)
+      }
+      slowDials[remote] = (timer, false)
+    }
+    connect(remote, target, isSlow: isSlow) { [self] error in
+      endDial(remote, isSlow: isSlow)
+      notReached(remote, member.name, target, error)
+      redial(remote)
+    }
+  }
+
+  private func endDial(_ remote: AgreementPublicKey, isSlow: Bool) {
+    if isSlow, let slow = slowDials.removeValue(forKey: remote) {
+      slow.timer.cancel()
+      if slow.hasFired { return }
+    }
+    dialling.remove(remote)
+  }
+
+  /// For connecting and for the handshake together.
+  func dialTimeout(isSlow: Bool) -> TimeAmount {
+    .nanoseconds(isSlow ? configuration.timeouts.slowHandshake : configuration.timeouts.handshake)
+  }
+
+  /// A wrong address has to show. That somebody is not up yet, or starts again, has not.
+  func notReached(
+    _ key: AgreementPublicKey, _ name: String, _ target: (host: String, port: Int), _ error: any Error
+  ) {
+    let now = Clock.monotonic
+    let due = unreached[key] ?? now + 5 * Duration64.second
+    let isDue = due <= now
+    unreached[key] = isDue ? now + 10 * Duration64.minute : due
+    guard isDue || failures.next(at: now) != nil else { return }
+    log.log(
+      level: isDue ? .warning : .debug, "cannot connect to peer",
+      metadata: ["peer": "\(name)", "address": "\(target.host):\(target.port)", "reason": "\(error)"])
+  }
+
+  /// Connects and begins the handshake; `failed` where there is no connection.
+  func connect(
+    _ remote: AgreementPublicKey, _ target: (host: String, port: Int), isSlow: Bool = false,
+    failed: @escaping @Sendable (any Error) -> Void
+  ) {
+    resolver.resolve(target.host, port: target.port).whenComplete { [self] result in
+      guard !stopped else { return }
+      // A validator may have dialled this node during the lookup. A second session would replace that one.
+      if let peer = keys.firstIndex(of: remote), isConnected(peer) { return endDial(remote, isSlow: isSlow) }
+      switch result {
+      case .success(let addresses): connect(remote, target, at: addresses, isSlow: isSlow, failed: failed)
+      case .failure(let error): failed(error)
+      }
+    }
+  }
+
+  /// The timeout starts here, after the lookup, which may have needed as long to get past a dead name server.
+  private func connect(
+    _ remote: AgreementPublicKey, _ target: (host: String, port: Int), at addresses: [SocketAddress], isSlow: Bool,
+    failed: @escaping @Sendable (any Error) -> Void
+  ) {
+    let secure = SecureChannel.initiator(
+      identity: agreementKey, remote: remote, ephemeral: AgreementKey.generate(), prologue: prologue, limits: limits,
+      payload: greeting.wireBytes)
+    ClientBootstrap(group: loop)
+      .resolver(ResolvedAddresses(addresses: addresses, loop: loop))
+      .connectTimeout(dialTimeout(isSlow: isSlow))
+      .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .channelOption(.maxMessagesPerRead, value: 16)
+      .channelOption(.recvAllocator, value: Self.receiveBuffers)
+      .channelInitializer { [self] channel in
+        install(PeerSession(network: self, channel: channel, secure: secure, dialled: remote, isSlowDial: isSlow))
+      }
+      .connect(host: target.host, port: target.port)
+      .whenFailure(failed)
+  }
+
+  /// Whoever has no place now has none in a moment either.
+  private static let fullMilliseconds: Int64 = 30_000
+
+  /// Delays 50 ms, 100 ms, ... up to 500 ms, each with a quarter of chance added so that nodes do not dial in step. A
+  /// validator that comes back is waited for: a longer pause would be most of the time until it votes again.
+  ///
+  /// One pause at a time for each: whoever replays the first message of somebody's handshake closes connections in his
+  /// name, and each would begin a row of dials of its own.
+  func redial(_ key: AgreementPublicKey) {
+    guard !stopped, let peer = keys.firstIndex(of: key), isDialled(peer), !isConnected(peer),
+      !dialling.contains(key), resting.insert(key).inserted
+    else { return }
+    let attempt = min(attempts[key, default: 0] + 1, 6)
+    attempts[key] = attempt
+    let base = Int64(50) << Int64(attempt - 1)
+    let delay = full.remove(key) == nil ? min(base, 500) : Self.fullMilliseconds
+    let chance = Int64(jitter.below(UInt64(delay / 4 + 1)))
+    loop.scheduleTask(in: .milliseconds(delay + chance)) { [self] in
+      resting.remove(key)
+      dial(key)
+    }
+  }
+
+  private func install(_ session: PeerSession) -> EventLoopFuture<Void> {
+    return session.channel.eventLoop.makeCompletedFuture {
+      try session.channel.pipeline.syncOperations.addHandler(session)
+    }
+  }
+
+  // MARK: What sessions report
+
+  /// Whether an inbound connection that has not said whose it is could be that of a validator behind a slow link.
+  var lacksValidator: Bool { index != nil && connectedCount < validatorCount - 1 }
+
+  /// Whether a validator has a session that works. Completing a dial to it would replace that one.
+  func hasLiveSession(with key: AgreementPublicKey) -> Bool {
+    keys.firstIndex(of: key).flatMap { sessions[$0] }?.isLive == true
+  }
+
+  func handshakeEnded(_ session: PeerSession) {
+    guard let place = guests.firstIndex(where: { $0 === session }) else { return }
+    guests[place] = nil
+    gate.leave(place)
+  }
+
+  private func endDial(of session: PeerSession) {
+    guard let dialled: AgreementPublicKey = session.dialled, !session.hasEndedDial else { return }
+    session.hasEndedDial = true
+    endDial(dialled, isSlow: session.isSlowDial)
+  }
+
+  func established(_ session: PeerSession) {
+    endDial(of: session)
+    if let key = session.remoteKey {
+      unreached[key] = nil
+      if let address = NodeAddress(session.channel.remoteAddress, port: 0) { gate.welcome(address.origin, as: key) }
+    }
+    guard let said = Greeting(heard: session.remotePayload) else { return session.fail("malformed handshake payload") }
+    guard said.canTalk(to: greeting) else {
+      return session.fail(
+        "the peer runs protocol version \(said.newest) and this node runs \(configuration.newestVersion); they may differ by at most one, so upgrade the older node"
+      )
+    }
+    session.newestVersion = said.newest
+    if let life = said.life { session.other = life }
+    guard let peer = place(of: session), peer != index else { return session.fail("no free observer slot") }
+    let old = sessions[peer]
+    if let old, peer < validatorCount, keepsPlace(old, against: session) { return }
+    if let old, peer >= validatorCount || old.isLive, isCrossed(old, by: session) {
+      return session.fail("duplicate connection: both nodes dialled")
+    }
+    // The newest session of a life wins: the old one of a peer that crashed may look open for minutes.
+    take(session, as: peer)
+    if let old {
+      // TSS-4 counts the sessions that are lost, those that another one replaces among them.
+      if old.isReported { delegate?.peerDisconnected(ValidatorIndex(peer)) }
+      old.peer = nil
+      old.isUp = false
+      old.channel.close(promise: nil)
+    }
+    log.debug("peer connected", metadata: ["peer": "\(name(peer))"])
+    session.say(.taken(lives.own.standing))
+  }
+
+  func take(_ session: PeerSession, as peer: Int) {
+    session.peer = peer
+    sessions[peer] = session
+    guard let key = session.remoteKey else { return }
+    if peer < validatorCount {
+      session.limitReceived(to: configuration.messageBytesMax)
+    } else {
+      observerKeys[peer - validatorCount] = key
+      // Blocks are taken from those alone that this node dialled, or that its operator named.
+      let isTrusted = session.dialled != nil || configuration.named[key] != nil
+      session.limitReceived(to: isTrusted ? configuration.messageBytesMax : Self.observerMessageBytesMax)
+    }
+  }
+
+  private func place(of session: PeerSession) -> Int? {
+    session.remoteKey.flatMap { key in keys.firstIndex(of: key) ?? observerPlace(of: key, in: session) }
+  }
+
+  /// The number of a peer that is no validator: the one it has, or a free one. Nil where there is none.
+  private func observerPlace(of key: AgreementPublicKey, in session: PeerSession) -> Int? {
+    if let place = observerKeys.firstIndex(of: key) { return validatorCount + place }
+    guard expected.contains(key) || configuration.named[key] != nil || session.dialled != nil || hasRoom(for: session)
+    else { return nil }
+    let free = observerKeys.firstIndex(of: nil).map { validatorCount + $0 }
+    return free ?? (expected.contains(key) ? clearedPlace() : nil)
+  }
+
+  /// OBS-3: one machine can make any number of keys, but not of addresses.
+  private func hasRoom(for session: PeerSession) -> Bool {
+    guard let group = group(of: session) else { return true }
+    return sessions.dropFirst(validatorCount).count { $0.map { self.group(of: $0) == group } ?? false }
+      < max(2, observerKeys.count / 2)
+  }
+
+  private func group(of session: PeerSession) -> UInt64? {
+    NodeAddress(session.channel.remoteAddress, port: 0)?.group
+  }
+
+  /// OBS-6: of the last observer that dialled this node and is neither expected nor named.
+  private func clearedPlace() -> Int? {
+    let place = observerKeys.indices.last { place in
+      guard let key = observerKeys[place], let session = sessions[validatorCount + place] else { return false }
+      return session.dialled == nil && !expected.contains(key) && configuration.named[key] == nil
+    }
+    guard let peer = place.map({ validatorCount + $0 }), let session = sessions[peer] else { return nil }
+    vacate(session)
+    session.peer = nil
+    session.isUp = false
+    session.fail("evicted to make room for an incoming validator")
+    return peer
+  }
+
+  func name(_ peer: Int) -> String {
+    peer < validatorCount ? "validator \(peer)" : "observer \(peer - validatorCount)"
+  }
+
+  func received(_ message: [UInt8], from peer: Int) {
+    if peer < validatorCount {
+      traffic[peer].receive(message, at: Clock.monotonic)
+    } else {
+      observerTraffic.receive(message, at: Clock.monotonic)
+    }
+    delegate?.peerMessage(message, from: ValidatorIndex(peer))
+  }
+
+  func closed(_ session: PeerSession, reason: String?) {
+    endDial(of: session)
+    let peer = session.peer ?? session.dialled.flatMap { keys.firstIndex(of: $0) }
+    if let reason, let unsaid = closings.next(at: Clock.monotonic) {
+      let name = peer.map(name) ?? "unknown"
+      log.info(
+        "peer session closed", metadata: ["peer": "\(name)", "reason": "\(reason)", "unsaid": "\(unsaid)"])
+    }
+    vacate(session)
+    if session.peer == nil, let dialled = session.dialled, !keys.contains(dialled) { delegate?.unreachable(dialled) }
+    if let key = session.remoteKey, leaving[key] === session { leaving[key] = nil }
+    // Whoever of the two dialled: it is for this side now, if the order of the committee says so.
+    if let key = session.dialled ?? session.remoteKey { redial(key) }
+  }
+
+  private func vacate(_ session: PeerSession) {
+    guard let peer = session.peer, sessions[peer] === session else { return }
+    sessions[peer] = nil
+    if peer >= validatorCount { observerKeys[peer - validatorCount] = nil }
+    if session.isReported {
+      delegate?.peerDisconnected(ValidatorIndex(peer))
+    } else if peer >= validatorCount, let dialled = session.dialled {
+      delegate?.unreachable(dialled)
+    }
+    if members.indices.contains(peer) { lives.left(members[peer].key) }
+  }
+}

@@ -1,0 +1,143 @@
+// One direction of all links between two networks. `RelayRound` decides what to carry.
+
+import APIModel
+import Clearing
+import Client
+import Interchain
+import Ledger
+import Platform
+import Primitives
+import Wire
+
+struct LinkCourier: Courier {
+  /// Well below a trading listener's limit on one client's pending requests.
+  private static let concurrentLinksMax: Int = 8
+  /// Anybody can open a link that never works, and it must not slow the others.
+  private static let blockedPause: Int64 = 5 * Duration64.second
+
+  private struct Step: Sendable {
+    var link: LinkID
+    var tally: RelayTally = RelayTally()
+    var hasBacklog: Bool = false
+    var obstacle: RejectionCode?
+  }
+
+  private let source: RelayNode
+  private let target: RelayNode
+  /// The target's links to the source. Links are never deleted, so the directory is read only once.
+  private var links: [LinkID] = []
+  private var directoryRead: Int = 0
+  private var sourceHeight: Height?
+  private var blocked: [LinkID: (reason: RejectionCode, until: Instant)] = [:]
+
+  init(from source: RelayNode, to target: RelayNode) {
+    self.source = source
+    self.target = target
+  }
+
+  mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass {
+    let (survey, records): (CertifiedRecords, [Link?]) = try await read(after: waits ? sourceHeight : nil)
+    sourceHeight = survey.height
+    let now: Instant = Clock.monotonic
+    // A link that only the target has opened waits for the source's sponsor.
+    let due: [(id: LinkID, record: Link)] = links.indices.compactMap { place in
+      let isDue: Bool = survey.entries[place].value != nil && blocked[links[place]]?.until ?? now <= now
+      return isDue ? records[place].map { (links[place], $0) } : nil
+    }
+    var pass: RelayPass = RelayPass()
+    for step in try await serve(due, survey: survey) {
+      pass.tally.add(step.tally)
+      pass.hasBacklog = pass.hasBacklog || step.hasBacklog
+      blocked[step.link] = step.obstacle.map { ($0, Clock.monotonic + Self.blockedPause) }
+    }
+    for link in links { pass.subjects["link \(link.hex.prefix(16))"] = .some(blocked[link]?.reason) }
+    return pass
+  }
+
+  /// Every link's record on the source, and then on the target, which must know of all packets that the source has answered.
+  private mutating func read(after height: Height?) async throws(CommandFailure) -> (CertifiedRecords, [Link?]) {
+    var height: Height? = height
+    while true {
+      let names: [RecordName] = links.map(RecordName.link)
+      let survey: CertifiedRecords = try await source.api.certifiedRecords(
+        names + [.totals], after: height, timeout: RelayNode.timeout)
+      let values: [[UInt8]?] = try await target.api.records(
+        names + [.linkEntry(directoryRead)], timeout: RelayNode.timeout
+      ).values
+      guard values[names.count] != nil, try await discover() else {
+        return (survey, values.dropLast().map { $0.flatMap { try? WireReader.decode(Link.self, from: $0) } })
+      }
+      height = nil
+    }
+  }
+
+  /// Reads the rest of the target's directory. Returns whether it has a new link to the source.
+  private mutating func discover() async throws(CommandFailure) -> Bool {
+    let entries: [LinkEntry] = try await target.api.linkDirectory(from: directoryRead, timeout: RelayNode.timeout)
+    let found: [LinkID] = entries.filter { $0.peerChain == source.chain }.map(\.id)
+    directoryRead += entries.count
+    links += found
+    return !found.isEmpty
+  }
+
+  private func serve(_ due: [(id: LinkID, record: Link)], survey: CertifiedRecords) async throws(CommandFailure)
+    -> [Step]
+  {
+    let results: [Result<Step, CommandFailure>] = await withTaskGroup(of: Result<Step, CommandFailure>.self) { group in
+      var results: [Result<Step, CommandFailure>] = []
+      for (place, link) in due.enumerated() {
+        if place >= Self.concurrentLinksMax, let result: Result<Step, CommandFailure> = await group.next() {
+          results.append(result)
+          if case .failure = result { break }
+        }
+        group.addTask {
+          do throws(CommandFailure) {
+            return .success(try await serve(link.id, record: link.record, survey: survey))
+          } catch {
+            return .failure(error)
+          }
+        }
+      }
+      for await result in group { results.append(result) }
+      return results
+    }
+    return try results.map { (result: Result<Step, CommandFailure>) throws(CommandFailure) in try result.get() }
+  }
+
+  private func serve(_ id: LinkID, record: Link, survey: CertifiedRecords) async throws(CommandFailure) -> Step {
+    var round: RelayRound = RelayRound(link: id, recordAtTarget: record)
+    var step: Step = Step(link: id)
+    while let names: [RecordName] = round.wanted {
+      // An idle link costs no request of its own.
+      let known: [CertifiedRecords.Entry] = names.prefix(2).compactMap { survey[$0] }
+      if known.count == names.count {
+        round.receive(CertifiedRecords(certificate: survey.certificate, entries: known))
+      } else {
+        round.receive(try await source.api.certifiedRecords(names, atLeast: survey.height, timeout: RelayNode.timeout))
+      }
+    }
+    switch round.outcome {
+    case .idle: break
+    case .blocked(let reason): step.obstacle = reason
+    case .submit(let action):
+      switch try await target.submit(action.request) {
+      case .overtaken: break
+      case .rejected(let reason): step.obstacle = reason
+      case .executed:
+        step.tally = Self.tally(of: action)
+        guard let peer: Link = survey[.link(id)]?.decode(Link.self) else { break }
+        step.hasBacklog =
+          record.received + UInt64(step.tally.packets) < peer.sent
+          || record.settled + UInt64(step.tally.answers) < min(record.sent, peer.received)
+      }
+    }
+    return step
+  }
+
+  private static func tally(of action: LinkAction) -> RelayTally {
+    guard case .relay(_, let records) = action else { return RelayTally(transactions: 1, successions: 1) }
+    return RelayTally(
+      transactions: 1, packets: records.entries.count { $0.name.table == LinkTable.packets },
+      answers: records.entries.count { $0.name.table == LinkTable.answers })
+  }
+}

@@ -1,0 +1,125 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// What the library products declare is a promise to other packages: docs/client-libraries.md.
+@Suite struct LibraryAPITests {
+  private static let modules = ["NovationTypes", "NovationClient", "NovationVerifier"]
+  private static let listing = "Tests/Architecture/ArchitectureTests/library-api.txt"
+
+  @Test func thePublicAPIIsTheListedOne() throws {
+    let declared = Self.modules.flatMap { module in
+      files(of: module).flatMap { PublicDeclaration.all(in: $0.text) }.map { "\(module)\($0.scope): \($0.text)" }
+    }
+    let listed = try String(contentsOfFile: PackageRoot.path(Self.listing), encoding: .utf8).split(separator: "\n")
+    for line in Set(listed.map(String.init)).subtracting(declared).sorted() {
+      Issue.record("Removing or changing this breaks programs: \(line)")
+    }
+    for line in Set(declared).subtracting(listed.map(String.init)).sorted() {
+      Issue.record("To promise this, add it to \(Self.listing): \(line)")
+    }
+  }
+
+  @Test(arguments: modules) func everyPublicDeclarationIsDocumented(module: String) {
+    for (path, text) in files(of: module) {
+      let bare = PublicDeclaration.all(in: text).filter { !$0.isDocumented && !$0.text.hasPrefix("case ") }
+      #expect(bare.map(\.text) == [], "\(path)")
+    }
+  }
+
+  /// The compiler refuses a public declaration that uses a type of a module which is not imported publicly.
+  @Test(arguments: modules) func noInternalModuleIsExposed(module: String) {
+    let exposed = files(of: module).flatMap { $0.text.matches(of: /public import (\w+)/).map { String($0.1) } }
+    #expect(!exposed.isEmpty && Set(exposed).isSubset(of: ["NovationTypes", "FoundationEssentials"]))
+  }
+
+  /// By the imports in the sources, which is what an outside package has to compile and link.
+  @Test func theVerifierHasNoNetworkingAndNeitherProductHasANode() {
+    let verifier = imports(reachedFrom: "NovationVerifier")
+    #expect(verifier.contains("Threshold") && verifier.filter { $0.hasPrefix("NIO") || $0 == "Client" } == [])
+    let client = imports(reachedFrom: "NovationClient")
+    #expect(client.contains("NIOSSL"))
+    #expect(client.union(verifier).isDisjoint(with: ["Replica", "Storage", "CLMDB", "CZlib", "Node", "Hummingbird"]))
+  }
+
+  @Test func declarationsAreFound() {
+    let found = PublicDeclaration.all(
+      in: """
+        /// A.
+        public enum A: Sendable {
+          case b(Int)
+          /// C.
+          @discardableResult
+          public func c(
+            _ d: Int = 1
+          ) -> Int {
+            switch self {
+            case .b: 1
+            }
+          }
+          public static let e: A = .b(1)
+          func hidden() {}
+        }
+        enum F {
+          case g
+        }
+        """)
+    #expect(found.map(\.text) == ["enum A: Sendable", "case b(Int)", "func c(_ d: Int = 1) -> Int", "static let e: A"])
+    #expect(found.map(\.scope) == ["", ".A", ".A", ".A"] && found.map(\.isDocumented) == [true, false, true, false])
+  }
+
+  private func files(of module: String) -> [(path: String, text: String)] {
+    PackageRoot.swiftFiles(under: "Sources/\(module)")
+  }
+
+  private func imports(reachedFrom module: String) -> Set<String> {
+    var found: Set<String> = []
+    var pending = [module]
+    while let next = pending.popLast() {
+      pending += files(of: next).flatMap { SwiftSource($0.text).imports.map(\.module) }
+        .filter { found.insert($0).inserted }
+    }
+    return found
+  }
+}
+
+/// A public declaration or a case of a public enum, read from source in the project's format.
+private struct PublicDeclaration {
+  /// The enclosing types, each after a dot.
+  let scope: String
+  /// Without `public`, line breaks, body and initial value.
+  let text: String
+  let isDocumented: Bool
+
+  static func all(in source: String) -> [PublicDeclaration] {
+    let lines = source.split(separator: "\n")
+    var found: [PublicDeclaration] = []
+    var types: [(name: Substring, isPublicEnum: Bool)] = []
+    for (index, line) in lines.enumerated() {
+      let code = line.drop { $0 == " " }
+      let depth = (line.count - code.count) / 2
+      if code == "}" { types = Array(types.prefix(depth)) }
+      let isCase = code.hasPrefix("case ") && depth == types.count && types.last?.isPublicEnum == true
+      if isCase || code.contains(/^(@\w+ )*public (?!import)/) {
+        let before = lines[..<index].last { !$0.contains(/^ *@\w+$/) } ?? ""
+        found.append(
+          PublicDeclaration(
+            scope: types.map { ".\($0.name)" }.joined(), text: signature(lines[index...]),
+            isDocumented: before.contains("///")))
+      }
+      if let type = code.firstMatch(of: /^(?:\w+ )*?(struct|enum|class|actor|protocol|extension) ([\w.]+)/) {
+        types.append((type.2, code.hasPrefix("public enum")))
+      }
+    }
+    return found
+  }
+
+  private static func signature(_ lines: ArraySlice<Substring>) -> String {
+    let first = lines.first ?? ""
+    let head =
+      first.contains(/\b(?:let|case)\s/)
+      ? String(first.prefix { $0 != "=" }) : String(lines.joined(separator: " ").prefix { $0 != "{" })
+    return head.split(separator: " ").filter { $0 != "public" }.joined(separator: " ")
+      .replacing("( ", with: "(").replacing(" )", with: ")")
+  }
+}

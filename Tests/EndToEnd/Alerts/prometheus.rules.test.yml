@@ -1,0 +1,798 @@
+# A firing and a quiet case for every alert: promtool test rules Tests/EndToEnd/Alerts/prometheus.rules.test.yml
+# AlertTests checks that no alert lacks either, and that a real node or feeder exports every series here with these labels.
+rule_files: [../../../deploy/monitoring/prometheus.rules.yml]
+evaluation_interval: 1m
+tests:
+  - name: a node misses one scrape, and later goes down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="novation",instance="a"}', values: '1 0 1 1 0x5' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationNodeDown, exp_alerts: [] }
+      - { eval_time: 3m, alertname: NovationNodeDown, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationNodeDown
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a is not responding"
+              description: "The network runs while a quorum is up. With four validators, a second failure stalls it."
+
+  - name: the chain stalls after five minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_height{job="novation",instance="a"}', values: '100+60x5 400x10' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationNoFinality, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationNoFinality
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has seen no block finalised for two minutes"
+              description: "The node cannot reach a quorum, or its links are very slow. Check its peers with `novation status`."
+
+  - name: an observer follows the chain and finalizes nothing itself
+    interval: 1m
+    input_series:
+      - { series: 'novation_height{job="novation",instance="a"}', values: '100+60x10' }
+      - { series: 'novation_blocks_final_total{job="novation",instance="a"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationNoFinality, exp_alerts: [] }
+
+  - name: a node that is down has no height
+    interval: 1m
+    input_series:
+      - { series: 'novation_height{job="novation",instance="a"}', values: '100 160 160 160 stale' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationNoFinality, exp_alerts: [] }
+
+  - name: four validators, all up
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '3x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationPeerLost, exp_alerts: [] }
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: four validators, one down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '2x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationPeerLost, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: NovationPeerLost
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a is disconnected from 1 of its peers"
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: four validators, two down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '0x10' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: NovationFewPeers
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has 1 peers, too few for a quorum"
+
+  - name: one validator
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationPeerLost, exp_alerts: [] }
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: three validators, one down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '0x10' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: NovationFewPeers
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has 1 peers, too few for a quorum"
+
+  - name: six validators, two down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '3x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="4"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="5"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: seven validators, two down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '4x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="4"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="5"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="6"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: seven validators, three down
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '3x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="4"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="5"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="6"}', values: '0x10' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: NovationFewPeers
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has 3 peers, too few for a quorum"
+
+  - name: an observer follows one validator of four
+    interval: 1m
+    input_series:
+      - { series: 'novation_validator{job="novation",instance="a"}', values: '0x10' }
+      - { series: 'novation_peers{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="0"}', values: '1x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="1"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="2"}', values: '0x10' }
+      - { series: 'novation_peer_connected{job="novation",instance="a",validator="3"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationPeerLost, exp_alerts: [] }
+      - { eval_time: 10m, alertname: NovationFewPeers, exp_alerts: [] }
+
+  - name: finality slows down after ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="2"}', values: '0+60x10 600x20' }
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="4"}', values: '0+60x10 600x20' }
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="+Inf"}', values: '0+60x31' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0x31' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationSlowFinality, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: NovationSlowFinality
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: "p99 finality latency at a is 4 s"
+
+  - name: a node catches up on old blocks
+    interval: 1m
+    input_series:
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="2"}', values: '0+60x10 600x20' }
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="4"}', values: '0+60x10 600x20' }
+      - { series: 'novation_block_finality_seconds_bucket{job="novation",instance="a",le="+Inf"}', values: '0+60x31' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0x10 1x20' }
+    alert_rule_test:
+      - { eval_time: 20m, alertname: NovationSlowFinality, exp_alerts: [] }
+
+  - name: a leader of four fails after ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_views_entered_total{job="novation",instance="a"}', values: '0+60x30' }
+      - { series: 'novation_views_skipped_total{job="novation",instance="a"}', values: '0+1x10 25+15x19' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationViewsSkipped, exp_alerts: [] }
+      - eval_time: 25m
+        alertname: NovationViewsSkipped
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "More than 20 % of views are skipped: a leader is down or slow"
+
+  - name: a single election, and later a long fallback that skips a quarter of the views
+    interval: 1m
+    input_series:
+      - { series: 'novation_fallback_active{job="novation",instance="a"}', values: '0 0 1 0x7 1x15 0x5' }
+      - { series: 'novation_fallback_elections_total{job="novation",instance="a"}', values: '0 0 1x8 46+45x15 721x5' }
+      - { series: 'novation_views_entered_total{job="novation",instance="a"}', values: '0+60x32' }
+      - { series: 'novation_views_skipped_total{job="novation",instance="a"}', values: '0x10 15+15x15 240x5' }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: NovationFallbackActive, exp_alerts: [] }
+      - { eval_time: 5m, alertname: NovationFallbackActive, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: NovationFallbackActive
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees the network elect its leaders by coin: orders take longer"
+              description: "Leaders do not get through in time. Check the links, disks and clocks, and stop no validator."
+      - { eval_time: 25m, alertname: NovationViewsSkipped, exp_alerts: [] }
+      - { eval_time: 30m, alertname: NovationFallbackActive, exp_alerts: [] }
+
+  - name: the fallback keeps starting and ending between scrapes, and a syncing observer passes old elected blocks
+    interval: 1m
+    input_series:
+      - { series: 'novation_fallback_active{job="novation",instance="a"}', values: '0x10' }
+      - { series: 'novation_fallback_elections_total{job="novation",instance="a"}', values: '0+5x10' }
+      - { series: 'novation_fallback_active{job="novation",instance="b"}', values: '1x10' }
+      - { series: 'novation_syncing{job="novation",instance="b"}', values: '1x10' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: NovationFallbackActive
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees the network elect its leaders by coin: orders take longer"
+              description: "Leaders do not get through in time. Check the links, disks and clocks, and stop no validator."
+
+  - name: a coin key is made, and later lost for long; another network has turned the fallback off
+    interval: 1m
+    input_series:
+      - { series: 'novation_fallback_enabled{job="novation",instance="a"}', values: '1x30' }
+      - { series: 'novation_fallback_available{job="novation",instance="a"}', values: '0 0 1x10 0x17' }
+      - { series: 'novation_fallback_enabled{job="novation",instance="b"}', values: '0x30' }
+      - { series: 'novation_fallback_available{job="novation",instance="b"}', values: '0x30' }
+    alert_rule_test:
+      - { eval_time: 15m, alertname: NovationFallbackUnavailable, exp_alerts: [] }
+      - eval_time: 25m
+        alertname: NovationFallbackUnavailable
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees no coin key: delaying each leader would stop the chain"
+              description: "The validators cannot finish a key generation. Start those that are down."
+
+  - name: a validator sends invalid election messages once
+    interval: 1m
+    input_series:
+      - { series: 'novation_fallback_invalid_messages_total{job="novation",instance="a"}', values: '0x4 3x20' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationInvalidElectionMessages, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationInvalidElectionMessages
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a dropped invalid election messages from another validator"
+      - { eval_time: 20m, alertname: NovationInvalidElectionMessages, exp_alerts: [] }
+
+  - name: votes are withheld briefly, then for long
+    interval: 1m
+    input_series:
+      - { series: 'novation_amnesiac{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationVotesWithheld, exp_alerts: [] }
+      - { eval_time: 5m, alertname: NovationVotesWithheld, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationVotesWithheld
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a is not voting because its journal was lost"
+
+  - name: a share is repaired, then stays missing
+    interval: 1m
+    input_series:
+      - { series: 'novation_share_missing{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationShareMissing, exp_alerts: [] }
+      - { eval_time: 4m, alertname: NovationShareMissing, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationShareMissing
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has no usable share of the group key, and the others have not repaired it"
+              description: "A repair needs a quorum of other holders. Start those that are down, and stop no validator."
+
+  - name: a share holder restarts, then stays away
+    interval: 1m
+    input_series:
+      - { series: 'novation_share_no_spare{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationNoSpareShareHolder, exp_alerts: [] }
+      - { eval_time: 8m, alertname: NovationNoSpareShareHolder, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationNoSpareShareHolder
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees no spare holder of a group key share"
+              description: "One more lost disk can lose the key. See the SHARE column of `novation validator status`."
+
+  - name: a node catches up briefly, then for long
+    interval: 1m
+    input_series:
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationBehind, exp_alerts: [] }
+      - { eval_time: 8m, alertname: NovationBehind, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationBehind
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has been catching up for five minutes"
+
+  - name: certificates stop
+    interval: 1m
+    input_series:
+      - { series: 'novation_certificate_age_seconds{job="novation",instance="a"}', values: '1x5 60+60x5' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0x11' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationStaleCertificates, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: NovationStaleCertificates
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "The newest certificate at a is 120 s old: proofs and withdrawals are delayed"
+
+  - name: a node that catches up has no certificate yet
+    interval: 1m
+    input_series:
+      - { series: 'novation_certificate_age_seconds{job="novation",instance="a"}', values: '0+60x10' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationStaleCertificates, exp_alerts: [] }
+
+  - name: an upgrade is decided
+    interval: 1m
+    input_series:
+      - { series: 'novation_outdated{job="novation",instance="a"}', values: '0 0 1' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationOutdated, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationOutdated
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a is too old for a scheduled upgrade and will halt before it activates"
+
+  - name: a peer breaks a rule once
+    interval: 1m
+    input_series:
+      - { series: 'novation_peer_faults_total{job="novation",instance="a"}', values: '0x3 1x20' }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: NovationPeerBreaksRules, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationPeerBreaksRules
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a detected a protocol violation by a peer; its log names the validator"
+      - { eval_time: 20m, alertname: NovationPeerBreaksRules, exp_alerts: [] }
+
+  - name: a batch is abandoned in time, and a later one stays locked
+    interval: 1m
+    input_series:
+      - { series: 'novation_sealing_lock_seconds{job="novation",instance="a"}', values: '0 11 0 40 0x20' }
+      - { series: 'novation_sealing_batches_abandoned_total{job="novation",instance="a"}', values: '0 0 1x20' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationSealedBatchLocked, exp_alerts: [] }
+      - { eval_time: 1m, alertname: NovationSealedBatchAbandoned, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationSealedBatchAbandoned
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a saw the network abandon a batch of sealed orders"
+              description: "Validators lacked shares of the sealing key. The orders did not execute, but may have been read."
+      - eval_time: 3m
+        alertname: NovationSealedBatchLocked
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees a batch of sealed orders that is neither opened nor abandoned"
+              description: "No transaction executes meanwhile. Start the validators that are down."
+      - { eval_time: 15m, alertname: NovationSealedBatchAbandoned, exp_alerts: [] }
+
+  - name: a lane forks
+    interval: 1m
+    input_series:
+      - { series: 'novation_lane_forks_total{job="novation",instance="a"}', values: '0 0 1' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationLaneForked, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationLaneForked
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "A validator signed two batches with the same sequence number; a holds the proof"
+
+  - name: a ledger grows
+    interval: 1m
+    input_series:
+      - { series: 'novation_ledger_bytes{job="novation",instance="a"}', values: '70 90' }
+      - { series: 'novation_ledger_map_max_bytes{job="novation",instance="a"}', values: '100 100' }
+      - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: '60 20' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: NovationLedgerNearlyFull, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: NovationLedgerNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "The ledger of a fills 90% of its space"
+              description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+
+  - name: retention holds a ledger near its limit
+    interval: 1m
+    input_series:
+      - { series: 'novation_ledger_bytes{job="novation",instance="a"}', values: '90x40' }
+      - { series: 'novation_ledger_map_max_bytes{job="novation",instance="a"}', values: '100x40' }
+      - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: 'Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf' }
+    alert_rule_test:
+      - { eval_time: 40m, alertname: NovationLedgerNearlyFull, exp_alerts: [] }
+      - { eval_time: 40m, alertname: NovationDiskFilling, exp_alerts: [] }
+      - { eval_time: 40m, alertname: NovationDiskNearlyFull, exp_alerts: [] }
+
+  - name: the days left run out
+    interval: 1m
+    input_series:
+      - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: '14x39 3x39 2.5x39' }
+    alert_rule_test:
+      - { eval_time: 39m, alertname: NovationDiskFilling, exp_alerts: [] }
+      - eval_time: 79m
+        alertname: NovationDiskFilling
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has room for 3.0 more days of its ledger"
+              description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+      - { eval_time: 79m, alertname: NovationDiskNearlyFull, exp_alerts: [] }
+      - eval_time: 110m
+        alertname: NovationDiskNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a will stop in 2.5 days, when its ledger is full"
+              description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+
+  - name: a burst of trading lowers the estimate for a while
+    interval: 1m
+    input_series:
+      - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: '90 2x16 90x30' }
+    alert_rule_test:
+      - { eval_time: 17m, alertname: NovationDiskNearlyFull, exp_alerts: [] }
+      - { eval_time: 35m, alertname: NovationDiskFilling, exp_alerts: [] }
+
+  - name: the log stalls once
+    interval: 1m
+    input_series:
+      - { series: 'novation_log_lines_dropped_total{job="novation",instance="a"}', values: '0x3 40x20' }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: NovationLogLinesDropped, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationLogLinesDropped
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a is dropping log lines"
+              description: "The reader of its standard error has stalled or exited, or the log's disk is full."
+      - { eval_time: 20m, alertname: NovationLogLinesDropped, exp_alerts: [] }
+
+  - name: the disk slows down after fifteen minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="0.1"}', values: '0+60x15 900x20' }
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="0.3"}', values: '0+60x15 900x20' }
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="+Inf"}', values: '0+60x36' }
+    alert_rule_test:
+      - { eval_time: 15m, alertname: NovationSlowDisk, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: NovationSlowDisk
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: "Durable writes at a take 0.3 s"
+
+  - name: an observer writes no journal
+    interval: 1m
+    input_series:
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="0.1"}', values: '0x20' }
+      - { series: 'novation_journal_write_seconds_bucket{job="novation",instance="a",le="+Inf"}', values: '0x20' }
+    alert_rule_test:
+      - { eval_time: 20m, alertname: NovationSlowDisk, exp_alerts: [] }
+
+  - name: one node lags, then prices stop everywhere
+    interval: 1m
+    input_series:
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="BTC"}', values: '1x5 60+60x5' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="b",underlying="BTC"}', values: '0+60x11' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationStalePrices, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: NovationStalePrices
+        exp_alerts:
+          - exp_labels: { severity: page, underlying: BTC }
+            exp_annotations:
+              summary: "The index price of BTC is 120 s old: trading is suspended"
+
+  - name: a member withdraws from the default fund
+    interval: 1m
+    input_series:
+      - { series: 'novation_default_fund_usd{job="novation",instance="a"}', values: '900 900 500' }
+      - { series: 'novation_liquidations_total{job="novation",instance="a"}', values: '7x2' }
+      - { series: 'novation_accounts_in_liquidation{job="novation",instance="a"}', values: '0x2' }
+      - { series: 'novation_claims_usd{job="novation",instance="a"}', values: '0x2' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: NovationDefaultFundUsed, exp_alerts: [] }
+
+  - name: a liquidation draws on the default fund
+    interval: 1m
+    input_series:
+      - { series: 'novation_default_fund_usd{job="novation",instance="a"}', values: '900 900 500' }
+      - { series: 'novation_liquidations_total{job="novation",instance="a"}', values: '7 8 9' }
+      - { series: 'novation_accounts_in_liquidation{job="novation",instance="a"}', values: '0x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationDefaultFundUsed, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationDefaultFundUsed
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "A default loss exceeded the account's margin and the insurance fund"
+
+  - name: gains are cut
+    interval: 1m
+    input_series:
+      - { series: 'novation_claims_usd{job="novation",instance="a"}', values: '0 50' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: NovationDefaultFundUsed, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: NovationDefaultFundUsed
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "A default loss exceeded the account's margin and the insurance fund"
+
+  - name: a validator loses two minutes of an hour
+    interval: 1m
+    input_series:
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="1h",deadline="1"}', values: '1x4 0.966x10' }
+      - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="1h"}', values: '3600x15' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: NovationLowReliability, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: NovationLowReliability
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a, window: 1h, deadline: "1" }
+            exp_annotations:
+              summary: "96.6% of orders at a were final within 1 s in the last hour"
+              description: "`novation reliability` shows whether this node was down or the network stalled."
+
+  - name: a quick restart, distant validators and an outage earlier in the day
+    interval: 1m
+    input_series:
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="1h",deadline="1"}', values: '0.997x10' }
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="1h",deadline="0.05"}', values: '0x10' }
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="24h",deadline="1"}', values: '0.9x10' }
+      - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="1h"}', values: '3600x10' }
+      - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="24h"}', values: '86400x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationLowReliability, exp_alerts: [] }
+
+  - name: a new validator waited for the others to start
+    interval: 1m
+    input_series:
+      - { series: 'novation_reliability_ratio{job="novation",instance="a",window="1h",deadline="1"}', values: '0.9x10' }
+      - { series: 'novation_reliability_window_seconds{job="novation",instance="a",window="1h"}', values: '60+60x10' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationLowReliability, exp_alerts: [] }
+
+  - name: a feeder misses one scrape, and later goes down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="novation-oracle",instance="a"}', values: '1 0 1 1 0x5' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationFeederDown, exp_alerts: [] }
+      - { eval_time: 6m, alertname: NovationNodeDown, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationFeederDown
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a }
+            exp_annotations: { summary: "The price feeder a is not responding" }
+
+  - name: a feeder's venues disagree after five minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_feeder_lines_total{job="novation-oracle",instance="a",verdict="accepted"}', values: '0+100x5 500x10' }
+      - { series: 'novation_feeder_index_up{job="novation-oracle",instance="a",underlying="BTC"}', values: '1x5 0x10' }
+      - { series: 'novation_feeder_unpriced_expiries{job="novation-oracle",instance="a",underlying="BTC"}', values: '0x5 4x10' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationFeederSilent, exp_alerts: [] }
+      - { eval_time: 6m, alertname: NovationFeederWithoutIndex, exp_alerts: [] }
+      - { eval_time: 9m, alertname: NovationUnpricedExpiries, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationFeederSilent
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, verdict: accepted }
+            exp_annotations: { summary: "The validator has accepted no price from a for two minutes" }
+      - eval_time: 9m
+        alertname: NovationFeederWithoutIndex
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
+            exp_annotations: { summary: "a has no index for BTC: the venues are missing or disagree" }
+
+  - name: one venue flickers and then fails, and later another one lies
+    interval: 1m
+    input_series:
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="coinbase",underlying="BTC"}', values: '1 1 1 0 1 1 0x14' }
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="kraken",underlying="BTC"}', values: '1x14 0x5' }
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="deribit",underlying="BTC"}', values: '1x20' }
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="deribit-chain",underlying="BTC"}', values: '1x20' }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: NovationPriceSourceDropped, exp_alerts: [] }
+      - { eval_time: 14m, alertname: NovationSingleVenue, exp_alerts: [] }
+      - eval_time: 14m
+        alertname: NovationPriceSourceDropped
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation-oracle, instance: a, source: coinbase, underlying: BTC }
+            exp_annotations: { summary: "a has dropped coinbase for BTC" }
+      - eval_time: 17m
+        alertname: NovationSingleVenue
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
+            exp_annotations: { summary: "a prices BTC from one venue alone" }
+
+  - name: Deribit's chain stops and expires
+    interval: 1m
+    input_series:
+      - { series: 'novation_feeder_source_age_seconds{job="novation-oracle",instance="a",source="deribit-chain",underlying="BTC"}', values: '5+60x15' }
+      - { series: 'novation_feeder_index_up{job="novation-oracle",instance="a",underlying="BTC"}', values: '1x15' }
+      - { series: 'novation_feeder_unpriced_expiries{job="novation-oracle",instance="a",underlying="BTC"}', values: '0x9 4x5' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: NovationOldOptionChain, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: NovationOldOptionChain
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, source: deribit-chain, underlying: BTC }
+            exp_annotations: { summary: "The volatilities of BTC at a are 185 s old" }
+      - eval_time: 12m
+        alertname: NovationUnpricedExpiries
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
+            exp_annotations: { summary: "a cannot price 4 expiries of BTC" }
+
+  - name: a challenged checkpoint is reverted, and its shard is paid out between two scrapes
+    interval: 1m
+    input_series:
+      - { series: 'novation_shard_disputes{job="novation",instance="a"}', values: '0x4 1x2 0x80' }
+      - { series: 'novation_shards{job="novation",instance="a",state="valuing"}', values: '0x90' }
+      - { series: 'novation_shard_closures{job="novation",instance="a",reason="invalid"}', values: '0x7 1x80' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationShardDispute, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: NovationShardDispute
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees a challenged shard checkpoint"
+              description: "A quorum must replay it in time. Check that `novation shard attest` runs beside each validator."
+      - { eval_time: 6m, alertname: NovationShardClosed, exp_alerts: [] }
+      - { eval_time: 9m, alertname: NovationShardDispute, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationShardClosed
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a saw a shard close"
+              description: "`novation shard status` shows why. Its owners are paid once a quorum has valued it."
+      - { eval_time: 75m, alertname: NovationShardClosed, exp_alerts: [] }
+
+  - name: nobody attests a shard, which then halts and is never valued
+    interval: 1m
+    input_series:
+      - { series: 'novation_shard_unposted{job="novation",instance="a"}', values: '0+1x19 0x80' }
+      - { series: 'novation_shards_near_halt{job="novation",instance="a"}', values: '0x14 1x14 0x70' }
+      - { series: 'novation_shards{job="novation",instance="a",state="valuing"}', values: '0x29 1x70' }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: NovationShardUnattested, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationShardUnattested
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees signed shard checkpoints that no quorum attests"
+              description: "The attesters are down, or cannot download the segments."
+      - { eval_time: 14m, alertname: NovationShardNearHalt, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationShardNearHalt
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees a shard that does not answer its messages"
+              description: "It will be closed, and its validators slashed. Check its relayer, its signers and the attesters."
+      - eval_time: 95m
+        alertname: NovationShardClosed
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a saw a shard close"
+              description: "`novation shard status` shows why. Its owners are paid once a quorum has valued it."
+
+  - name: a shard's relayer stops
+    interval: 1m
+    input_series:
+      - { series: 'novation_is_shard{job="novation",instance="a"}', values: '1x10' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="BTC"}', values: '1x4 61+60x5' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="ETH"}', values: '1x4 61+60x5' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationShardPricesStale, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: NovationShardPricesStale
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "The shard of a gets no prices from its anchor"
+              description: "Check `novation link relay` from the anchor to this shard."
+
+  - name: a link's relayer stops, on a network that is no shard and has old prices
+    interval: 1m
+    input_series:
+      - { series: 'novation_link_overdue_seconds{job="novation",instance="a"}', values: '0+60x15' }
+      - { series: 'novation_is_shard{job="novation",instance="a"}', values: '0x15' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="BTC"}', values: '60+60x15' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationLinkOverdue, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: NovationLinkOverdue
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a holds a packet that is unsettled long after its deadline"
+              description: "The link has no relayer, or its peer is down. `novation link list` shows which link."
+      - { eval_time: 12m, alertname: NovationShardPricesStale, exp_alerts: [] }
+
+  - name: two nodes verify private batches late, and one of them is catching up
+    interval: 1m
+    input_series:
+      - { series: 'novation_private_stall_seconds_sum{job="novation",instance="a"}', values: '0x5 0.5+0.5x9' }
+      - { series: 'novation_private_stall_seconds_sum{job="novation",instance="b"}', values: '0x5 0.5+0.5x9' }
+      - { series: 'novation_syncing{job="novation",instance="a"}', values: '0x15' }
+      - { series: 'novation_syncing{job="novation",instance="b"}', values: '0x5 1x5 0x3' }
+    alert_rule_test:
+      - { eval_time: 7m, alertname: NovationSlowProofs, exp_alerts: [] }
+      - eval_time: 14m
+        alertname: NovationSlowProofs
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a holds up blocks to verify the batches of private books"
+              description: "Its processors are overloaded, or a book's spacing is too short for the book's size."

@@ -1,0 +1,75 @@
+// The networks that a released executable recorded, unpacked into a temporary folder (docs/spec/fixtures.md).
+
+import Foundation
+import Primitives
+import Testing
+
+final class FrozenRelease: Sendable {
+  /// The protocol version of each release. The first is always among them, so that no test passes for lack of fixtures.
+  static let versions: [ProtocolVersion] = (1...newestProtocolVersion).filter {
+    $0 == 1 || FileManager.default.fileExists(atPath: Package.path("Tests/Compatibility/Recorded/release-\($0)"))
+  }
+
+  private let folder: TemporaryFolder
+
+  init(_ version: ProtocolVersion) throws {
+    folder = try #require(TemporaryFolder())
+    let archive: String = Package.path("Tests/Compatibility/Recorded/release-\(version)/networks.tar.xz")
+    let result: Program.Result = Program.runTool(["tar", "-xJf", archive, "-C", folder.directory])
+    try #require(result.code == 0, "unpacking needs tar and xz: \(result.summary)")
+  }
+
+  deinit { folder.remove() }
+
+  /// Four validators, a former one and two observers, with sources of money.
+  var market: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("market")) }
+  /// One validator, with a custodian.
+  var custodian: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("custodian")) }
+  /// One validator that went on from the exported state of `custodian`.
+  var resumed: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("resumed")) }
+}
+
+struct FrozenNetwork: Sendable {
+  /// Keeps the files.
+  let release: FrozenRelease
+  let directory: String
+
+  func path(_ name: String) -> String { directory + "/" + name }
+  func names(in folder: String) throws -> [String] {
+    try FileManager.default.contentsOfDirectory(atPath: path(folder)).sorted()
+  }
+  func bytes(_ name: String) -> [UInt8] { Array(FileManager.default.contents(atPath: path(name)) ?? Data()) }
+  func text(_ name: String) -> String { String(decoding: bytes(name), as: UTF8.self) }
+  func json(_ name: String) -> JSON { JSON.parse(text(name)) ?? .null }
+
+  /// What the release reported when the recording ended.
+  var recorded: JSON { json("recorded.json") }
+  var nodes: [String] { recorded["nodes"].keys.sorted() }
+  /// The options of `novation verify` for this network.
+  var trust: [String] { ["--chain", recorded["chain"].text, "--group-key", recorded["groupKey"].text] }
+
+  /// Where a node's ledger ended.
+  func head(of node: String) -> (height: Int, stateRoot: String) {
+    let head: JSON = recorded["nodes"][node]
+    return (head["height"].integer, head["stateRoot"].text)
+  }
+
+  func configuration(of node: String) -> String { path(node + "/novation.toml") }
+
+  /// Replaces the first line of each key with a TOML value.
+  func configure(_ node: String, _ settings: [String: String]) throws {
+    var lines: [String] = text(node + "/novation.toml").components(separatedBy: "\n")
+    for (key, value) in settings {
+      let place: Int = try #require(lines.firstIndex { $0.hasPrefix(key + " = ") })
+      lines[place] = "\(key) = \(value)"
+    }
+    try lines.joined(separator: "\n").write(toFile: configuration(of: node), atomically: false, encoding: .utf8)
+  }
+
+  /// The JSON document of a command that has to succeed.
+  @discardableResult func ask(_ arguments: [String], input: String? = nil) throws -> JSON {
+    let result: Program.Result = Program.run(arguments + ["--json"], home: directory, input: input)
+    try #require(result.code == 0, "\(arguments): \(result.summary)")
+    return result.json
+  }
+}

@@ -1,0 +1,131 @@
+// The alert rules under promtool: with the cases of Tests/EndToEnd/Alerts, and with the series of a real network that loses
+// validators.
+
+import Foundation
+import Glibc
+import Testing
+
+extension NetworkTests {
+  @Suite(.serialized) struct AlertTests {
+    private static let rules: String = "deploy/monitoring/prometheus.rules.yml"
+    private static let cases: String = "Tests/EndToEnd/Alerts/prometheus.rules.test.yml"
+    private static let hasPromtool: Bool = Program.runTool(["promtool", "--version"]).code == 0
+    private static let noPromtool: Comment = "no promtool: install Debian's prometheus package"
+
+    @Test func everyAlertHasAFiringCaseAQuietCaseAndARowInTheManual() {
+      let alerts: Set<Substring> = Set(Package.text(Self.rules).matches(of: /- alert: (\w+)/).map(\.1))
+      let cases: String = Package.text(Self.cases)
+      #expect(!alerts.isEmpty)
+      #expect(Set(cases.matches(of: /alertname: (\w+)\n +exp_alerts:\n +-/).map(\.1)) == alerts)
+      #expect(Set(cases.matches(of: /alertname: (\w+), exp_alerts: \[\]/).map(\.1)) == alerts)
+      #expect(Set(Package.text("docs/spec/monitoring.md").matches(of: /\| `(Novation\w+)` \|/).map(\.1)) == alerts)
+    }
+
+    @Test(.enabled(if: hasPromtool, noPromtool)) func theCasesPass() {
+      for arguments in [
+        ["check", "rules", "--lint-fatal", Package.path(Self.rules)], ["test", "rules", Package.path(Self.cases)],
+      ] {
+        let result: Program.Result = Program.runTool(["promtool"] + arguments)
+        #expect(result.code == 0, result.summary)
+      }
+    }
+
+    @Test(.enabled(if: hasPromtool, noPromtool)) func alertsFollowARealNetworkThatLosesValidators() throws {
+      let devnet: Devnet = try Devnet(["--observers", "1"], nodes: 5)
+      defer { devnet.tearDown() }
+      try #require(
+        Moment.wait(30) { Self.watched.allSatisfy { devnet.api($1).metric("novation_ledger_days_left") != nil } })
+      try #require(Moment.wait(30) { devnet.api(0).get("/v1/reliability").json["probes"][5]["share"] != .null })
+      try expectAlerts([], devnet, validatorsUp: 4)
+      try expectOnlyRealSeries(in: scrape(devnet, 0), scrapeFeeder(of: devnet))
+
+      #expect(devnet.signal(SIGTERM, 3))
+      try expectAlerts([("NovationPeerLost", "validator")], devnet, validatorsUp: 3)
+
+      #expect(devnet.signal(SIGTERM, 2))
+      try expectAlerts(
+        [
+          ("NovationPeerLost", "validator"), ("NovationFewPeers", "validator"), ("NovationNoFinality", "validator"),
+          ("NovationNoFinality", "observer"),
+        ], devnet, validatorsUp: 2)
+    }
+
+    /// The scraped nodes, by their `instance` label.
+    private static let watched: [(instance: String, node: Int)] = [("validator", 0), ("observer", 4)]
+
+    private func scrape(_ devnet: Devnet, _ node: Int) throws -> Exposition {
+      try Exposition(devnet.api(node).get("/metrics").body)
+    }
+
+    /// The feeder talks to the observer, which takes no prices, so the market stays as it is.
+    private func scrapeFeeder(of devnet: Devnet) throws -> Exposition {
+      let venues: Venues = try Venues(certificate: "none")
+      let feeder: RunningFeeder = try RunningFeeder(venues, socket: devnet.socket(4))
+      try #require(Moment.wait(30) { feeder.isUp("deribit-chain") == true }, feeder.summary)
+      return try Exposition(feeder.metrics)
+    }
+
+    /// A rule or a case that is written against a made-up name or label proves nothing.
+    private func expectOnlyRealSeries(in pages: Exposition...) {
+      let samples = pages.flatMap(\.families.values).flatMap(\.samples)
+      let names: Set<String> = Set(Package.text(Self.rules).matches(of: /novation_\w+/).map { String($0.0) })
+      #expect(names.subtracting(samples.map(\.name)) == [])
+      let inputs = Package.text(Self.cases).matches(of: /series: '(novation_\w+)\{(.*)\}'/)
+      #expect(Set(inputs.map { String($0.1) }).isSuperset(of: names))
+      for input in inputs {
+        var labels: [String: String] = [:]
+        for label in input.2.matches(of: /(\w+)="([^"]*)"/) { labels[String(label.1)] = String(label.2) }
+        let keys: Set<String> = Set(labels.keys).subtracting(["job", "instance"])
+        #expect(
+          samples.contains { $0.name == input.1 && Set($0.labels.keys) == keys && $0.labels["le"] == labels["le"] },
+          "no node exports \(input.0)")
+      }
+    }
+
+    /// Scrapes the nodes twice, continues every series for ten minutes as it went, and has promtool evaluate the rules.
+    /// Alerts that depend on timing or on the machine's disk are left out.
+    private func expectAlerts(_ expected: [(name: String, instance: String)], _ devnet: Devnet, validatorsUp: Int)
+      throws
+    {
+      let isLive: Bool = validatorsUp >= 3
+      var input: String = ""
+      try #require(
+        Moment.wait(30) {
+          devnet.api(0).metric("novation_peers") == Double(validatorsUp - 1)
+            && devnet.api(4).metric("novation_peers") == Double(validatorsUp)
+        }, devnet.logs())
+      if !isLive { try #require(Moment.wait(30) { !devnet.advances([0, 4], by: 1, seconds: 2) }) }
+      let before: [Exposition] = try Self.watched.map { try scrape(devnet, $0.node) }
+      #expect(devnet.advances([0, 4], by: 1, seconds: isLive ? 30 : 1) == isLive, devnet.logs())
+      for ((instance, node), earlier) in zip(Self.watched, before) {
+        for (name, family) in try scrape(devnet, node).families where family.kind != "histogram" {
+          for sample in family.samples where sample.value.isFinite && sample.value >= 0 {
+            let grows: Bool = family.kind == "counter" || name.hasSuffix("_height")
+            let step: Double = grows ? max(0, sample.value - (earlier.value(name, sample.labels) ?? 0)) : 0
+            let labels: String = sample.labels.map { ",\($0)=\"\($1)\"" }.joined()
+            input += "      - series: '\(name){job=\"novation\",instance=\"\(instance)\"\(labels)}'\n"
+            input += "        values: '\(sample.value)+\(step)x10'\n"
+          }
+        }
+      }
+      let samples: [String] = expected.map { "{labels: '{alertname=\"\($0)\",instance=\"\($1)\"}', value: 1}" }
+      let leftOut: String = "Novation(SlowFinality|SlowDisk|ViewsSkipped|Stale.*|NoSpare.*|Disk.*|Ledger.*|Behind)"
+      devnet.folder.write(
+        "real.yml",
+        """
+        rule_files: ['\(Package.path(Self.rules))']
+        tests:
+          - interval: 1m
+            input_series:
+        \(input)
+            promql_expr_test:
+              - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing",alertname!~"\(leftOut)"})'
+                eval_time: 10m
+                exp_samples: [\(samples.joined(separator: ", "))]
+
+        """)
+      let result: Program.Result = Program.runTool(["promtool", "test", "rules", devnet.folder.path("real.yml")])
+      #expect(result.code == 0, "\(validatorsUp) validators up: \(result.output)\(result.error)")
+    }
+  }
+}

@@ -1,0 +1,108 @@
+"""The arithmetic and the guards of `make bench`. Nothing here starts a node."""
+
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+FOLDER: Path = Path(__file__).resolve().parents[3] / "deploy/dev/bench"
+sys.path.insert(0, str(FOLDER))
+
+import measure  # noqa: E402
+import table  # noqa: E402
+
+
+def target(figure: str) -> table.Target:
+    return next(target for target in table.TARGETS if target.value[0] == figure)
+
+
+def judge(figure: str, new: list[float], old: list[float]) -> table.Result:
+    return table.judge(target(figure), {(figure, "new"): new, (figure, "old"): old})
+
+
+def load(**changes: float | str) -> measure.Report:
+    counts = {"busy": 0, "failed": 0, "unknown": 0, "unsent": 0, "rejected": 0, "refusedOrders": 0}
+    return {
+        "name": "saturated",
+        "transactionsPerSecond": 100,
+        "actionsPerSecond": 6400,
+        "sent": 400,
+        **counts,
+        **changes,
+    }
+
+
+class TableTests(unittest.TestCase):
+    def test_the_ratio_is_of_medians_and_ignores_an_outlier(self) -> None:
+        result = judge("single", [6000, 90000, 5000], [2500, 1500, 10, 9000])
+        self.assertEqual((result.value, result.baseline, result.ratio), (6000, 2000, 3))
+
+    def test_a_limit_is_inclusive_and_exact(self) -> None:
+        self.assertTrue(judge("single", [6000], [2000]).is_met)
+        self.assertFalse(judge("single", [5999], [2000]).is_met)
+        self.assertTrue(judge("p50At100", [7], [21]).is_met)
+        self.assertFalse(judge("p50At100", [7.001], [21]).is_met)
+
+    def test_memory_has_an_absolute_limit(self) -> None:
+        self.assertTrue(judge("memory", [200], []).is_met)
+        self.assertFalse(judge("memory", [200.1], [1000]).is_met)
+
+    def test_sealing_may_cost_plain_orders_five_percent(self) -> None:
+        for figure, within, beyond in (("single", 950, 949), ("p50", 1050, 1051)):
+            for value, is_met in ((within, True), (beyond, False)):
+                samples = {(f"{figure}On", "new"): [value], (f"{figure}Off", "new"): [1000]}
+                self.assertEqual(table.judge(target(f"{figure}On"), samples).is_met, is_met)
+
+    def test_the_fallback_may_cost_a_calm_network_five_percent(self) -> None:
+        targets = [target for target in table.TARGETS if target.row == "fallback"]
+        for values, is_met in (((950, 1050, 1050), True), ((949, 1051, 1051), False)):
+            samples: dict[table.Key, list[int]] = {}
+            for figure, value in zip(("single", "p50", "p99"), values, strict=True):
+                samples |= {(f"{figure}On", "new"): [value], (f"{figure}NoFallback", "new"): [1000]}
+            self.assertEqual([table.judge(target, samples).is_met for target in targets], [is_met] * 3)
+
+    def test_a_missing_or_zero_sample_is_an_error(self) -> None:
+        for new in ([], [3, 0, 3], [float("nan")]):
+            with self.assertRaises(ValueError):
+                judge("p50At100", list(new), [21])
+
+    def test_a_row_needs_only_its_own_figures(self) -> None:
+        self.assertEqual(table.needed([target("crowded")]), {("crowded", "new"), ("single", "new")})
+
+    def test_some_phase_measures_every_figure(self) -> None:
+        networks = [value for value in vars(measure).values() if isinstance(value, measure.Network)]
+        measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
+        measured |= {*measure.PROOFS.figures, *measure.BATCHES.figures}
+        self.assertEqual(measured | {"puts"}, {figure for figure, _ in table.needed(table.TARGETS)})
+
+    def test_the_table_fits_80_columns(self) -> None:
+        samples = {key: [1_234_567.0] for key in table.needed(table.TARGETS)}
+        lines = table.render(table.judge(target, samples) for target in table.TARGETS).splitlines()
+        self.assertLessEqual(max(map(len, lines)), 80)
+        self.assertEqual(lines[1].split()[-6:], ["1,234,567", "1,234,567", "1.000", ">=", "3", "MISSED"])
+
+
+class GuardTests(unittest.TestCase):
+    def test_a_load_with_unanswered_or_many_rejected_requests_is_unusable(self) -> None:
+        self.assertEqual(measure.load_faults(load(rejected=10, refusedOrders=64)), [])
+        self.assertEqual(measure.load_faults(load(unknown=1)), ["1 requests were unknown"])
+        self.assertEqual(measure.load_faults(load(refusedOrders=6400)), ["25% of the actions were rejected"])
+
+    def test_a_held_rate_may_not_shed_load(self) -> None:
+        self.assertEqual(measure.load_faults(load(busy=3)), [])
+        self.assertEqual(
+            measure.load_faults(load(busy=3, name="held at 100 tx/s")), ["3 requests were refused as busy"]
+        )
+
+    def test_a_warning_or_an_unknown_state_root_makes_a_report_unusable(self) -> None:
+        report: measure.Report = {"warnings": [], "loads": [load()], "check": {"rootsEqual": True}}
+        self.assertEqual(measure.report_faults(report), [])
+        self.assertEqual(measure.report_faults(report | {"warnings": ["ran out"]}), ["ran out"])
+        self.assertEqual(len(measure.report_faults(report | {"check": {}})), 1)
+
+    def test_a_directory_in_memory_and_an_unknown_row_are_refused(self) -> None:
+        for option, code, text in (("--dir=/dev/shm", 1, "is on tmpfs"), ("--rows=single,x", 2, "unknown row 'x'")):
+            command = [sys.executable, "-B", str(FOLDER / "compare.py"), "--new=/bin/false", "--rows=memory", option]
+            result = subprocess.run(command, capture_output=True, text=True, timeout=60)
+            self.assertEqual(result.returncode, code, result.stderr)
+            self.assertIn(text, result.stderr)

@@ -1,0 +1,65 @@
+// Private books against their plain-text model. `novation simulate --private` runs the same seeds in bulk.
+
+import BlockSimulator
+import TestSupport
+import Testing
+
+@Suite struct BookSimulationTests {
+  /// Fails unless the runs keep every rule, and together reach every one of `marks`.
+  private func check(_ runs: [BookOptions], reach marks: [String]) {
+    let reports = runs.map(BookSimulation.run)
+    for report in reports { #expect(report.violations == [], "seed \(report.seed)") }
+    #expect(marks.filter { mark in reports.allSatisfy { $0.counts[mark] == nil } } == [])
+  }
+
+  private func withoutExpiry(_ options: BookOptions) -> BookOptions {
+    var options = options
+    options.expiring = 0
+    return options
+  }
+
+  @Test("ZK-1 to ZK-12: drawn histories agree with the model, and every cheat is caught") func drawnHistories() {
+    let marks = [
+      "batchesCommitted", "withdrawals", "termsRolled", "seatsOpened", "noticesHonoured", "rollbacks", "outages",
+      "seatsWithNothingToSpare", "sharesWithNothingToSpare", "depositsWhilePending", "restartsWhilePending",
+      "deadlinesPassedInQueue", "closedForSilence", "lateClaims", "clientsPaidInFull", "remaindersPaid",
+    ]
+    let refusals = BookReport.marks.filter { $0.hasPrefix("caught") || $0.hasPrefix("refusedAs") }
+    check((1...TestVolume.choose(quick: 6, full: 40)).map(BookOptions.init(seed:)), reach: marks + refusals)
+  }
+
+  @Test("ZK-13, ZK-14: after a gap the books close, and their clients share what is left") func gap() {
+    check(
+      [
+        BookOptions(seed: 1, members: [.leveraged, .offsetting], gap: (12, -40)),
+        BookOptions(seed: 1, members: [.gambles], gap: (12, -30)),
+        BookOptions(seed: 1, members: [.gambles, .ignoresNotices], gap: (12, -15)),
+      ].map(withoutExpiry),
+      reach: [
+        "closedForThinShare", "closedForLiquidation", "closedForNotice", "poolsTornUp", "clientsPaidInPart",
+        "lateClaims",
+      ])
+  }
+
+  @Test("ZK-13: a silent member's clients are paid in full", arguments: [true, false])
+  func silence(hasBuyer: Bool) {
+    check(
+      [withoutExpiry(BookOptions(seed: 1, members: [.silent], hasBuyer: hasBuyer))],
+      reach: ["closedForSilence", hasBuyer ? "poolsSold" : "poolsRunToExpiry", "clientsPaidInFull", "remaindersPaid"])
+  }
+
+  @Test("ZK-6, ZK-7: real proofs get the model's verdicts") func realProofs() {
+    var options = BookOptions(seed: 1, members: [.silent])
+    (options.provenBatches, options.cheat) = (TestVolume.choose(quick: 2, full: 8), .oneUnitShort)
+    check([options], reach: ["realProofsAccepted", "realProofsRefused"])
+  }
+
+  @Test func aNodeThatRestartsEndsWithTheSameRoot() {
+    var options = BookOptions(seed: 2, members: [.floods])
+    let restarted = BookSimulation.run(options)
+    options.restarts = false
+    #expect(restarted.violations == [])
+    #expect(restarted.counts["restartsWhilePending"] != nil)
+    #expect(BookSimulation.run(options).root == restarted.root)
+  }
+}

@@ -1,0 +1,240 @@
+import BlockSimulator
+import Clearing
+import Execution
+import Interchain
+import Ledger
+import Primitives
+import Sodium
+import Testing
+import Threshold
+import Wire
+
+@Suite struct PositionTests {
+  private func spread(on network: SimulatedNetwork) -> [MovedPosition] {
+    [lots(1_000, network.market.call), lots(-1_000, network.market.higherCall)]
+  }
+
+  private func parcel(_ pair: LinkedPair, _ number: UInt64 = 0) throws -> AccountID {
+    try #require(pair.a.links.packet(number, of: pair.id)?.parcel)
+  }
+
+  private func holdings(_ account: AccountID, on network: SimulatedNetwork) -> [MovedPosition] {
+    (network.account(account)?.positions ?? []).map { lots($0.quantity, $0.instrument) }
+      .sorted { $0.instrument < $1.instrument }
+  }
+
+  @Test func `LINK-6 to LINK-8: a spread arrives exactly, by the underlying's name, and the sponsor is hedged`() throws
+  {
+    let pair = LinkedPair(symbolsOfB: ["ETH", "BTC"])
+    let (here, there) = (spread(on: pair.a), spread(on: pair.b))
+    pair.acquire(here)
+    let before = pair.a.cash(pair.alice.account)
+    #expect(pair.accept(there, netCashMin: dollars(10_000)) == nil)
+    #expect(pair.send(dollars(10_000), here) == nil)
+    #expect(holdings(try parcel(pair), on: pair.a) == here)
+    pair.relayAll()
+    #expect(try pair.refusal(0) == nil)
+    #expect(holdings(pair.bob.account, on: pair.b) == there && pair.b.gain(pair.bob) == dollars(10_000))
+    #expect(holdings(pair.alice.account, on: pair.a) == [])
+    #expect(pair.a.cash(pair.alice.account) == before - dollars(10_000) - LinkedPair.cent)
+    #expect(holdings(pair.desk, on: pair.a) == here)
+    #expect(holdings(pair.desk, on: pair.b) == there.map { lots(-$0.quantity, $0.instrument) })
+    #expect(pair.a.cash(pair.desk) + pair.b.cash(pair.desk) == 2 * LinkedPair.capital)
+    #expect(pair.a.links.parcels.isEmpty && pair.b.links.acceptances(of: pair.bob.account, at: 0).isEmpty)
+    pair.expectSound()
+  }
+
+  @Test func `LINK-6: a parcel needs its positions, 125 % of their margin, and time before expiry`() throws {
+    let pair = LinkedPair()
+    let (future, near) = ([lots(1_000, pair.a.market.future)], [lots(1, pair.a.market.nearFuture)])
+    #expect(pair.send(dollars(50_000), future) == .badQuantity)
+    pair.acquire(future + near)
+    #expect(pair.send(dollars(50_000), future + future) == .badTerms)
+    #expect(pair.send(dollars(50_000), future) { $0.lifetime = Duration64.minute + 1 } == .badTime)
+    #expect(pair.send(dollars(50_000), future) == nil)
+    let margin = try #require(pair.a.account(try parcel(pair))).margin.initial
+    pair.relayAll()
+    #expect(pair.send(margin * 124 / 100, future) == .insufficientMargin)
+    #expect(pair.send(margin * 126 / 100, future) == nil)
+    pair.skip(59 * Duration64.minute)
+    #expect(pair.send(dollars(1_000), near) == .badTime)
+    pair.expectSound()
+  }
+
+  @Test func `LINK-7: without the exact acceptance the parcel returns, and its account is reused`() throws {
+    let pair = LinkedPair()
+    let spread = spread(on: pair.a)
+    pair.acquire(spread)
+    let before = pair.a.cash(pair.alice.account)
+    let attempts: [() -> Void] = [
+      {}, { pair.accept([spread[0]]) }, { pair.accept(spread, netCashMin: dollars(10_000) + 1) },
+      {
+        pair.accept(spread)
+        #expect(pair.accept([]) == nil)
+      },
+      {
+        pair.accept(spread)
+        pair.skip(Duration64.hour)
+      },
+    ]
+    var parcels: Set<AccountID> = []
+    for (number, prepare) in attempts.enumerated() {
+      prepare()
+      #expect(pair.send(dollars(10_000), spread) == nil)
+      parcels.insert(try parcel(pair, UInt64(number)))
+      pair.relayAll()
+      #expect(try pair.refusal(UInt64(number)) == .notAccepted)
+    }
+    #expect(parcels.count == 1 && holdings(pair.alice.account, on: pair.a) == spread)
+    #expect(pair.a.cash(pair.alice.account) == before - 5 * LinkedPair.cent)
+    pair.expectSound()
+  }
+
+  @Test func `LINK-7: an acceptance is used once, and an account holds eight`() throws {
+    let pair = LinkedPair()
+    let half = [lots(500, pair.a.market.call)]
+    pair.acquire(half + half)
+    pair.accept(half)
+    for _ in 0..<2 { #expect(pair.send(dollars(5_000), half) == nil) }
+    pair.relayAll()
+    #expect(try (0...1).map(pair.refusal) == [nil, .notAccepted])
+    func accept(from sender: UInt64, _ positions: [MovedPosition], for span: Int64 = Duration64.hour) -> RejectionCode?
+    {
+      let terms = LinkAcceptance(
+        link: pair.id, sender: AccountID(words: (sender, 0, 0, 0)), positions: positions, netCashMin: 0,
+        until: pair.clock.now + span)
+      return pair.b.run(.accept(terms), by: pair.bob)
+    }
+    #expect(accept(from: 1, half + half) == .badTerms)
+    #expect(accept(from: 1, half, for: -1) == .badTime && accept(from: 1, half, for: 2 * Duration64.day) == .badTime)
+    #expect(accept(from: 1, []) == .notAccepted)
+    #expect((1...9).map { accept(from: $0, half) } == Array(repeating: nil, count: 8) + [.limitReached])
+    #expect(accept(from: 1, half) == nil)
+  }
+
+  @Test func `LINK-7: a link account that lacks margin refuses, and nothing moves`() throws {
+    let pair = LinkedPair()
+    let future = [lots(1_000, pair.a.market.future)]
+    pair.acquire(future)
+    pair.accept(future)
+    let drain = Action.transfer(to: pair.sponsor.account, amount: LinkedPair.capital - dollars(51_000))
+    #expect(pair.b.send(drain, by: pair.sponsor, account: pair.desk) == nil)
+    pair.send(dollars(50_000), future)
+    pair.relayAll()
+    #expect(try pair.refusal(0) == .insufficientMargin)
+    #expect(holdings(pair.desk, on: pair.b) == [] && pair.b.gain(pair.bob) == 0)
+    #expect(pair.b.links.acceptances(of: pair.bob.account, at: 0).count == 1)
+    #expect(holdings(pair.alice.account, on: pair.a) == future)
+    pair.expectSound()
+  }
+
+  @Test func `LINK-7: an answer settles without prices, and only the owner collects the parcel later`() throws {
+    let pair = LinkedPair()
+    let spread = spread(on: pair.a)
+    pair.acquire(spread)
+    pair.accept(spread)
+    pair.send(dollars(10_000), spread)
+    let parcel = try parcel(pair)
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == .tooEarly)
+    pair.relay(from: pair.a, to: pair.b)
+    pair.a.publishesPrices = false
+    pair.skip(Duration64.second)
+    pair.relay(from: pair.b, to: pair.a)
+    #expect(try pair.link(on: pair.a).unsettled == 0 && pair.a.links.parcel(parcel)?.owner == pair.desk)
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.sponsor) == .stalePrice)
+    pair.a.publishesPrices = true
+    pair.skip(Duration64.second)
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == .notAuthorized)
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.sponsor) == nil)
+    #expect(holdings(pair.sponsor.account, on: pair.a) == spread)
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.sponsor) == .unknownAccount)
+    pair.expectSound()
+  }
+
+  @Test(arguments: [true, false])
+  func `LINK-8: a parcel that is liquidated in transit goes to the answer's winner`(isAccepted: Bool) throws {
+    let pair = LinkedPair()
+    let future = [lots(1_000, pair.a.market.future)]
+    pair.acquire(future)
+    if isAccepted { pair.accept(future) }
+    #expect(pair.send(dollars(26_000), future) == nil)
+    let parcel = try parcel(pair)
+    pair.relay(from: pair.a, to: pair.b)
+    let bid = PlaceOrder(instrument: pair.a.market.future, side: .buy, quantity: 1_000, price: dollars(77_000))
+    pair.a.indexPrices[0] = dollars(77_000)
+    pair.a.advance(by: 2 * Duration64.second)
+    #expect(pair.a.send(.place(bid), by: pair.dealer) == nil)
+    for _ in 0..<60 where holdings(parcel, on: pair.a) == future { pair.a.advance(by: 2 * Duration64.second) }
+    #expect(holdings(parcel, on: pair.a) == [])
+    pair.a.advance(by: 4 * Duration64.second)
+
+    let winner = isAccepted ? pair.desk : pair.alice.account
+    let (before, left) = (pair.a.cash(winner), pair.a.cash(parcel))
+    #expect(left > 0 && left < dollars(3_000))
+    pair.relay(from: pair.b, to: pair.a)
+    #expect(pair.a.cash(winner) == before + left && pair.a.links.parcels.isEmpty)
+    #expect(holdings(pair.bob.account, on: pair.b) == (isAccepted ? future : []))
+    pair.expectSound()
+  }
+
+  @Test func `LINK-7: a parcel that is still in a margin call after its liquidation is emptied`() throws {
+    let pair = LinkedPair()
+    let future = [lots(1_000, pair.a.market.future)]
+    pair.acquire(future)
+    #expect(pair.send(dollars(26_000), future) == nil)
+    let parcel = try parcel(pair)
+    pair.relay(from: pair.a, to: pair.b)
+    var price = dollars(84_000)
+    repeat {
+      pair.a.indexPrices[0] = price
+      pair.a.advance(by: 2 * Duration64.second)
+      price += dollars(500)
+    } while pair.a.house.tables.liquidations.contains(AccountKey(parcel)) && price < dollars(100_000)
+    #expect(pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == true)
+
+    pair.relay(from: pair.b, to: pair.a)
+    #expect(holdings(pair.alice.account, on: pair.a) == future && pair.a.links.parcels.isEmpty)
+    #expect(pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == false)
+    pair.expectSound()
+  }
+
+  @Test(arguments: [true, false])
+  func `LINK-8: a parcel expires in transit, and the sponsor bears differing settlement prices`(isAccepted: Bool) throws
+  {
+    let pair = LinkedPair(terms: LinkTerms(outbound: dollars(900_000), inbound: dollars(900_000)))
+    let future = [lots(10_000, pair.a.market.nearFuture)]
+    pair.acquire(future)
+    let before = pair.a.cash(pair.alice.account)
+    if isAccepted { pair.accept(future) }
+    #expect(pair.send(dollars(260_000), future) == nil)
+    let parcel = try parcel(pair)
+    pair.relay(from: pair.a, to: pair.b)
+    (pair.a.indexPrices[0], pair.b.indexPrices[0]) = (dollars(100_030), dollars(100_010))
+    pair.skip(Duration64.hour)
+    for _ in 0..<200 where holdings(parcel, on: pair.a) + holdings(pair.bob.account, on: pair.b) != [] {
+      pair.skip(Duration64.minute)
+    }
+    pair.relay(from: pair.b, to: pair.a)
+    #expect(pair.a.links.parcels.isEmpty)
+    let sponsorGain = pair.a.cash(pair.desk) + pair.b.cash(pair.desk) - 2 * LinkedPair.capital
+    #expect(sponsorGain == (isAccepted ? dollars(200) : 0))
+    #expect(pair.b.gain(pair.bob) == (isAccepted ? dollars(260_100) : 0))
+    #expect(pair.a.cash(pair.alice.account) - before + LinkedPair.cent == dollars(isAccepted ? -260_000 : 300))
+    pair.expectSound()
+  }
+
+  @Test func `LINK-6: cash paid into a spare parcel blocks nothing`() throws {
+    let pair = LinkedPair()
+    let spread = spread(on: pair.a)
+    pair.acquire(spread)
+    pair.send(dollars(10_000), spread)
+    let parcel = try parcel(pair)
+    pair.relayAll()
+    #expect(pair.a.send(.transfer(to: parcel, amount: 7), by: pair.dealer) == nil)
+    pair.accept(spread)
+    #expect(pair.send(dollars(10_000), spread) == nil)
+    pair.relayAll()
+    #expect(pair.b.gain(pair.bob) == dollars(10_000))
+    #expect(pair.a.cash(pair.desk) == LinkedPair.capital + dollars(10_000) + 7)
+  }
+}
