@@ -4,6 +4,7 @@
 // no signature: time and the verdict on signatures come with the block. No transaction and no price makes it trap: what
 // does not fit is refused, see `Limits`. State with a shorter life is in `block` and `transaction`.
 
+@_exported public import ClearingModel
 public import Governance
 public import Ledger
 public import Primitives

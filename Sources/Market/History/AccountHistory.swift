@@ -1,7 +1,7 @@
 // Order history, fills and P&L of every account, derived from final blocks (docs/spec/history.md). It is a node's own index:
 // nothing in it is replicated, and it can be rebuilt from the ledger.
 
-import Clearing
+import ClearingModel
 public import Ledger
 public import Primitives
 import Wire

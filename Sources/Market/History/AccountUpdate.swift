@@ -1,6 +1,6 @@
 // What one block did to one account's positions and orders.
 
-public import Clearing
+public import ClearingModel
 public import Primitives
 public import Wire
 

@@ -1,6 +1,6 @@
 // The input of the account history: a final block, and the transactions that its receipts answer.
 
-public import Clearing
+public import ClearingModel
 public import Primitives
 import Wire
 

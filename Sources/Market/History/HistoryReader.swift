@@ -1,6 +1,6 @@
 // Reads of a saved account history. Each examines a bounded number of records, however long the chain is.
 
-public import Clearing
+public import ClearingModel
 public import Ledger
 public import Primitives
 import Wire

@@ -1,6 +1,6 @@
 // The state that an account history begins with: a genesis, or the records of a ledger whose earlier blocks are gone.
 
-public import Clearing
+public import ClearingModel
 public import Ledger
 public import Primitives
 import Wire
@@ -21,12 +21,11 @@ public struct HistorySeed {
 
   /// The newest state of a ledger.
   public init(state ledger: any LedgerStore) throws(StoreError) {
-    let tables: ClearingTables = ClearingTables()
     var failure: StoreError?
     // Tables come in the order of their numbers, so orders precede the links and icebergs that refer to them.
     try ledger.scan { table, key, value in
       do throws(StoreError) {
-        try read(table, of: tables, key: key, value: value)
+        try read(table, key: key, value: value)
       } catch {
         failure = error
       }
@@ -36,7 +35,7 @@ public struct HistorySeed {
   }
 
   private mutating func read(
-    _ table: TableID, of tables: ClearingTables, key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer
+    _ table: TableID, key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer
   ) throws(StoreError) {
     func decode<Record: WireDecodable>(_ type: Record.Type, _ bytes: UnsafeRawBufferPointer) throws(StoreError)
       -> Record
@@ -44,20 +43,20 @@ public struct HistorySeed {
       try HistoryReader.decode(Array(bytes))
     }
     switch table {
-    case tables.totals.id:
+    case ClearingTable.totals:
       let totals: TotalsRecord = try decode(TotalsRecord.self, value)
       (height, time) = (totals.height, totals.timestamp)
-    case tables.accounts.id:
+    case ClearingTable.accounts:
       let cash: Amount = try decode(AccountRecord.self, value).cash
       accounts[try decode(AccountKey.self, key).id] = AccountProfit(opening: cash)
-    case tables.positions.id: add(try decode(PositionKey.self, key), try decode(PositionRecord.self, value))
-    case tables.orders.id: add(try decode(OrderKey.self, key).id, try decode(OrderRecord.self, value))
-    case tables.triggers.id: add(try decode(OrderKey.self, key).id, try decode(TriggerRecord.self, value))
-    case tables.links.id:
+    case ClearingTable.positions: add(try decode(PositionKey.self, key), try decode(PositionRecord.self, value))
+    case ClearingTable.orders: add(try decode(OrderKey.self, key).id, try decode(OrderRecord.self, value))
+    case ClearingTable.triggers: add(try decode(OrderKey.self, key).id, try decode(TriggerRecord.self, value))
+    case ClearingTable.links:
       let (id, link): (OrderID, LinkRecord) = (try decode(OrderKey.self, key).id, try decode(LinkRecord.self, value))
       orders[id]?.linked = link.triggers
       orders[id]?.linkKind = link.kind
-    case tables.icebergs.id:
+    case ClearingTable.icebergs:
       let id: OrderID = try decode(OrderKey.self, key).id
       orders[id]?.isIceberg = true
     default: break

@@ -1,6 +1,6 @@
 // Where the account history is saved, and the layout of its keys (docs/spec/history.md).
 
-import Clearing
+import ClearingModel
 public import Ledger
 public import Primitives
 import Wire

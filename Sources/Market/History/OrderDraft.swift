@@ -1,6 +1,6 @@
 // One order while a block is read. Receipts and events each tell a part of what happened to it, and `finish` combines them.
 
-import Clearing
+import ClearingModel
 import Primitives
 
 struct OrderDraft {

@@ -1,6 +1,6 @@
 // One order over its whole life, as the account history keeps it.
 
-public import Clearing
+public import ClearingModel
 public import Primitives
 public import Wire
 

@@ -1,6 +1,6 @@
 // Follows every order from block to block. Book events name no account, so the owner of each open order is kept here.
 
-import Clearing
+import ClearingModel
 import Primitives
 
 struct OrderTracker {

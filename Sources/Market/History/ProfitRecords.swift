@@ -1,6 +1,6 @@
 // Profit and loss by position and by account, at average cost. The arithmetic is that of the engine's position records.
 
-import Clearing
+import ClearingModel
 public import Primitives
 public import Wire
 

@@ -1,6 +1,6 @@
 // Turns a block's events into fills and into changes of the P&L records. It holds only the records changed since the last save.
 
-import Clearing
+import ClearingModel
 import Governance
 import Ledger
 import Primitives

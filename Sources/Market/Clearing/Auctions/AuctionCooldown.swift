@@ -4,19 +4,8 @@
 // between them. The band holds throughout, so nothing trades at a price that the auction would have guarded against.
 
 import Governance
-public import Ledger
-public import Primitives
-public import Wire
-
-/// The cooldown after an instrument's latest volatility auction. It is removed when the instrument expires.
-public struct CooldownRecord: TableRecord, Hashable {
-  /// Real time from which an order may call the next volatility auction.
-  public var until: Timestamp
-
-  init(until: Timestamp) { self.until = until }
-  public func encode(to writer: inout WireWriter) { writer.write(until) }
-  public init(from reader: inout WireReader) throws(WireError) { until = try reader.read() }
-}
+import Ledger
+import Primitives
 
 extension ClearingHouse {
   /// Called when an auction ends, which no transaction does.

@@ -43,3 +43,8 @@ extension ClearingHouse {
     return (mark, max(min(whole, tick), forecast.open(whole)))
   }
 }
+
+extension TradingRules {
+  var hasLimit: Bool { limitOfMark > 0 || limitOfIndex > 0 || limitOfVolatility > 0 }
+  var hasBand: Bool { bandOfMark > 0 || bandOfIndex > 0 || bandOfVolatility > 0 }
+}

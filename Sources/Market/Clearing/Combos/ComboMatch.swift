@@ -358,3 +358,8 @@ extension ClearingHouse {
     return answer == .traded
   }
 }
+
+extension Side {
+  /// The side that a leg of this sign is traded on when the combo is traded on this one.
+  func ofLeg(_ ratio: Int64) -> Side { ratio > 0 ? self : opposite }
+}

@@ -1,7 +1,7 @@
 // The life of combos: made by anybody from listed legs, valued as the sum of them, gone with the first leg.
 
 import Ledger
-public import Primitives
+import Primitives
 
 /// A combo in memory.
 struct LiveCombo: Sendable {
@@ -185,18 +185,4 @@ extension ClearingHouse {
         bestAsk: instrument.asks.best, impliedBid: impliedPrice(number, .sell), impliedAsk: impliedPrice(number, .buy))
     }
   }
-}
-
-/// A combo and its best prices, by orders for itself and by those for its legs.
-public struct ComboView: Hashable, Sendable {
-  public var id: InstrumentID
-  public var legs: [ComboLeg]
-  public var tick: Price
-  public var lot: Quantity
-  public var volume: Int64
-  public var markPrice: Price?
-  public var bestBid: Price?
-  public var bestAsk: Price?
-  public var impliedBid: Price?
-  public var impliedAsk: Price?
 }

@@ -1,53 +1,8 @@
 // Whose trades cost what: tiers by what an owner turned over in the days before. A day's tier is fixed by the days before
 // it, so a trade looks at one record; sums are made once a day, when the owner first trades.
 
-public import Ledger
-public import Primitives
-public import Wire
-
-/// Days of market time since 1970.
-public typealias DayNumber = UInt32
-
-/// F1: what an owner turned over on days before its last one, as far as it may still count.
-public struct TurnoverRecord: TableRecord {
-  public struct Day: Hashable, Sendable, WireCodable {
-    public var day: DayNumber
-    public var amount: Amount
-
-    init(day: DayNumber, amount: Amount) {
-      self.day = day
-      self.amount = amount
-    }
-    public func encode(to writer: inout WireWriter) {
-      writer.write(day)
-      writer.write(amount)
-    }
-    public init(from reader: inout WireReader) throws(WireError) {
-      day = try reader.read()
-      amount = try reader.read()
-    }
-  }
-
-  /// Ascending.
-  public var days: [Day]
-
-  init(days: [Day]) { self.days = days }
-  public func encode(to writer: inout WireWriter) { writer.write(days) }
-  public init(from reader: inout WireReader) throws(WireError) {
-    days = try reader.readArray(limit: Int(FeeSchedule.maxDays))
-  }
-}
-
-/// What trades cost an account today, and why.
-public struct FeeView: Hashable, Sendable {
-  /// 0 below the first tier.
-  public var tier: Int
-  public var rates: FeeRates
-  /// Of its owner, in the days that count for today.
-  public var turnover: Amount
-  /// Of its owner, today.
-  public var today: Amount
-}
+import Ledger
+import Primitives
 
 extension ClearingHouse {
   private var today: DayNumber {
@@ -127,4 +82,13 @@ extension ClearingHouse {
       tables.turnovers.put(past, for: AccountKey(id))
     }
   }
+}
+
+extension FeeSchedule {
+  /// Tier 0 is below the first one.
+  func rates(ofTier tier: Int) -> FeeRates {
+    tiers.indices.contains(tier - 1) ? tiers[tier - 1].rates : FeeRates(taker: taker, maker: maker)
+  }
+
+  func tier(at turnover: Amount) -> Int { tiers.count { $0.turnover <= turnover } }
 }

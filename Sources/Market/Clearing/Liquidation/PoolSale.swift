@@ -3,32 +3,8 @@
 // It is a liquidation that is never cured, and in which only the member's share counts as equity. So slippage, fees and
 // rewards come out of that share, and whoever buys from the pool gains nothing that belongs to the book's clients.
 
-public import Ledger
-public import Primitives
-public import Wire
-
-/// A pool that is being sold.
-public struct PoolSaleRecord: TableRecord {
-  /// The part of its equity that belongs to the book's clients. Never negative.
-  public var reserved: Amount = 0
-  /// The stage and turns of the sale. A pool below its maintenance margin has an ordinary record as well.
-  public var progress: LiquidationRecord
-
-  init(found: Round) {
-    progress = LiquidationRecord(found: found)
-    progress.stage = .book
-  }
-
-  public func encode(to writer: inout WireWriter) {
-    writer.write(reserved)
-    writer.write(progress)
-  }
-
-  public init(from reader: inout WireReader) throws(WireError) {
-    reserved = max(0, try reader.read())
-    progress = try LiquidationRecord(from: &reader)
-  }
-}
+import Ledger
+import Primitives
 
 extension ClearingHouse {
   /// POOL-7: the sale that governs an account. A pool that owes the house is an ordinary debtor instead.

@@ -77,3 +77,7 @@ extension ClearingHouse {
     return side.levels.last.map { ($0.price, Array($0.orders[$0.start...].prefix(Limits.maxFillsPerOrder))) }
   }
 }
+
+extension TradingRules {
+  var hasShares: Bool { firstShare < 1_000_000 }
+}

@@ -1,19 +1,7 @@
 // One order book, derived from the order table: price levels in order of price, in each level orders in order of
 // priority. A book is a function of the *set* of resting orders, so putting an order back puts it where it was.
 
-public import Primitives
-
-/// A resting order as the matching loop needs it; public is what everybody may see of it (OB1).
-public struct BookOrder: Hashable, Sendable {
-  public var id: OrderID
-  /// The smallest is served first at a price.
-  public var priority: UInt64
-  var remaining: Quantity
-  /// How much of it the book shows, and trades at its place in the queue.
-  public var shown: Quantity
-  /// Account number.
-  var account: Int32
-}
+import Primitives
 
 /// What an order gives at most, where that is less than it shows.
 struct OrderLimit: Sendable {

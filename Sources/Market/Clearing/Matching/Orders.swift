@@ -460,3 +460,21 @@ extension ClearingHouse {
         state: state, error: nil))
   }
 }
+
+extension InstrumentState {
+  /// Orders may be placed and amended, as far as the state takes them.
+  var takesOrders: Bool { self == .open || self == .auction || self == .postOnly || self == .reduceOnly }
+
+  /// Bids and offers may cross while nothing trades.
+  var mayCross: Bool { self == .auction || self == .halted || self == .cancelOnly || self == .pending }
+
+  /// Whether an order may be placed, its risk aside.
+  func takes(_ order: PlaceOrder) -> Bool {
+    switch self {
+    case .open, .reduceOnly: order.timeInForce != .auctionOnly
+    case .postOnly: order.timeInForce != .auctionOnly && order.postOnly
+    case .auction: order.timeInForce != .ioc && order.timeInForce != .fok
+    case .pending, .cancelOnly, .halted, .settling, .settled: false
+    }
+  }
+}

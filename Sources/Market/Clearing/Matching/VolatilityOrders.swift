@@ -3,66 +3,9 @@
 // What follows which volatility is kept for each account beside its orders. Whatever else happens to an order is none of its
 // concern: an entry whose order is gone, or was given another price, is dropped when prices are made the next time.
 
-public import Ledger
+import Ledger
 import Pricing
-public import Primitives
-public import Wire
-
-/// An order for an option that names a volatility instead of a price.
-public struct VolatilityOrder: Hashable, Sendable, WireCodable {
-  /// Its price is not looked at.
-  public var order: PlaceOrder
-  /// A year, in 1e-6.
-  public var volatility: Int64
-
-  public init(order: PlaceOrder, volatility: Int64) {
-    self.order = order
-    self.volatility = volatility
-  }
-  public func encode(to writer: inout WireWriter) {
-    writer.write(order)
-    writer.write(volatility)
-  }
-  public init(from reader: inout WireReader) throws(WireError) {
-    order = try PlaceOrder(from: &reader)
-    volatility = try reader.read()
-  }
-}
-
-/// X2: open orders of an owner that follow a volatility.
-public struct VolatilityRecord: TableRecord {
-  public struct Entry: Hashable, Sendable, WireCodable {
-    public var order: OrderID
-    public var volatility: Int64
-    /// What the engine made of it last.
-    public var price: Price
-
-    init(order: OrderID, volatility: Int64, price: Price) {
-      self.order = order
-      self.volatility = volatility
-      self.price = price
-    }
-    public func encode(to writer: inout WireWriter) {
-      writer.write(order)
-      writer.write(volatility)
-      writer.write(price)
-    }
-    public init(from reader: inout WireReader) throws(WireError) {
-      order = try reader.read()
-      volatility = try reader.read()
-      price = try reader.read()
-    }
-  }
-
-  /// In the order of their numbers.
-  public var entries: [Entry]
-
-  init(entries: [Entry]) { self.entries = entries }
-  public func encode(to writer: inout WireWriter) { writer.write(entries) }
-  public init(from reader: inout WireReader) throws(WireError) {
-    entries = try reader.readArray(limit: Limits.maxVolatilityOrdersOfOwner)
-  }
-}
+import Primitives
 
 extension ClearingHouse {
   static let volatilities: ClosedRange<Int64> = 10_000...20_000_000

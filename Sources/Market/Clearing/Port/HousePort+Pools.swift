@@ -4,21 +4,6 @@
 import Ledger
 public import Primitives
 
-extension AccountID {
-  public static let poolsMax: Int = 192
-  private static let firstPool: UInt64 = 64
-
-  /// The pool of a book. For a number of `poolsMax` or more it is `zero`, which is no account.
-  public static func pool(_ book: UInt8) -> AccountID {
-    Int(book) < poolsMax ? AccountID(words: (0, 0, 0, firstPool + UInt64(book))) : .zero
-  }
-
-  public var isPool: Bool { isReserved && words.3 >= Self.firstPool }
-
-  /// The book whose pool this is.
-  public var poolNumber: UInt8? { isPool ? UInt8(truncatingIfNeeded: words.3 - Self.firstPool) : nil }
-}
-
 /// A pool at the present marks.
 public struct PoolState: Hashable, Sendable {
   public var cash: Amount = 0

@@ -4,11 +4,6 @@ import Governance
 import Ledger
 public import Primitives
 
-extension AccountID {
-  /// Holds all swap locks, link escrows, vaults, shard bonds and stakes. Its first use opens it.
-  public static var escrow: AccountID { AccountID(words: (0, 0, 0, 11)) }
-}
-
 /// Valid only during the `PortStep` that it came with. A method that throws has changed nothing.
 public struct HousePort {
   let house: UnsafeMutablePointer<ClearingHouse>

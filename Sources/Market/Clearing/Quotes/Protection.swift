@@ -114,3 +114,14 @@ extension ClearingHouse {
     }
   }
 }
+
+extension Protection {
+  var isAcceptable: Bool {
+    (1...Limits.maxProtectionTime).contains(window) && (0...Limits.maxProtectionTime).contains(freeze)
+      && (0...Limits.maxAccountLots).contains(quantity) && (0...Limits.maxAccountLots).contains(delta)
+      && (0...Limits.maxTransfer).contains(vega)
+  }
+
+  /// All limits off: ends the protection.
+  var isOff: Bool { quantity == 0 && delta == 0 && vega == 0 && trades == 0 }
+}

@@ -5,11 +5,6 @@ import Ledger
 public import Primitives
 public import SealQueue
 
-extension AccountID {
-  /// SEAL-5: holds the fees of queued and locked envelopes. The first fee opens it, so other ledgers keep their account numbers.
-  public static var sealFees: AccountID { AccountID(words: (0, 0, 0, 10)) }
-}
-
 extension ClearingHouse {
   /// Whether the rules and the parameter `sealing` allow envelopes. Admission also needs an active key.
   public var isSealingOn: Bool { rules.allowsSealedOrders && parameter(.sealing) == 1 }

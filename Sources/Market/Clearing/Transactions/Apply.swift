@@ -1,7 +1,6 @@
 // A block, from its first rule to its last.
 
 import Governance
-import Ledger
 import Primitives
 import SealQueue
 
@@ -315,4 +314,23 @@ extension ClearingHouse {
     case .port: throw Rejection(.mixedActions)
     }
   }
+}
+
+extension Action {
+  var isObservation: Bool { if case .observe = self { true } else { false } }
+
+  /// Most commands change an order. They are taken out so, because copying an action costs more than what is in these.
+  var amendment: AmendOrder? { if case .amend(let amend) = self { amend } else { nil } }
+
+  /// The one order that a refusal is about.
+  var singleOrder: PlaceOrder? {
+    switch self {
+    case .place(let order): order
+    case .trigger(let trigger): trigger.order
+    case .placeInVolatility(let wanted): wanted.order
+    default: nil
+    }
+  }
+
+  var isSealed: Bool { if case .sealed = self { true } else { false } }
 }

@@ -211,3 +211,7 @@ extension ClearingHouse {
     }
   }
 }
+
+extension TriggerCondition {
+  func isMet(by price: Price, level: Price) -> Bool { self == .atOrAbove ? price >= level : price <= level }
+}
