@@ -18,7 +18,7 @@ import Storage
 import Transport
 
 public struct NodeProcess: Sendable {
-  public static let version = "0.1.0"
+  public static let version = "0.3.0"
   /// Time that running requests get to end after SIGTERM.
   private static let longestStop = Duration.seconds(2)
 
