@@ -26,8 +26,8 @@ test-full: ## every suite, with larger seed counts, and the mutants
 test-mutants: ## check that the tests catch every bug that is compiled in on purpose
 	@deploy/dev/mutants.sh
 
-test-upgrade: ## upgrade a network of the released executable to this one and to protocol version 2, under load
-	@deploy/dev/test-upgrade.sh
+test-upgrade: ## upgrade a network of each release to this checkout, under load; ARGS="--from 0.2.0" chooses one
+	@deploy/dev/test-upgrade.sh $(ARGS)
 
 test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, four hosts (root)
 	@Tests/EndToEnd/System/test-systemd.sh
@@ -39,7 +39,7 @@ soak: ## four validators with retention under load for 30 minutes, with a kill, 
 campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
 	@deploy/dev/campaign.sh
 
-bench: ## compare speed with the release and etcd; ARGS=--help lists options
+bench: ## compare speed with the releases and etcd; ARGS=--help lists options
 	@deploy/dev/bench/compare.py $(ARGS)
 
 bench-once: build ## one run of `novation bench` on four validators, with ARGS

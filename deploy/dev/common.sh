@@ -17,9 +17,16 @@ refuse() {
   exit 1
 }
 
-# The commit of the last release, and where release.sh keeps its executable.
-release=4c00b31
-release_cache=.build/releases/$release
+# The releases, oldest first, and their commits.
+releases=(0.1.0 0.2.0)
+declare -A release_commits=([0.1.0]=4c00b31 [0.2.0]=4827e534)
+
+# choose_release VERSION sets `release` to its commit, and `release_cache` to where release.sh keeps its executable.
+choose_release() {
+  release=${release_commits[${1:-none}]:-}
+  [ -n "$release" ] || refuse "unknown release '$1'; the releases are ${releases[*]}"
+  release_cache=.build/releases/$release
+}
 require_release() {
   git cat-file -e "$release^{commit}" 2>/dev/null ||
     refuse "commit $release is not in this clone's history: run git fetch --unshallow"

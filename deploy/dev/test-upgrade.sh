@@ -1,16 +1,21 @@
 #!/usr/bin/env bash
-# Upgrades a running network from the released executable to this one, during a market replay (docs/spec/fixtures.md).
+# Upgrades a running network from each released executable to this one, during a market replay (docs/spec/fixtures.md).
 #
-#   deploy/dev/test-upgrade.sh [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
+#   deploy/dev/test-upgrade.sh [--from VERSION] [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
 #
-# Without --old it builds the release from the repository's history, once, and keeps it in .build/releases. Without --new it
-# builds this checkout. Paths are relative to the repository.
+# --from chooses one release. --old is that release's executable, by default 0.1.0's; without it, the release is built from the
+# repository's history, once, and kept in .build/releases. Without --new it builds this checkout. Paths are relative to the
+# repository.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-old='' new='' data=../shared/data/deribit-chain seconds=120
+from='' old='' new='' data=../shared/data/deribit-chain seconds=120
 while [ $# -gt 0 ]; do
-  [ $# -ge 2 ] || refuse "$1 needs a value; the options are --old, --new, --data and --seconds"
+  [ $# -ge 2 ] || refuse "$1 needs a value; the options are --from, --old, --new, --data and --seconds"
   case $1 in
+    --from)
+      choose_release "$2"
+      from=$2
+      ;;
     --old) old=$2 ;;
     --new) new=$2 ;;
     --data)
@@ -18,7 +23,7 @@ while [ $# -gt 0 ]; do
       data=$2
       ;;
     --seconds) seconds=$2 ;;
-    *) refuse "unknown option $1; the options are --old, --new, --data and --seconds" ;;
+    *) refuse "unknown option $1; the options are --from, --old, --new, --data and --seconds" ;;
   esac
   shift 2
 done
@@ -33,16 +38,20 @@ for candidate in python3 /usr/bin/python3; do
   fi
 done
 [ -n "$python" ] || refuse "needs Python 3.11 or newer with PyNaCl: apt-get install python3-nacl"
-require_release
 
-mkdir -p "$release_cache"
-git show "$release:docs/examples/verify.py" >"$release_cache/verify.py"
-[ -n "$old" ] || old=$(deploy/dev/release.sh)
+if [ -n "$from$old" ]; then releases=("${from:-${releases[0]}}"); fi
 if [ -z "$new" ]; then
   deploy/build.sh
   new=.build/novation
 fi
 
-say "upgrading from $old to $new"
-exec "$python" Tests/Compatibility/Release/upgrade.py --old "$old" --new "$new" --verifier "$release_cache/verify.py" \
-  --data "$data" --seconds "$seconds"
+for version in "${releases[@]}"; do
+  choose_release "$version"
+  require_release
+  mkdir -p "$release_cache"
+  git show "$release:docs/examples/verify.py" >"$release_cache/verify.py"
+  executable=${old:-$(deploy/dev/release.sh "$version")}
+  say "upgrading from $version ($executable) to $new"
+  "$python" -B Tests/Compatibility/Release/upgrade.py --old "$executable" --new "$new" \
+    --verifier "$release_cache/verify.py" --data "$data" --seconds "$seconds"
+done

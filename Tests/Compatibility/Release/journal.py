@@ -1,7 +1,7 @@
 """Puts a transaction into a stopped validator's lane, which no API does for one that it refuses.
 
-The validator finds the batch in its journal (Sources/System/Storage/JournalFormat.swift) and sends it as its own when it
-starts. That is all that a faulty validator would have to do.
+The validator finds the batch in its journal (Sources/System/Storage/JournalFormat.swift) and sends it as its own when
+it starts. That is all that a faulty validator would have to do.
 """
 
 import struct

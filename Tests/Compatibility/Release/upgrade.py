@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Upgrades a network of the released executable to the new one and to protocol version 2, during a market replay.
+"""Upgrades a network of a released executable to the new one and to its protocol version, during a market replay.
 
 deploy/dev/test-upgrade.sh builds the executables and calls this; docs/spec/fixtures.md lists what it checks.
 """
@@ -24,9 +24,12 @@ from network import Failure, Key, Node, Program, Receipt, digest, free_port, req
 from tap import Tap
 
 GAP_LIMIT = 2.0
-PARAMETER = ("epochSeconds", 45)
-# proposeChange, parameter, epochSeconds, its value.
-PARAMETER_ACTION = struct.pack("<BBHq", 20, 6, 1, PARAMETER[1])
+PARAMETER = ("rekeySeconds", 900)
+# A validator's action that each protocol version is the first to decode.
+FIRST_ACTIONS = {
+    # proposeChange, parameter, epochSeconds, its value.
+    2: struct.pack("<BBHq", 20, 6, 1, 45),
+}
 # Market seconds that the generated tape lasts.
 TAPE_SECONDS = 68 * 3600
 
@@ -43,6 +46,8 @@ class Upgrade:
         self.children: list[subprocess.Popen[bytes]] = []
         self.taps: list[Tap] = []
         self.chain, self.group_key = b"", ""
+        # The protocol version that the release starts a network with, and the newest one of the new executable.
+        self.released = self.newest = 0
         self.failures: list[str] = []
 
     def check(self, holds: object, text: str) -> None:
@@ -75,6 +80,7 @@ class Upgrade:
         shape = ["--observers", 1, "--clock-start", clock[1], "--clock-rate", rate]
         devnet = self.old.ask("devnet", "up", "--dir", self.folder, "--detach", *shape)
         self.chain, self.group_key = bytes.fromhex(devnet["chainId"]), self.nodes[0].status()["groupKey"]
+        self.released = self.nodes[0].status()["protocolVersion"]
         # The replay finds the nodes' sockets in this document.
         tapped.mkdir()
         for node, entry in zip(self.nodes, devnet["nodes"], strict=True):
@@ -125,7 +131,9 @@ class Upgrade:
     def restart(self, node: Node) -> None:
         self.new.run("devnet", "restart", "--dir", self.folder, "--node", node.name)
         self.running[node] = self.new
-        require(node.status()["newestProtocolVersion"] >= 2, f"{node.name} does not run the new executable")
+        process = Path("/proc", (node.home / "pid").read_text().strip(), "exe")
+        require(process.samefile(self.new.path), f"{node.name} does not run the new executable")
+        self.newest = node.status()["newestProtocolVersion"]
 
     def replace(self, node: Node, smuggled: bytes | None = None) -> None:
         self.wait_until_safe(node)
@@ -137,15 +145,29 @@ class Upgrade:
         self.restart(node)
 
     def replace_all(self) -> None:
-        """Half way through, a version 2 action is offered to both kinds of node and gets into a block."""
-        early = Key(self.validators[1].home / "identity.key").transaction(self.chain, PARAMETER_ACTION)
         self.replace(self.validators[0])
-        self.replace(self.validators[1], smuggled=early)
+        versions = f"versions {self.released} and {self.newest}"
+        require(self.newest - self.released in (0, 1), f"nodes of the protocol {versions} cannot form a network")
+        if self.newest > self.released:
+            self.replace_with_early_action(self.validators[1], self.newest)
+        else:
+            self.replace(self.validators[1])
+        for node in self.nodes[2:]:
+            self.replace(node)
+
+    def first_action(self, node: Node, version: int) -> bytes:
+        require(version in FIRST_ACTIONS, f"add an action of protocol version {version} to FIRST_ACTIONS in {__file__}")
+        return Key(node.home / "identity.key").transaction(self.chain, FIRST_ACTIONS[version])
+
+    def replace_with_early_action(self, replaced: Node, version: int) -> None:
+        """An action of the next version is offered to both kinds of node, and gets into a block."""
+        early = self.first_action(replaced, version)
+        self.replace(replaced, smuggled=early)
         for number, kind in [(0, "a new"), (3, "a released")]:
-            done = self.new.attempt("validator", "propose", "parameter", *PARAMETER, *self.as_validator(number))
-            reason = " ".join(done.stderr.split())
-            explained = number != 0 or "version 2" in reason
-            self.check(done.returncode != 0 and explained, f"{kind} node refuses the early parameter change: {reason}")
+            status, answer = self.validators[number].submit(self.first_action(self.validators[number], version))
+            reason = answer.get("error", {}).get("message", "")
+            explained = number != 0 or f"version {version}" in reason
+            self.check(status in (400, 409) and explained, f"{kind} node refuses the early action: {reason}")
         path = f"/v1/transactions/{digest(early).hex()}"
 
         def receipt(node: Node) -> Any:
@@ -158,8 +180,6 @@ class Upgrade:
             outcomes == {(height, "rejected", "malformed")} and len(roots) == 1,
             f"in block {height} two new and three released nodes treat the early action alike: {outcomes}",
         )
-        for node in self.nodes[2:]:
-            self.replace(node)
 
     # Activation
 
@@ -168,29 +188,31 @@ class Upgrade:
         for number in [1, 2]:
             program.run("validator", "approve", change, *self.as_validator(number))
 
-    def activate(self) -> int:
-        """Schedules version 2, and kills a validator as soon as it has executed the migrating block."""
+    def activate(self, version: int) -> int:
+        """Schedules the version, and kills a validator as soon as it has executed the migrating block."""
         victim, first, observer = self.validators[3], self.nodes[0], self.nodes[4]
         self.wait_until_safe(victim)
         before = first.height()
         time.sleep(1)
         activation = first.height() + max(200, 15 * (first.height() - before))
         blocks = victim.events("topics=blocks&consistency=speculative", seconds=30)
-        self.new.run("validator", "propose", "upgrade", 2, "--from", activation, *self.as_validator(0))
+        self.new.run("validator", "propose", "upgrade", version, "--from", activation, *self.as_validator(0))
         self.approve_newest(self.new)
         require(first.status()["upgrade"], f"the upgrade from block {activation} was not approved in time")
-        say(f"version 2 is scheduled from block {activation}")
+        say(f"version {version} is scheduled from block {activation}")
         reached = next((event["height"] for _, event in blocks if event["height"] >= activation), None)
         self.signal(victim, signal.SIGKILL)
         require(reached == activation, f"{victim.name} did not report block {activation}")
         killed = time.monotonic()
-        wait("a version 2 block on the observer", lambda: observer.height() > activation, 30, 0.02)
+        wait("a later block on the observer", lambda: observer.height() > activation, 30, 0.02)
         took = time.monotonic() - killed
         self.check(took <= GAP_LIMIT, f"without it, the observer has a block of the new committee after {took:.2f} s")
         stored = self.new.ask("snapshot", "--config", victim.config, "--to", self.scratch / "killed")["height"]
         say(f"killed {victim.name} when it had executed block {activation}; its ledger ends at block {stored}")
         self.restart(victim)
-        wait("version 2 on every node", lambda: all(node.status().get("protocolVersion") == 2 for node in self.nodes))
+        wait("the version on every node", lambda: all(n.status().get("protocolVersion") == version for n in self.nodes))
+        accepted = first.submit(self.first_action(first, version))[0] == 200
+        self.check(accepted, f"the first action of version {version} is now valid")
         return activation
 
     def change_parameter(self) -> None:
@@ -211,13 +233,11 @@ class Upgrade:
             listed = self.new.ask("query", "parameters", "--socket", first.socket)["parameters"]
             return PARAMETER in [(entry["name"], int(entry["value"])) for entry in listed]
 
-        self.check(wait("the new value", changed), "after activation the parameter change succeeds")
-        again = Key(first.home / "identity.key").transaction(self.chain, PARAMETER_ACTION)
-        self.check(first.submit(again)[0] == 200, "the bytes of the early action are now a valid action")
+        self.check(wait("the new value", changed), "the parameter change succeeds")
 
     # The released client
 
-    def use_released_client(self, activation: int) -> None:
+    def use_released_client(self, heights: dict[str, int]) -> None:
         node, alice = self.nodes[0], self.key("alice").public.hex()
         receipt, future = self.trade()
         self.check(receipt["fills"], f"the released client trades {future} in block {receipt['height']}")
@@ -230,9 +250,8 @@ class Upgrade:
             "an account": ["account", alice, "--proof"],
             "a receipt": ["transaction", receipt["transaction"], "--proof"],
             "a certificate": ["certificate", "latest"],
-            "a version 1 block": ["block", activation - 1, "--proof"],
-            "the activation block": ["block", activation, "--proof"],
-            "a version 2 block": ["block", receipt["height"], "--proof"],
+            **{name: ["block", height, "--proof"] for name, height in heights.items()},
+            "a block of the new executable": ["block", receipt["height"], "--proof"],
             "an instrument": ["instrument", future, "--proof"],
             "a withdrawal": ["withdrawal", withdrawal, "--proof"],
         }
@@ -336,11 +355,14 @@ class Upgrade:
         # An account without positions may pay whatever the age of the prices.
         clients = Clients(self.nodes, self.chain, Key(self.validators[2].home / "identity.key"), self.key("maker1"))
         try:
+            heights = {"a block of the release": self.nodes[0].height()}
             self.replace_all()
-            activation = self.activate()
-            self.check(replay.poll() is None, "the nodes were replaced and version 2 activated during the replay")
+            if self.newest > self.released:
+                activation = self.activate(self.newest)
+                heights |= {"the block before the activation": activation - 1, "the activation block": activation}
+            self.check(replay.poll() is None, f"all nodes are new and at version {self.newest} during the replay")
             self.change_parameter()
-            self.use_released_client(activation)
+            self.use_released_client(heights)
             replayed = self.check_replay(replay)
         finally:
             clients.stop()

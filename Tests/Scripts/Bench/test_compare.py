@@ -4,6 +4,7 @@ import subprocess
 import sys
 import unittest
 from pathlib import Path
+from unittest import mock
 
 FOLDER: Path = Path(__file__).resolve().parents[3] / "deploy/dev/bench"
 sys.path.insert(0, str(FOLDER))
@@ -54,7 +55,7 @@ class TableTests(unittest.TestCase):
                 self.assertEqual(table.judge(target(f"{figure}On"), samples).is_met, is_met)
 
     def test_the_fallback_may_cost_a_calm_network_five_percent(self) -> None:
-        targets = [target for target in table.TARGETS if target.row == "fallback"]
+        targets = table.select(["fallback"], ["limits"])
         for values, is_met in (((950, 1050, 1050), True), ((949, 1051, 1051), False)):
             samples: dict[table.Key, list[int]] = {}
             for figure, value in zip(("single", "p50", "p99"), values, strict=True):
@@ -69,6 +70,39 @@ class TableTests(unittest.TestCase):
     def test_a_row_needs_only_its_own_figures(self) -> None:
         self.assertEqual(table.needed([target("crowded")]), {("crowded", "new"), ("single", "new")})
 
+    def test_a_figure_may_be_a_tenth_worse_than_in_the_previous_release(self) -> None:
+        for row, within, beyond in (("single", 900, 899), ("validators13", 1100, 1101)):
+            (check,) = table.select([row], ["0.2.0"])
+            for value, is_met in ((within, True), (beyond, False)):
+                samples = {check.value: [value], (check.value[0], "previous"): [1000]}
+                self.assertEqual(table.judge(check, samples).is_met, is_met)
+
+    def test_the_previous_release_has_every_row_and_needs_no_other_system(self) -> None:
+        targets = table.select(table.ROWS, ["0.2.0"])
+        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd"})
+        self.assertEqual({system for _, system in table.needed(targets)}, {"new", "previous"})
+
+    def test_every_wanted_figure_is_measured_and_by_the_right_executable(self) -> None:
+        wanted = table.needed(table.TARGETS)
+        session = measure.Session({system: Path(system) for _, system in wanted}, Path(), 1, wanted)
+        with (
+            mock.patch("measure.say"),
+            mock.patch("systems.devnet"),
+            mock.patch("systems.etcd"),
+            mock.patch.object(session, "bench") as bench,
+            mock.patch("measure.number", str),
+            mock.patch("measure.max", create=True, return_value=1.0),
+        ):
+            session.measure_round(0)
+            for system in measure.CURRENT:
+                session.measure_network(measure.FILLED, system)
+                session.measure_private_books(system)
+        self.assertLessEqual(wanted, set(session.samples))
+        self.assertEqual(
+            [call.args[0] for call in bench.call_args_list if call.args[1] != "new"],
+            ["previous, 4 validators, signatures", "previous, private books, proofs"],
+        )
+
     def test_some_phase_measures_every_figure(self) -> None:
         networks = [value for value in vars(measure).values() if isinstance(value, measure.Network)]
         measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
@@ -77,7 +111,7 @@ class TableTests(unittest.TestCase):
 
     def test_the_table_fits_80_columns(self) -> None:
         samples = {key: [1_234_567.0] for key in table.needed(table.TARGETS)}
-        lines = table.render(table.judge(target, samples) for target in table.TARGETS).splitlines()
+        lines = table.render([table.judge(target, samples) for target in table.TARGETS]).splitlines()
         self.assertLessEqual(max(map(len, lines)), 80)
         self.assertEqual(lines[1].split()[-6:], ["1,234,567", "1,234,567", "1.000", ">=", "3", "MISSED"])
 
@@ -100,8 +134,13 @@ class GuardTests(unittest.TestCase):
         self.assertEqual(measure.report_faults(report | {"warnings": ["ran out"]}), ["ran out"])
         self.assertEqual(len(measure.report_faults(report | {"check": {}})), 1)
 
-    def test_a_directory_in_memory_and_an_unknown_row_are_refused(self) -> None:
-        for option, code, text in (("--dir=/dev/shm", 1, "is on tmpfs"), ("--rows=single,x", 2, "unknown row 'x'")):
+    def test_a_directory_in_memory_and_an_unknown_row_or_baseline_are_refused(self) -> None:
+        for option, code, text in (
+            ("--dir=/dev/shm", 1, "is on tmpfs"),
+            ("--rows=single,x", 2, "unknown row 'x'"),
+            ("--baselines=0.9.0", 2, "unknown baseline '0.9.0'"),
+            ("--baselines=etcd", 2, "none of these rows"),
+        ):
             command = [sys.executable, "-B", str(FOLDER / "compare.py"), "--new=/bin/false", "--rows=memory", option]
             result = subprocess.run(command, capture_output=True, text=True, timeout=60)
             self.assertEqual(result.returncode, code, result.stderr)

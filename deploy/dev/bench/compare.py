@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Measures this checkout, the last release and etcd in turns, and holds the
-medians against the speed targets (docs/benchmarks.md). Fails if a run fails,
-but not because a target is missed."""
+"""Measures this checkout, releases 0.1.0 and 0.2.0 and etcd in turns, and holds
+the medians against the speed targets (docs/benchmarks.md). Fails if a run
+fails, but not because a target is missed."""
 
 import argparse
 import json
@@ -15,7 +15,7 @@ from pathlib import Path
 
 import systems
 import table
-from measure import FILLED, Session
+from measure import CURRENT, FILLED, Session
 from systems import BenchError, say
 
 ROOT: Path = Path(__file__).resolve().parents[3]
@@ -26,8 +26,15 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--rounds", type=int, default=5, metavar="N", help="runs of each system (default: 5)")
     parser.add_argument("--seconds", type=float, default=3, metavar="S", help="measured length of a load (default: 3)")
     parser.add_argument("--rows", help=f"some of {', '.join(table.ROWS)}, separated by commas (default: all)")
+    parser.add_argument(
+        "--baselines",
+        default=",".join(table.BASELINES),
+        metavar="NAMES",
+        help="what to compare with; limits are the targets that need no other system (default: %(default)s)",
+    )
     parser.add_argument("--new", type=Path, metavar="PATH", help="use this executable instead of building the checkout")
-    parser.add_argument("--old", type=Path, metavar="PATH", help="use this executable instead of building the release")
+    parser.add_argument("--old", type=Path, metavar="PATH", help="use this executable instead of building 0.1.0")
+    parser.add_argument("--previous", type=Path, metavar="PATH", help="use this executable instead of building 0.2.0")
     parser.add_argument("--dir", type=Path, default=Path("/var/tmp"), help="where the data goes (default: /var/tmp)")
     parser.add_argument(
         "--json",
@@ -41,27 +48,36 @@ def parse_options() -> argparse.Namespace:
     for row in options.rows:
         if row not in table.ROWS:
             parser.error(f"unknown row {row!r}; the rows are {', '.join(table.ROWS)}")
+    options.baselines = options.baselines.split(",")
+    for name in options.baselines:
+        if name not in table.BASELINES:
+            parser.error(f"unknown baseline {name!r}; the baselines are {', '.join(table.BASELINES)}")
+    if not table.select(options.rows, options.baselines):
+        parser.error("none of these rows has one of these baselines")
     if options.rounds < 1:
         parser.error("--rounds must be at least 1")
     if not 1 <= options.seconds <= 120:
         parser.error("--seconds must be from 1 to 120")
-    for given in (options.new, options.old):
+    for given in (options.new, options.old, options.previous):
         if given and not (given.is_file() and os.access(given, os.X_OK)):
             parser.error(f"{given} is not an executable")
     return options
 
 
-def provide(script: str) -> Path:
+def provide(script: str, *arguments: str) -> Path:
     """Runs a script that fetches or builds an executable and prints its path."""
-    return ROOT / subprocess.run([ROOT / script], stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+    command = [str(ROOT / script), *arguments]
+    return ROOT / subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
 
 
 def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, Path]:
     executables: dict[str, Path] = {}
     if "etcd" in used:
         executables["etcd"] = provide("deploy/dev/etcd.sh")
-    if "old" in used:
-        executables["old"] = options.old.resolve() if options.old else provide("deploy/dev/release.sh")
+    for system, given in (("old", options.old), ("previous", options.previous)):
+        if system in used:
+            release = table.BASELINE_OF_SYSTEM[system]
+            executables[system] = given.resolve() if given else provide("deploy/dev/release.sh", release)
     if not options.new:
         subprocess.run([ROOT / "deploy/build.sh"], stdout=sys.stderr, check=True)
     executables["new"] = options.new.resolve() if options.new else ROOT / ".build/novation"
@@ -73,7 +89,7 @@ def compare(options: argparse.Namespace) -> None:
     options.json.parent.mkdir(parents=True, exist_ok=True)
     if options.json.is_dir() or not os.access(options.json.parent, os.W_OK):
         raise BenchError(f"cannot write {options.json}; choose another file with --json")
-    targets = [target for target in table.TARGETS if target.row in options.rows]
+    targets = table.select(options.rows, options.baselines)
     wanted = table.needed(targets)
     executables = find_executables(options, {system for _, system in wanted})
     session = Session(executables, options.dir.resolve(), options.seconds, wanted)
@@ -81,16 +97,17 @@ def compare(options: argparse.Namespace) -> None:
     for index in range(options.rounds):
         say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
         session.measure_round(index)
-    session.measure_network(FILLED, "new")
-    session.measure_private_books()
+    for system in CURRENT:
+        session.measure_network(FILLED, system)
+        session.measure_private_books(system)
     say(f"measured in {time.monotonic() - began:.0f} s")
 
     results = [table.judge(target, session.samples) for target in targets]
     cores = len(os.sched_getaffinity(0))
     summary = (
         f"{sum(result.is_met for result in results)} of {len(results)} targets met. "
-        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory is from one run. "
-        "The baseline is the release unless the row names another."
+        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory and private books are from one "
+        "run. The baseline is release 0.1.0 unless the row or column names another."
     )
     print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}\nSamples and reports: {options.json}")
     document = {

@@ -17,6 +17,8 @@ Report = dict[str, Any]
 # Rejections are cheaper than orders, so many of them would flatter a figure. A few are normal: a trade can fill a quote
 # before its cancellation arrives.
 REJECTED_SHARE_MAX: float = 0.05
+# The systems that have every feature.
+CURRENT: tuple[str, ...] = ("new", "previous")
 
 
 @dataclass(frozen=True)
@@ -26,6 +28,12 @@ class Phase:
     title: str
     arguments: str
     figures: dict[str, Callable[[Report], float]]
+    # Whether it measures the process of `novation bench` itself, and not a network.
+    is_in_process: bool = False
+
+    def runner(self, system: str) -> str:
+        """The system whose executable runs this phase."""
+        return system if self.is_in_process else "new"
 
 
 def load(key: str) -> Callable[[Report], float]:
@@ -69,6 +77,7 @@ FOUR: Network = Network(
                 "known": signatures("knownKeys"),
                 "unknown": signatures("unknownKeys"),
             },
+            is_in_process=True,
         ),
         Phase("local reads", "--only reads", {"reads": reads_per_core}),
         Phase("single actions", "--only single", {"single": load("transactionsPerSecond")}),
@@ -128,6 +137,7 @@ PROOFS: Phase = Phase(
         "bookProve": lambda report: float(report["books"][0]["proveSeconds"]),
         "bookMemory": lambda report: float(report["books"][0]["peakBytes"]) / 1e6,
     },
+    is_in_process=True,
 )
 BATCHES: Phase = Phase(
     "finality",
@@ -172,17 +182,19 @@ class Session:
 
     def measure_round(self, index: int) -> None:
         """Systems that are compared run close together. Every other round is reversed, so that drift favours none."""
+
+        def on(network: Network, *names: str) -> list[Callable[[], None]]:
+            return [partial(self.measure_network, network, system) for system in names]
+
         steps: list[Callable[[], None]] = [
-            partial(self.measure_network, FOUR, "old"),
-            partial(self.measure_network, FOUR, "new"),
+            *on(FOUR, "old", *CURRENT),
             self.measure_etcd,
-            partial(self.measure_network, CROWDED, "new"),
-            partial(self.measure_network, THIRTEEN, "old"),
-            partial(self.measure_network, THIRTEEN, "new"),
-            partial(self.measure_network, SEALED, "new"),
-            partial(self.measure_network, FALLBACK_OFF, "new"),
-            partial(self.measure_network, ALL_ON, "new"),
-            partial(self.measure_network, SEALING_OFF, "new"),
+            *on(CROWDED, *CURRENT),
+            *on(THIRTEEN, "old", *CURRENT),
+            *on(SEALED, *CURRENT),
+            *on(FALLBACK_OFF, "previous", "new"),
+            *on(ALL_ON, "new"),
+            *on(SEALING_OFF, *CURRENT),
         ]
         for step in reversed(steps) if index % 2 else steps:
             step()
@@ -195,7 +207,8 @@ class Session:
         with systems.devnet(self.executables[system], self.directory, *network.options.split()) as directory:
             for phase in phases:
                 name = f"{system}, {network.title}, {phase.title}"
-                report = self.bench(name, report_faults, "--dir", str(directory), *phase.arguments.split())
+                words = ["--dir", str(directory), *phase.arguments.split()]
+                report = self.bench(name, phase.runner(system), report_faults, *words)
                 self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
 
     def measure_etcd(self) -> None:
@@ -203,26 +216,26 @@ class Session:
             return
         say("  etcd, 3 members")
         with systems.etcd(self.executables["etcd"], self.directory) as ports:
-            report = self.bench("etcd", load_faults, *(f"--etcd={port}" for port in ports))
+            report = self.bench("etcd", "new", load_faults, *(f"--etcd={port}" for port in ports))
         self.record("puts", "etcd", {"puts": report["transactionsPerSecond"]})
 
-    def measure_private_books(self) -> None:
+    def measure_private_books(self, system: str) -> None:
         """Once, since both phases repeat their measurements themselves."""
-        if any((name, "new") in self.wanted for name in PROOFS.figures):
-            say("  new, private books without a network")
-            self.measure_private(PROOFS)
-        if any((name, "new") in self.wanted for name in BATCHES.figures):
-            say("  new, orders beside a private book")
-            with systems.devnet(self.executables["new"], self.directory) as directory:
-                self.measure_private(BATCHES, "--dir", str(directory))
+        if any((name, system) in self.wanted for name in PROOFS.figures):
+            say(f"  {system}, private books without a network")
+            self.measure_private(PROOFS, system)
+        if any((name, system) in self.wanted for name in BATCHES.figures):
+            say(f"  {system}, orders beside a private book")
+            with systems.devnet(self.executables[system], self.directory) as directory:
+                self.measure_private(BATCHES, system, "--dir", str(directory))
 
-    def measure_private(self, phase: Phase, *arguments: str) -> None:
-        name = f"new, private books, {phase.title}"
-        report = self.bench(name, lambda report: report.get("warnings", []), *arguments, *phase.arguments.split())
-        self.record(phase.title, "new", {figure: read(report) for figure, read in phase.figures.items()})
+    def measure_private(self, phase: Phase, system: str, *arguments: str) -> None:
+        name, words = f"{system}, private books, {phase.title}", [*arguments, *phase.arguments.split()]
+        report = self.bench(name, phase.runner(system), lambda report: report.get("warnings", []), *words)
+        self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
 
-    def bench(self, name: str, faults: Callable[[Report], list[str]], *arguments: str) -> Report:
-        command = [str(self.executables["new"]), "bench", "--json", f"--seconds={self.seconds}", *arguments]
+    def bench(self, name: str, runner: str, faults: Callable[[Report], list[str]], *arguments: str) -> Report:
+        command = [str(self.executables[runner]), "bench", "--json", f"--seconds={self.seconds}", *arguments]
         report: Report = json.loads(systems.run(command, 900))
         self.reports.append({"run": name, "report": report})
         if elections := report.get("fallback", {}).get("elections"):

@@ -1,14 +1,19 @@
 """The speed targets, and the arithmetic that holds measurements against them."""
 
 import statistics
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 from typing import Literal
 
-# A figure and the system that it was measured on.
+# A figure and the system that it was measured on: "new", "old" (release 0.1.0), "previous" (release 0.2.0) or "etcd".
 Key = tuple[str, str]
 Samples = Mapping[Key, Sequence[float]]
+
+# "limits" are the targets that need no other system.
+BASELINE_OF_SYSTEM: dict[str, str] = {"old": "0.1.0", "etcd": "etcd", "new": "limits", "previous": "0.2.0"}
+BASELINES: tuple[str, ...] = tuple(BASELINE_OF_SYSTEM.values())
+NOISE: Fraction = Fraction(1, 10)
 
 
 @dataclass(frozen=True)
@@ -21,6 +26,18 @@ class Target:
     baseline: Key | None
     bound: Literal[">=", "<="]
     limit: Fraction
+
+    @property
+    def against(self) -> str:
+        """One of `BASELINES`."""
+        return BASELINE_OF_SYSTEM["new" if self.baseline is None else self.baseline[1]]
+
+
+def no_slower(row: str, title: str, figure: str, better: Literal["higher", "lower"] = "lower") -> Target:
+    """Within `NOISE` of the previous release."""
+    if better == "higher":
+        return Target(row, title, (figure, "new"), (figure, "previous"), ">=", 1 - NOISE)
+    return Target(row, title, (figure, "new"), (figure, "previous"), "<=", 1 + NOISE)
 
 
 def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
@@ -75,6 +92,32 @@ TARGETS: tuple[Target, ...] = (
     Target(
         "books", "p99 with batches against none, ms", ("p99Books", "new"), ("p99Quiet", "new"), "<=", Fraction(6, 5)
     ),
+    no_slower("single", "single-action transactions/s", "single", "higher"),
+    no_slower("batch", "actions/s, 64 a transaction", "batch", "higher"),
+    no_slower("held1000", "p50 at 1,000 tx/s, ms", "p50At1000"),
+    no_slower("held1000", "p99 at 1,000 tx/s, ms", "p99At1000"),
+    no_slower("held100", "p50 at 100 tx/s, ms", "p50At100"),
+    no_slower("held100", "cores used at 100 tx/s", "coresAt100"),
+    no_slower("validators13", "13 validators, p50 at 100 tx/s, ms", "p50Of13"),
+    no_slower("signatures", "signatures/s", "known", "higher"),
+    no_slower("signatures", "  with keys never seen before", "unknown", "higher"),
+    no_slower("reads", "local reads/s a core", "reads", "higher"),
+    no_slower("memory", "memory after 1.2 M actions, MB", "memory"),
+    no_slower("accounts", "tx/s with 200,000 accounts", "crowded", "higher"),
+    no_slower("sealed", "single-order envelopes/s", "sealedSingle", "higher"),
+    no_slower("sealed", "sealed actions/s, 64 an envelope", "sealedBatch", "higher"),
+    no_slower("sealed", "p50 of an idle sealed order, ms", "sealedIdle"),
+    no_slower("sealing", "tx/s with sealing off", "singleOff", "higher"),
+    no_slower("sealing", "  p50 at 1,000 tx/s, ms", "p50Off"),
+    no_slower("fallback", "tx/s with the fallback off", "singleNoFallback", "higher"),
+    no_slower("fallback", "  p50 at 1,000 tx/s, ms", "p50NoFallback"),
+    no_slower("fallback", "  p99 at 1,000 tx/s, ms", "p99NoFallback"),
+    no_slower("proofs", "verify 64 bits, in signatures", "verifyUnits"),
+    no_slower("proofs", "prove 64 bits, in signatures", "proveUnits"),
+    no_slower("proofs", "verify a book of 32 clients, s", "bookVerify"),
+    no_slower("proofs", "prove a book of 32 clients, s", "bookProve"),
+    no_slower("proofs", "  peak memory, MB", "bookMemory"),
+    no_slower("books", "p99 with private batches, ms", "p99Books"),
 )
 ROWS: tuple[str, ...] = tuple(dict.fromkeys(target.row for target in TARGETS))
 
@@ -98,6 +141,7 @@ class Result:
         return {
             "row": self.target.row,
             "title": self.target.title.strip(),
+            "against": self.target.against,
             "value": self.value,
             "baseline": self.baseline,
             "ratio": self.ratio,
@@ -105,6 +149,10 @@ class Result:
             "limit": float(self.target.limit),
             "isMet": self.is_met,
         }
+
+
+def select(rows: Collection[str], baselines: Collection[str]) -> list[Target]:
+    return [target for target in TARGETS if target.row in rows and target.against in baselines]
 
 
 def needed(targets: Iterable[Target]) -> set[Key]:
@@ -129,8 +177,18 @@ def number(value: float) -> str:
     return f"{value:,.0f}" if value >= 100 else f"{value:.2f}"
 
 
-def render(results: Iterable[Result]) -> str:
-    lines = [("figure", "new", "baseline", "ratio", "target", "")]
+def render(results: Sequence[Result]) -> str:
+    """The comparison with the previous release is a table of its own."""
+    previous = BASELINE_OF_SYSTEM["previous"]
+    parts = {
+        "baseline": [result for result in results if result.target.against != previous],
+        previous: [result for result in results if result.target.against == previous],
+    }
+    return "\n\n".join(render_part(part, heading) for heading, part in parts.items() if part)
+
+
+def render_part(results: Iterable[Result], baseline: str) -> str:
+    lines = [("figure", "new", baseline, "ratio", "target", "")]
     for result in results:
         target = result.target
         limit = str(target.limit) if target.limit.denominator <= 3 else f"{float(target.limit):g}"
