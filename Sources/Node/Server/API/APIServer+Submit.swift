@@ -21,9 +21,7 @@ extension APIServer {
   enum Wait: String { case final, accepted, queued, proven }
 
   /// Canonical bytes, or `{"transaction": "hex of them"}`. `screen` may refuse the transaction, given its length.
-  func submit(_ request: Request, screen: (TransactionInput, Int) async throws -> Void = { _, _ in }) async throws
-    -> Response
-  {
+  func submit(_ request: Request, screen: Listener.Screen) async throws -> Response {
     let wait = try wait(request)
     let timeout = try request.uri.queryParameters.timeout ?? Self.submitTimeout
     let bytes = try await transactionBytes(request)

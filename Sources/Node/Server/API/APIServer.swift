@@ -1,5 +1,4 @@
-// The HTTP API on the Unix socket, and its reads on the read-only listener: routes, their limits and where they go. What a
-// route answers stands in the files beside this one.
+// The HTTP servers on the Unix socket and the read-only listener, and their limits. Routes.swift lists what they serve.
 
 import APIModel
 import Clearing
@@ -54,7 +53,8 @@ struct APIServer: Sendable {
     let mode = UInt32(info.configuration.api.socketMode, radix: 8) ?? 0o660
     let groupName = info.configuration.api.socketGroup
     return Application(
-      router: router(gate), server: connectionRules(direct: DirectService(api: self, gate: gate, worker: worker)),
+      router: Listener(.socket, api: self).router(gate: gate),
+      server: connectionRules(direct: DirectService(api: self, gate: gate, worker: worker)),
       configuration: ApplicationConfiguration(
         address: .unixDomainSocket(path: socket.bindPath), serverName: Self.name,
         availableConnectionsDelegate: connectionsMax(share: 1)),
@@ -67,12 +67,13 @@ struct APIServer: Sendable {
       logger: quiet)
   }
 
-  /// The reads alone, on TCP; nil where the configuration asks for none.
+  /// The reads alone, on TCP; nil where the configuration asks for none. It gets a part of the limits, so that its clients
+  /// cannot starve those of the socket.
   func listener(group: MultiThreadedEventLoopGroup, serving: ServingSignal) -> (any Service)? {
     guard let address = SocketAddressText(info.configuration.api.listen) else { return nil }
     return tcpListener(
       "read-only listener", setting: "api.listen", at: address, group: group, serving: serving,
-      router: { listenerRouter() })
+      router: { Listener(.readOnly, api: self).router(gate: gate(share: 4)) })
   }
 
   /// A server with a quarter of `limits.connections`. `prepare` adds handlers to each connection.
@@ -110,123 +111,15 @@ struct APIServer: Sendable {
     chmod(path, mode)
   }
 
-  /// What the socket serves.
-  private func router(_ gate: RequestGate) -> Router<BasicRequestContext> {
-    let router = gatedRouter(gate)
-    addReads(to: router, streams: Int(limits.streams), survival: SurvivalRoute(self, restFactor: 0))
-    router.post("/v1/transactions") { request, _ in try await submit(request) }
-    router.post("/v1/margin/what-if") { request, _ in try await whatIf(request) }
-    router.post("/v1/records") { request, _ in try await RecordsRoute(api: self).answer(request) }
-    router.get("/v1/oracle/feeds") { _, _ in try await feedList() }
-    router.post("/v1/oracle/lines") { request, _ in try await feed(request) }
-    if info.genesis.market.network == "test" {
-      router.post("/v1/test/observations") { request, _ in try await observe(request) }
-    }
-    refuseOtherMethods(on: router)
-    return router
-  }
-
-  /// What the TCP listener serves: nothing that writes. Strangers get a part of the limits, so that they cannot starve
-  /// those at the socket.
-  func listenerRouter() -> Router<BasicRequestContext> {
-    let router = gatedRouter(gate(share: 4))
-    addReads(to: router, streams: Int(limits.streams) / 2, survival: SurvivalRoute(self, restFactor: 3))
-    let cache = DashboardCache()
-    router.get("/") { _, _ in try await dashboard(cache) }
-    refuseOtherMethods(on: router)
-    return router
-  }
-
   private func gate(share: Int64) -> RequestGate {
     RequestGate(
       concurrentMax: max(1, limits.concurrentRequests / share), perSecond: max(1, limits.requestsPerSecond / share))
   }
 
-  func gatedRouter(_ gate: RequestGate?) -> Router<BasicRequestContext> {
-    let router = Router(options: .autoGenerateHeadEndpoints)
-    router.middlewares.add(FrontMiddleware(gate: gate, metrics: metrics, log: log))
-    return router
-  }
-
-  func addReads(to router: Router<BasicRequestContext>, streams: Int, survival: SurvivalRoute) {
-    router.get("/healthz") { _, _ in APIResponse.text("{\"healthy\":true}\n") }
-    router.get("/readyz") { _, _ in try await ready() }
-    router.get("/metrics") { _, _ in try await metrics() }
-    router.get("/v1/status") { _, _ in APIResponse.json(try await status()) }
-    router.get("/v1/accounts/{id}") { request, context in try await account(request, context) }
-    let records: HistoryRoutes = HistoryRoutes(api: self)
-    router.get("/v1/accounts/{id}/orders") { request, context in try await records.orders(request, context) }
-    router.get("/v1/accounts/{id}/pnl") { request, context in try await records.profit(request, context) }
-    router.get("/v1/heights") { request, _ in try await records.height(request) }
-    router.get("/v1/accounts/{id}/greeks") { request, context in try await accountGreeks(request, context) }
-    router.get("/v1/accounts/{id}/survival") { request, context in try await survival.answer(request, context) }
-    router.get("/v1/instruments") { request, _ in try await instruments(request) }
-    router.get("/v1/instruments/{name}") { request, context in try await instrument(request, context) }
-    router.get("/v1/instruments/{name}/greeks") { request, context in try await instrumentGreeks(request, context) }
-    router.get("/v1/combos") { request, _ in try await combos(request) }
-    router.get("/v1/books/{name}") { request, context in try await book(request, context) }
-    router.get("/v1/books/{name}/orders") { request, context in try await bookOrders(request, context) }
-    router.get("/v1/trades/{name}") { request, context in try await trades(request, context) }
-    router.get("/v1/orders/{id}") { request, context in try await order(request, context) }
-    router.get("/v1/withdrawals") { request, _ in try await withdrawals(request) }
-    router.get("/v1/withdrawals/{number}") { request, context in try await withdrawal(request, context) }
-    router.get("/v1/parameters") { request, _ in try await parameters(request) }
-    router.get("/v1/listing-rules") { request, _ in try await listingRules(request) }
-    router.get("/v1/oracle") { request, _ in try await oracle(request) }
-    router.get("/v1/liquidations") { request, _ in try await liquidations(request) }
-    router.get("/v1/validators") { request, _ in try await validators(request) }
-    router.get("/v1/validators/refusal") { request, _ in try await refusal(request) }
-    router.get("/v1/keys") { request, _ in try await keys(request) }
-    router.get("/v1/sealing") { request, _ in try await sealing(request) }
-    let interchain: InterchainRoutes = InterchainRoutes(api: self)
-    router.get("/v1/links") { request, _ in try await interchain.links(request) }
-    router.get("/v1/links/{id}") { request, context in try await interchain.link(request, context) }
-    router.get("/v1/shards") { request, _ in try await interchain.shards(request) }
-    router.get("/v1/shards/{id}") { request, context in try await interchain.shard(request, context) }
-    let books: PrivateBookRoutes = PrivateBookRoutes(api: self)
-    router.get("/v1/private-books") { request, _ in try await books.list(request) }
-    router.get("/v1/private-books/{book}") { request, context in try await books.book(request, context) }
-    router.get("/v1/private-books/{book}/seats/{seat}") { request, context in try await books.seat(request, context) }
-    router.get("/v1/private-books/{book}/sheet") { request, context in try await books.sheet(request, context) }
-    router.get("/v1/reliability") { request, _ in try await reliability(request) }
-    router.get("/v1/tuning") { _, _ in try await tuning() }
-    router.get("/v1/reliability/{underlying}") { request, context in try await chainReliability(request, context) }
-    router.get("/v1/blocks") { request, _ in try await offLoop { try RawBlocksRoute(api: self).answer(request) } }
-    router.get("/v1/blocks/{height}") { request, context in try await block(request, context) }
-    router.get("/v1/transactions/{hash}") { request, context in try await transaction(request, context) }
-    router.get("/v1/certificates/{height}") { request, context in try await certificate(request, context) }
-    router.get("/v1/events") { request, _ in try await offLoop { try await events(request) } }
-    router.get("/v1/stream") { request, _ in try await stream(request, max: streams) }
-    router.get("/v1/genesis") { request, _ in try await genesis(request) }
-  }
-
-  /// Known paths answer 405 with the methods they do have, not 404 (RFC 9110, section 15.5.6).
-  func refuseOtherMethods(on router: Router<BasicRequestContext>) {
-    let methods: [HTTPTypes.HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete]
-    let paths = Dictionary(grouping: router.routes, by: { "\($0.path)" })
-    for known in paths.values {
-      guard let path = known.first?.path else { continue }
-      var allowed = known.map(\.method)
-      // The router makes one of each GET.
-      if allowed.contains(.get) { allowed.append(.head) }
-      let list = allowed.map(\.rawValue).sorted().joined(separator: ", ")
-      for method in methods where !allowed.contains(method) {
-        router.on(path, method: method) { request, _ -> Response in
-          var refusal = APIResponse.error(
-            APIError(
-              .methodNotAllowed, "methodNotAllowed", "\(request.uri.path.prefix(200)) takes \(list), not \(method)",
-              hint: "The paths are described in docs/openapi.yaml."))
-          refusal.headers[.allow] = list
-          return refusal
-        }
-      }
-    }
-  }
-
   /// Whether as many validators are connected as it takes to order anything.
   func isInQuorum() async throws -> Bool { try await host.readSpeculative { [host] in host.isInQuorum($0) } }
 
-  private func ready() async throws -> Response {
+  func ready() async throws -> Response {
     let obstacle: String? = try await host.readSpeculative { [host] replica in
       if replica.isBehind { return "this node is catching up" }
       guard host.isInQuorum(replica) else { return "too few validators are connected" }

@@ -19,6 +19,13 @@ struct ByteScanner {
     return true
   }
 
+  /// Consumes `text` if it comes next.
+  mutating func skip(bytes text: [UInt8]) -> Bool {
+    guard bytes[position...].starts(with: text) else { return false }
+    position += text.count
+    return true
+  }
+
   /// Consumes `token` and the JSON white space after it.
   mutating func skip(token: StaticString) -> Bool {
     guard skip(token) else { return false }

@@ -16,16 +16,31 @@ enum DirectRoute {
     case order(OrderID)
   }
 
-  static let transactionsPath: String = "/v1/transactions"
-  static let accountPath: String = "/v1/accounts/{id}"
-  static let orderPath: String = "/v1/orders/{id}"
+  /// The path of a direct route, from its declaration.
+  private final class Target: Sendable {
+    static let submit: Target = Target(.submit)
+    static let account: Target = Target(.account)
+    static let order: Target = Target(.order)
+
+    let path: String
+    /// Up to the parameter, which ends the path.
+    let prefix: [UInt8]
+
+    init(_ direct: Route.Direct) {
+      guard let route = Route.all.first(where: { $0.direct == direct }) else {
+        preconditionFailure("no route is declared as direct: \(direct)")
+      }
+      path = route.path
+      prefix = Array(path.utf8.prefix { $0 != UInt8(ascii: "{") })
+    }
+  }
 
   /// The route's label in the metrics.
   var path: String {
     switch self {
-    case .submit: Self.transactionsPath
-    case .read(.account, _, _): Self.accountPath
-    case .read(.order, _, _): Self.orderPath
+    case .submit: Target.submit.path
+    case .read(.account, _, _): Target.account.path
+    case .read(.order, _, _): Target.order.path
     }
   }
 
@@ -49,7 +64,7 @@ enum DirectRoute {
       case .GET where length == nil: return Self.read(&target)
       case .POST:
         guard let size = length.flatMap({ Int($0) }), size <= min(bodyMax, TransactionCheck.bytesMax),
-          type == MediaType.bytes || type == MediaType.json, target.skip("/v1/transactions"),
+          type == MediaType.bytes || type == MediaType.json, target.skip(bytes: Target.submit.prefix),
           let query = Query(&target), query.consistency == nil
         else { return nil }
         return .submit(isJSON: type != MediaType.bytes, timeout: query.timeout ?? APIServer.submitTimeout)
@@ -62,9 +77,9 @@ enum DirectRoute {
 
   private static func read(_ target: inout ByteScanner) -> DirectRoute? {
     let resource: Resource? =
-      if target.skip("/v1/accounts/") {
+      if target.skip(bytes: Target.account.prefix) {
         target.account().map(Resource.account)
-      } else if target.skip("/v1/orders/") {
+      } else if target.skip(bytes: Target.order.prefix) {
         target.number().map(Resource.order)
       } else {
         nil

@@ -120,11 +120,11 @@ final class DirectService: @unchecked Sendable {
   ) {
     guard exchange.handler != nil else { return }
     let promise: EventLoopPromise<JSONReply> = host.loop.makePromise()
-    exchange.task = Task { [api] in
+    exchange.task = Task { [api, path = exchange.route.path] in
       do {
         promise.succeed(try await route(api))
       } catch {
-        promise.succeed(JSONReply(APIError(error, path: DirectRoute.transactionsPath, log: api.log)))
+        promise.succeed(JSONReply(APIError(error, path: path, log: api.log)))
       }
     }
     promise.futureResult.assumeIsolated().whenSuccess { [self] reply in respond(to: exchange, reply) }

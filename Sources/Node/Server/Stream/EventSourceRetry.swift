@@ -23,7 +23,7 @@ enum EventSourceRetry {
   /// The standard has an EventSource bypass caches, so it sends both fields. `Accept` alone is also sent by programs that
   /// act on the status.
   private static func isEventSource(_ request: Request) -> Bool {
-    request.method == .get && request.uri.path == "/v1/stream"
+    request.method == .get && Route.costs[request.uri.path] == .stream
       && HeaderList.names(in: request.headers[.accept]).contains(MediaType.eventStream)
       && HeaderList.names(in: request.headers[.cacheControl]).contains("no-cache")
   }

@@ -47,14 +47,8 @@ struct TradingListener: Sendable {
   }
 
   private func router() -> Router<BasicRequestContext> {
-    let router: Router<BasicRequestContext> = api.gatedRouter(nil)
-    router.middlewares.add(TradingMiddleware(clients: clients, log: api.log))
-    api.addReads(to: router, streams: Int(api.limits.streams) / 2, survival: SurvivalRoute(api, restFactor: 3))
-    router.post("/v1/transactions") { request, _ in try await api.submit(request, screen: screen) }
-    router.post("/v1/margin/what-if") { request, _ in try await api.whatIf(request) }
-    router.post("/v1/records") { request, _ in try await RecordsRoute(api: api).answer(request) }
-    api.refuseOtherMethods(on: router)
-    return router
+    Listener(.trading, api: api) { try await screen($0, size: $1) }
+      .router(gate: nil, trading: TradingMiddleware(clients: clients, log: api.log))
   }
 
   /// Refuses what must not enter the network from here. `size` is the transaction's length in bytes.

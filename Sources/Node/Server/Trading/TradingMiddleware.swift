@@ -48,14 +48,14 @@ final class TradingMiddleware: RouterMiddleware {
   private func serve(_ request: Request, _ context: Context, for client: IPAddress, _ next: Next) async throws
     -> Response
   {
-    let route: PublicRoute? = context.endpointPath.flatMap { PublicRoute.all[$0] }
+    let cost = context.endpointPath.flatMap { Route.costs[$0] }
     // Transactions have limits of their own, so that a client that has read too much can still cancel its orders.
-    try clients.admit(route == .transaction ? .transactions : .requests, for: client)
-    guard route != nil || context.endpointPath == nil else { throw APIError.operatorOnly("this route") }
+    try clients.admit(cost == .transaction ? .transactions : .requests, for: client)
+    guard cost != nil || context.endpointPath == nil else { throw APIError.operatorOnly("this route") }
     let pending: RemoteClients.Permit = try clients.acquire(
-      route == .transaction ? .pendingTransactions : .pendingReads, for: client)
+      cost == .transaction ? .pendingTransactions : .pendingReads, for: client)
     defer { withExtendedLifetime(pending) {} }
-    switch route {
+    switch cost {
     case .transaction: return try await Self.$client.withValue(client) { try await next(request, context) }
     case .read, nil: return try await read(request, context, for: client, next)
     case .scan: return try await scan(request, context, for: client, next)

@@ -24,11 +24,11 @@ import Testing
     }
   }
 
-  /// The routes stand in one file, one a line.
+  /// All routes are declared in one file.
   @Test func describesExactlyTheRoutesOfTheServer() throws {
-    let source = Package.text("Sources/Node/Server/API/APIServer.swift")
+    let source = Package.text("Sources/Node/Server/API/Routes.swift")
     try #require(!source.isEmpty)
-    let routes = Set(source.matches(of: /router\.(get|post)\("([^"]+)"\)/).map { "\($0.1) \($0.2)" })
+    let routes = Set(source.matches(of: /Route\(\s*\.(\w+),\s*"([^"]+)"/).map { "\($0.1) \($0.2)" })
     let paths = api.document["paths"]
     let described = Set(paths.keys.flatMap { path in paths[path].keys.map { "\($0) \(path)" } })
     #expect(described.subtracting(routes) == [], "described, and not served")
