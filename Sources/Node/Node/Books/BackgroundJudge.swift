@@ -2,7 +2,6 @@
 // is known, never what it is.
 
 public import Books
-import CoreMetrics
 import Glibc
 public import Logging
 import Platform

@@ -3,7 +3,6 @@
 
 import APIModel
 import Clearing
-import CoreMetrics
 import Execution
 import NIOCore
 import Platform
@@ -20,13 +19,13 @@ final class EnvelopeClients {
   }
 
   private let clients: WaitingClients<Client>
-  private let latency: CoreMetrics.Timer
+  private let latency: Histogram
   /// The tickets of the clients that wait only for the admission, by transaction.
   private var awaitingQueue: [Digest: Set<UInt64>] = [:]
   /// Answers that `sendAnswers` has yet to hand out.
   private var answers: [(client: Client, outcome: SubmitOutcome)] = []
 
-  init(loop: any EventLoop, latency: CoreMetrics.Timer) {
+  init(loop: any EventLoop, latency: Histogram) {
     self.latency = latency
     clients = WaitingClients(loop: loop) { $0.answer(.unknown) }
   }

@@ -1,6 +1,5 @@
 // Connects the durability gate to the journal's thread.
 
-import CoreMetrics
 import NIOCore
 import Platform
 import Primitives
@@ -16,7 +15,7 @@ final class JournalDriver: @unchecked Sendable {
 
   private let writer: JournalWriter
   private let loop: any EventLoop
-  private let duration: CoreMetrics.Timer
+  private let duration: Histogram
   private let patience: LoopTimer
   private var patientSince: Instant?
   private var gate: DurabilityGate = DurabilityGate()
@@ -32,7 +31,7 @@ final class JournalDriver: @unchecked Sendable {
   var onTimed: (Instant) -> Void = { _ in }
   var onFailure: (any Error) -> Void = { _ in }
 
-  init(_ writer: JournalWriter, loop: any EventLoop, duration: CoreMetrics.Timer) {
+  init(_ writer: JournalWriter, loop: any EventLoop, duration: Histogram) {
     self.writer = writer
     self.loop = loop
     self.duration = duration

@@ -1,6 +1,5 @@
 // Hands the replica's commits to the ledger's thread.
 
-import CoreMetrics
 import Ledger
 import NIOCore
 import NIOPosix

@@ -5,7 +5,6 @@
 public import APIModel
 public import Clearing
 import Consensus
-import CoreMetrics
 public import Execution
 public import Gossip
 import Governance

@@ -1,6 +1,5 @@
 // Transactions that this node has taken, from their arrival to their answer, and the statistics about them.
 
-import CoreMetrics
 import Execution
 import NIOCore
 import Platform

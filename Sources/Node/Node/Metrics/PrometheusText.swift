@@ -28,8 +28,6 @@ public struct MetricFamily: Sendable {
 public struct MetricLabels: Sendable, Hashable {
   public let text: String
 
-  static let none = MetricLabels([])
-
   public init(_ pairs: [(String, String)]) {
     text = pairs.isEmpty ? "" : "{" + pairs.map { "\($0)=\"\(Self.escape($1))\"" }.joined(separator: ",") + "}"
   }

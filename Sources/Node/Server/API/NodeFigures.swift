@@ -275,7 +275,7 @@ extension APIServer {
       .counter("novation_log_lines_dropped_total", "Log lines that standard error did not accept, since start."),
       Double(ProcessLog.droppedLines))
     remoteClients?.render(into: &text)
-    metrics.registry.render(into: &text)
+    metrics.render(into: &text)
     let uptime = Double(Clock.monotonic - info.startedAt) / 1e9
     ProcessMetrics().render(uptimeSeconds: uptime, into: &text)
     text.add(

@@ -68,7 +68,7 @@ import Testing
 
     func metric(_ name: String) -> Int? {
       var text = PrometheusText()
-      metrics.registry.render(into: &text)
+      metrics.render(into: &text)
       let line = text.text.split(separator: "\n").first { $0.hasPrefix("novation_private_\(name) ") }
       return line?.split(separator: " ").last.flatMap { Int($0) }
     }
