@@ -99,7 +99,7 @@ struct ChainUnits {
 func distance(_ a: Double, _ b: Double) -> Double { abs(log(a / b)) }
 
 /// The upper of the two middle values; nil if there are none.
-func median(_ values: [Double]) -> Double? { values.isEmpty ? nil : values.sorted()[values.count / 2] }
+func median(_ values: [Double]) -> Double? { values.sorted(by: >).quantile(perMille: 500) }
 
 extension PriceUnit {
   var other: PriceUnit { self == .coin ? .usd : .coin }

@@ -112,13 +112,6 @@ public struct SimulationReport: Sendable {
   public func latency(perMille share: Int) -> Instant? { latencies.quantile(perMille: share) }
 }
 
-extension [Instant] {
-  /// Of ascending values, the one below which `share` thousandths lie; nil without any.
-  public func quantile(perMille share: Int) -> Instant? {
-    isEmpty ? nil : self[Swift.min(count - 1, count * share / 1000)]
-  }
-}
-
 extension SimulationOptions {
   /// The one command that runs this again, for options that a family made.
   public var command: String {

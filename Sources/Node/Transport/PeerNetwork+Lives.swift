@@ -111,7 +111,7 @@ extension PeerNetwork {
     case .taken(let standing):
       session.isTaken = true
       session.other.standing = standing
-      if let key = session.remoteKey { attempts[key] = nil }
+      if let key = session.remoteKey { backoffs[key] = nil }
       if let member { lives.taken(by: member) }
       judge()
       bringUp(session)

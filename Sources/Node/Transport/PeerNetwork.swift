@@ -113,11 +113,10 @@ public final class PeerNetwork: @unchecked Sendable {
   private var gate = HandshakeGate(at: Clock.monotonic)
   private var guests = [PeerSession?](repeating: nil, count: HandshakeGate.places)
   /// Dialling since the last session, by the key of the one who is dialled.
-  var attempts: [AgreementPublicKey: Int] = [:]
+  var backoffs: [AgreementPublicKey: Backoff] = [:]
   private var listener: (any NIOCore.Channel)?
   private var isListening = false
-  /// When the log last said that the listener cannot be bound.
-  private var bindFailureLoggedAt: Instant?
+  private var bindFailures: LogLimit = LogLimit(interval: Duration64.minute)
   private var overdue: Scheduled<Void>?
   private var isOverdue = false
   /// Whose sessions are on their way.
@@ -341,9 +340,7 @@ public final class PeerNetwork: @unchecked Sendable {
 
   private func retryListening(after error: any Error) {
     guard !isListening, !stopped else { return }
-    let now: Instant = Clock.monotonic
-    if bindFailureLoggedAt.map({ now - $0 >= Duration64.minute }) ?? true {
-      bindFailureLoggedAt = now
+    if bindFailures.allows(at: Clock.monotonic) {
       log.log(
         level: index == nil ? .notice : .error,
         "cannot bind the listen address; peers cannot connect to this node",
@@ -597,10 +594,8 @@ public final class PeerNetwork: @unchecked Sendable {
     guard !stopped, let peer = keys.firstIndex(of: key), isDialled(peer), !isConnected(peer),
       !dialling.contains(key), resting.insert(key).inserted
     else { return }
-    let attempt = min(attempts[key, default: 0] + 1, 6)
-    attempts[key] = attempt
-    let base = Int64(50) << Int64(attempt - 1)
-    let delay = full.remove(key) == nil ? min(base, 500) : Self.fullMilliseconds
+    let milliseconds = backoffs[key, default: Backoff()].next(in: 50...500)
+    let delay = full.remove(key) == nil ? milliseconds : Self.fullMilliseconds
     let chance = Int64(jitter.below(UInt64(delay / 4 + 1)))
     loop.scheduleTask(in: .milliseconds(delay + chance)) { [self] in
       resting.remove(key)

@@ -47,21 +47,21 @@ public struct AccountEvents: AsyncSequence, Sendable {
     /// The next event; nil once the task is cancelled.
     public mutating func next() async throws(NovationError) -> AccountEvent? {
       // Connections that break before they deliver anything share one deadline.
-      var backoff: Backoff?
+      var retries: Retries?
       while !Task.isCancelled {
         if let received: ServerSentEvent = try? await connection.next() {
-          backoff = nil
+          retries = nil
           if let event: AccountEvent = try take(received) { return event }
           continue
         }
-        var attempts: Backoff = backoff ?? Backoff(timeout: source.timeout)
+        var attempts: Retries = retries ?? Retries(timeout: source.timeout)
         do throws(NovationError) {
           guard await attempts.wait() else { throw .unreachable("the event stream keeps breaking") }
           connection = try await source.open(after: cursor, &attempts).makeAsyncIterator()
         } catch {
           if !Task.isCancelled { throw error }
         }
-        backoff = attempts
+        retries = attempts
       }
       return nil
     }
@@ -81,13 +81,13 @@ public struct AccountEvents: AsyncSequence, Sendable {
     let target: String
     let timeout: Duration
 
-    func open(after cursor: String, _ backoff: inout Backoff) async throws(NovationError) -> Connection {
+    func open(after cursor: String, _ retries: inout Retries) async throws(NovationError) -> Connection {
       while true {
         let failure: NovationError
         var isTemporary: Bool = true
         do throws(ClientError) {
           switch try await client.events(
-            target, after: cursor, withPositions: true, timeout: .seconds(backoff.secondsLeft))
+            target, after: cursor, withPositions: true, timeout: .seconds(retries.secondsLeft))
           {
           case .events(let connection): return connection
           case .refused(let reply):
@@ -97,7 +97,7 @@ public struct AccountEvents: AsyncSequence, Sendable {
         } catch {
           failure = NovationError(reading: error)
         }
-        guard isTemporary, await backoff.wait() else { throw failure }
+        guard isTemporary, await retries.wait() else { throw failure }
       }
     }
   }
@@ -125,7 +125,7 @@ extension NodeClient {
     // A fixed start lets even the first connection break without a gap.
     let start: String
     if let cursor { start = cursor } else { start = String(try await height()) }
-    var backoff: Backoff = Backoff(timeout: timeout)
-    return AccountEvents(source: source, connection: try await source.open(after: start, &backoff), cursor: start)
+    var retries = Retries(timeout: timeout)
+    return AccountEvents(source: source, connection: try await source.open(after: start, &retries), cursor: start)
   }
 }

@@ -16,12 +16,12 @@ extension NodeClient {
   /// arrived, every failure but `rejected` is `outcomeUnknown`, also when the task is cancelled.
   @discardableResult
   public func send(_ transaction: SignedTransaction, withProof: Bool = false) async throws(NovationError) -> Receipt {
-    var backoff: Backoff = Backoff(timeout: timeout)
+    var retries = Retries(timeout: timeout)
     var doubt: NovationError?
     while true {
       let submission: NodeAPI.Submission = await api.submit(
         transaction.bytes, hash: transaction.digest, wait: withProof ? .proven : .final,
-        timeoutSeconds: backoff.secondsLeft)
+        timeoutSeconds: retries.secondsLeft)
       // Only a repeated client id is answered with the receipt of another transaction.
       guard transaction.hasClientID || submission.receipt["transaction"]?.string == transaction.hash else {
         throw .outcomeUnknown(transaction: transaction.hash, reason: "the node sent another transaction's receipt")
@@ -35,7 +35,7 @@ extension NodeClient {
         case .refused(let code, _) where !Self.temporaryCodes.contains(code): throw doubt ?? error
         default: break
         }
-        guard await backoff.wait() else { throw doubt ?? error }
+        guard await retries.wait() else { throw doubt ?? error }
       }
     }
   }

@@ -68,7 +68,7 @@ import Testing
     let finite = run.latencies.compactMap(\.self)
     let observed = LatencyDistribution(finite: finite, infinite: run.latencies.count - finite.count)
     for perMille in [500, 900] {
-      let expected = Double(try #require(observed.quantile(Double(perMille) / 1_000)))
+      let expected = Double(try #require(observed.quantile(perMille: perMille)))
       let error = Double(try #require(predicted.quantile(perMille: perMille))) / expected - 1
       #expect(abs(error) <= 0.2, "quantile \(perMille): observed \(expected / 1e6) ms, error \(error)")
     }

@@ -10,7 +10,7 @@ public struct PredictedLatency: Sendable, Equatable {
   /// Nanoseconds; nil stands for infinity.
   public var median: Instant? { quantile(perMille: 500) }
   public var p90: Instant? { quantile(perMille: 900) }
-  public func quantile(perMille: Int) -> Instant? { draws.quantile(Double(perMille) / 1_000) }
+  public func quantile(perMille: Int) -> Instant? { draws.quantile(perMille: perMille) }
 
   /// DSR(T) in millionths, for a deadline in nanoseconds.
   public func share(within deadline: Instant) -> Int64 {

@@ -97,6 +97,6 @@ extension [Instant] {
   /// The `rank`-th smallest, counted from one; infinite if there are fewer.
   func smallest(_ rank: Int) -> Instant { rank <= count ? Swift.min(sorted()[rank - 1], never) : never }
 
-  /// Zero if there are none.
-  func percentile(_ percent: Int) -> Instant { isEmpty ? 0 : sorted()[count * percent / 100] }
+  /// Ranked from the longest, so that it is the longer of two middle values. Zero if there are none.
+  func percentile(_ percent: Int) -> Instant { sorted(by: >).quantile(perMille: 1_000 - 10 * percent) ?? 0 }
 }

@@ -80,8 +80,9 @@ public struct PredictionErrors: Sendable, Equatable {
       }
       comparisons.append(
         Comparison(
-          endedAt: end, probes: probes.count, median: Pair(predicted: minute.median, observed: probes.quantile(0.5)),
-          p90: Pair(predicted: minute.p90, observed: probes.quantile(0.9))))
+          endedAt: end, probes: probes.count,
+          median: Pair(predicted: minute.median, observed: probes.quantile(perMille: 500)),
+          p90: Pair(predicted: minute.p90, observed: probes.quantile(perMille: 900))))
       if comparisons.count > Self.comparisonsMax { comparisons.removeFirst() }
     }
   }

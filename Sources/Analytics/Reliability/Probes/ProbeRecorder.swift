@@ -72,7 +72,8 @@ public struct ProbeRecorder: Sendable {
 
   /// The median of the finite latencies in the last hour of the log.
   var usualLatency: Int64? {
-    LatencyDistribution(finite: log.seconds.suffix(3_600).compactMap { log[$0]?.latency }, infinite: 0).quantile(0.5)
+    LatencyDistribution(finite: log.seconds.suffix(3_600).compactMap { log[$0]?.latency }, infinite: 0).quantile(
+      perMille: 500)
   }
 
   func result(at steadySecond: Int64) -> ProbeResult? { log[steadySecond + skew] }

@@ -100,11 +100,9 @@ public struct LatencyDistribution: Equatable, Sendable {
 
   public var count: Int { finite.count + infinite }
 
-  /// The nearest-rank quantile for a fraction from 0 to 1. Nil if it is infinite, or if there are no samples.
-  public func quantile(_ fraction: Double) -> Int64? {
-    guard (0...1).contains(fraction) else { return nil }
-    // The small amount keeps a product such as 0.07 × 100 from rounding up to the next rank.
-    let rank: Int = max(Int((fraction * Double(count) - 1e-9).rounded(.up)), 1)
+  /// The nearest-rank quantile. Nil if it is infinite, or if there are no samples.
+  public func quantile(perMille: Int) -> Int64? {
+    let rank = nearestRank(perMille: perMille, of: count)
     return rank <= finite.count ? finite[rank - 1] : nil
   }
 }

@@ -58,8 +58,8 @@ struct StallDetector: Sendable {
     sampledAt = now
     if samples.count == Self.samplesMax { samples.removeFirst() }
     samples.append(min(latency, Self.limitRange.upperBound))
-    guard samples.count >= 3 else { return }
-    let wanted: Int64 = 3 * samples.sorted()[(samples.count - 1) / 2] + 50 * Duration64.millisecond
+    guard samples.count >= 3, let median = samples.sorted().quantile(perMille: 500) else { return }
+    let wanted: Int64 = 3 * median + 50 * Duration64.millisecond
     limit = min(max(wanted, Self.limitRange.lowerBound), Self.limitRange.upperBound)
   }
 }

@@ -1,5 +1,7 @@
 // Latencies of one measurement, in nanoseconds.
 
+import Primitives
+
 struct LatencySamples: Sendable {
   private(set) var values: [Int64] = []
   private var isSorted = true
@@ -13,13 +15,11 @@ struct LatencySamples: Sendable {
 
   /// The smallest value that so many of a thousand are not above; nil without values.
   mutating func percentile(_ perMille: Int) -> Int64? {
-    guard !values.isEmpty else { return nil }
     if !isSorted {
       values.sort()
       isSorted = true
     }
-    let rank = (values.count * perMille + 999) / 1000
-    return values[min(max(rank, 1), values.count) - 1]
+    return values.quantile(perMille: perMille)
   }
 }
 

@@ -49,7 +49,7 @@ public struct BookCost: Codable, Sendable {
     }
     return BookCost(
       clients: clients, rangeProofs: prover.jobCount, batchBytes: bytes.count,
-      verifySeconds: Double(times.sorted()[verifications / 2]) / Double(Duration64.second),
+      verifySeconds: Double(times.sorted().quantile(perMille: 500) ?? 0) / Double(Duration64.second),
       proveSeconds: Double(proving) / Double(Duration64.second), cores: ParallelProver.cores,
       peakBytes: ProcessFigures.ownPeakBytes)
   }

@@ -21,7 +21,7 @@ public struct RangeProofSpeed: Codable, Sendable {
   static func measure() throws(CommandFailure) -> RangeProofSpeed {
     var samples: [Sample] = []
     for _ in 0..<rounds { samples.append(try Sample()) }
-    func median(_ figure: (Sample) -> Double) -> Double { samples.map(figure).sorted()[rounds / 2] }
+    func median(_ figure: (Sample) -> Double) -> Double { samples.map(figure).sorted().quantile(perMille: 500) ?? 0 }
     return RangeProofSpeed(
       backend: Ed25519.backendName, unitMicroseconds: median { $0.unit / 1_000 },
       verifyUnits: median { $0.verify / $0.unit }, proveUnits: median { $0.prove / $0.unit })

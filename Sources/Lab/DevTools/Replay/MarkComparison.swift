@@ -56,8 +56,8 @@ struct MarkComparison: Sendable {
   private static func distribution(_ values: [Double], decimals: Double) -> ReplayReport.Distribution {
     let sorted = values.sorted()
     func rounded(_ value: Double) -> Double { (value * decimals).rounded() / decimals }
-    func at(_ permille: Int) -> Double { rounded(sorted[min(sorted.count - 1, sorted.count * permille / 1_000)]) }
+    func at(_ perMille: Int) -> Double { rounded(sorted.quantile(perMille: perMille) ?? 0) }
     let mean = values.reduce(0, +) / Double(max(1, values.count))
-    return .init(mean: rounded(mean), median: at(500), p99: at(990), max: rounded(sorted[sorted.count - 1]))
+    return .init(mean: rounded(mean), median: at(500), p99: at(990), max: at(1_000))
   }
 }

@@ -77,10 +77,7 @@ extension ReplaySession {
 
   private static func finality(_ latencies: [Int64]) -> ReplayReport.Finality {
     let sorted = latencies.sorted()
-    func at(_ permille: Int) -> Double? {
-      guard !sorted.isEmpty else { return nil }
-      return Double(sorted[min(sorted.count - 1, sorted.count * permille / 1_000)] / 1_000) / 1_000
-    }
+    func at(_ perMille: Int) -> Double? { sorted.quantile(perMille: perMille).map { Double($0 / 1_000) / 1_000 } }
     return .init(p50Milliseconds: at(500), p99Milliseconds: at(990), samples: sorted.count)
   }
 

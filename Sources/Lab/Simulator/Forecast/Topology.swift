@@ -71,11 +71,8 @@ public struct Topology: Sendable, Hashable {
     for (from, to) in unknownDistances { distances[Direction(from: from, to: to)] = median }
   }
 
-  /// Of all pairs, one way.
-  public var medianDistance: Instant? {
-    let times = distances.values.sorted()
-    return times.isEmpty ? nil : times[times.count / 2]
-  }
+  /// Of all pairs, one way; the longer of two middle values.
+  public var medianDistance: Instant? { distances.values.sorted(by: >).quantile(perMille: 500) }
 
   /// One more, as far from everybody, one way.
   public mutating func add(_ name: String, at distance: Instant) {

@@ -25,10 +25,6 @@ public struct LatencyWindow: Sendable {
     values.isEmpty ? nil : Int64(clamping: values.reduce(Int128(0)) { $0 + Int128($1) } / Int128(values.count))
   }
 
-  /// The value below which `permille` thousandths lie; nil when there is none yet.
-  public func percentile(_ permille: Int) -> Int64? {
-    guard !values.isEmpty else { return nil }
-    let sorted = values.sorted()
-    return sorted[min(sorted.count - 1, sorted.count * permille / 1000)]
-  }
+  /// Nil when there is no value yet.
+  public func percentile(_ perMille: Int) -> Int64? { values.sorted().quantile(perMille: perMille) }
 }

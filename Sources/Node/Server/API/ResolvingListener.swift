@@ -38,9 +38,9 @@ struct ResolvingListener: Service {
   }
 
   private func resolveServer(_ resolver: HostResolver) async throws -> any Service {
-    var loggedAt: Instant?
+    var warnings = LogLimit(interval: Duration64.minute)
+    var isFirstAttempt = true
     while true {
-      let isFirstAttempt: Bool = loggedAt == nil
       do {
         return makeServer(try await numericHost(resolver), isFirstAttempt ? serving : ServingSignal(servers: 1))
       } catch let error as HostLookupError {
@@ -48,8 +48,8 @@ struct ResolvingListener: Service {
           guard error.isTemporary else { throw NodeError("\(setting): \(error)") }
           serving.note()
         }
-        if loggedAt.map({ Clock.monotonic - $0 >= Duration64.minute }) ?? true {
-          loggedAt = Clock.monotonic
+        isFirstAttempt = false
+        if warnings.allows(at: Clock.monotonic) {
           log.warning("the \(name) is waiting for its address", metadata: ["reason": "\(error)"])
         }
       }

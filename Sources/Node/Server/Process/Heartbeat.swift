@@ -36,7 +36,6 @@ struct Heartbeat: Service {
   let serving: ServingSignal
   let halted: HaltSignal
   let log: Logger
-  private static let minute = Duration64.minute
 
   func run() async throws {
     await cancelWhenGracefulShutdown {
@@ -46,7 +45,7 @@ struct Heartbeat: Service {
       let ready: String = "READY=1" + (notifier.watchdogMicroseconds.map { "\nWATCHDOG_USEC=\($0)" } ?? "")
       var isReadySent: Bool = false
       let interval = min((notifier.watchdogMicroseconds ?? .max) / 3, 2_000_000)
-      var saidAt = Clock.monotonic
+      var statusLines = LogLimit(interval: Duration64.minute, start: Clock.monotonic)
       var shareLog: ShareLog = ShareLog()
       var sealingLog: SealingLog = SealingLog()
       var fallbackLog: FallbackLog = FallbackLog()
@@ -64,10 +63,7 @@ struct Heartbeat: Service {
         }
         if let vitality = try? await host.vitality() {
           notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line, isRepeated: true)
-          if Clock.monotonic - saidAt >= Self.minute {
-            saidAt = Clock.monotonic
-            log.info("\(vitality.line)")
-          }
+          if statusLines.allows(at: Clock.monotonic) { log.info("\(vitality.line)") }
         }
         trimmer.trimIfDue()
         do { try await Task.sleep(for: .microseconds(interval)) } catch { return }

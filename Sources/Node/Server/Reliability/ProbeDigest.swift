@@ -84,9 +84,9 @@ extension ReliabilityDocument.Outcomes {
 extension ReliabilityDocument.Quantiles {
   fileprivate init(_ latencies: LatencyDistribution) {
     self.init(
-      p50Milliseconds: latencies.quantile(0.5).map(milliseconds),
-      p90Milliseconds: latencies.quantile(0.9).map(milliseconds),
-      p99Milliseconds: latencies.quantile(0.99).map(milliseconds),
-      p999Milliseconds: latencies.quantile(0.999).map(milliseconds))
+      p50Milliseconds: latencies.quantile(perMille: 500).map(milliseconds),
+      p90Milliseconds: latencies.quantile(perMille: 900).map(milliseconds),
+      p99Milliseconds: latencies.quantile(perMille: 990).map(milliseconds),
+      p999Milliseconds: latencies.quantile(perMille: 999).map(milliseconds))
   }
 }

@@ -30,9 +30,7 @@ extension ReliabilityDocument.Share {
 extension ReliabilityDocument.Quantiles {
   init(_ values: [Int64]) {
     let sorted = values.sorted()
-    func quantile(_ permille: Int) -> Double? {
-      sorted.isEmpty ? nil : milliseconds(sorted[min(sorted.count - 1, sorted.count * permille / 1000)])
-    }
+    func quantile(_ perMille: Int) -> Double? { sorted.quantile(perMille: perMille).map(milliseconds) }
     self.init(
       p50Milliseconds: quantile(500), p90Milliseconds: quantile(900), p99Milliseconds: quantile(990),
       p999Milliseconds: quantile(999))

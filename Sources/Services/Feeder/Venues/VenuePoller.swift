@@ -65,7 +65,7 @@ struct VenuePoller: Sendable {
       guard !Task.isCancelled else { return }
       for (symbol, delivery) in result.deliveries { feeds.take(symbol, delivery, askedAt: askedAt) }
       if let fault = result.fault {
-        due = Clock.sinceBoot + backoff.wait(after: fault)
+        due = Clock.sinceBoot + fault.pause(&backoff)
         if fault.reason == .limited { connection.pausedUntil.withLock { $0 = max($0, due) } }
       } else {
         backoff.reset()

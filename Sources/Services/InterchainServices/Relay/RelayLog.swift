@@ -6,13 +6,11 @@ import Platform
 import Primitives
 
 struct RelayLog {
-  private static let summaryInterval: Int64 = 10 * Duration64.second
-
   private let log: Logger
   private var problems: ProblemLog
   private var known: Set<String> = []
   private var unreported: RelayTally = RelayTally()
-  private var nextSummary: Instant = 0
+  private var summaries: LogLimit = LogLimit(interval: 10 * Duration64.second)
 
   init(_ log: Logger, target: String) {
     var log: Logger = log
@@ -33,18 +31,20 @@ struct RelayLog {
       problems.note(subject, obstacle.map { .init(reason: "blocked (\($0.name))", detail: $0.message) }, now: now)
     }
     unreported.add(pass.tally)
-    if now >= nextSummary, summarise() { nextSummary = now + Self.summaryInterval }
+    if !counts.isEmpty, summaries.allows(at: now) { summarise() }
   }
 
-  /// Returns whether there was anything to report. Prices are left out, because they go every second.
-  @discardableResult mutating func summarise() -> Bool {
-    let counts: [String: Int] = [
+  mutating func summarise() {
+    guard !counts.isEmpty else { return }
+    log.info("relayed", metadata: counts.mapValues { "\($0)" })
+    unreported = RelayTally()
+  }
+
+  /// What there is to report. Prices are left out, because they go every second.
+  private var counts: [String: Int] {
+    [
       "packets": unreported.packets, "answers": unreported.answers, "messages": unreported.messages,
       "successions": unreported.successions,
     ].filter { $0.value > 0 }
-    guard !counts.isEmpty else { return false }
-    log.info("relayed", metadata: counts.mapValues { "\($0)" })
-    unreported = RelayTally()
-    return true
   }
 }

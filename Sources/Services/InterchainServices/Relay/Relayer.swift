@@ -66,7 +66,8 @@ public struct Relayer: Sendable {
     var journal: RelayLog = RelayLog(log, target: target.name)
     defer { journal.summarise() }
     var current: (any Courier)?
-    var (waits, retryPause): (Bool, Int64) = (false, retryPauses.lowerBound)
+    var waits = false
+    var backoff = Backoff()
     while !Task.isCancelled {
       let began: Instant = Clock.monotonic
       var pause: Int64 = 0
@@ -74,7 +75,8 @@ public struct Relayer: Sendable {
         if current == nil { current = try await courier(from: source, to: target) }
         guard let pass: RelayPass = try await current?.pass(waits: waits) else { return }
         journal.note(pass)
-        (waits, retryPause) = (!pass.hasBacklog, retryPauses.lowerBound)
+        waits = !pass.hasBacklog
+        backoff.reset()
         if pass.tally.transactions == 0 { pause = began + idleInterval - Clock.monotonic }
       } catch {
         guard !Task.isCancelled else { return }
@@ -82,7 +84,7 @@ public struct Relayer: Sendable {
         journal.note(error)
         // The node may come back with another genesis.
         current = nil
-        (pause, retryPause) = (retryPause, min(2 * retryPause, retryPauses.upperBound))
+        pause = backoff.next(in: retryPauses)
       }
       notifier.send("WATCHDOG=1", isRepeated: true)
       if pause > 0 { try? await Task.sleep(for: .nanoseconds(pause)) }

@@ -24,7 +24,7 @@ public final class HostResolver: @unchecked Sendable {
     var startedAt: Instant = 0
     var isInFlight: Bool = false
     var waiters: [UInt64: Waiter] = [:]
-    var warnedAt: Instant?
+    var warnings: LogLimit = LogLimit(interval: HostResolver.warningInterval)
   }
 
   private struct Waiter {
@@ -149,9 +149,7 @@ public final class HostResolver: @unchecked Sendable {
 
   /// The caller gets addresses in this case, so nobody else would report the failure.
   private func warnOfOldAnswer(_ failure: HostLookupError, _ entry: inout Entry) {
-    let now: Instant = Clock.monotonic
-    if let warnedAt = entry.warnedAt, now - warnedAt < Self.warningInterval { return }
-    entry.warnedAt = now
+    guard entry.warnings.allows(at: Clock.monotonic) else { return }
     log.warning(
       "name lookup failed; using the last known address",
       metadata: ["host": "\(failure.host)", "reason": "\(failure.cause)"])

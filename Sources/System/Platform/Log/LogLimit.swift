@@ -1,22 +1,30 @@
-// Rate limit for log lines that outside input can cause.
+// Rate limit for log lines that repeat, or that outside input can cause.
 
 public import Primitives
 
-/// Lets one line a second through, and counts the others: whoever is outside must not be able to fill the log.
-public struct LogLimit {
+/// Lets one line through in each interval, and counts the others.
+public struct LogLimit: Sendable {
+  private let interval: Instant
   private var last: Instant?
-  private var unsaid = 0
+  private var suppressed: Int = 0
 
-  /// Nil where the line is one too many; else how many were left out before it.
+  /// - Parameter start: if given, the first line waits for one interval from then.
+  public init(interval: Instant = Duration64.second, start: Instant? = nil) {
+    self.interval = interval
+    last = start
+  }
+
+  /// Nil if the line is to be suppressed; otherwise the number of lines suppressed before it.
   public mutating func next(at now: Instant) -> Int? {
-    if let last, now - last < Duration64.second {
-      unsaid += 1
+    if let last, now - last < interval {
+      suppressed += 1
       return nil
     }
     last = now
-    defer { unsaid = 0 }
-    return unsaid
+    defer { suppressed = 0 }
+    return suppressed
   }
 
-  public init() {}
+  /// Whether the line is to be written, for callers that do not report the suppressed ones.
+  public mutating func allows(at now: Instant) -> Bool { next(at: now) != nil }
 }

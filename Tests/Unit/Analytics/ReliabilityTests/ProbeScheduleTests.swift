@@ -34,7 +34,7 @@ import Testing
       try model.run(seconds: 1_020)
       let share = try share(model, last: 1_000)
       #expect((0.89...0.915).contains(share), "phase \(phase) ms")
-      #expect(model.sent.isEmpty && model.log.window(last: 1_000).latencies.quantile(0.5) == 4 * Self.ms)
+      #expect(model.sent.isEmpty && model.log.window(last: 1_000).latencies.quantile(perMille: 500) == 4 * Self.ms)
     }
   }
 

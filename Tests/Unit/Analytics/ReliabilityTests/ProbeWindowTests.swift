@@ -66,8 +66,8 @@ import Testing
     let failures = [ProbeOutcome.refused, .missed, .unfinished, .down, .pending].map { ProbeResult($0) }
     let successes = (1...95).map { ProbeResult(.measured, latency: $0 * Self.ms) }
     let latencies = ProbeLog(first: Self.start, results: failures + successes).window(last: 3_600).latencies
-    #expect([0, 0.07, 0.5, 0.95].map(latencies.quantile) == [1, 7, 50, 95].map { $0 * Self.ms })
-    #expect([0.96, 1, 2, .nan].allSatisfy { latencies.quantile($0) == nil } && latencies.count == 100)
+    #expect([0, 70, 500, 950].map(latencies.quantile) == [1, 7, 50, 95].map { $0 * Self.ms })
+    #expect([960, 1_000, 2_000].allSatisfy { latencies.quantile(perMille: $0) == nil } && latencies.count == 100)
   }
 
   @Test func aFailedProbeLastsUntilALaterOneIsFinal() {

@@ -78,7 +78,7 @@ import Feeder
     var backoff = Backoff()
     func waits(_ fault: SourceFault, _ count: Int) -> [Int64] {
       backoff.reset()
-      return (0..<count).map { _ in backoff.wait(after: fault) / Duration64.second }
+      return (0..<count).map { _ in fault.pause(&backoff) / Duration64.second }
     }
     #expect(waits(SourceFault(.timeout, ""), 100).prefix(5) == [1, 2, 4, 8, 8])
     #expect(waits(SourceFault(.limited, ""), 6) == [5, 10, 20, 40, 60, 60])

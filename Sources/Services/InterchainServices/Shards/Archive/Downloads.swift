@@ -39,7 +39,7 @@ final class Downloads: Sendable {
           self?.jobs.withLock { $0[item] = .ended(failure) }
         })
     }
-    var pause: Instant = Duration64.millisecond
+    var backoff = Backoff()
     while true {
       if case .ended(let failure) = jobs.withLock({ $0[item] }) {
         jobs.withLock { $0[item] = nil }
@@ -47,8 +47,7 @@ final class Downloads: Sendable {
         return
       }
       guard Clock.monotonic < deadline else { throw StillDownloading(item: item) }
-      try await Task.sleep(nanoseconds: UInt64(pause))
-      pause = min(2 * pause, 50 * Duration64.millisecond)
+      try await Task.sleep(nanoseconds: UInt64(backoff.next(in: Duration64.millisecond...50 * Duration64.millisecond)))
     }
   }
 }

@@ -26,7 +26,7 @@ final class ShardSession {
   private(set) var payouts: PayoutTree?
 
   private var problems: ProblemLog
-  private var pauses: [String: (length: Instant, until: Instant)] = [:]
+  private var pauses: [String: (backoff: Backoff, until: Instant)] = [:]
   private var nextAudit: Instant = 0
   private var audits: Int = 0
   private var hasGap: Bool = false
@@ -57,8 +57,9 @@ final class ShardSession {
       problems.note(subject, ProblemLog.Problem(reason: download.description, detail: "waiting"), now: Clock.monotonic)
     } catch {
       guard !Task.isCancelled else { return }
-      let length: Instant = min(pauses[subject].map { 2 * $0.length } ?? interval / 2, 4 * interval)
-      pauses[subject] = (length, Clock.monotonic + length)
+      var backoff = pauses[subject]?.backoff ?? Backoff()
+      let length = backoff.next(in: interval / 2...4 * interval)
+      pauses[subject] = (backoff, Clock.monotonic + length)
       problems.note(subject, ProblemLog.Problem(error), now: Clock.monotonic)
     }
   }

@@ -26,7 +26,7 @@ package enum ReplayOutcome: Equatable, CustomStringConvertible {
 package final class ReplayRunner {
   private struct Attempt {
     let began: Instant = Clock.monotonic
-    var loggedAt: Instant = Clock.monotonic
+    var progressLines: LogLimit = LogLimit(interval: ReplayRunner.progressInterval, start: Clock.monotonic)
     var isExecuting: Bool = false
   }
 
@@ -60,9 +60,7 @@ package final class ReplayRunner {
     if let result { return result }
     if attempt == nil { try await start(id, accepted: accepted, history: history) }
     for event in process?.events() ?? [] { try handle(event, of: id, history: history) }
-    if let attempt, Clock.monotonic - attempt.loggedAt >= Self.progressInterval, !attempt.isExecuting {
-      logProgress("loading the state", of: id, history.log)
-    }
+    if attempt?.isExecuting == false { logProgress("loading the state", of: id, history.log) }
     return result
   }
 
@@ -82,9 +80,7 @@ package final class ReplayRunner {
     switch event {
     case .report(.progress(let done, let total)):
       attempt?.isExecuting = true
-      if done > 0, let attempt, Clock.monotonic - attempt.loggedAt >= Self.progressInterval {
-        logProgress("block \(done) of \(total)", of: id, history.log)
-      }
+      if done > 0 { logProgress("block \(done) of \(total)", of: id, history.log) }
     case .report(.valid): (result, attempt) = (.valid, nil)
     case .report(.invalid(let reason)): (result, attempt) = (.invalid(reason), nil)
     case .report(.needsVersion(let version)): (result, attempt) = (.needsVersion(version), nil)
@@ -103,7 +99,7 @@ package final class ReplayRunner {
   }
 
   private func logProgress(_ text: String, of id: CheckpointID, _ log: Logger) {
-    attempt?.loggedAt = Clock.monotonic
+    guard attempt?.progressLines.allows(at: Clock.monotonic) == true else { return }
     let seconds: Instant = (Clock.monotonic - (attempt?.began ?? 0)) / Duration64.second
     log.info("replaying checkpoint \(id.number): \(text)", metadata: ["seconds": "\(seconds)"])
   }

@@ -1,9 +1,12 @@
+import Platform
+import Primitives
+
 /// Growing pauses between the attempts of one call, up to a deadline.
-struct Backoff {
-  private static let pauseMax: Duration = .seconds(2)
+struct Retries {
+  private static let pauses: ClosedRange<Instant> = 100 * Duration64.millisecond...2 * Duration64.second
 
   private let deadline: ContinuousClock.Instant
-  private var pause: Duration = .milliseconds(100)
+  private var backoff: Backoff = Backoff()
 
   init(timeout: Duration) { deadline = .now + timeout }
 
@@ -12,8 +15,8 @@ struct Backoff {
 
   /// Waits before the next attempt. False if time is up or the task was cancelled.
   mutating func wait() async -> Bool {
+    let pause = Duration.nanoseconds(backoff.next(in: Self.pauses))
     guard ContinuousClock.now + pause < deadline, (try? await Task.sleep(for: pause)) != nil else { return false }
-    pause = min(pause * 2, Self.pauseMax)
     return true
   }
 }
