@@ -1,6 +1,7 @@
 // Private books as a part of the replicated state: their tables, and what happens for a request and at the end of a block.
 // The rules are in docs/spec/private-books.md.
 
+@_exported public import ChainModel
 public import Clearing
 public import Interchain
 public import Ledger

@@ -1,5 +1,6 @@
 // The output of `BlockExecutor` for one block.
 
+@_exported public import ChainModel
 public import Clearing
 public import Primitives
 public import SealQueue

@@ -1,5 +1,6 @@
 // What swaps, links and shards know of their own network beyond the clearing house.
 
+@_exported public import ChainModel
 public import Primitives
 public import Sodium
 

@@ -1,7 +1,7 @@
 // The part of a shard's terms that follows from its genesis (SHARD-1).
 
 public import Execution
-public import Shards
+import Shards
 
 extension ShardTerms {
   /// With the default periods and amounts. The shard has its genesis's name.

@@ -5,7 +5,7 @@ public import Consensus
 public import Execution
 import Ledger
 public import Primitives
-public import Shards
+import Shards
 public import Sodium
 import Wire
 

@@ -3,7 +3,7 @@
 import Consensus
 public import Execution
 public import Primitives
-public import Shards
+import Shards
 public import Sodium
 import Wire
 

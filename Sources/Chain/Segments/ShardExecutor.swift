@@ -7,7 +7,7 @@ import Gossip
 import Governance
 import Ledger
 import Primitives
-public import Shards
+import Shards
 public import Sodium
 import Wire
 

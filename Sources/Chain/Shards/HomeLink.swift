@@ -9,7 +9,7 @@ import Sodium
 import Threshold
 import Wire
 
-public struct HomeLink: StateTables {
+public struct HomeLink: StateTables, HomeReader {
   private var records: Table<SingletonKey, HomeRecord> = Table(id: ShardTable.home, since: 2)
   private var totals: Table<AccountKey, TotalRecord> = Table(id: ShardTable.sentHome, since: 2)
   private var pins: Table<SingletonKey, PeerPin> = Table(id: ShardTable.anchorPin, since: 2)

@@ -1,12 +1,13 @@
 // The anchor's side of the shard protocol (docs/spec/shards.md). It hands each request to the part that owns its
 // records, and moves each shard through its statuses. It executes nothing of a shard and trusts nothing that one says.
 
+@_exported public import ChainModel
 public import Clearing
 public import Interchain
 public import Ledger
 public import Primitives
 
-public struct ShardRegistry: StateTables {
+public struct ShardRegistry: StateTables, ShardReader {
   private var roster: ShardRoster = ShardRoster()
   private var bonds: ShardBonds = ShardBonds()
   private var queues: HomeQueues = HomeQueues()

@@ -18,7 +18,6 @@ extension Consensus {
   public var isAmnesiac: Bool { amnesia.isActive }
   /// No vote at or below this view but those already cast (CONS-10).
   public var voteFloor: View { floor }
-  public var lastFinalHeight: Height { lastFinal.height }
   public var lastFinalView: View { lastFinal.view }
   public var lastFinalHash: Digest { lastFinal.hash }
   public var lastStateFinalHeight: Height { head.height }

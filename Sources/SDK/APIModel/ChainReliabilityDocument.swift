@@ -1,6 +1,6 @@
 // `GET /v1/reliability/{underlying}`. The node and the offline verifier both build the document from the same records.
 
-public import Clearing
+public import ClearingModel
 public import Governance
 import Ledger
 public import Outage
@@ -23,16 +23,6 @@ public struct ReliabilityRecords {
   ) {
     (self.totals, self.index, self.gaps, self.history, self.addOn) = (totals, index, gaps, history, addOn)
     self.maximum = maximum
-  }
-
-  /// Nil under version 1, and before the underlying's first index round.
-  public init?(of underlying: UnderlyingID, in house: ClearingHouse) {
-    guard let index = house.tables.feeds[FeedKey(underlying)], let gaps = house.tables.outages.gaps(of: underlying),
-      let history = house.tables.outages.history(of: underlying), let addOn = house.tables.outages.addOn(of: underlying)
-    else { return nil }
-    self.init(
-      totals: house.statistics, index: index, gaps: gaps, history: history, addOn: addOn,
-      maximum: house.parameterRecord(.outageMostPpm))
   }
 
   /// No record holds the genesis time, so the current round is counted on from the index's. That is one round too many

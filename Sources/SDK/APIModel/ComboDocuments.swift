@@ -1,6 +1,6 @@
 // Combos as the API tells of them.
 
-public import Clearing
+public import ClearingModel
 public import Consensus
 public import Primitives
 

@@ -1,6 +1,6 @@
 // Withdrawals and rules of listing as documents.
 
-public import Clearing
+public import ClearingModel
 public import Primitives
 
 /// An open withdrawal: what whoever keeps the money needs to pay it.

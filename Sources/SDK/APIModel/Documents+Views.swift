@@ -1,8 +1,8 @@
 // From the engine's values to documents: units become decimal strings, numbers become names.
 
-public import Clearing
+public import ChainModel
+public import ClearingModel
 import Consensus
-public import Execution
 import FoundationEssentials
 import Platform
 import Pricing

@@ -1,6 +1,6 @@
 // Selects instruments by their terms, for the lists of instruments, orders and positions.
 
-public import Clearing
+public import ClearingModel
 public import Platform
 import Primitives
 

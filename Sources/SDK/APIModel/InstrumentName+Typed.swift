@@ -1,6 +1,6 @@
 // Resolves the names that people type against the underlyings of a network.
 
-public import Clearing
+public import ClearingModel
 public import Platform
 
 extension InstrumentName {

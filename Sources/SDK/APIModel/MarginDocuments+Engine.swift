@@ -1,6 +1,6 @@
 // Between the documents of margin and Greeks and the engine's values.
 
-public import Clearing
+public import ClearingModel
 import Pricing
 public import Primitives
 

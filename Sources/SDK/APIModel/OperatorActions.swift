@@ -1,6 +1,6 @@
 // Which actions belong to those who run the network. The trading listener refuses them.
 
-public import Clearing
+public import ClearingModel
 
 extension ActionTag {
   /// True for prices, and for the actions of validators, the custodian and the listing authority.

@@ -1,6 +1,6 @@
 // Builds the documents of certificates and solvency proofs.
 
-public import Clearing
+public import ClearingModel
 public import Consensus
 public import Ledger
 public import Primitives

@@ -1,6 +1,6 @@
 // What a trader can do about a refusal, where that is not plain from its reason.
 
-public import Clearing
+public import ClearingModel
 
 extension RejectionCode {
   /// Empty where nothing helps but another command.

@@ -1,6 +1,6 @@
 // Builds the documents of sealed orders from the state. The node and the offline verifier use the same records.
 
-public import Clearing
+import ClearingModel
 public import CommitteeKey
 public import Governance
 public import Primitives
@@ -79,12 +79,6 @@ public struct PendingEnvelope: Sendable {
     self.init(
       transaction: envelope.transaction, queuedHeight: envelope.queuedHeight, closedHeight: lock?.height,
       fee: envelope.fee)
-  }
-
-  /// Nil unless the envelope is queued or locked in this state.
-  public init?(_ transaction: Digest, in house: ClearingHouse) {
-    guard let envelope = house.queuedEnvelope(transaction) else { return nil }
-    self.init(envelope, lock: house.sealLock)
   }
 }
 

@@ -1,6 +1,6 @@
 // A trigger that has not fired, as the API shows it.
 
-public import Clearing
+public import ClearingModel
 import Primitives
 
 public struct TriggerDocument: Codable, Sendable {

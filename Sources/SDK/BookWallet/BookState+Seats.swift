@@ -1,6 +1,6 @@
 // Finding a seat in a book's records, with a sentence for each way in which that fails.
 
-public import Books
+public import ChainModel
 public import Client
 public import Platform
 public import Primitives

@@ -1,6 +1,6 @@
 // The client's side of a private book: it signs only what follows from its own records, and only after storing it.
 
-import Books
+import ChainModel
 public import Client
 public import Platform
 public import Primitives

@@ -1,6 +1,6 @@
 // The member's side of a private book: it makes offers, and records what clients have signed.
 
-public import Books
+public import ChainModel
 public import Client
 public import Platform
 public import Primitives

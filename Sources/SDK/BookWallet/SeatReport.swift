@@ -1,6 +1,6 @@
 // The result of checking a seat's record against the client's openings.
 
-public import Books
+public import ChainModel
 public import ZeroKnowledge
 
 public struct SeatReport: Sendable {

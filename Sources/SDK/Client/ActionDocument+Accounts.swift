@@ -1,6 +1,6 @@
 // Actions on sub-accounts and transfers of positions, as JSON.
 
-import Clearing
+import ClearingModel
 import Platform
 import Primitives
 

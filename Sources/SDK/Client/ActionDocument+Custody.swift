@@ -1,6 +1,6 @@
 // Actions on money elsewhere and on rules of listing, as JSON.
 
-import Clearing
+import ClearingModel
 import Platform
 import Primitives
 

@@ -1,6 +1,6 @@
 // A request for swaps, links, shards or private books, as JSON.
 
-import Clearing
+import ClearingModel
 import Platform
 import Primitives
 

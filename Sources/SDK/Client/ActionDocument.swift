@@ -1,6 +1,6 @@
 // Actions as people and programs write them: the JSON that `novation submit` signs.
 
-public import Clearing
+public import ClearingModel
 public import Platform
 import Primitives
 import Wire

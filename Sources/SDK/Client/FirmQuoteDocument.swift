@@ -1,7 +1,7 @@
 // A firm quote as a maker gives it to a taker: a JSON document whose `bytes` count, and say everything else again.
 
 public import APIModel
-public import Clearing
+public import ClearingModel
 public import Platform
 import Primitives
 import Sodium

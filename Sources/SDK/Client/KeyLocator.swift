@@ -1,6 +1,6 @@
 // Which key file a person means by "alice", "keys/alice.key" or "credential:trader", and whose account a name is.
 
-import Clearing
+import ClearingModel
 public import Platform
 public import Primitives
 

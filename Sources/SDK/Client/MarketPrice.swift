@@ -1,7 +1,7 @@
 // What a market order is: an immediate one, a little worse than the best price of the other side. So a thin book costs no
 // more than was allowed.
 
-public import Clearing
+public import ClearingModel
 public import Platform
 public import Primitives
 

@@ -1,7 +1,7 @@
 // What a client knows of a network from elsewhere, and the checks that this allows on a node that it does not trust.
 
-import Clearing
-import Execution
+import ChainModel
+import ClearingModel
 public import Platform
 public import Primitives
 import Sodium

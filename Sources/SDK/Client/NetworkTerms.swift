@@ -1,8 +1,8 @@
 // What one needs to know of a network to sign for it, and what a signed command looks like.
 
 import APIModel
-public import Clearing
-import Execution
+import ChainModel
+public import ClearingModel
 import Glibc
 public import Platform
 public import Primitives

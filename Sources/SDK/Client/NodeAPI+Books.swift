@@ -1,9 +1,8 @@
 // What the wallets of a private book's member and clients ask of a node.
 
 import APIModel
-public import Books
-import Clearing
-import Interchain
+public import ChainModel
+import ClearingModel
 public import Platform
 public import Primitives
 import Threshold

@@ -1,9 +1,9 @@
 // What relayers and shard services ask of a node: records, raw blocks, and the execution of a request.
 
 public import APIModel
-public import Clearing
+public import ChainModel
+public import ClearingModel
 import Consensus
-public import Interchain
 public import Platform
 public import Primitives
 public import Sodium

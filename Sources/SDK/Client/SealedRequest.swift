@@ -1,7 +1,7 @@
 // SEAL-2: actions that leave this process only in an envelope. Nothing here can send them in plain text.
 
-public import Clearing
-import Execution
+import ChainModel
+public import ClearingModel
 public import Platform
 public import Primitives
 public import Sodium

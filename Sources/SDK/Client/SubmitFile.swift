@@ -1,6 +1,6 @@
 // Tells apart the forms of the file that `novation submit` reads.
 
-public import Clearing
+public import ClearingModel
 public import Platform
 import Primitives
 import Wire

@@ -1,6 +1,6 @@
 // Triggers and linked orders as people and programs write them.
 
-public import Clearing
+public import ClearingModel
 import Platform
 import Primitives
 

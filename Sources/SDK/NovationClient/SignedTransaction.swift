@@ -1,5 +1,5 @@
-import Clearing
-import Execution
+import ChainModel
+import ClearingModel
 import Primitives
 import Wire
 

@@ -1,4 +1,4 @@
-import Clearing
+import ClearingModel
 import Client
 public import NovationTypes
 import Platform

@@ -1,4 +1,4 @@
-import Clearing
+import ClearingModel
 import Platform
 import Primitives
 import Sodium

@@ -1,8 +1,8 @@
 // A printed certificate, verified: a header, the state after it, and the group's signature on both.
 
 import APIModel
+import ChainModel
 import Consensus
-import Execution
 import Platform
 import Primitives
 import Sodium

@@ -4,9 +4,9 @@
 // Trusted are a chain id and a group key. With the genesis of the chain as well, lists of single votes are checked
 // too, which no past holders of the group key can make (see docs/spec/proofs.md).
 
-import Clearing
+public import ChainModel
+import ClearingModel
 import Consensus
-public import Execution
 import FoundationEssentials
 import Ledger
 public import Platform

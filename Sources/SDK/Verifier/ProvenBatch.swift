@@ -2,8 +2,8 @@
 // member, `batch`, which holds the batch's bytes in hexadecimal.
 
 import APIModel
-import Books
-import Clearing
+import ChainModel
+import ClearingModel
 import Platform
 import Primitives
 import Sodium

@@ -1,7 +1,7 @@
 // A printed order or instrument, verified by its record.
 
 import APIModel
-import Clearing
+import ClearingModel
 import Consensus
 import Platform
 import Primitives
@@ -9,7 +9,7 @@ import Primitives
 extension ProofVerifier {
   func verifyOrder(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     let (certified, records) = try records(of: document, "order")
-    let (key, record) = try records.only(in: ClearingTables().orders, "order")
+    let (key, record): (OrderKey, OrderRecord) = try records.only(in: ClearingTable.orders, "order")
     return try report(
       .order, certified, records, document,
       expected: [
@@ -19,7 +19,7 @@ extension ProofVerifier {
 
   func verifyInstrument(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     let (certified, records) = try records(of: document, "instrument")
-    let (id, record) = try records.only(in: ClearingTables().instruments, "instrument")
+    let (id, record): (InstrumentID, InstrumentRecord) = try records.only(in: ClearingTable.instruments, "instrument")
     guard let view = InstrumentView(id, record, underlyings: try records.underlyings()) else {
       throw ProofFault("the record does not describe a valid instrument")
     }

@@ -1,8 +1,8 @@
 // Printed documents of a private book, a seat and a sheet, recomputed from their proven records.
 
 import APIModel
-import Books
-import Clearing
+import ChainModel
+import ClearingModel
 import Consensus
 import Platform
 import Primitives

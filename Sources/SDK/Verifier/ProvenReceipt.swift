@@ -1,9 +1,9 @@
 // A printed receipt, recomputed from the outcome that lies under the certified state root.
 
 import APIModel
-import Clearing
+import ChainModel
+import ClearingModel
 import Consensus
-import Execution
 import Ledger
 import Platform
 import Primitives
@@ -19,7 +19,7 @@ enum ProvenReceipt {
     let recordPath: StateProof = try CertifiedState.decode(inclusion, "recordPath", "state tree path")
     guard
       recordPath.verify(
-        root: certified.stateRoot, table: SystemTables().blocks.id, key: SystemKey().wireBytes,
+        root: certified.stateRoot, table: BlockRecord.table, key: SystemKey().wireBytes,
         value: record.wireBytes)
     else { throw ProofFault("proof.receipt.record is not under the certified state root") }
     guard record.height == certified.header.height else {

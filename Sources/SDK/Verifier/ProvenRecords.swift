@@ -1,8 +1,8 @@
 // Printed records with their paths in the state tree, verified, and what an account document must say by them.
 
 import APIModel
-import Clearing
-import Execution
+import ChainModel
+import ClearingModel
 import Ledger
 import Platform
 import Primitives
@@ -70,7 +70,7 @@ struct ProvenRecords {
 
   /// What the numbers of underlyings mean.
   func underlyings() throws(ProofFault) -> [UnderlyingTerms] {
-    guard let item = items.first(where: { $0.table == SystemTables().blocks.id }) else {
+    guard let item = items.first(where: { $0.table == BlockRecord.table }) else {
       throw ProofFault("the record of the block, which names the underlyings, is not in the proof")
     }
     let record: BlockRecord = try Self.decode(item.value, "the record of the block")
@@ -78,9 +78,9 @@ struct ProvenRecords {
   }
 
   /// The one record of a table among them, beside that of the block; refuses records of anything else.
-  func only<Key, Record>(in table: Table<Key, Record>, _ noun: String) throws(ProofFault) -> (Key, Record) {
-    let own = items.filter { $0.table != SystemTables().blocks.id }
-    guard own.count == 1, let item = own.first, item.table == table.id else {
+  func only<Key: TableKey, Record: TableRecord>(in table: TableID, _ noun: String) throws(ProofFault) -> (Key, Record) {
+    let own = items.filter { $0.table != BlockRecord.table }
+    guard own.count == 1, let item = own.first, item.table == table else {
       throw ProofFault("proof.records is not the record of one \(noun)")
     }
     return (try Self.decode(item.key, "the \(noun)'s key"), try Self.decode(item.value, "the \(noun)'s record"))
@@ -108,7 +108,6 @@ struct ProvenRecords {
 
   /// The fields of an account's document that its records determine. Refuses records of anything else.
   func expectedAccount(_ account: AccountID) throws(ProofFault) -> [String: JSONValue] {
-    let tables = ClearingTables()
     let underlyings = try underlyings()
     var own: AccountRecord?
     var positions: [(key: InstrumentID, document: JSONValue)] = []
@@ -118,26 +117,26 @@ struct ProvenRecords {
       let name = "proof.records.\(place)"
       let owner: AccountID
       switch item.table {
-      case tables.accounts.id:
+      case ClearingTable.accounts:
         let key: AccountKey = try Self.decode(item.key, name)
         owner = key.id
         own = try Self.decode(item.value, name)
-      case tables.positions.id:
+      case ClearingTable.positions:
         let key: PositionKey = try Self.decode(item.key, name)
         owner = key.account
         positions.append((key.instrument, Self.document(key, try Self.decode(item.value, name), underlyings)))
-      case tables.orders.id:
+      case ClearingTable.orders:
         let key: OrderKey = try Self.decode(item.key, name)
         let record: OrderRecord = try Self.decode(item.value, name)
         owner = record.account
         orders.append((key.id, .object(Self.order(key.id, record, underlyings))))
-      case tables.triggers.id:
+      case ClearingTable.triggers:
         let key: OrderKey = try Self.decode(item.key, name)
         let record: TriggerRecord = try Self.decode(item.value, name)
         owner = record.account
         let document = TriggerDocument(TriggerView(key.id, record), underlyings: underlyings)
         triggers.append((key.id, .object(JSONValue.members(of: document))))
-      case SystemTables().blocks.id, tables.solvency.id: continue
+      case BlockRecord.table, ClearingTable.solvency: continue
       default: throw ProofFault("\(name) is from table \(item.table.rawValue), which holds no account data")
       }
       guard owner == account else { throw ProofFault("\(name) belongs to another account") }
@@ -158,9 +157,8 @@ struct ProvenRecords {
 
   /// INV-20: the account's balance has to be in the sum of all that the house owes, by the printed path.
   func expectedSolvency(_ account: AccountID, _ printed: JSONValue) throws(ProofFault) -> JSONValue {
-    let tables = ClearingTables()
-    guard let sum = items.first(where: { $0.table == tables.solvency.id }),
-      let own = items.first(where: { $0.table == tables.accounts.id })
+    guard let sum = items.first(where: { $0.table == ClearingTable.solvency }),
+      let own = items.first(where: { $0.table == ClearingTable.accounts })
     else { throw ProofFault("the total liabilities record is not in the proof") }
     let record: SolvencyRecord = try Self.decode(sum.value, "the total liabilities record")
     let balance: AccountRecord = try Self.decode(own.value, "the account's record")

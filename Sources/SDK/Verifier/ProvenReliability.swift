@@ -1,7 +1,7 @@
 // A printed reliability record, recomputed from the proven records of its underlying (DSR-5 to DSR-8).
 
 import APIModel
-import Clearing
+import ClearingModel
 import Consensus
 import Governance
 import Ledger
@@ -30,9 +30,9 @@ extension ProofVerifier {
 
 extension ProvenRecords {
   fileprivate func reliability(of underlying: UnderlyingID) throws(ProofFault) -> ReliabilityRecords {
-    let (tables, key): (ClearingTables, UnderlyingKey) = (ClearingTables(), UnderlyingKey(underlying))
-    guard let totals: TotalsRecord = try record(in: tables.totals.id, SingletonKey()),
-      let index: FeedRecord = try record(in: tables.feeds.id, FeedKey(underlying)),
+    let key = UnderlyingKey(underlying)
+    guard let totals: TotalsRecord = try record(in: ClearingTable.totals, SingletonKey()),
+      let index: FeedRecord = try record(in: ClearingTable.feeds, FeedKey(underlying)),
       let gaps: GapRecord = try record(in: OutageTable.gaps, key),
       let history: GapHistoryRecord = try record(in: OutageTable.history, key),
       let addOn: AddOnRecord = try record(in: OutageTable.addOns, key)

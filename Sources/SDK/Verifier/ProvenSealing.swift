@@ -1,10 +1,10 @@
 // A printed sealing document, recomputed from its proven records, and the check that a client makes before it seals (SEAL-2).
 
 import APIModel
-import Clearing
+import ChainModel
+import ClearingModel
 import CommitteeKey
 import Consensus
-import Execution
 import Governance
 import Ledger
 import Platform
@@ -69,7 +69,7 @@ extension ProvenRecords {
   fileprivate func sealing() throws(ProofFault) -> SealingRecords {
     let queue: SealQueueRecord? = try recordOrAbsence(in: SealQueueTable.status, SingletonKey())
     return try SealingRecords(
-      key: try recordOrAbsence(in: SystemTables().committeeKeys.published.id, KeyPurpose.sealing),
+      key: try recordOrAbsence(in: CommitteeKeyTables().published.id, KeyPurpose.sealing),
       queue: queue ?? SealQueueRecord()
     ) { (parameter: Parameter) throws(ProofFault) -> Int64 in
       let record: ParameterRecord? = try recordOrAbsence(in: GovernanceTable.parameters, parameter)

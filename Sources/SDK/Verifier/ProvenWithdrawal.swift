@@ -1,7 +1,7 @@
 // A printed withdrawal, verified: the authorisation by which whoever keeps the money pays it (rule CUSTODY-7).
 
 import APIModel
-import Clearing
+import ClearingModel
 import Consensus
 import Platform
 import Primitives
@@ -9,7 +9,7 @@ import Primitives
 extension ProofVerifier {
   func verifyWithdrawal(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     let (certified, records) = try records(of: document, "withdrawal")
-    let (key, record) = try records.only(in: ClearingTables().withdrawals, "withdrawal")
+    let (key, record): (WithdrawalKey, WithdrawalRecord) = try records.only(in: ClearingTable.withdrawals, "withdrawal")
     guard record.isAuthorised(at: certified.header.timestamp) else {
       throw ProofFault(
         """

@@ -1,8 +1,8 @@
 // A light client's pin as a JSON file, and how one run of `novation verify --trust` moves it (REKEY-3 of docs/spec/rekey.md).
 
 import APIModel
+import ChainModel
 import Consensus
-import Execution
 import Platform
 public import Primitives
 import Sodium

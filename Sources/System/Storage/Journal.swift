@@ -91,9 +91,6 @@ public final class Journal {
   /// Bytes of the file that hold groups.
   public var size: Int { end }
 
-  /// Records that wait for `sync`.
-  public var pendingCount: Int { pending.count }
-
   /// Takes a record for the next `sync`. The record is at most 32 MiB.
   public func append(_ payload: [UInt8]) {
     precondition(payload.count <= 32 << 20, "journal record too long")

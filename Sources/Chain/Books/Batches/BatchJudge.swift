@@ -1,13 +1,6 @@
 // ZK-8: how execution obtains the verdict on a batch, so that a host can compute it ahead.
 
-public import Clearing
 public import Sodium
-
-public enum BatchRuling: Hashable, Sendable {
-  case refused(RejectionCode)
-  /// ZK-12: for a batch that begins a term, the new cash commitment of each active seat. Otherwise empty.
-  case proven(rolledCash: [RistrettoEncoding])
-}
 
 /// A judge must return exactly what `BatchCase.verdict` returns. It may remember verdicts by `BatchCase.digest`, and may block.
 public struct BatchJudge: Sendable {

@@ -2,20 +2,13 @@
 // run it wherever a core is free.
 
 public import Clearing
-import Gossip
 public import Primitives
 import SealQueue
 public import Sodium
 import Threshold
 import Wire
 
-public enum TransactionCheck {
-  /// Largest canonical transaction in bytes (D9).
-  public static let bytesMax = LaneLimits.transactionBytes
-
-  /// The identifier of a transaction: the hash of its canonical bytes, signature included.
-  public static func hash(of bytes: [UInt8]) -> Digest { Blake2b.hash(bytes) }
-
+extension TransactionCheck {
   /// What the engine is told about one transaction of a batch. Deterministic: bytes that do not decode, belong to
   /// another chain or carry a wrong signature give the same verdict on every node.
   ///

@@ -9,7 +9,6 @@
 // RESUME-4  Everything but the committee, its changes under way, who stands by, its health, its observations and its
 //           key goes on as it was. What was signed for the former chain is void in the new one.
 
-import Clearing
 public import Consensus
 import Governance
 public import Ledger
@@ -17,55 +16,6 @@ public import Primitives
 public import Sodium
 public import Threshold
 public import Wire
-
-/// What a genesis says of the chain that it goes on from.
-public struct ResumePoint: Hashable, Sendable, WireCodable {
-  public var chain: Digest
-  /// Of its last block.
-  public var height: Height
-  public var block: Digest
-  public var timestamp: Timestamp
-  public var stateRoot: Digest
-  /// Zero for a chain that had none.
-  public var groupKey: PublicKey
-  /// Number of the new genesis's validators among all committees.
-  public var committee: Epoch
-
-  static let encodedBytes: Int = 4 * 32 + 3 * 8
-
-  public init(
-    chain: Digest, height: Height, block: Digest, timestamp: Timestamp, stateRoot: Digest, groupKey: PublicKey,
-    committee: Epoch
-  ) {
-    self.chain = chain
-    self.height = height
-    self.block = block
-    self.timestamp = timestamp
-    self.stateRoot = stateRoot
-    self.groupKey = groupKey
-    self.committee = committee
-  }
-
-  public func encode(to writer: inout WireWriter) {
-    writer.write(chain)
-    writer.write(height)
-    writer.write(block)
-    writer.write(timestamp)
-    writer.write(stateRoot)
-    writer.write(groupKey)
-    writer.write(committee)
-  }
-
-  public init(from reader: inout WireReader) throws(WireError) {
-    chain = try reader.readBytes32()
-    height = try reader.readOrdinal()
-    block = try reader.readBytes32()
-    timestamp = try reader.read()
-    stateRoot = try reader.readBytes32()
-    groupKey = try reader.readBytes32()
-    committee = try reader.readOrdinal()
-  }
-}
 
 public struct ExportedState: Sendable, WireCodable {
   /// The first bytes of a file.

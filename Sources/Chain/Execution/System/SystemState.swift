@@ -13,7 +13,7 @@ import Wire
 
 /// The tables, in ascending order of number, above those of the clearing house.
 public struct SystemTables: StateTables {
-  public var blocks = Table<SystemKey, BlockRecord>(id: TableID(64), limit: 1)
+  public var blocks = Table<SystemKey, BlockRecord>(id: BlockRecord.table, limit: 1)
   public var keys = Table<SystemKey, KeyScheduleRecord>(id: TableID(65), limit: 1)
   public var keyMessages = Table<KeyMessageKey, KeyMessageRecord>(id: TableID(66))
   public var keySupplement = Table<SystemKey, KeySchedule.Supplement>(id: TableID(67), limit: 1, since: 2)
@@ -233,9 +233,4 @@ extension KeyMembers {
     let rules: VoteRules = VoteRules(n: keys.count)
     self.init(keys: keys, threshold: rules.f + 1, quorum: rules.quorum)
   }
-}
-
-extension KeyCommittee {
-  /// A quorum of the committee signs.
-  public init(_ keys: [PublicKey]) { self.init(keys: keys, threshold: VoteRules(n: keys.count).quorum) }
 }

@@ -7,7 +7,7 @@ public import Primitives
 import Sodium
 import Threshold
 
-public struct LinkRegistry: StateTables {
+public struct LinkRegistry: StateTables, LinkReader {
   private var records: Table<LinkIDKey, Link> = Table(id: LinkTable.links, limit: LinkLimits.linksMax, since: 2)
   private var directory: Table<PlaceKey, LinkEntry> = Table(id: LinkTable.directory, since: 2)
   private var outbox: Outbox = Outbox()

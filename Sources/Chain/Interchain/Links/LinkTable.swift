@@ -31,11 +31,6 @@ extension RecordName {
     RecordName(LinkTable.answers, PacketKey(link, answering: number))
   }
 
-  /// A `LinkAcceptances`.
-  public static func linkAcceptances(of account: AccountID) -> RecordName {
-    RecordName(LinkTable.acceptances, AccountKey(account))
-  }
-
   /// A `Parcel`.
   public static func parcel(_ account: AccountID) -> RecordName { RecordName(LinkTable.parcels, AccountKey(account)) }
 }

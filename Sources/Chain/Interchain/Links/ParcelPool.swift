@@ -1,46 +1,10 @@
 // LINK-6: keyless accounts that hold positions in transit. Accounts are never deleted, so empty parcels are reused.
 
 import Clearing
-public import Ledger
-public import Primitives
+import Ledger
+import Primitives
 import Sodium
-public import Wire
-
-/// A parcel account in use.
-public struct Parcel: TableRecord, Hashable {
-  public let link: LinkID
-  /// Of the packet.
-  public let number: UInt64
-  /// The sender's account or the link account, once the packet is settled or conceded.
-  public internal(set) var owner: AccountID?
-
-  init(link: LinkID, number: UInt64) {
-    self.link = link
-    self.number = number
-  }
-
-  /// The equity that a new parcel needs: 125 % of its initial margin, rounded up.
-  public static func equityMin(initialMargin: Amount) -> Amount {
-    Amount(clamping: (Int128(initialMargin) * 5 + 3) / 4)
-  }
-
-  /// LINK-9: what positions take from an allowance. Never zero, so that an allowance of zero admits nothing.
-  public static func charge(equity: Amount, initialMargin: Amount) -> Amount {
-    max(1, max(0, equity).saturatingAdding(initialMargin))
-  }
-
-  public func encode(to writer: inout WireWriter) {
-    writer.write(link)
-    writer.write(number)
-    writer.write(owner)
-  }
-
-  public init(from reader: inout WireReader) throws(WireError) {
-    link = try reader.readBytes32()
-    number = try reader.readOrdinal()
-    owner = try reader.readOptional()
-  }
-}
+import Wire
 
 struct ParcelPool: StateTables {
   fileprivate struct Spare: TableRecord {

@@ -31,10 +31,6 @@ extension RecordName {
   }
   /// A `ShardRecord`.
   public static func shard(_ shard: Digest) -> RecordName { RecordName(ShardTable.shards, ShardKey(shard)) }
-  /// A `ShardBond`.
-  public static func shardBond(_ shard: Digest, key: PublicKey) -> RecordName {
-    RecordName(ShardTable.bonds, ShardAccountKey(shard, AccountID(key)))
-  }
   /// A `HomeMessage`.
   public static func homeMessage(_ shard: Digest, number: UInt64) -> RecordName {
     RecordName(ShardTable.messages, ShardNumberKey(shard, number))

@@ -11,10 +11,6 @@ public enum ShardConduct: Sendable, CaseIterable {
   case crashesReplay
   // No further checkpoint is posted, or none that answers the anchor.
   case withholdsData, equivocates, censors, halts
-
-  var isFraud: Bool {
-    [.mints, .skipsBestOrder, .forgesSignatures, .forgesPrices, .skipsDeposits, .crashesReplay].contains(self)
-  }
 }
 
 public struct ShardOptions: Sendable {

@@ -1,7 +1,7 @@
 // The answers of the routes under `/v1/private-books`.
 
-public import Books
-public import Clearing
+public import ChainModel
+public import ClearingModel
 public import Primitives
 public import ZeroKnowledge
 
@@ -30,14 +30,6 @@ public struct PrivateBookRecords: Hashable, Sendable {
 
   public init(book: BookRecord, seats: [SeatRecord], sheet: SheetRecord?, pending: PendingBatch?) {
     (self.book, self.seats, self.sheet, self.pending) = (book, seats, sheet, pending)
-  }
-
-  /// Nil if there is no such book.
-  public init?(_ number: BookID, in books: PrivateBooks) {
-    guard let book: BookRecord = books.book(number) else { return nil }
-    self.init(
-      book: book, seats: books.seats(of: number), sheet: books.sheet(of: number),
-      pending: books.pending.first { $0.book == number })
   }
 }
 

@@ -1,7 +1,7 @@
 // A private book's records, as the parts of its documents. Every field follows from the records, so it can be proven.
 
-public import Books
-public import Clearing
+public import ChainModel
+public import ClearingModel
 import Primitives
 import Sodium
 import ZeroKnowledge

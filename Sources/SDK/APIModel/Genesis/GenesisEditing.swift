@@ -1,7 +1,7 @@
 // How a genesis comes about: made with the terms of the market, then given its validators and accounts one by one.
 
-import Clearing
-public import Execution
+public import ChainModel
+import ClearingModel
 public import Platform
 public import Primitives
 

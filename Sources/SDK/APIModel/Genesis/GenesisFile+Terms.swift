@@ -1,6 +1,6 @@
 // The way back from the engine's parameters to the words of the genesis file, all of them, also those with their defaults.
 
-public import Clearing
+public import ClearingModel
 import Primitives
 
 extension GenesisFile.Risk {

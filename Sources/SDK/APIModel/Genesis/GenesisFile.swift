@@ -1,7 +1,7 @@
 // The genesis as a file that people can read and edit: JSON, with every amount a decimal string.
 
-import Clearing
-public import Execution
+public import ChainModel
+import ClearingModel
 import FoundationEssentials
 import Glibc
 public import Governance
@@ -411,7 +411,7 @@ public struct GenesisFile: Codable, Sendable {
     result.days = given.turnoverDays ?? result.days
     for tier in given.tiers ?? [] {
       let turnover = try money(tier.turnover, "fees.tiers")
-      result.tiers.append(Clearing.FeeTier(turnover: turnover, taker: tier.takerPpm, maker: tier.makerPpm))
+      result.tiers.append(ClearingModel.FeeTier(turnover: turnover, taker: tier.takerPpm, maker: tier.makerPpm))
     }
     return result
   }

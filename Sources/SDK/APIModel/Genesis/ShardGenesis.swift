@@ -1,7 +1,7 @@
 // What a shard's genesis has in common with its anchor's (SHARD-1).
 
-import Clearing
-public import Execution
+public import ChainModel
+import ClearingModel
 public import Primitives
 
 extension GenesisFile {

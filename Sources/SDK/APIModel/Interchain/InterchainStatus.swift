@@ -1,10 +1,8 @@
 // Links, shards and disputes in a node's status.
 
-public import Clearing
-public import Execution
-import Interchain
+public import ChainModel
+import ClearingModel
 public import Primitives
-import Shards
 
 /// All links together. Anybody can open one, so none is singled out.
 public struct LinkTotals: Codable, Sendable {
@@ -22,7 +20,7 @@ public struct LinkTotals: Codable, Sendable {
 
   public var count: Int { opening + open + stopped }
 
-  init(_ registry: LinkRegistry, at time: Timestamp) {
+  init(_ registry: some LinkReader, at time: Timestamp) {
     escrow = money(Amount(clamping: registry.escrowed))
     for id in registry.linkIDs {
       guard let link: Link = registry.link(id) else { continue }
@@ -52,13 +50,14 @@ public struct InterchainStatus: Codable, Sendable {
   /// Null unless this network is a shard.
   @Nullable public var home: HomeDocument?
 
-  /// `time` is that of the last executed block.
-  public init(_ system: InterchainSystem, anchor: AnchorTerms?, at time: Timestamp) {
-    let runningTime: Timestamp = system.runningTime(at: time)
-    links = LinkTotals(system.links, at: time)
-    shards = system.shards.listed.map { ShardSummary($0, in: system.shards, runningTime: runningTime) }
-    proposals = system.shards.directory.proposals.count
-    home = anchor.map { HomeDocument(system.home, anchor: $0.chain) }
+  /// `time` is that of the last executed block, and `runningTime` what the running clock shows then.
+  public init(
+    links: some LinkReader, shards: some ShardReader, home: HomeDocument?, at time: Timestamp, runningTime: Timestamp
+  ) {
+    self.links = LinkTotals(links, at: time)
+    self.shards = shards.listed.map { ShardSummary($0, in: shards, runningTime: runningTime) }
+    proposals = shards.directory.proposals.count
+    self.home = home
   }
 
   public var isEmpty: Bool { links.count == 0 && shards.isEmpty && proposals == 0 && home == nil }

@@ -1,7 +1,7 @@
 // Links, their unsettled packets and their parcels, as documents.
 
-import Clearing
-public import Interchain
+public import ChainModel
+import ClearingModel
 public import Primitives
 
 /// What the list of links says of one.
@@ -149,7 +149,7 @@ public struct LinkDocument: Codable, Sendable {
   public var consistency: String
 
   /// With an `account`, only the packets that it sent and the parcels that it owns.
-  public init(_ link: Link, in registry: LinkRegistry, account: AccountID?, time: Timestamp, at point: ReadPoint) {
+  public init(_ link: Link, in registry: some LinkReader, account: AccountID?, time: Timestamp, at point: ReadPoint) {
     let id: LinkID = link.id
     self.link = LinkSummary(link, at: time)
     packets = registry.packets(of: id, limit: account == nil ? Self.listedMax : .max)

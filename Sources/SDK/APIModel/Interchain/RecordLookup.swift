@@ -1,6 +1,6 @@
 // Finds records in memory by their table number and the bytes of their key.
 
-public import Interchain
+public import ChainModel
 public import Ledger
 import Wire
 

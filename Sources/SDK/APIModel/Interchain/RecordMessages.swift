@@ -1,6 +1,6 @@
 // The binary bodies of `POST /v1/records`.
 
-public import Interchain
+public import ChainModel
 public import Primitives
 public import Wire
 

@@ -1,11 +1,10 @@
 // An anchor's shards, and a shard's link to its anchor, as documents. Deadlines are given as running time left, because a halt of
 // the anchor postpones them.
 
-public import Clearing
-import Interchain
+public import ChainModel
+public import ClearingModel
 import Ledger
 public import Primitives
-public import Shards
 
 public struct ShardTermsDocument: Codable, Sendable {
   /// What an approval names.
@@ -104,7 +103,7 @@ public struct ShardSummary: Codable, Sendable {
   /// Less than half of the halt period is left.
   public var nearHalt: Bool
 
-  public init(_ record: ShardRecord, in registry: ShardRegistry, runningTime: Timestamp) {
+  public init(_ record: ShardRecord, in registry: some ShardReader, runningTime: Timestamp) {
     id = record.id.hex
     name = record.terms.name
     state = "\(record.status)"
@@ -173,7 +172,7 @@ public struct ShardDocument: Codable, Sendable {
 
   /// Without `closingMarks`, which may be many: see `add`.
   public init(
-    _ record: ShardRecord, in registry: ShardRegistry, owner: AccountID?, runningTime: Timestamp, at point: ReadPoint
+    _ record: ShardRecord, in registry: some ShardReader, owner: AccountID?, runningTime: Timestamp, at point: ReadPoint
   ) {
     let vault: Vault = record.vault
     shard = ShardSummary(record, in: registry, runningTime: runningTime)
@@ -220,7 +219,7 @@ public struct HomeDocument: Codable, Sendable {
   /// By the owner that the request named.
   public var ownerSentHome: String?
 
-  public init(_ home: HomeLink, anchor: Digest, owner: AccountID? = nil) {
+  public init(_ home: some HomeReader, anchor: Digest, owner: AccountID? = nil) {
     let record: HomeRecord = home.record
     self.anchor = anchor.hex
     messagesExecuted = record.messagesExecuted
@@ -250,7 +249,7 @@ public struct ShardsDocument: Codable, Sendable {
   public var stateRoot: String
   public var consistency: String
 
-  public init(_ registry: ShardRegistry, home: HomeDocument?, runningTime: Timestamp, at point: ReadPoint) {
+  public init(_ registry: some ShardReader, home: HomeDocument?, runningTime: Timestamp, at point: ReadPoint) {
     shards = registry.listed.map { ShardSummary($0, in: registry, runningTime: runningTime) }
     proposals = registry.directory.proposals.compactMap { registry.proposal($0.id) }.map {
       Proposal(
@@ -260,9 +259,4 @@ public struct ShardsDocument: Codable, Sendable {
     (height, stateRoot, consistency) = (point.height, point.stateRoot, point.consistency)
     self.home = home
   }
-}
-
-extension ShardRegistry {
-  /// The shards of the directory, in its order.
-  public var listed: [ShardRecord] { directory.shards.compactMap { shard($0.id) } }
 }

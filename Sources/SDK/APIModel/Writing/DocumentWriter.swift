@@ -1,8 +1,8 @@
 // Writes the most requested documents straight from the engine's values. The bytes equal those of the `Codable`
 // documents with sorted keys, which remain the definition; `DocumentWriterTests` compares the two.
 
-public import Clearing
-public import Execution
+public import ChainModel
+public import ClearingModel
 public import Primitives
 import SealQueue
 

@@ -1,7 +1,7 @@
 // ZK-6: a batch before its proof, made from the member's wallet and the book's sheet.
 
-public import Books
-import Clearing
+public import ChainModel
+import ClearingModel
 public import Client
 public import Platform
 public import Primitives

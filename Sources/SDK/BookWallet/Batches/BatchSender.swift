@@ -1,10 +1,9 @@
 // The member's requests around a proof: the sheet before it (ZK-5), the parts and the outcome after it (ZK-8).
 
 import APIModel
-public import Books
-public import Clearing
+public import ChainModel
+public import ClearingModel
 public import Client
-import Interchain
 import Ledger
 public import Platform
 public import Primitives
@@ -13,9 +12,6 @@ import Wire
 import ZeroKnowledge
 
 public struct BatchSender: Sendable {
-  private static let positionsTable: TableID = TableID(3)
-  private static let instrumentsTable: TableID = TableID(4)
-
   private let api: NodeAPI
   private let wallet: MemberWallet
   private let key: SigningKey
@@ -58,10 +54,10 @@ public struct BatchSender: Sendable {
   /// leaves risk in the member's share, which the network margins.
   public func pool(of state: BookState) async throws(CommandFailure) -> PoolHoldings {
     let positions: [InstrumentID: PositionRecord] = try await records(ofSeriesIn: state) {
-      RecordName(Self.positionsTable, PositionKey(state.book.pool, $0))
+      RecordName(ClearingTable.positions, PositionKey(state.book.pool, $0))
     }
     let instruments: [InstrumentID: InstrumentRecord] = try await records(ofSeriesIn: state) {
-      RecordName(Self.instrumentsTable, $0)
+      RecordName(ClearingTable.instruments, $0)
     }
     return PoolHoldings(positions.mapValues(\.quantity), instruments: instruments)
   }

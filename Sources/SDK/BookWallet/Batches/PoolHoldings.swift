@@ -1,6 +1,6 @@
 // What a book's pool holds, and the transfer that makes it match the seats.
 
-public import Clearing
+public import ClearingModel
 public import Primitives
 
 public struct PoolHoldings: Sendable {

@@ -1,6 +1,6 @@
 // ZK-3: a state of a seat with its openings, as member and client exchange and store it.
 
-public import Clearing
+public import ClearingModel
 public import Primitives
 public import Sodium
 public import Wire

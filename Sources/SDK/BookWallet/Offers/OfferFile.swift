@@ -1,6 +1,6 @@
 // The JSON file in which an offer travels between member and client.
 
-import Clearing
+import ClearingModel
 public import Client
 public import Platform
 import Primitives

@@ -1,6 +1,6 @@
 // What one signed state changes in a seat, seen from the client's side.
 
-public import Clearing
+public import ClearingModel
 import Platform
 public import Primitives
 public import Wire

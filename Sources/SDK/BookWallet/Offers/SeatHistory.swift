@@ -1,7 +1,7 @@
 // What one party knows of a seat: its stored states, held against the seat's record. No input or output.
 
-import Books
-import Clearing
+import ChainModel
+import ClearingModel
 import Platform
 import Primitives
 import Sodium

@@ -1,6 +1,6 @@
 // One party's stored states of the seats of one book.
 
-import Books
+import ChainModel
 import Client
 import Platform
 import Primitives

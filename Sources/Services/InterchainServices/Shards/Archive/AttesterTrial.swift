@@ -5,7 +5,7 @@ import Glibc
 import Platform
 import Primitives
 public import Segments
-public import Shards
+import Shards
 
 /// It uses the attester's own archive, files and child process.
 public struct AttesterTrial: Sendable {

@@ -5,7 +5,7 @@ package import Logging
 import Platform
 package import Primitives
 import Segments
-package import Shards
+import Shards
 
 /// Every file is checked against a checkpoint that the anchor names, or a predecessor of one, before it is stored.
 package struct ShardHistory: Sendable {

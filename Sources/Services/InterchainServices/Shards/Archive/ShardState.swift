@@ -3,7 +3,7 @@
 public import Execution
 import Primitives
 public import Segments
-public import Shards
+import Shards
 import Wire
 
 public struct ShardState: Sendable {
