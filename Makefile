@@ -45,7 +45,7 @@ bench: ## compare speed with the releases and etcd; ARGS=--help lists options
 bench-once: build ## one run of `novation bench` on four validators, with ARGS
 	@deploy/dev/bench.sh $(ARGS)
 
-model: ## train the tuning model again and embed it; needed when simulated code changes
+model: ## train the tuning model again and embed it; needed only when its features or profiles change
 	@deploy/dev/model.sh
 
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb

@@ -23,7 +23,15 @@ from typing import Literal
 
 Lane = Literal["waiting", "computing"]
 
-WAITING_TARGETS: tuple[str, ...] = ("NetworkTests", "NodeTests")
+# The beginnings of the names of tests that depend on the real clock, or change the state of their process.
+WAITING: tuple[str, ...] = (
+    "ClientTests.",
+    "DevToolsTests.",
+    "FuzzTests.TextFuzzTests/",
+    "NetworkTests.",
+    "NodeTests.",
+    "PlatformTests.",
+)
 # These start first, so that no long job is left to run alone at the end.
 LONGEST: tuple[str, ...] = (
     "SimulatorTests",
@@ -159,12 +167,13 @@ def swift_jobs(executable: str, pattern: str, full: str) -> list[Job]:
         if re.search(pattern, test):
             target: str = test.partition(".")[0]
             suite: str = test.partition("`")[0].rpartition("/")[0]
-            groups[suite if target in WAITING_TARGETS and suite else target].add(test)
+            groups[suite if test.startswith(WAITING) and suite else target].add(test)
     jobs: list[Job] = []
     for name, tests in groups.items():
-        is_waiting: bool = name.partition(".")[0] in WAITING_TARGETS
+        is_waiting: bool = min(tests).startswith(WAITING)
         selection: str = "|".join(sorted(re.escape(test) for test in tests))
-        if not is_waiting and not pattern:
+        # One argument cannot hold the names of a large target's tests.
+        if tests == {test for test in listing.splitlines() if test.startswith(f"{name}.")}:
             selection = re.escape(f"{name}.")
         options: tuple[str, ...] = ("--filter", f"^({selection})", *(["--no-parallel"] if is_waiting else []))
         is_full: bool = bool(full) and any(re.search(full, test) for test in tests)

@@ -11,10 +11,11 @@ NOVATION_TAKER=$(deploy/dev/example-package.sh)
 export NOVATION_TAKER
 
 say "testing at full volume"
-mapfile -t files < <(grep -rlE 'TestVolume\.|= cover\(' Tests/*Tests --include '*Tests.swift')
+mapfile -t files < <(grep -rlE 'TestVolume\.|\bcover\(' Tests --include '*Tests.swift')
 suites=$(for file in "${files[@]}"; do
-  target=${file#Tests/}
-  sed -nE "s|.*struct (\w+Tests)\b.*|^${target%%/*}\\\\.(\\\\w+/)?\1/|p" "$file"
+  # The target is the first folder whose name ends in Tests.
+  target=$(grep -oE '\w+Tests/' <<<"$file" | sed -n '1s|/||p')
+  sed -nE "s|.*struct (\w+Tests)\b.*|^$target\\\\.(\\\\w+/)?\1/|p" "$file"
 done | paste -sd '|')
 run_tests .build "${script_tests[@]}" --full "$suites"
 deploy/dev/mutants.sh

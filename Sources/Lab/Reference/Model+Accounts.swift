@@ -1,10 +1,10 @@
 // Sub-accounts and transfers of positions: rules U1 to U5 and P1 to P5.
 
-import Clearing
-import Primitives
+package import Clearing
+package import Primitives
 
-struct SubAccount: Equatable {
-  var owner: AccountID
+package struct SubAccount: Equatable {
+  package var owner: AccountID
   var number: UInt8
 }
 
@@ -125,7 +125,7 @@ extension Model {
   }
 
   /// Signed lots for what they are worth: of a future that is what it has gained since it was worth `entry`.
-  mutating func movePosition(
+  package mutating func movePosition(
     _ id: InstrumentID, _ lots: Quantity, entry: Amount, from giver: AccountID, to receiver: AccountID
   ) {
     guard let terms = Terms(id), let mark = state.values[id]?.mark else { return }

@@ -1,8 +1,8 @@
 // States of instruments, bands and call auctions: rules PHASE-1 to PHASE-5 and B1 to B3.
 
-import Clearing
+package import Clearing
 import Governance
-import Primitives
+package import Primitives
 
 extension Model {
   // MARK: Bands
@@ -41,12 +41,12 @@ extension Model {
     return found.map { abs(price - $0.mark) <= $0.width } ?? true
   }
 
-  var hasBand: Bool {
+  package var hasBand: Bool {
     genesis.trading.bandOfMark > 0 || genesis.trading.bandOfIndex > 0 || genesis.trading.bandOfVolatility > 0
   }
 
   /// Least and highest price that are in the band, in thousandths of a USD.
-  func tradable(_ id: InstrumentID) -> (Price, Price) {
+  package func tradable(_ id: InstrumentID) -> (Price, Price) {
     let (rules, highest) = (genesis.trading, Self.maxPrice / 1_000)
     guard let (mark, width) = width(id, rules.bandOfMark, rules.bandOfIndex, rules.bandOfVolatility) else {
       return (0, highest)
@@ -55,7 +55,7 @@ extension Model {
   }
 
   /// AUCTION-1.
-  func isCoolingDown(_ id: InstrumentID) -> Bool { state.timestamp < state.cooldowns[id] ?? .min }
+  package func isCoolingDown(_ id: InstrumentID) -> Bool { state.timestamp < state.cooldowns[id] ?? .min }
 
   /// AUCTION-1: in a cooldown, an order beyond the band that gives more than the mark goes when it is met.
   func yieldsInCooldown(_ order: Order) -> Bool {

@@ -1,7 +1,7 @@
 // Combos: rules SPREAD-1 to SPREAD-6.
 
-import Clearing
-import Primitives
+package import Clearing
+package import Primitives
 
 /// What the books of a combo's legs said.
 private enum LegsAnswer {
@@ -15,19 +15,19 @@ private enum LegsAnswer {
 }
 
 /// An order for a leg, and what it gives at most.
-struct Most {
+package struct Most {
   var order: Order
   var lots: Quantity
 }
 
 extension Model {
-  func underlying(_ id: InstrumentID) -> UnderlyingID { UInt8(id.raw >> 56) }
+  package func underlying(_ id: InstrumentID) -> UnderlyingID { UInt8(id.raw >> 56) }
 
   /// Whether the number is one of a combo, be there such a one or not.
   func isCombo(_ id: InstrumentID) -> Bool { id.raw >> 54 & 3 == 3 }
 
   /// Of a combo; a contract is its own leg.
-  func legs(_ id: InstrumentID) -> [ComboLeg] { state.combos[id]?.legs ?? [ComboLeg(instrument: id, ratio: 1)] }
+  package func legs(_ id: InstrumentID) -> [ComboLeg] { state.combos[id]?.legs ?? [ComboLeg(instrument: id, ratio: 1)] }
 
   /// In one of it.
   func contracts(_ id: InstrumentID) -> Int64 { contracts(legs(id)) }
@@ -35,7 +35,7 @@ extension Model {
   func contracts(_ legs: [ComboLeg]) -> Int64 { legs.reduce(0) { $0 + abs($1.ratio) } }
 
   /// SPREAD-3: of a combo the sum of its legs'. Nil while one has no mark.
-  func value(of id: InstrumentID) -> Valuation? {
+  package func value(of id: InstrumentID) -> Valuation? {
     guard let combo = state.combos[id] else { return state.values[id] }
     var sum = Valuation()
     for leg in combo.legs {
@@ -206,7 +206,7 @@ extension Model {
   // MARK: SPREAD-5
 
   /// What a combo costs, or brings, at the best prices of its legs' books; nil if one has none, and for a contract.
-  func impliedPrice(_ id: InstrumentID, _ side: Side, _ most: [Most] = []) -> Price? {
+  package func impliedPrice(_ id: InstrumentID, _ side: Side, _ most: [Most] = []) -> Price? {
     guard let legs = state.combos[id]?.legs, areOpen(legs) else { return nil }
     var sum: Price = 0
     for leg in legs {

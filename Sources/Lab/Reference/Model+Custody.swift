@@ -4,7 +4,7 @@
 import Clearing
 import Governance
 import Ledger
-import Primitives
+package import Primitives
 
 /// What one validator said last.
 struct Word: Equatable {
@@ -13,12 +13,12 @@ struct Word: Equatable {
 }
 
 /// A withdrawal that was asked for, whatever became of it; what comes back is forgotten.
-struct Request {
-  var owner: AccountID
-  var amount: Int128
+package struct Request {
+  package var owner: AccountID
+  package var amount: Int128
   var time: Timestamp
   /// Nil while it waits.
-  var authorised: Timestamp?
+  package var authorised: Timestamp?
 }
 
 struct RuleInForce: Equatable {
@@ -64,7 +64,7 @@ extension Model {
     state.words[word.key] = nil
   }
 
-  func lowestOpen(_ source: UInt8) -> UInt64 {
+  package func lowestOpen(_ source: UInt8) -> UInt64 {
     var number: UInt64 = 1
     while state.executed[source]?.contains(number) == true { number += 1 }
     return number

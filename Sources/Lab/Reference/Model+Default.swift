@@ -1,11 +1,11 @@
 // Who pays for an account without equity: rules LIQ-9 to LIQ-11, and the default fund.
 
 import Clearing
-import Primitives
+package import Primitives
 
 /// A member's part of the default fund.
-struct FundShare: Equatable {
-  var amount: Amount
+package struct FundShare: Equatable {
+  package var amount: Amount
   /// Of the last payment into it.
   var since: Timestamp
 }

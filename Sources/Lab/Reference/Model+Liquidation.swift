@@ -1,11 +1,11 @@
 // Who is liquidated, when the house may act on it, and how far it goes: rules LIQ-1 to LIQ-3.
 
-import Clearing
+package import Clearing
 import Primitives
 
 /// An account below its maintenance margin.
-struct Liquidation: Equatable {
-  var stage = LiquidationStage.warned
+package struct Liquidation: Equatable {
+  package var stage = LiquidationStage.warned
   /// Rounds in which it was found, and in which the house acted last.
   var found: Round
   var acted: Round
@@ -61,7 +61,7 @@ extension Model {
   }
 
   /// No position changes hands at another price.
-  func hasFreshPrice(_ id: InstrumentID) -> Bool {
+  package func hasFreshPrice(_ id: InstrumentID) -> Bool {
     guard let age = priceAge(id), age <= 3 * Self.second else { return false }
     return state.graces[underlying(id)] ?? .min <= state.timestamp
   }

@@ -1,10 +1,10 @@
 // Margin: rules 19 to 25, from positions and orders each time anew.
 
-import Clearing
-import Primitives
+package import Clearing
+package import Primitives
 
 /// What an account has, or would have.
-struct Portfolio {
+package struct Portfolio {
   var cash: Int128
   var positions: [InstrumentID: Position]
   var orders: [Order]
@@ -12,7 +12,7 @@ struct Portfolio {
   var isCollateralised = false
 }
 
-struct Requirement {
+package struct Requirement {
   var equity: Int128 = 0
   var initial: Int128 = 0
   var maintenance: Int128 = 0
@@ -21,30 +21,30 @@ struct Requirement {
   /// Rule 22, part of `initial`.
   var shortCharge: Int128 = 0
   /// DSR-7, not part of `initial`.
-  var outageAddOn: Int128 = 0
-  var excess: Int128 { equity - initial }
+  package var outageAddOn: Int128 = 0
+  package var excess: Int128 { equity - initial }
   /// What the add-on leaves of the excess.
-  var free: Int128 { excess - outageAddOn }
+  package var free: Int128 { excess - outageAddOn }
   /// Initial margin and add-on together.
   var total: Int128 { initial + outageAddOn }
 }
 
 extension Model {
-  func portfolio(_ account: AccountID) -> Portfolio {
+  package func portfolio(_ account: AccountID) -> Portfolio {
     Portfolio(
       cash: Int128(state.cash(account)), positions: state.positions[account] ?? [:], orders: state.ordersOf(account),
       isCollateralised: state.accounts[account]?.isCollateralised == true)
   }
 
   /// 0 before the first round.
-  func index(_ underlying: UnderlyingID) -> Price { state.feeds[Series(underlying: underlying)]?.price ?? 0 }
+  package func index(_ underlying: UnderlyingID) -> Price { state.feeds[Series(underlying: underlying)]?.price ?? 0 }
 
   /// Fee of one lot at the taker's rate, rounded up: what each open lot and each supposed fill is charged.
   private func feePerLot(_ underlying: UnderlyingID) -> Int128 {
     (Int128(index(underlying)) * Int128(genesis.fees.taker) + 999_999_999) / 1_000_000_000
   }
 
-  func requirement(_ portfolio: Portfolio) -> Requirement {
+  package func requirement(_ portfolio: Portfolio) -> Requirement {
     var sum = Requirement(equity: portfolio.cash)
     for underlying in genesis.underlyings.indices {
       let part = requirement(portfolio, UInt8(underlying))
@@ -130,7 +130,7 @@ extension Model {
     return sum
   }
 
-  func requirement(_ portfolio: Portfolio, _ underlying: UnderlyingID) -> Requirement {
+  package func requirement(_ portfolio: Portfolio, _ underlying: UnderlyingID) -> Requirement {
     let risk = genesis.risk
     let orders = portfolio.orders.filter { self.underlying($0.instrument) == underlying }
     var result = Requirement()

@@ -1,7 +1,7 @@
 // Trades: rules 12, 13, 15 and 16, and fee tiers.
 
 import Clearing
-import Primitives
+package import Primitives
 
 /// A trade between two accounts.
 struct Deal {
@@ -85,7 +85,7 @@ extension Model {
   }
 
   /// How many of the lots a resting order may trade by rules 11, 24 and Q2. One that may trade none has gone.
-  mutating func tradable(_ maker: Order, _ most: Quantity, at price: Price) -> Quantity {
+  package mutating func tradable(_ maker: Order, _ most: Quantity, at price: Price) -> Quantity {
     var lots = most
     if maker.reduceOnly {
       lots = min(lots, closable(maker))

@@ -1,7 +1,7 @@
 // Placing, amending, cancelling and ending orders: rules 7 and 11 to 14.
 
 import Clearing
-import Primitives
+package import Primitives
 
 /// What became of an order on its way through the market.
 struct Placed {
@@ -15,7 +15,7 @@ struct Placed {
 
 extension Model {
   static let maxPrice: Price = 1_000_000_000_000
-  static let maxQuantity: Quantity = 100_000_000
+  package static let maxQuantity: Quantity = 100_000_000
 
   @discardableResult mutating func place(
     _ order: PlaceOrder, _ place: UInt16, _ account: AccountID, isQuote: Bool = false, path: AdmissionPath = .order
@@ -332,7 +332,7 @@ extension Model {
 }
 
 extension InstrumentState {
-  var isOver: Bool { self == .settling || self == .settled }
+  package var isOver: Bool { self == .settling || self == .settled }
   /// Orders can be amended.
   var isTrading: Bool { [.open, .auction, .postOnly, .reduceOnly].contains(self) }
 

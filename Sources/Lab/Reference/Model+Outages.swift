@@ -10,7 +10,7 @@ extension Model {
 
   private var faultsTolerated: Int { (genesis.validators.count - 1) / 3 }
 
-  mutating func reach(_ reached: OutageCase) { outageCases[reached, default: 0] += 1 }
+  package mutating func reach(_ reached: OutageCase) { outageCases[reached, default: 0] += 1 }
 
   // MARK: The record
 

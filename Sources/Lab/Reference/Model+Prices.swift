@@ -1,11 +1,11 @@
 // Observations, rounds, marks and the age of prices: rules 17 to 19.
 
 import Clearing
-import Primitives
+package import Primitives
 
 extension Model {
   /// Market time at a real time.
-  func marketTime(_ time: Timestamp) -> Timestamp {
+  package func marketTime(_ time: Timestamp) -> Timestamp {
     let passed = max(0, Int128(time) - Int128(genesis.time)) * Int128(genesis.clockRate)
     return Int64(min(Int128(genesis.clockStart) + passed, Int128(Self.endOfTime)))
   }

@@ -3,23 +3,23 @@
 
 import Clearing
 import Governance
-import Primitives
-import SealQueue
+package import Primitives
+package import SealQueue
 
 /// An admitted envelope.
-struct PendingEnvelope {
-  var hash: Digest
+package struct PendingEnvelope {
+  package var hash: Digest
   var transaction: Transaction
-  var envelope: Envelope
+  package var envelope: Envelope
   var input: UInt32
   var queuedHeight: Height
   var fee: Amount
 }
 
-struct Seals {
+package struct Seals {
   /// In order of admission. While `lock` is set, they are the batch.
-  var envelopes: [PendingEnvelope] = []
-  var lock: SealLock?
+  package var envelopes: [PendingEnvelope] = []
+  package var lock: SealLock?
   var closedAt: Timestamp?
 }
 

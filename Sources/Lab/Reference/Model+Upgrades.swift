@@ -1,11 +1,11 @@
 // Protocol upgrades and parameter changes by a quorum of the genesis validators: V1, V2, V4, V5, V10 to V13 and VER-8.
 
 import Clearing
-import Governance
-import Primitives
+package import Governance
+package import Primitives
 
 /// A proposed upgrade or parameter change that is not in force yet.
-struct Motion {
+package struct Motion {
   enum Subject {
     case upgrade(Upgrade)
     case parameter(ParameterValue)
@@ -18,9 +18,9 @@ struct Motion {
 }
 
 extension Model {
-  var protocolRules: ProtocolRules { ProtocolRules(version: state.version) }
+  package var protocolRules: ProtocolRules { ProtocolRules(version: state.version) }
 
-  func parameter(_ parameter: Parameter) -> Int64 { state.parameters[parameter] ?? parameter.terms.initial }
+  package func parameter(_ parameter: Parameter) -> Int64 { state.parameters[parameter] ?? parameter.terms.initial }
 
   private func isDecided(_ motion: Motion) -> Bool {
     let count: Int = genesis.validators.count

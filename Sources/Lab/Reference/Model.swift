@@ -10,17 +10,17 @@ import SealQueue
 public struct Model: Sendable {
   public let genesis: MarketGenesis
   public let chain: Digest
-  var state = State()
+  package var state = State()
   /// Bids of each owner in this block, refused ones too (LIQ-7).
   var bids: [AccountID: Int] = [:]
   /// No share leaves the default fund in this block (LIQ-13).
   var isFundHeld = false
   /// How often each case of DSR-5 to DSR-8 has come up. It is no part of the state, so a refusal does not undo it.
-  var outageCases: [OutageCase: Int] = [:]
+  package var outageCases: [OutageCase: Int] = [:]
   /// The time of the opening block, while its batch executes (SEAL-9).
   var openingTime: Timestamp?
 
-  static let second: Int64 = 1_000_000_000
+  package static let second: Int64 = 1_000_000_000
   /// What is further away is taken as this.
   static let endOfTime: Timestamp = 1 << 62
   /// How long ids are remembered (rule 7).

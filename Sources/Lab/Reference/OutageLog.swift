@@ -1,21 +1,21 @@
 // One underlying's gaps and add-on rate: DSR-5, DSR-6 and DSR-8. It keeps every day for ever, and applies the window when it
 // is read.
 
-import Clearing
+package import Clearing
 import Primitives
 
-struct OutageLog {
+package struct OutageLog {
   static let day: Round = 86_400
   static let deadlines: [Round] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 2_048]
 
   /// The first and the last counted round.
   let first: Round
-  var last: Round
+  package var last: Round
   var witnesses: [PublicKey] = []
   /// Late seconds by deadline and day.
   private var late: [Round: [Round: UInt64]] = [:]
   /// In ppm.
-  var rate: Int64 = 0
+  package var rate: Int64 = 0
   var announced: Int64 = 0
   var nextAt: Timestamp
   /// Z4's range at the start of the record and at every review since.

@@ -1,8 +1,8 @@
 // The model's whole state: plain dictionaries, copied where something may have to be undone.
 
-import Clearing
-import Governance
-import Primitives
+package import Clearing
+package import Governance
+package import Primitives
 
 struct Account: Equatable {
   /// Order of creation.
@@ -12,29 +12,29 @@ struct Account: Equatable {
   var isCollateralised = false
 }
 
-struct Position: Equatable {
-  var quantity: Quantity = 0
+package struct Position: Equatable {
+  package var quantity: Quantity = 0
   /// Sum of price per lot times signed lots of what is open.
   var entry: Amount = 0
 }
 
-struct Instrument: Equatable {
-  var tick: Price
-  var lot: Quantity
-  var state = InstrumentState.open
+package struct Instrument: Equatable {
+  package var tick: Price
+  package var lot: Quantity
+  package var state = InstrumentState.open
   var volume: Int64 = 0
   var lastPrice: Price = 0
   var settlementPrice: Price = 0
 }
 
-struct Order: Equatable {
-  var id: OrderID
+package struct Order: Equatable {
+  package var id: OrderID
   var account: AccountID
-  var instrument: InstrumentID
-  var side: Side
-  var price: Price
+  package var instrument: InstrumentID
+  package var side: Side
+  package var price: Price
   var quantity: Quantity
-  var remaining: Quantity
+  package var remaining: Quantity
   var priority: UInt64
   var timeInForce: TimeInForce
   /// A time or a height; nil: until cancelled.
@@ -44,10 +44,10 @@ struct Order: Equatable {
   var postOnly: Bool
   var slides: Bool
   var selfTrade: SelfTradePrevention
-  var clientID: UInt64?
+  package var clientID: UInt64?
   var label: UInt32
   /// A side of a mass quote.
-  var isQuote: Bool
+  package var isQuote: Bool
   /// I1: of an iceberg the lots of a fresh slice, and of the present one.
   var display: Quantity = 0
   var slice: Quantity = 0
@@ -59,8 +59,8 @@ struct Order: Equatable {
 }
 
 /// SPREAD-1.
-struct Combo: Equatable {
-  var legs: [ComboLeg]
+package struct Combo: Equatable {
+  package var legs: [ComboLeg]
   /// When it was made, or when its last order came to rest.
   var used: Timestamp
   var maker: AccountID
@@ -101,10 +101,10 @@ struct Auction: Equatable {
   var until: Timestamp
 }
 
-struct Source: Equatable {
+package struct Source: Equatable {
   var feed: Feed
   var range: Int64
-  var expectation: Expectation?
+  package var expectation: Expectation?
   var isSmooth: Bool
 }
 
@@ -114,14 +114,14 @@ struct DepositDone: Equatable {
   var height: Height
 }
 
-struct PendingWithdrawal: Equatable {
+package struct PendingWithdrawal: Equatable {
   var account: AccountID
   var amount: Amount
   var destination: [UInt8]
   var height: Height
   var source: UInt8
   var from: Timestamp
-  var until: Timestamp
+  package var until: Timestamp
 }
 
 struct PastIndex {
@@ -151,13 +151,13 @@ struct OwnNumber: Hashable {
   var number: UInt64
 }
 
-struct State: Sendable {
-  var height: Height = 0
-  var timestamp: Timestamp = 0
-  var nextOrder: OrderID = 1
+package struct State: Sendable {
+  package var height: Height = 0
+  package var timestamp: Timestamp = 0
+  package var nextOrder: OrderID = 1
   var nextEvent: UInt64 = 1
   var nextTrade: UInt64 = 1
-  var nextWithdrawal: UInt64 = 1
+  package var nextWithdrawal: UInt64 = 1
   var deposited: Int128 = 0
   var withdrawn: Int128 = 0
   var volume: UInt64 = 0
@@ -168,44 +168,44 @@ struct State: Sendable {
   var transactions: UInt64 = 0
   var actions: UInt64 = 0
   var nextCombo: UInt32 = 1
-  var version: ProtocolVersion = 1
-  var parameters: [Parameter: Int64] = [:]
-  var motions: [ChangeID: Motion] = [:]
-  var nextMotion: ChangeID = 1
+  package var version: ProtocolVersion = 1
+  package var parameters: [Parameter: Int64] = [:]
+  package var motions: [ChangeID: Motion] = [:]
+  package var nextMotion: ChangeID = 1
   /// AUCTION-1: no volatility auction begins before this time.
-  var cooldowns: [InstrumentID: Timestamp] = [:]
+  package var cooldowns: [InstrumentID: Timestamp] = [:]
   /// OUTFLOW-1: what was used of the shared allowance after the last withdrawal that did not wait, and when that was.
   var instantOutflow: (used: Int128, time: Timestamp) = (0, 0)
 
   var accounts: [AccountID: Account] = [:]
-  var positions: [AccountID: [InstrumentID: Position]] = [:]
-  var instruments: [InstrumentID: Instrument] = [:]
+  package var positions: [AccountID: [InstrumentID: Position]] = [:]
+  package var instruments: [InstrumentID: Instrument] = [:]
   var guards: [MakerKey: Guard] = [:]
   /// Quotes of the transaction that is being executed.
   var quotes = 0
   var orders: [OrderID: Order] = [:]
-  var combos: [InstrumentID: Combo] = [:]
+  package var combos: [InstrumentID: Combo] = [:]
   var triggers: [OrderID: Trigger] = [:]
   var followings: [OrderID: Following] = [:]
   var auctions: [InstrumentID: Auction] = [:]
   var leases: [AccountID: Lease] = [:]
-  var delegations: [AccountID: [PublicKey: Delegation]] = [:]
+  package var delegations: [AccountID: [PublicKey: Delegation]] = [:]
   /// At the beginning of the block (RFQ-3).
   var delegationsBefore: [AccountID: [PublicKey: Delegation]] = [:]
-  var liquidations: [AccountID: Liquidation] = [:]
+  package var liquidations: [AccountID: Liquidation] = [:]
   /// What the insurance fund paid for positions in this block (LIQ-6).
   var drawn: Int128 = 0
   /// Times that it may still go through all positions, to tear up or to cut gains.
   var passes = 0
   var backstops: [AccountID: Amount] = [:]
-  var fundShares: [AccountID: FundShare] = [:]
+  package var fundShares: [AccountID: FundShare] = [:]
   var claims: [UInt64: Claim] = [:]
   var nextClaim: UInt64 = 1
   /// TRIG-4, LIQ-2: no trigger fires, and nobody is liquidated, before this time.
   var graces: [UnderlyingID: Timestamp] = [:]
   var deposits: [Digest: DepositDone] = [:]
-  var withdrawals: [UInt64: PendingWithdrawal] = [:]
-  var requests: [UInt64: Request] = [:]
+  package var withdrawals: [UInt64: PendingWithdrawal] = [:]
+  package var requests: [UInt64: Request] = [:]
   /// Numbers of deposits, by source, for ever.
   var executed: [UInt8: Set<UInt64>] = [:]
   var words: [AttestationKey: [PublicKey: Word]] = [:]
@@ -214,21 +214,21 @@ struct State: Sendable {
   var spoken: [Series: [PublicKey: Spoken]] = [:]
   var history: [UnderlyingID: [PastIndex]] = [:]
   var ranges: [UnderlyingID: PriceRange] = [:]
-  var outages: [UnderlyingID: OutageLog] = [:]
-  var seals: Seals = Seals()
+  package var outages: [UnderlyingID: OutageLog] = [:]
+  package var seals: Seals = Seals()
   /// Marks and scenario values: a function of `feeds`.
-  var values: [InstrumentID: Valuation] = [:]
+  package var values: [InstrumentID: Valuation] = [:]
   /// The prices and ranges that they were made from.
-  var sources: [InstrumentID: Source] = [:]
+  package var sources: [InstrumentID: Source] = [:]
   /// A nonce counts once, for ever.
   var nonces: Set<OwnNumber> = []
   /// Numbers of firm quotes, by maker, likewise.
   var quoteNumbers: Set<OwnNumber> = []
-  var subAccounts: [AccountID: SubAccount] = [:]
+  package var subAccounts: [AccountID: SubAccount] = [:]
   /// By owner and day of market time.
   var turnovers: [AccountID: [Int64: Int128]] = [:]
   /// By receiver and giver.
-  var acceptances: [AccountID: [AccountID: Acceptance]] = [:]
+  package var acceptances: [AccountID: [AccountID: Acceptance]] = [:]
   var clientTransactions: [OwnNumber: (hash: Digest, time: Timestamp)] = [:]
   var clientOrders: [OwnNumber: (order: OrderID, time: Timestamp)] = [:]
 
@@ -237,15 +237,15 @@ struct State: Sendable {
   /// Orders of its own account that the last one would have met.
   var prevented: [Order] = []
 
-  func ordersOf(_ account: AccountID) -> [Order] {
+  package func ordersOf(_ account: AccountID) -> [Order] {
     orders.values.filter { $0.account == account }.sorted { $0.id < $1.id }
   }
 
-  func position(_ account: AccountID, _ instrument: InstrumentID) -> Position {
+  package func position(_ account: AccountID, _ instrument: InstrumentID) -> Position {
     positions[account]?[instrument] ?? Position()
   }
 
-  func cash(_ account: AccountID) -> Amount { accounts[account]?.cash ?? 0 }
+  package func cash(_ account: AccountID) -> Amount { accounts[account]?.cash ?? 0 }
 
   /// Lots held long.
   func openInterest(_ instrument: InstrumentID) -> Quantity {
@@ -261,7 +261,7 @@ struct State: Sendable {
   }
 
   /// The order that an arriving one of this side meets first: best price, then first in time.
-  func best(_ instrument: InstrumentID, against side: Side) -> Order? {
+  package func best(_ instrument: InstrumentID, against side: Side) -> Order? {
     orders.values.filter { $0.instrument == instrument && $0.side != side }.min { a, b in
       if a.price != b.price { return side == .buy ? a.price < b.price : a.price > b.price }
       return a.priority < b.priority

@@ -1,14 +1,14 @@
 // What an instrument is worth, now and in the forty scenarios: rules 18 and 21 of the rulebook.
 
-import Clearing
-import Primitives
+package import Clearing
+package import Primitives
 
 /// Underlying and expiry; expiry 0 is the index.
-struct Series: Hashable, Comparable {
-  var underlying: UnderlyingID
-  var expiry: Timestamp = 0
+package struct Series: Hashable, Comparable {
+  package var underlying: UnderlyingID
+  package var expiry: Timestamp = 0
 
-  static func < (a: Self, b: Self) -> Bool { (a.underlying, a.expiry) < (b.underlying, b.expiry) }
+  package static func < (a: Self, b: Self) -> Bool { (a.underlying, a.expiry) < (b.underlying, b.expiry) }
 }
 
 /// Prices of a completed round.
@@ -23,7 +23,7 @@ struct Feed: Equatable {
 }
 
 /// MARK-1: the expected settlement price, the present index, and the weight of what is not fixed yet in parts per million.
-struct Expectation: Equatable {
+package struct Expectation: Equatable {
   var price: Price
   var index: Price
   var open: Int128
@@ -33,14 +33,14 @@ struct Expectation: Equatable {
 }
 
 /// The terms of a contract, read from its number.
-struct Terms {
+package struct Terms {
   var underlying: UnderlyingID
-  var kind: InstrumentKind
+  package var kind: InstrumentKind
   var expiry: Timestamp
   var strike: Price
 
   /// Nil where the number is no contract.
-  init?(_ id: InstrumentID) {
+  package init?(_ id: InstrumentID) {
     guard let kind = InstrumentKind(rawValue: UInt8(id.raw >> 54 & 3)) else { return nil }
     let hours = id.raw >> 32 & 0x3f_ffff
     let strike = Int64(id.raw & 0xffff_ffff) * 1_000
@@ -51,12 +51,12 @@ struct Terms {
     self.strike = strike
   }
 
-  var series: Series { Series(underlying: underlying, expiry: expiry) }
+  package var series: Series { Series(underlying: underlying, expiry: expiry) }
 }
 
 /// One lot's mark, delta in 1e-6 of a contract, and change of value in each scenario.
-struct Valuation: Equatable {
-  var mark: Int64 = 0
+package struct Valuation: Equatable {
+  package var mark: Int64 = 0
   var delta: Int64 = 0
   var changes: [Int64] = Array(repeating: 0, count: 40)
   /// Z1 and Z2: weighed changes with the forward a quarter of the range down and up, and with a point of volatility more.

@@ -2,7 +2,7 @@
 
 import Primitives
 
-enum Purpose: UInt64 {
+package enum Purpose: UInt64 {
   case options = 1, links, network, faults, disks, load, adversaries, keys, prices, checks, seeds, storm, succession
   case clients, strangers, strained, crisis, resharing
   case mix, traders, house, version, upgrade, rollout, governance, stateSync, absences
@@ -13,7 +13,7 @@ enum Purpose: UInt64 {
 
 extension SeededRandom {
   /// Uniform in low...high.
-  mutating func between(_ low: Int64, _ high: Int64) -> Int64 { low + Int64(below(UInt64(high - low + 1))) }
+  package mutating func between(_ low: Int64, _ high: Int64) -> Int64 { low + Int64(below(UInt64(high - low + 1))) }
 
   mutating func chance(perMille: UInt64) -> Bool { below(1000) < perMille }
 

@@ -6,12 +6,12 @@ import Primitives
 import Sodium
 
 /// What was certified of one view, by what honest nodes have sent.
-struct ViewFacts {
+package struct ViewFacts {
   var isNullified = false
   var notarized: [Digest] = []
   /// Final by the votes of this view, or by those of a later one for a descendant.
   var final: Digest?
-  var isFinalByItself = false
+  package var isFinalByItself = false
   /// Kinds and blocks whose certificates were looked at.
   var known: [(kind: CertificateKind, block: Digest?)] = []
 }

@@ -6,7 +6,7 @@ import Consensus
 import Execution
 import Gossip
 import Ledger
-import Primitives
+package import Primitives
 import Replica
 import Sodium
 import Wire
@@ -19,15 +19,15 @@ struct Witness: CustomStringConvertible {
   var description: String { "node \(node) at height \(height)" }
 }
 
-struct Checker {
-  struct FinalEntry {
+package struct Checker {
+  package struct FinalEntry {
     let hash: Digest
     let root: Digest
-    let epoch: Epoch
-    let view: View
+    package let epoch: Epoch
+    package let view: View
     let isCandidate: Bool
     let timestamp: Timestamp
-    let transactions: [Digest]
+    package let transactions: [Digest]
     let statuses: [TransactionStatus]
   }
 
@@ -58,11 +58,13 @@ struct Checker {
     var wordHash: UInt64 { WordHash.hash(number, epoch << 16 | UInt64(voter)) }
   }
 
-  struct ViewKey: WordHashable {
+  package struct ViewKey: WordHashable {
     let epoch: Epoch
     let view: View
 
-    var wordHash: UInt64 { WordHash.hash(view, epoch) }
+    package init(epoch: Epoch, view: View) { (self.epoch, self.view) = (epoch, view) }
+
+    package var wordHash: UInt64 { WordHash.hash(view, epoch) }
   }
 
   /// A place in a lane after a certain batch.
@@ -81,7 +83,7 @@ struct Checker {
   let scheme: SignatureScheme
   let chain: Digest
   /// By height; genesis is missing.
-  var finals: [FinalEntry] = []
+  package var finals: [FinalEntry] = []
   private(set) var ballots: [Slot: Ballots] = [:]
   private var proposals: [Slot: Digest] = [:]
   private var ownCandidates: [Slot: Digest] = [:]
@@ -92,7 +94,7 @@ struct Checker {
   /// Last sequence that the owner of a lane may have forgotten.
   private var lanesForgotten: [ValidatorIndex: UInt64] = [:]
   /// What certificates on the wire have said of each view.
-  var facts: [ViewKey: ViewFacts] = [:]
+  package var facts: [ViewKey: ViewFacts] = [:]
   /// Headers whose leader's signature was looked at.
   var headers: Set<Digest> = []
   private(set) var prunedBelow: View = 0
@@ -162,9 +164,9 @@ struct Checker {
     return view > finals.last { $0.epoch == epoch }?.view ?? 0
   }
 
-  var height: Height { Height(finals.count) }
+  package var height: Height { Height(finals.count) }
 
-  func entry(at height: Height) -> FinalEntry? {
+  package func entry(at height: Height) -> FinalEntry? {
     height > 0 && height <= Height(finals.count) ? finals[Int(height) - 1] : nil
   }
 

@@ -1,25 +1,25 @@
 // The keys and the genesis of a simulated network.
 
 import Clearing
-import Execution
+package import Execution
 import Primitives
-import Sodium
+package import Sodium
 import Threshold
 
-struct Identities {
+package struct Identities {
   /// Of the genesis, then those that may become validators.
   let validators: [Signer]
   let traders: [Signer]
   let custodian: Signer
   let authority: Signer
   /// Sends the transfers that probe liveness. It holds no positions, so stale prices do not stop it.
-  let prober: Signer
-  let genesis: Genesis
+  package let prober: Signer
+  package let genesis: Genesis
 
   /// 2026-01-05 08:00 UTC, a whole hour.
   static let epoch: Timestamp = 1_767_600_000 * Duration64.second
 
-  init(_ options: SimulationOptions) {
+  package init(_ options: SimulationOptions) {
     let scheme = options.signatures
     validators = (0..<options.validators + options.joiners).map { Self.signer(UInt64($0 + 1), scheme) }
     traders = (0..<options.load.traders).map { Self.signer(UInt64(1000 + $0), scheme) }
@@ -47,7 +47,7 @@ struct Identities {
         + options.fallbackParameters)
   }
 
-  static func signer(_ number: UInt64, _ scheme: SignatureScheme) -> Signer {
+  package static func signer(_ number: UInt64, _ scheme: SignatureScheme) -> Signer {
     if scheme == .ed25519 {
       var seed = [UInt8](repeating: 7, count: 32)
       for place in 0..<8 { seed[place] = UInt8(truncatingIfNeeded: number >> UInt64(8 * place)) }

@@ -6,23 +6,25 @@ import Primitives
 /// A script has met a violation, which is in the report.
 struct ScriptEnded: Error {}
 
-protocol ScriptedRun {
+package protocol ScriptedRun {
   var simulation: Simulation { get }
 }
 
 extension ScriptedRun {
-  var hosts: [SimulatedHost] { simulation.hosts }
+  package var hosts: [SimulatedHost] { simulation.hosts }
 
   /// The honest node that is furthest ahead.
-  var front: SimulatedHost { simulation.honest.filter(\.isUp).max { $0.toldHeight < $1.toldHeight } ?? hosts[0] }
+  package var front: SimulatedHost {
+    simulation.honest.filter(\.isUp).max { $0.toldHeight < $1.toldHeight } ?? hosts[0]
+  }
 
-  func pass(milliseconds: Int64) throws {
+  package func pass(milliseconds: Int64) throws {
     simulation.advance(until: simulation.now + milliseconds * Duration64.millisecond)
     if !simulation.report.violations.isEmpty { throw ScriptEnded() }
   }
 
   /// Runs until `isReached`, which is asked every 5 ms. Not reaching it in time violates `rule`.
-  func reach(_ rule: String, seconds: Int64 = 60, _ isReached: () -> Bool) throws {
+  package func reach(_ rule: String, seconds: Int64 = 60, _ isReached: () -> Bool) throws {
     let deadline: Instant = simulation.now + seconds * Duration64.second
     while !isReached() {
       try require(simulation.now < deadline, rule)
@@ -30,7 +32,7 @@ extension ScriptedRun {
     }
   }
 
-  func require(_ holds: Bool, _ rule: String, _ detail: @autoclosure () -> String = "") throws {
+  package func require(_ holds: Bool, _ rule: String, _ detail: @autoclosure () -> String = "") throws {
     guard !holds else { return }
     let places: [String] = hosts.map { host in
       guard let position: ViewPosition = host.position else { return "down" }

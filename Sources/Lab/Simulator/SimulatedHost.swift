@@ -1,15 +1,15 @@
 // One simulated machine: a replica, or none while it is down, with its disk, its clock and what it holds back.
 
 import Clearing
-import Consensus
-import Ledger
-import Primitives
-import Replica
-import Sodium
+package import Consensus
+package import Ledger
+package import Primitives
+package import Replica
+package import Sodium
 import StateSync
 
 /// A machine's clocks. The monotonic one drifts, the wall clock is off and may jump.
-struct HostClock {
+package struct HostClock {
   var skew: Instant
   let drift: Int64
   /// Reading of the monotonic clock at the start of the world.
@@ -17,8 +17,8 @@ struct HostClock {
   let epoch: Timestamp
 
   func monotonic(at now: Instant) -> Instant { base + now + now * drift / 1_000_000 }
-  func wall(at now: Instant) -> Timestamp { epoch + now + skew }
-  func moment(at now: Instant) -> Moment { Moment(monotonic: monotonic(at: now), wall: wall(at: now)) }
+  package func wall(at now: Instant) -> Timestamp { epoch + now + skew }
+  package func moment(at now: Instant) -> Moment { Moment(monotonic: monotonic(at: now), wall: wall(at: now)) }
 
   /// The first moment at which the monotonic clock reads `local` or more.
   func time(of local: Instant) -> Instant {
@@ -30,7 +30,7 @@ struct HostClock {
 }
 
 /// A client's transaction at the node it was given to.
-struct Submission {
+package struct Submission {
   let hash: Digest
   let at: Instant
   /// The last place in the chain that anybody had been told of before this was sent.
@@ -49,15 +49,17 @@ struct WaitingRead {
 }
 
 /// Where a transaction stands in the chain.
-struct Place: Comparable {
+package struct Place: Comparable {
+  package static let start: Place = Place(height: 0, index: 0)
+
   var height: Height
   var index: UInt32
-  static func < (a: Place, b: Place) -> Bool { (a.height, a.index) < (b.height, b.index) }
+  package static func < (a: Place, b: Place) -> Bool { (a.height, a.index) < (b.height, b.index) }
 }
 
 /// The node that runs on a machine. An object, so that a look at some part of a replica does not copy all of it.
-final class Process {
-  var replica: Replica
+package final class Process {
+  package var replica: Replica
 
   init(_ replica: Replica) { self.replica = replica }
 }
@@ -78,28 +80,31 @@ struct WrittenVote: WordHashable {
   }
 }
 
-final class SimulatedHost {
-  let number: Int
+package final class SimulatedHost {
+  package let number: Int
   let identity: ValidatorIndex
-  let signer: Signer
+  package let signer: Signer
   /// Nil for an honest node. It is made anew for each committee that the node comes to.
   var adversary: (any Adversary)?
+  /// For scripts, which steer or question the kind of adversary that they have placed.
+  package var adversaryObject: AnyObject? { adversary }
+  package var forgedLane: ForgedLane? { (adversary as? any LaneForging)?.lane }
   /// The newest protocol version that its program runs.
   var newestVersion: ProtocolVersion = newestProtocolVersion
   /// Nil while it is down.
-  var process: Process?
-  var isUp: Bool { process != nil }
+  package var process: Process?
+  package var isUp: Bool { process != nil }
   /// Grows with every start and every crash.
   var life: UInt32 = 0
   /// Grows when the numbers of its peers change.
   var numbering: UInt64 = 0
   /// Of the committee that it is with.
-  var epoch: Epoch = 0
-  var rules: ProtocolRules = .newest
-  var clock: HostClock
+  package var epoch: Epoch = 0
+  package var rules: ProtocolRules = .newest
+  package var clock: HostClock
   var stalledUntil: Instant = 0
 
-  var store = InMemoryStore()
+  package var store = InMemoryStore()
   var shelf = CheckpointShelf()
   var fetched: FetchedState = FetchedState()
   var journal: SimulatedJournal
@@ -125,11 +130,11 @@ final class SimulatedHost {
   var wake: (at: Instant, local: Instant)?
   var wakeNumber: UInt64 = 0
 
-  var submissions: [UInt64: Submission] = [:]
+  package var submissions: [UInt64: Submission] = [:]
   var reads: [UInt64: WaitingRead] = [:]
 
   /// Last final height told in this life, and its block.
-  var toldHeight: Height = 0
+  package var toldHeight: Height = 0
   var toldHash: Digest = .zero
   /// Highest block of which it has had the group's certificate.
   var certifiedHeight: Height = 0
@@ -191,7 +196,7 @@ final class SimulatedHost {
     }
   }
 
-  var isHonest: Bool { adversary == nil }
+  package var isHonest: Bool { adversary == nil }
   /// May not know what it voted: counts against f.
   var isUnsure: Bool {
     !isHonest || isRecovering || isAmnesiacOnDisk || process?.replica.consensus.isAmnesiac == true

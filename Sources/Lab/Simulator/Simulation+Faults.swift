@@ -3,7 +3,7 @@
 import Consensus
 import Gossip
 import Ledger
-import Primitives
+package import Primitives
 import Replica
 
 enum Phase {
@@ -236,7 +236,7 @@ extension Simulation {
     return true
   }
 
-  var highestView: View { honest.compactMap { $0.process?.replica.consensus.view }.max() ?? 0 }
+  package var highestView: View { honest.compactMap { $0.process?.replica.consensus.view }.max() ?? 0 }
   private var currentLeader: PublicKey {
     let committee = presentCommittee
     return committee.keys[Int(committee.leader(of: highestView))]

@@ -106,7 +106,7 @@ extension Simulation {
   }
 
   /// Memory is lost; the disk keeps what it had, and something of what it was writing.
-  func crash(_ host: SimulatedHost) {
+  package func crash(_ host: SimulatedHost) {
     guard let process = host.process else { return }
     host.pastViews = max(host.pastViews, process.replica.consensus.statistics.viewsEntered)
     note(process.replica.counters)
@@ -131,7 +131,7 @@ extension Simulation {
   }
 
   /// Starts a crashed machine from its disk.
-  func restart(_ host: SimulatedHost) {
+  package func restart(_ host: SimulatedHost) {
     guard !host.isUp else { return }
     report.restarts += 1
     if !host.journal.isIdle { note(.crashDuringSync) }

@@ -1,7 +1,7 @@
 // What upgrades and state sync share: their periodic turn, planned restarts, lost disks, and the end of such a run.
 
 import Ledger
-import Primitives
+package import Primitives
 import StateSync
 
 extension Simulation {
@@ -23,7 +23,7 @@ extension Simulation {
   }
 
   /// Crashes a machine if it is up, and then starts it again after `span`.
-  func crash(_ host: SimulatedHost, for span: Instant) {
+  package func crash(_ host: SimulatedHost, for span: Instant) {
     guard host.isUp else { return }
     crash(host)
     schedule(.restart(host.number), after: span)

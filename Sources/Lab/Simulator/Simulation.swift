@@ -9,36 +9,36 @@
 // the clients; +Epilogue ends a run; `Checker` holds the rules against what is seen from outside.
 
 import Clearing
-import Consensus
-import Execution
+package import Consensus
+package import Execution
 import Governance
 import Ledger
 public import Primitives
-import Replica
+package import Replica
 import Sodium
 
 public final class Simulation {
   /// Only a `Trial` changes them during a run.
   public internal(set) var options: SimulationOptions
-  let genesis: Genesis
+  package let genesis: Genesis
   let chain: Digest
-  let committee: Committee
+  package let committee: Committee
   let settings: ReplicaSettings
-  let identities: Identities
+  package let identities: Identities
 
   /// The ledger after the genesis and its state, once a machine has started.
   var founding: (store: InMemoryStore, state: LedgerState)?
   /// Of the states that machines have started with.
   let memory = LedgerMemory()
-  var hosts: [SimulatedHost] = []
+  package var hosts: [SimulatedHost] = []
   /// Hosts by identity: two for a twin.
   var hostsOf: [[Int]] = []
   var links: [Link] = []
   var queue = EventQueue()
   public internal(set) var now: Instant = 0
   var trace = TraceHash()
-  var report: SimulationReport
-  var checker: Checker
+  package var report: SimulationReport
+  package var checker: Checker
   var thresholdChecker: ThresholdChecker
   let versionChecker: VersionChecker
   let electionChecker: ElectionChecker
@@ -53,7 +53,7 @@ public final class Simulation {
   /// Nil unless `options.costs` is set.
   private(set) var processors: Processors?
   var oracle: Oracle?
-  var load: Workload
+  package var load: Workload
   var clients: Clients
   /// Set by a `Trial`, which brings its own orders and prices and runs without the checkers.
   var orderLog: OrderLog?
@@ -86,7 +86,7 @@ public final class Simulation {
   var faultRandom: SeededRandom
 
   /// Whether a message from one host to another is lost: the scripts of Twins. Nil is never.
-  var isBlocked: ((_ from: Int, _ to: Int, _ message: PeerMessage) -> Bool)?
+  package var isBlocked: ((_ from: Int, _ to: Int, _ message: PeerMessage) -> Bool)?
 
   public convenience init(_ options: SimulationOptions) {
     self.init(options) { _ in options.electionScenario == .twins ? [1] : [] }
@@ -176,7 +176,7 @@ public final class Simulation {
     return finish()
   }
 
-  func begin() {
+  package func begin() {
     for host in hosts where !options.absent.contains(Int(host.identity)) { boot(host, journal: [], amnesiac: false) }
     schedulePhases()
     scheduleLoad()
@@ -189,7 +189,7 @@ public final class Simulation {
   }
 
   /// Goes on to `end`, a violation, or until `done`, which is asked after each event.
-  func advance(until end: Instant, done: () -> Bool = { false }) {
+  package func advance(until end: Instant, done: () -> Bool = { false }) {
     while report.violations.isEmpty, let next = queue.nextAt, next <= end, let (at, event) = queue.pop() {
       now = at
       report.events &+= 1
@@ -199,7 +199,7 @@ public final class Simulation {
     if report.violations.isEmpty { now = max(now, end) }
   }
 
-  func finish() -> SimulationReport {
+  package func finish() -> SimulationReport {
     if report.violations.isEmpty { auditState() }
     judgeHistory()
     report.traceHash = trace.value
@@ -284,7 +284,7 @@ public final class Simulation {
     queue.push(event, at: now + delay)
   }
 
-  func schedule(_ input: Input, for host: SimulatedHost, after delay: Instant) {
+  package func schedule(_ input: Input, for host: SimulatedHost, after delay: Instant) {
     queue.push(
       QueuedEvent(
         kind: .input, host: UInt16(host.number), life: host.life, number: host.numbering, box: QueuedEvent.Box(input)),
@@ -295,12 +295,12 @@ public final class Simulation {
     queue.push(QueuedEvent(kind: kind, host: UInt16(host.number), life: host.life, number: number), at: now + delay)
   }
 
-  func violate(_ rule: String, _ detail: @autoclosure () -> some CustomStringConvertible) {
+  package func violate(_ rule: String, _ detail: @autoclosure () -> some CustomStringConvertible) {
     guard report.violations.count < 16 else { return }
     report.violations.append(SimulationViolation(at: now, rule: rule, detail: detail().description))
   }
 
   func note(_ mark: Mark, times: UInt64 = 1) { report.marks.note(mark, times: times) }
 
-  var honest: [SimulatedHost] { hosts.filter(\.isHonest) }
+  package var honest: [SimulatedHost] { hosts.filter(\.isHonest) }
 }

@@ -152,7 +152,7 @@ public struct LoadOptions: Sendable {
   /// Validators that vote but withhold their prices.
   public var withholdingPrices: Set<Int> = []
   /// Replaces the one calm smile, and turns on the checks of surfaces.
-  var surfaces: CrashSurfaces?
+  package var surfaces: CrashSurfaces?
 
   public init() {}
 }

@@ -11,6 +11,8 @@ public struct SimulationViolation: Sendable, Hashable, CustomStringConvertible {
   public var rule: String
   public var detail: String
 
+  package init(at: Instant, rule: String, detail: String) { (self.at, self.rule, self.detail) = (at, rule, detail) }
+
   public var description: String { "\(rule) after \(at / Duration64.millisecond) ms: \(detail)" }
 }
 

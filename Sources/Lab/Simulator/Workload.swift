@@ -1,21 +1,21 @@
 // What clients and validators ask for: real commands of the clearing engine, good and bad.
 
-import Clearing
+package import Clearing
 import Execution
 import Primitives
 import Replica
-import Sodium
+package import Sodium
 import Wire
 
 /// The state of the clients: what they may refer to, and the market as the price source sees it.
-struct Workload {
+package struct Workload {
   var random: SeededRandom
   var prices: SeededRandom
   let options: LoadOptions
   /// Index of each underlying in 1e-6 USD.
   var index: [Price] = [100_000_000_000, 4_000_000_000]
   var burstUntil: Instant = 0
-  var nextTicket: UInt64 = 0
+  package var nextTicket: UInt64 = 0
   /// Sent before, to be sent again, and what had been told before it was sent first.
   var recent: (bytes: [UInt8], after: Place)?
   var mix: TransactionMix
@@ -90,7 +90,7 @@ extension Simulation {
     submit(bytes, to: host, checked: input)
   }
 
-  func submit(
+  package func submit(
     _ bytes: [UInt8], to host: SimulatedHost, checked: TransactionInput? = nil, isMarker: Bool = false,
     after: Place? = nil, for errand: Errand? = nil, isMoreComing: Bool = false
   ) {
@@ -109,7 +109,7 @@ extension Simulation {
   }
 
   /// They share one batch.
-  func submit(together transactions: [[UInt8]], to host: SimulatedHost) {
+  package func submit(together transactions: [[UInt8]], to host: SimulatedHost) {
     for (place, bytes) in transactions.enumerated() where host.isUp {
       submit(bytes, to: host, isMoreComing: place + 1 < transactions.count)
     }
@@ -135,7 +135,7 @@ extension Simulation {
   /// True time, as a client with a good clock knows it.
   var wall: Timestamp { genesis.market.time + now }
 
-  func transaction(
+  package func transaction(
     by signer: Signer, _ actions: [Action], mode: TransactionMode = .bestEffort, client: UInt64? = nil
   ) -> [UInt8] {
     var transaction: Transaction = unsigned(by: signer, actions, mode: mode, client: client)

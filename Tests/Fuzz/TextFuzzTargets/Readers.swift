@@ -1,6 +1,7 @@
 // The texts that `Node` reads from files, options and servers: reading never traps, what can be written again reads as the
 // same, and what is done first with a value does not trap either.
 
+import ProofFixtures
 import APIModel
 import Clearing
 import Client
@@ -16,13 +17,6 @@ import Simulator
 import Sodium
 import Verifier
 import Wire
-
-struct Absent: Error {}
-
-func present<Value>(_ value: Value?) throws -> Value {
-  guard let value else { throw Absent() }
-  return value
-}
 
 /// For what the targets start from.
 func sure<Value>(_ make: () throws -> Value) -> Value {

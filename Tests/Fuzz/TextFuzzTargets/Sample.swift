@@ -1,5 +1,6 @@
 // Valid texts of every kind, about one small market.
 
+import ProofFixtures
 import Clearing
 import Client
 import Node

@@ -4,8 +4,9 @@
 // it has to die within `patience` seeds after it. So that it does, a mutant that few storms show gets storms that are apt
 // to. The campaign gives no such help.
 
+import Scenarios
+import RandomMarkets
 import Primitives
-import Reference
 import Simulator
 import Testing
 

@@ -1,5 +1,6 @@
 // The attacks of docs/spec/liveness.md in the simulator.
 
+import Scenarios
 import Primitives
 import Simulator
 import Testing

@@ -1,5 +1,6 @@
 // DSR-5 to DSR-8 with real replicas.
 
+import Scenarios
 import Glibc
 import Primitives
 import Simulator

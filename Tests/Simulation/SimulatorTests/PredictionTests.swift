@@ -1,5 +1,6 @@
 // The prediction of docs/spec/prediction.md against the latencies of real replicas in the simulator.
 
+import Scenarios
 import Primitives
 import Reliability
 import Simulator

@@ -1,5 +1,6 @@
 // Sealed orders on real replicas: the fault table, the random family, and the front-runner (docs/spec/simulation.md).
 
+import Scenarios
 import Primitives
 import Simulator
 import TestSupport

@@ -1,5 +1,6 @@
 // SURF-2 to SURF-4 with real replicas.
 
+import Scenarios
 import Simulator
 import TestSupport
 import Testing

@@ -1,5 +1,6 @@
 // The profiles and guards of docs/spec/tuning.md in the simulator.
 
+import Scenarios
 import Primitives
 import Simulator
 import TestSupport

@@ -8,7 +8,7 @@ import Sodium
 import Threshold
 import Wire
 
-final class BundleForger: Adversary {
+package final class BundleForger: Adversary {
   private enum Spoiling: CaseIterable {
     /// One share is too large and the next too small by the same point, so their plain sum is right.
     case cancellingErrors
@@ -16,8 +16,8 @@ final class BundleForger: Adversary {
   }
 
   private let lane: RewrittenLane
-  private(set) var forgeries: Int = 0
-  private(set) var cancellingPairs: Int = 0
+  package private(set) var forgeries: Int = 0
+  package private(set) var cancellingPairs: Int = 0
 
   init(_ tools: AdversaryTools) { lane = RewrittenLane(tools) }
 

@@ -4,10 +4,10 @@ import Execution
 import Primitives
 import Replica
 
-final class BundleWithholder: Adversary {
+package final class BundleWithholder: Adversary {
   /// A script may make it relent. Its replica offers the bundle again until the state has it.
-  var isWithholding: Bool = true
-  private(set) var withheld: UInt64 = 0
+  package var isWithholding: Bool = true
+  package private(set) var withheld: UInt64 = 0
   private let lane: RewrittenLane
 
   init(_ tools: AdversaryTools) { lane = RewrittenLane(tools) }

@@ -5,7 +5,7 @@ import CommitteeKey
 import Consensus
 import Execution
 import Gossip
-import Primitives
+package import Primitives
 import Replica
 import Sodium
 import Threshold
@@ -16,13 +16,13 @@ protocol LaneForging: Adversary {
   var lane: ForgedLane { get }
 }
 
-final class ForgedLane {
+package final class ForgedLane {
   private let tools: AdversaryTools
   /// What is told, by the hash of the replica's own batch and by its own.
   private var instead: [Digest: LaneBatch] = [:]
   private var told: [Digest: LaneBatch] = [:]
   /// The ceremonies in which it has said something else than its replica.
-  private(set) var spoiledCeremonies: Set<Digest> = []
+  package private(set) var spoiledCeremonies: Set<Digest> = []
   private var chain: Digest { tools.laneChain }
 
   init(_ tools: AdversaryTools) { self.tools = tools }

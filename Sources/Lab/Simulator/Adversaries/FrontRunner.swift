@@ -12,18 +12,18 @@ import Gossip
 import Primitives
 import Replica
 import SealQueue
-import Sodium
+package import Sodium
 import Threshold
 import Wire
 
-final class FrontRunner: Adversary {
+package final class FrontRunner: Adversary {
   /// The traders of a run that act for it: one trades ahead, one keeps quotes in the book, and one pays for copies.
-  struct Accounts {
+  package struct Accounts {
     let taker: Signer
-    let quoter: Signer
+    package let quoter: Signer
     let copier: Signer
 
-    init(_ identities: Identities) {
+    package init(_ identities: Identities) {
       let last: [Signer] = identities.traders.suffix(3)
       (taker, quoter, copier) = (last[0], last[1], last[2])
     }

@@ -3,16 +3,16 @@
 import Primitives
 import Replica
 
-final class LaneOverflower: Adversary {
+package final class LaneOverflower: Adversary {
   private let lane: RewrittenLane
   private var extras: [[UInt8]] = []
 
   init(_ tools: AdversaryTools) { lane = RewrittenLane(tools) }
 
-  var hasMore: Bool { !extras.isEmpty }
+  package var hasMore: Bool { !extras.isEmpty }
 
   /// Each of its next batches carries one of these.
-  func add(_ transaction: [UInt8]) { extras.append(transaction) }
+  package func add(_ transaction: [UInt8]) { extras.append(transaction) }
 
   func sends(_ message: PeerMessage, to peer: ValidatorIndex, at view: AdversaryView, into lies: inout [Lie]) {
     lane.sends(message, to: peer, into: &lies) { $0 + (extras.popLast().map { [$0] } ?? []) }

@@ -22,7 +22,7 @@ public struct ClientOptions: Sendable {
 }
 
 /// One operation of a client: what comes for an earlier one is for nobody.
-struct Errand: Hashable {
+package struct Errand: Hashable {
   let client: Int
   let number: Int
 }

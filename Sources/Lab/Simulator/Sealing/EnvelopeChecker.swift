@@ -1,11 +1,11 @@
 // Follows every envelope through the final blocks: it is admitted only if it is sound, gets exactly one receipt, and pays or
 // is refunded as SEAL-5 to SEAL-11 say.
 
-import Clearing
-import Primitives
+package import Clearing
+package import Primitives
 import SealQueue
 
-final class EnvelopeChecker {
+package final class EnvelopeChecker {
   private struct Pending {
     let hash: Digest
     let fee: Amount
@@ -17,15 +17,15 @@ final class EnvelopeChecker {
   private var pending: [Pending] = []
   /// The envelopes of each final batch by its closing height, and all of them together.
   private(set) var batches: [Height: [Digest]] = [:]
-  private(set) var closed: Set<Digest> = []
+  package private(set) var closed: Set<Digest> = []
   /// The first outcome of each envelope.
-  private(set) var receipts: [Digest: TransactionOutcome] = [:]
+  package private(set) var receipts: [Digest: TransactionOutcome] = [:]
   /// The closing block of the batch that the last final block leaves locked.
-  private(set) var lockedAt: Height?
+  package private(set) var lockedAt: Height?
 
   init(_ envelopes: EnvelopeMaker) { self.envelopes = envelopes }
 
-  func isPending(_ hash: Digest) -> Bool { pending.contains { $0.hash == hash } }
+  package func isPending(_ hash: Digest) -> Bool { pending.contains { $0.hash == hash } }
 
   /// A block is final for the first time.
   func sees(_ result: BlockResult, _ who: Witness, _ simulation: Simulation) {

@@ -1,15 +1,15 @@
 // The clients' side of sealed orders: makes sound and forged envelopes, and remembers what is inside each.
 
-import Clearing
+package import Clearing
 import Execution
-import Primitives
+package import Primitives
 import SealQueue
-import Sodium
+package import Sodium
 import Threshold
 import Wire
 
 /// The ways to spoil an envelope. Each is signed properly by its sender.
-enum Forgery: CaseIterable {
+package enum Forgery: CaseIterable {
   /// Another envelope's U in a payload of one's own, and its whole payload under one's own label.
   case copiedEphemeral, copiedPayload
   /// The sender changes the expiry after sealing.
@@ -21,14 +21,14 @@ enum Forgery: CaseIterable {
   case badPadding, noise, forbiddenAction
 
   /// Whether admission has to refuse it.
-  var isRefused: Bool { ![.badPadding, .noise, .forbiddenAction].contains(self) }
+  package var isRefused: Bool { ![.badPadding, .noise, .forbiddenAction].contains(self) }
 }
 
 /// A signed envelope, and what only its sender knows.
-struct MadeEnvelope {
-  let bytes: [UInt8]
-  let hash: Digest
-  let key: PublicKey
+package struct MadeEnvelope {
+  package let bytes: [UInt8]
+  package let hash: Digest
+  package let key: PublicKey
   let content: DecryptionBatch.Envelope
   /// What a correct opening yields; nil if it fails.
   let body: [UInt8]?
@@ -38,13 +38,13 @@ struct MadeEnvelope {
   var ephemeral: [UInt8] { Array(content.payload.prefix(32)) }
 }
 
-final class EnvelopeMaker {
+package final class EnvelopeMaker {
   /// The encoding of a point of order 4.
   private static let smallOrderPoint: [UInt8] = [UInt8](repeating: 0, count: 32)
 
   private let seed: SecretBytes
   /// A key that no committee holds.
-  let foreignKey: PublicKey
+  package let foreignKey: PublicKey
   private var places: [Digest: Int] = [:]
   /// Oldest first.
   private(set) var made: [MadeEnvelope] = []
@@ -58,13 +58,13 @@ final class EnvelopeMaker {
   subscript(hash: Digest) -> MadeEnvelope? { places[hash].map { made[$0] } }
 
   /// `plain` is unsigned.
-  func seal(_ plain: Transaction, to key: PublicKey, by signer: Signer) -> MadeEnvelope {
+  package func seal(_ plain: Transaction, to key: PublicKey, by signer: Signer) -> MadeEnvelope {
     let body: [UInt8] = SealedBody.encode(plain.actions)
     return sign(plain, key, encrypt(body, for: plain, to: key), body: body, nil, by: signer)
   }
 
   /// `original` is the envelope that a copy is taken from.
-  func forge(
+  package func forge(
     _ forgery: Forgery, _ plain: Transaction, to key: PublicKey, by signer: Signer, copying original: MadeEnvelope
   ) -> MadeEnvelope {
     var (header, named): (Transaction, PublicKey) = (plain, key)

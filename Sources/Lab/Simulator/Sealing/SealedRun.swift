@@ -7,25 +7,25 @@ import Consensus
 import Execution
 import Ledger
 import Primitives
-import Replica
+package import Replica
 import SealQueue
 import Sodium
 import Threshold
 
-final class SealedRun {
+package final class SealedRun {
   private let options: SealingOptions
   private var random: SeededRandom
-  let envelopes: EnvelopeMaker
+  package let envelopes: EnvelopeMaker
   let coalition: Coalition
-  let chain: EnvelopeChecker
+  package let chain: EnvelopeChecker
   private let secrecy: SecrecyChecker
   /// Made with the first commit, when the genesis state exists.
   private(set) var barrier: BarrierChecker?
-  var operators: SealingOperators = SealingOperators()
+  package var operators: SealingOperators = SealingOperators()
   /// A script's turn when a closing block has become final at a host, before anything that follows from it is written.
-  var onClose: ((SimulatedHost) -> Void)?
+  package var onClose: ((SimulatedHost) -> Void)?
   /// A script's view of each block when it is first final.
-  var onFinal: ((FinalizedBlock) -> Void)?
+  package var onFinal: ((FinalizedBlock) -> Void)?
   private var lastClientID: UInt64 = 0
   /// The envelope that has to be opened before the run may end.
   private var lastProbe: Digest?
@@ -109,7 +109,7 @@ final class SealedRun {
   }
 
   /// The host must be down. It keeps its shares of the group key.
-  static func loseSealingShares(of host: SimulatedHost) {
+  package static func loseSealingShares(of host: SimulatedHost) {
     guard let keeper: ShareKeeper = host.secrets.flatMap({ ShareKeeper(contents: $0) }) else { return }
     _ = keeper.committee.wipe { _ in true }
     host.secrets = keeper.contents

@@ -6,13 +6,13 @@ import Primitives
 import Replica
 import Sodium
 
-struct SealingOperators {
+package struct SealingOperators {
   /// They wait this long for their transactions to execute before they send more.
   private static let pause: Instant = Duration64.second
 
-  var wantsSealing: Bool = true
+  package var wantsSealing: Bool = true
   /// A script acts in their place.
-  var isIdle: Bool = false
+  package var isIdle: Bool = false
   private var nextTurn: Instant = 0
 
   /// Proposes the wanted value unless it is in force or proposed, and approves what is proposed.

@@ -62,7 +62,7 @@ extension SimulationOptions {
   static let endlessEpoch: UInt64 = 1_000_000
 
   /// Starts at version 1. Every program is replaced before the upgrade is proposed.
-  mutating func planUpgrade(within time: Instant, _ random: inout SeededRandom) {
+  package mutating func planUpgrade(within time: Instant, _ random: inout SeededRandom) {
     var plan: UpgradeOptions = UpgradeOptions()
     plan.proposeAt = time
     plan.replacements = (0..<validators + joiners).map { _ in random.between(0, time) }

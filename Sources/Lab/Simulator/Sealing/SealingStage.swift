@@ -1,33 +1,33 @@
 // The steps that scripted runs with sealed orders share: a market with depth, and a client.
 
-import Clearing
+package import Clearing
 import CommitteeKey
 import Consensus
 import Execution
-import Primitives
+package import Primitives
 import Replica
-import SealQueue
-import Sodium
+package import SealQueue
+package import Sodium
 
-final class SealingStage: ScriptedRun {
+package final class SealingStage: ScriptedRun {
   /// Price levels are 100 USD apart, and hold a tenth of a contract.
-  static let step: Price = 100_000_000
+  package static let step: Price = 100_000_000
   static let levelQuantity: Quantity = 100
 
-  let simulation: Simulation
-  let run: SealedRun
+  package let simulation: Simulation
+  package let run: SealedRun
   /// The futures of the first underlying, and the price around which they are quoted.
-  let futures: [InstrumentID] = Identities.listings().map(\.instrument).filter {
+  package let futures: [InstrumentID] = Identities.listings().map(\.instrument).filter {
     $0.kind == .future && $0.underlying == 0
   }
-  private(set) var centre: Price = 0
+  package private(set) var centre: Price = 0
   private var purchases: Int = 0
 
-  var maker: Signer { simulation.identities.traders[0] }
-  var trader: Signer { simulation.identities.traders[1] }
+  package var maker: Signer { simulation.identities.traders[0] }
+  package var trader: Signer { simulation.identities.traders[1] }
 
   /// A calm network without a workload, in which sealing is on.
-  static func options(seed: UInt64, validators: Int) -> SimulationOptions {
+  package static func options(seed: UInt64, validators: Int) -> SimulationOptions {
     var options: SimulationOptions = .calm(seed: seed, validators: validators)
     (options.load.rate, options.load.reads, options.load.clockRate) = (0, 0, 1)
     options.clock.skew = Duration64.millisecond
@@ -37,14 +37,14 @@ final class SealingStage: ScriptedRun {
     return options
   }
 
-  init(_ options: SimulationOptions) {
+  package init(_ options: SimulationOptions) {
     simulation = Simulation(options)
     guard let run: SealedRun = simulation.sealed else { preconditionFailure("a stage needs sealing options") }
     self.run = run
   }
 
   /// Runs the script, and then goes on until the checkers have seen all of its blocks.
-  func perform(_ script: () throws -> Void) -> SimulationReport {
+  package func perform(_ script: () throws -> Void) -> SimulationReport {
     simulation.begin()
     if (try? script()) != nil { try? awaitCheckers() }
     (run.onClose, run.onFinal, simulation.isBlocked) = (nil, nil, nil)
@@ -52,7 +52,7 @@ final class SealingStage: ScriptedRun {
   }
 
   /// The barrier checker sees a block when it is stored.
-  func awaitCheckers() throws {
+  package func awaitCheckers() throws {
     let height: Height = simulation.checker.height
     try reach("final blocks are stored") { run.barrier?.height ?? 0 >= height }
   }
@@ -60,7 +60,7 @@ final class SealingStage: ScriptedRun {
   // MARK: The chain
 
   /// Waits until there is an active key other than `former`.
-  func key(after former: PublicKey? = nil) throws -> PublicKey {
+  package func key(after former: PublicKey? = nil) throws -> PublicKey {
     var found: PublicKey?
     try reach("SEAL-1: the validators make a sealing key", seconds: 120) {
       found = run.key(at: front)
@@ -69,10 +69,12 @@ final class SealingStage: ScriptedRun {
     return found ?? .zero
   }
 
-  func cash(of signer: Signer) -> Amount { front.process?.replica.account(AccountID(signer.publicKey))?.cash ?? 0 }
+  package func cash(of signer: Signer) -> Amount {
+    front.process?.replica.account(AccountID(signer.publicKey))?.cash ?? 0
+  }
 
   /// The maker quotes the second to the seventh level on both sides of each future.
-  func openMarket() throws {
+  package func openMarket() throws {
     try reach("prices are fresh") {
       guard let clearing: ClearingHouse = front.process?.replica.clearing else { return false }
       return futures.allSatisfy(MarketSnapshot(clearing, wall: simulation.wall).tradable.contains)
@@ -81,7 +83,7 @@ final class SealingStage: ScriptedRun {
     try quote(levels: 2...7, by: maker)
   }
 
-  func quote(levels: ClosedRange<Int64>, by signer: Signer) throws {
+  package func quote(levels: ClosedRange<Int64>, by signer: Signer) throws {
     var orders: [Action] = [.cancel(.all)]
     for future in futures {
       for level in levels {
@@ -95,14 +97,14 @@ final class SealingStage: ScriptedRun {
   }
 
   /// Sends a plain transaction, which has to execute.
-  func execute(_ actions: [Action], by signer: Signer) throws {
+  package func execute(_ actions: [Action], by signer: Signer) throws {
     let bytes: [UInt8] = simulation.transaction(by: signer, actions, mode: .allOrNothing)
     simulation.submit(bytes, to: front)
     try reach("a plain transaction executes") { status(of: bytes) == .executed }
   }
 
   /// Nil while no final block has an outcome for it.
-  func status(of bytes: [UInt8]) -> TransactionStatus? {
+  package func status(of bytes: [UInt8]) -> TransactionStatus? {
     let hash: Digest = TransactionCheck.hash(of: bytes)
     for block in simulation.checker.finals.reversed() {
       if let place: Int = block.transactions.firstIndex(of: hash) { return block.statuses[place] }
@@ -119,26 +121,28 @@ final class SealingStage: ScriptedRun {
   }
 
   /// A small purchase or sale by the trader, unsigned.
-  func purchase(client: UInt64? = nil, milliseconds: Int64 = 5_000) -> Transaction {
+  package func purchase(client: UInt64? = nil, milliseconds: Int64 = 5_000) -> Transaction {
     purchases += 1
     let order: Action = take(purchases.isMultiple(of: 2) ? .buy : .sell, 5, of: futures[0])
     return simulation.unsigned(by: trader, [order], client: client, lifetime: milliseconds * Duration64.millisecond)
   }
 
-  func seal(_ plain: Transaction) throws -> MadeEnvelope { run.envelopes.seal(plain, to: try key(), by: trader) }
+  package func seal(_ plain: Transaction) throws -> MadeEnvelope {
+    run.envelopes.seal(plain, to: try key(), by: trader)
+  }
 
-  @discardableResult func send(_ plain: Transaction, to host: SimulatedHost? = nil) throws -> MadeEnvelope {
+  @discardableResult package func send(_ plain: Transaction, to host: SimulatedHost? = nil) throws -> MadeEnvelope {
     let envelope: MadeEnvelope = try seal(plain)
     simulation.submit(envelope.bytes, to: host ?? front)
     return envelope
   }
 
-  func receipt(of envelope: MadeEnvelope) throws -> TransactionOutcome {
+  package func receipt(of envelope: MadeEnvelope) throws -> TransactionOutcome {
     try reach("an envelope gets a receipt") { run.chain.receipts[envelope.hash] != nil }
     return run.chain.receipts[envelope.hash] ?? TransactionOutcome(hash: .zero, input: 0)
   }
 
-  func expect(_ envelope: MadeEnvelope, _ state: SealState?, _ rejection: RejectionCode?) throws {
+  package func expect(_ envelope: MadeEnvelope, _ state: SealState?, _ rejection: RejectionCode?) throws {
     let found: TransactionOutcome = try receipt(of: envelope)
     try require(
       found.sealed?.state == state && found.rejection == rejection && found.fills.isEmpty == (rejection != nil),
@@ -148,7 +152,7 @@ final class SealingStage: ScriptedRun {
   }
 
   /// One more sealed order is filled, once prices are fresh.
-  func trade(at host: SimulatedHost? = nil) throws {
+  package func trade(at host: SimulatedHost? = nil) throws {
     _ = try key()
     try reach("prices are fresh") {
       guard run.chain.lockedAt == nil, let clearing: ClearingHouse = front.process?.replica.clearing else {

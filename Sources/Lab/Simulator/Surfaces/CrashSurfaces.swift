@@ -1,16 +1,18 @@
 // The volatilities that all honest feeders report in a market that lurches between regimes, most of which admit arbitrage.
 
 import Pricing
-import Primitives
+package import Primitives
 
 /// A function of the seed, the round and the expiry alone, so that all validators agree.
-struct CrashSurfaces: Sendable {
+package struct CrashSurfaces: Sendable {
   /// Rounds in one regime: enough for a jump to be confirmed by one expiry after another.
-  static let episodeRounds: UInt64 = 10
+  package static let episodeRounds: UInt64 = 10
 
-  let seed: UInt64
+  private let seed: UInt64
 
-  func volatilities(in round: UInt64, underlying: UInt8, expiry: Timestamp) -> [Int64] {
+  package init(seed: UInt64) { self.seed = seed }
+
+  package func volatilities(in round: UInt64, underlying: UInt8, expiry: Timestamp) -> [Int64] {
     var market: SeededRandom = SeededRandom(seed: seed).stream(round / Self.episodeRounds)
     var own: SeededRandom = SeededRandom(seed: market.next() ^ UInt64(expiry)).stream(UInt64(underlying))
     let level: Int64 = market.between(300_000, 2_500_000)

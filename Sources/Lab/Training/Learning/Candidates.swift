@@ -1,13 +1,13 @@
 // TUNE-3: the profiles among which training selects.
 
 import Primitives
-import Tuning
+package import Tuning
 
-enum Candidates {
+package enum Candidates {
   private static let short: Profile.Timeout = .scaled(percent: 75)
 
   /// The heuristic comes first. Most have a short timeout and delay, because long ones rarely win.
-  static let all: [Profile] = [
+  package static let all: [Profile] = [
     .heuristic,
     Profile(timeout: short),
     Profile(timeout: short, batchDelay: milliseconds(1)),

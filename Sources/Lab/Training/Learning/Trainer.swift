@@ -14,7 +14,7 @@ public struct Trainer: Sendable {
   /// Each regime gives the same number, so that all weigh the same.
   private static let examplesPerRegime: Int = 8
   /// D and the share of nullified views are left out: they depend on the profile in force, which could make the choice oscillate.
-  private static let features: [Feature] = [
+  package static let features: [Feature] = [
     .roundTrip, .transactions, .bytes, .journalSync, .verification, .roundTripSpread, .reached, .validators,
     .volatility,
   ]
@@ -52,7 +52,7 @@ public struct Trainer: Sendable {
   }
 
   /// The seed and the fingerprint. It costs only a few short runs.
-  public func modelName(on workers: Workers) -> String { "seed\(seed)-\(Fingerprint.digest(of: self, on: workers))" }
+  private func modelName(on workers: Workers) -> String { "seed\(seed)-\(Fingerprint.digest(of: self, on: workers))" }
 
   /// By regime and profile. The runs of one regime share their seed.
   func run(_ profiles: [Profile], in places: some Collection<Int>, on workers: Workers) -> [[TrialResult]] {

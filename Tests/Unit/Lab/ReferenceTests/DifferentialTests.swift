@@ -1,8 +1,8 @@
 // The engine against the model on random commands (see docs/spec/testing.md).
 
+import RandomMarkets
 import Clearing
 import Primitives
-import Reference
 import Testing
 
 #if canImport(Glibc)

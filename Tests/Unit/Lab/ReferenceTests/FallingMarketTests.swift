@@ -1,9 +1,9 @@
 // A crowd in a market that loses 30 % while volatility doubles (see docs/spec/testing.md).
 
+import RandomMarkets
 import Clearing
 import Ledger
 import Primitives
-import Reference
 import Testing
 
 @Suite struct FallingMarketTests {

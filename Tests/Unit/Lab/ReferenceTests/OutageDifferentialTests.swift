@@ -1,5 +1,6 @@
 // The engine against the model while the reliability record and the outage add-on are in play (DSR-5 to DSR-8).
 
+import RandomMarkets
 import Clearing
 import Primitives
 import Reference

@@ -1,8 +1,8 @@
 // The engine against the model on markets with sealed orders.
 
+import RandomMarkets
 import Clearing
 import Primitives
-import Reference
 import SealQueue
 import TestSupport
 import Testing

@@ -4,22 +4,41 @@ import Clearing
 import History
 import Ledger
 import Primitives
-import Reference
+import Synchronization
 import Testing
 import Wire
 
 private let (alice, bob) = (AccountID(words: (1, 1, 1, 1)), AccountID(words: (2, 2, 2, 2)))
 private let usd: Int64 = 1_000_000
 
+private final class PlainStore: HistoryStore {
+  private let entries = Mutex<[[UInt8]: [UInt8]]>([:])
+
+  func value(for key: [UInt8]) -> [UInt8]? { entries.withLock { $0[key] } }
+
+  func scan(from start: [UInt8], _ body: ([UInt8], [UInt8]) throws(StoreError) -> Bool) throws(StoreError) {
+    let following = entries.withLock { $0.filter { compareBytes($0.key, start) >= 0 } }
+    for (key, value) in following.sorted(by: { compareBytes($0.key, $1.key) < 0 }) {
+      guard try body(key, value) else { return }
+    }
+  }
+
+  func write(_ changes: [(key: [UInt8], value: [UInt8]?)]) {
+    entries.withLock { for (key, value) in changes { $0[key] = value } }
+  }
+}
+
 private struct Script {
   var history: AccountHistory
-  let store = MemoryStore()
+  let store = PlainStore()
   let instrument: InstrumentID
   private var next: UInt64 = 1
 
   init(_ kind: InstrumentKind) throws {
-    let market = Generator.market(seed: 1)
-    history = try AccountHistory(seed: HistorySeed(genesis: market.genesis), held: [:], in: store, chain: .zero)
+    let genesis = MarketGenesis(
+      network: "test", time: 0, underlyings: [UnderlyingTerms(symbol: "BTC")], custodian: .zero,
+      listingAuthority: .zero, validators: [])
+    history = try AccountHistory(seed: HistorySeed(genesis: genesis), held: [:], in: store, chain: .zero)
     let id = InstrumentID(
       underlying: 0, kind: kind, expiry: 500_000 * Duration64.hour, strike: kind.isOption ? 90 * usd : 0)
     instrument = try #require(id)

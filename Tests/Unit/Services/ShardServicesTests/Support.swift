@@ -1,5 +1,6 @@
 // A real shard's history, directories, and servers on the loopback interface.
 
+import TestSupport
 import BlockSimulator
 import Client
 import Execution

@@ -1,5 +1,6 @@
 // Pieces of a state in a file: what was written is there after a crash, and what was not whole is not.
 
+import TestSupport
 import Foundation
 import Ledger
 import Storage

@@ -1,5 +1,6 @@
 // Retention on a real LMDB file.
 
+import TestSupport
 import Foundation
 import Ledger
 import Node

@@ -1,0 +1,69 @@
+// Commands that reach the rules of protocol version 2, and the upgrade to it.
+
+import Reference
+import Clearing
+import Governance
+import Primitives
+
+extension Generator {
+  /// How a seed's market relates to protocol versions.
+  enum Era: Sendable {
+    case newest, upgraded, released
+
+    /// Half of the seeds start at the newest version, a third upgrade on the way, and a sixth stay at version 1.
+    init(seed: UInt64) {
+      let eras: [Era] = [.released, .newest, .upgraded, .newest, .upgraded, .newest]
+      self = eras[Int(seed % 6)]
+    }
+
+    var firstVersion: ProtocolVersion { self == .newest ? newestProtocolVersion : 1 }
+  }
+
+  /// Now and then the validators propose and approve the upgrade or, after it, another value of a clearing parameter.
+  mutating func motions(on model: Model) -> [Wish] {
+    guard era != .released, model.state.motions.isEmpty else { return [] }
+    let change: ValidatorChange
+    if model.state.version < newestProtocolVersion {
+      guard chance(regime == .ordinary && sealer == nil ? 20 : 200) else { return [] }
+      change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
+    } else if sealer != nil, chance(model.parameter(.sealing) == 1 ? 80 : 300), let value = sealer?.parameter(on: model)
+    {
+      change = .parameter(value)
+    } else {
+      guard chance(regime == .halts ? 10 : 5) else { return [] }
+      let values: [ParameterValue] = [
+        ParameterValue(.auctionCooldownFactor, between(-1, 12)),
+        ParameterValue(.instantOutflowPercent, between(-1, 300)),
+      ]
+      change = .parameter(regime == .ordinary ? pick(values) : ParameterValue(.outageMostPpm, cap()))
+    }
+    return cast.validators.enumerated().map { place, validator in
+      let action: Action = place == 0 ? .proposeChange(change) : .approveChange(model.state.nextMotion)
+      return Wish(signer: validator, actions: [action], mode: .bestEffort)
+    }
+  }
+
+  /// AUCTION-1: two traders cross just beyond the band, on either side of it, preferably where an auction has just ended.
+  mutating func crossingBeyondBand(on model: Model) -> [Wish] {
+    guard model.genesis.trading.volatilityAuction > 0, model.hasBand, chance(150) else { return [] }
+    let cooling: [InstrumentID] = model.state.cooldowns.keys.filter(model.isCoolingDown).sorted()
+    let id: InstrumentID = cooling.isEmpty ? instrument(model) : pick(cooling)
+    guard let terms = model.state.instruments[id] else { return [] }
+    let (low, high): (Price, Price) = model.tradable(id)
+    let price: Price = (pick([low * 1_000 - terms.tick, high * 1_000 + terms.tick]) / terms.tick) * terms.tick
+    let first: Side = pick([.buy, .sell])
+    return [first, first == .buy ? .sell : .buy].map { (side: Side) -> Wish in
+      let order: PlaceOrder = PlaceOrder(instrument: id, side: side, quantity: terms.lot, price: price)
+      return Wish(signer: pick(cast.traders), actions: [.place(order)], mode: .bestEffort)
+    }
+  }
+
+  /// OUTFLOW-1: several owners each withdraw less than a large amount.
+  mutating func splitWithdrawal(on model: Model) -> [Wish] {
+    guard let custody = model.genesis.custody, chance(30) else { return [] }
+    return cast.traders.prefix(3).map { (trader: PublicKey) -> Wish in
+      let amount: Amount = custody.largeFrom / 100 * between(20, 70)
+      return Wish(signer: trader, actions: [.withdraw(amount: amount, destination: [1])], mode: .bestEffort)
+    }
+  }
+}

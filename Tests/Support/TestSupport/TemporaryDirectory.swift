@@ -1,0 +1,14 @@
+import Glibc
+
+/// A new directory under /tmp, which is removed with everything in it when this object goes.
+public final class TemporaryDirectory: Sendable {
+  public let path: String
+
+  public init() {
+    var template = Array("/tmp/novation-test-XXXXXX".utf8CString)
+    guard mkdtemp(&template) != nil else { preconditionFailure("cannot make a directory under /tmp") }
+    path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }
+
+  deinit { nftw(path, { entry, _, _, _ in remove(entry) }, 16, Int32(FTW_DEPTH | FTW_PHYS)) }
+}

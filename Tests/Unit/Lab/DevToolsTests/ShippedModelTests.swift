@@ -1,0 +1,53 @@
+// The shipped tuning model fits this code. Nothing here depends on the exact course of a simulated run, so a change to the
+// protocol needs no new model.
+
+import Node
+import Primitives
+import Simulator
+import Testing
+import Training
+import Tuning
+
+@Suite struct ShippedModelTests {
+  private let model: TuningModel
+
+  init() throws { model = try TuningModel(text: Array(ShippedModel.text().utf8)) }
+
+  private func splits(_ tree: DecisionTree) -> [(feature: Feature, threshold: Int64)] {
+    guard case .split(let feature, let threshold, let low, let high) = tree else { return [] }
+    return [(feature, threshold)] + splits(low) + splits(high)
+  }
+
+  @Test func `TUNE-3: reading it loses no setting and clamps none`() {
+    #expect(model.text == ShippedModel.text())
+    #expect(model.isGuarded)
+  }
+
+  @Test func `TUNE-1: its profiles and features are among those that training chooses from`() throws {
+    #expect(Set(model.profiles).isSubset(of: Candidates.all))
+    #expect(Set(model.ranges.map(\.feature)) == Set(Trainer.features).subtracting([.volatility]))
+    let blind = splits(try #require(model.treeWithoutVolatility))
+    #expect(!blind.contains { $0.feature == .volatility })
+    for (feature, threshold) in splits(model.tree) + blind where feature != .volatility {
+      #expect(model.ranges.contains { $0.feature == feature && $0.values.contains(threshold) }, "\(feature)")
+    }
+  }
+
+  /// Fails if a feature changes its unit or its meaning.
+  @Test func `TUNE-5: an ordinary network is within its ranges, and finishes every order`() throws {
+    let apart = Array(repeating: Array(repeating: 20 * Duration64.millisecond, count: 4), count: 4)
+    let stage = Stage(Environment(latencies: apart, orders: OrderFlow(rate: 20)), for: 5 * Duration64.second)
+    let result = Trial(stages: [stage], warmUp: 2 * Duration64.second, model: model, seed: 1).run()
+    try #require(!result.samples.isEmpty)
+    #expect(result.samples.compactMap { model.featureOutOfRange(in: $0.features) } == [])
+    #expect(try #require(result.latencies.last) < Duration64.second)
+  }
+
+  @Test func `TUNE-3: it is safe and live under faults`() {
+    var options = SimulationOptions.tuned(seed: 1, validators: 4, duration: 15 * Duration64.second)
+    options.tuning = TuningOptions(models: [model])
+    let report = Simulation(options).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.height > 0)
+  }
+}

@@ -1,0 +1,158 @@
+// `DocumentWriter` against the `Codable` documents, byte for byte.
+
+import RandomMarkets
+import APIModel
+import Clearing
+import Execution
+import Platform
+import Primitives
+import SealQueue
+import Testing
+
+@Suite struct DocumentWriterTests {
+  private func text(_ writer: borrowing DocumentWriter) -> String {
+    writer.withBytes { String(decoding: $0, as: UTF8.self) }
+  }
+
+  @Test(arguments: [1, 2] as [UInt64]) func receiptsEqualTheirCodableForm(seed: UInt64) throws {
+    var values: Values = Values(random: SeededRandom(seed: seed))
+    var terms: [UnderlyingTerms] = Generator.market(seed: seed).genesis.underlyings
+    // Genesis admits no such symbol, but nothing may depend on that.
+    terms[0].symbol = "\"\\/\n\u{1}é"
+    var writer: DocumentWriter = DocumentWriter(underlyings: terms)
+    var receipts: [Receipt] = (0..<100).map { _ in values.receipt(entriesMax: 3) }
+    // Larger than the writer's first buffer, with every error text.
+    receipts[50] = values.receipt(entriesMax: 200)
+    receipts[50].outcome.status = .executed
+    receipts[50].outcome.errors = RejectionCode.allCases.map { ActionError(action: .max, code: $0) }
+    for (place, receipt) in receipts.enumerated() {
+      let order = PlaceOrder(
+        instrument: InstrumentID(raw: 0), side: place % 2 == 0 ? .buy : .sell, quantity: 1, price: 1)
+      let sent =
+        place % 3 == 0 ? nil : Transaction(chain: .zero, signer: .zero, nonce: 0, expiry: 0, actions: [.place(order)])
+      writer.write(receipt, of: sent)
+      let written: String = text(writer)
+      try #require(written == JSONText.render(ReceiptDocument(receipt, of: sent, underlyings: terms), pretty: false))
+    }
+  }
+
+  @Test func accountsAndOrdersEqualTheirCodableForm() throws {
+    var seen: Set<String> = []
+    for seed: UInt64 in 1...4 {
+      let market: (genesis: MarketGenesis, chain: Digest, cast: Cast) = Generator.market(seed: seed)
+      let terms: [UnderlyingTerms] = market.genesis.underlyings
+      var run: Differential = Differential(seed: seed)
+      var values: Values = Values(random: SeededRandom(seed: seed))
+      var writer: DocumentWriter = DocumentWriter(underlyings: terms)
+      for commands in stride(from: 100, through: 500, by: 100) {
+        let difference: String? = run.run(commands: commands)
+        try #require(difference == nil)
+        var engine: ClearingHouse = run.engine
+        let ids: [AccountID] = market.cast.traders.map { AccountID($0) }
+        let mains: [AccountView] = ids.compactMap { engine.account($0) }
+        let subs: [AccountView] = mains.flatMap { main in
+          main.subAccounts.compactMap { engine.account(AccountID(subAccount: $0, of: main.account)) }
+        }
+        for view in mains + subs + mains.map({ values.scrambled($0) }) {
+          let point: StatePoint = values.point()
+          let read: ReadPoint = ReadPoint(point)
+          writer.write(view, at: point)
+          let account: String = text(writer)
+          try #require(account == JSONText.render(AccountDocument(view, at: read, underlyings: terms), pretty: false))
+          if !view.positions.isEmpty { seen.insert("positions") }
+          if !view.triggers.isEmpty { seen.insert("triggers") }
+          if !view.delegations.isEmpty { seen.insert("delegations") }
+          if view.owner != nil { seen.insert("owner") }
+          guard let order = view.orders.first else { continue }
+          seen.insert("orders")
+          writer.write(order, at: point)
+          let written: String = text(writer)
+          let document: OrderReadDocument = OrderReadDocument(
+            order: OrderDocument(order, underlyings: terms), account: order.account.hex, height: read.height,
+            stateRoot: read.stateRoot, consistency: read.consistency)
+          try #require(written == JSONText.render(document, pretty: false))
+        }
+      }
+    }
+    #expect(seen == ["positions", "triggers", "delegations", "owner", "orders"])
+  }
+}
+
+/// Seeded values of every magnitude, the extremes included.
+private struct Values {
+  var random: SeededRandom
+
+  mutating func flag() -> Bool { random.below(2) == 0 }
+  mutating func pick<Element>(_ elements: [Element]) -> Element { elements[Int(random.below(UInt64(elements.count)))] }
+
+  mutating func unsigned() -> UInt64 {
+    random.below(4) == 0 ? pick([0, 9, 10, 999, 1_000, 999_999, 1_000_000, .max]) : random.next() >> random.below(64)
+  }
+
+  mutating func signed() -> Int64 {
+    random.below(8) == 0 ? pick([.min, .max, -1]) : Int64(truncatingIfNeeded: unsigned()) &* (flag() ? 1 : -1)
+  }
+
+  mutating func bytes<Tag>() -> Bytes32<Tag> { Bytes32(words: (unsigned(), random.next(), random.next(), unsigned())) }
+  mutating func code() -> RejectionCode { pick(Array(RejectionCode.allCases)) }
+
+  /// Few enough that names repeat; of every kind, and of unknown underlyings too.
+  mutating func instrument() -> InstrumentID {
+    InstrumentID(raw: pick([0, 1, 200]) << 56 | random.below(4) << 54 | 491_000 << 32 | pick([0, 1_250, 100_000_000]))
+  }
+
+  mutating func point() -> StatePoint {
+    StatePoint(height: unsigned(), root: bytes(), consistency: pick(ReadConsistency.allCases))
+  }
+
+  mutating func receipt(entriesMax: UInt64) -> Receipt {
+    var outcome: TransactionOutcome = TransactionOutcome(
+      hash: bytes(), input: 0, status: flag() ? .executed : .rejected, rejection: flag() ? code() : nil)
+    let states: [OrderOutcomeState] = (0...UInt8.max).compactMap(OrderOutcomeState.init(rawValue:))
+    for _ in 0..<random.below(entriesMax) {
+      outcome.orders.append(
+        OrderOutcome(
+          action: 0, id: unsigned(), clientID: nil, instrument: instrument(), price: flag() ? signed() : nil,
+          filled: signed(), remaining: signed(), state: pick(states), error: flag() ? code() : nil))
+    }
+    for _ in 0..<random.below(entriesMax) {
+      outcome.fills.append(
+        FillOutcome(
+          order: flag() ? unsigned() : 0, trade: unsigned(), instrument: instrument(), side: flag() ? .buy : .sell,
+          price: signed(), quantity: signed(), fee: signed(),
+          makerOrder: 0, maker: bytes()))
+    }
+    for _ in 0..<random.below(3) { outcome.withdrawals.append(unsigned()) }
+    for _ in 0..<random.below(3) { outcome.combos.append(instrument()) }
+    for action in 0..<random.below(3) { outcome.errors.append(ActionError(action: UInt16(action), code: code())) }
+    if flag() { outcome.duplicateOf = bytes() as Digest }
+    if flag() {
+      outcome.sealed = SealOutcome(
+        state: pick(SealState.allCases), queuedHeight: flag() ? unsigned() : nil,
+        closedHeight: flag() ? unsigned() : nil,
+        openedHeight: flag() ? unsigned() : nil, fee: signed())
+    }
+    return Receipt(
+      transaction: outcome.hash, height: unsigned(), index: UInt32(truncatingIfNeeded: unsigned()), stateRoot: bytes(),
+      outcome: outcome)
+  }
+
+  /// With values that a market seldom reaches.
+  mutating func scrambled(_ account: AccountView) -> AccountView {
+    var view: AccountView = account
+    (view.cash, view.margin.excess, view.fees.rates.maker) = (signed(), signed(), signed())
+    for index in view.positions.indices { view.positions[index].markPrice = flag() ? signed() : nil }
+    let forces: [TimeInForce] = (0...UInt8.max).compactMap(TimeInForce.init(rawValue:))
+    for index in view.orders.indices {
+      view.orders[index].timeInForce = pick(forces)
+      view.orders[index].goodTill = flag() ? .max : Generator.start
+      view.orders[index].shown = flag() ? signed() : nil
+      view.orders[index].volatility = flag() ? signed() : nil
+      view.orders[index].clientID = flag() ? unsigned() : nil
+      view.orders[index].label = UInt32(truncatingIfNeeded: unsigned())
+      view.orders[index].postOnly = flag()
+      view.orders[index].reduceOnly = flag()
+    }
+    return view
+  }
+}
