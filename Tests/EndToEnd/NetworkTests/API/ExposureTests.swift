@@ -14,7 +14,7 @@ extension NetworkTests {
         "/v1/test/observations",
       ]
       let paths = try OpenAPI().document["paths"]
-      for (listener, absent) in [(devnet.api(0), ["/"]), (API(socket: String(port)), notReadOnly)] {
+      for (listener, absent) in [(devnet.api(0), Set(["/"])), (API(socket: String(port)), notReadOnly)] {
         #expect(absent.isSubset(of: paths.keys))
         for path in paths.keys {
           let answer = listener.post(path.replacing(/\{\w+\}/, with: "1"), [], method: "DELETE")
