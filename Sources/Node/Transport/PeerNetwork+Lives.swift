@@ -1,12 +1,11 @@
 // One life for a key (DUP-1 to DUP-6): who has the place of a peer's key, and whether this node may speak for its own.
 
-import Clearing
+import Consensus
 import Governance
 import Logging
 import NIOCore
 import Platform
 import Primitives
-import Replica
 import Sodium
 import Wire
 

@@ -2,11 +2,11 @@
 // their addresses.
 
 import Channel
+import Consensus
 import Glibc
 public import Gossip
 import NIOCore
 import Primitives
-import Replica
 import Sodium
 
 extension NodeAddress {

@@ -6,8 +6,7 @@
 // message goes from the socket to the replica without changing threads.
 
 import Channel
-import Clearing
-import Execution
+public import Consensus
 import Glibc
 public import Gossip
 public import Governance
@@ -17,7 +16,6 @@ import NIOPosix
 import Networking
 import Platform
 public import Primitives
-public import Replica
 public import Sodium
 import Wire
 
@@ -91,7 +89,7 @@ public final class PeerNetwork: @unchecked Sendable {
   private static let handshakeVersion: UInt32 = 1
   /// Largest message that an observer may send, and what may wait to go to one: above a transaction, and above the
   /// answers that may be under way to it.
-  static let observerMessageBytesMax = TransactionCheck.bytesMax + 64
+  static let observerMessageBytesMax = LaneLimits.transactionBytes + 64
   static let observerBacklogBytesMax = 32 << 20
   private static let receiveBuffers = AdaptiveRecvByteBufferAllocator(minimum: 4096, initial: 65536, maximum: 1 << 20)
 

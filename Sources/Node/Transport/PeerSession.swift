@@ -1,11 +1,10 @@
 // A session of the mesh on its event loop.
 
 import Channel
-import Clearing
+import Consensus
 import NIOCore
 import Platform
 import Primitives
-import Replica
 import Sodium
 import Wire
 

@@ -2,9 +2,9 @@
 
 import Client
 import NIOCore
-public import Node
 import Platform
 import Primitives
+public import ServiceKit
 
 public struct FeederConfiguration: Sendable {
   public private(set) var socket: String = ServiceLayout(instance: nil).socket

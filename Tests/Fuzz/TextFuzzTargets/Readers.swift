@@ -13,6 +13,7 @@ import Maintenance
 import Node
 import Platform
 import Primitives
+import ServiceKit
 import Simulator
 import Sodium
 import Verifier

@@ -9,6 +9,7 @@ import Governance
 import Node
 public import Platform
 public import Primitives
+import ServiceKit
 import Sodium
 import Storage
 public import Tuning

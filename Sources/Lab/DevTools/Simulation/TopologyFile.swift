@@ -9,8 +9,8 @@
 //     [latency.frankfurt]       # one way; one direction stands for both
 //     london = "7ms"
 
-public import Node
 import Platform
+public import ServiceKit
 public import Simulator
 import TOMLKit
 

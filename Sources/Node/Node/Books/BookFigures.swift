@@ -3,6 +3,7 @@
 import Books
 import Execution
 public import Replica
+public import ServiceKit
 
 /// Taken on the host's loop in one moment.
 public struct BookFigures: Sendable {

@@ -1,6 +1,7 @@
 // What a node counts about the batches of private books.
 
 import Clearing
+import ServiceKit
 
 final class BookMetrics: Metric {
   private static let times: [Double] = [0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10]

@@ -2,6 +2,7 @@
 
 import Platform
 import Primitives
+public import ServiceKit
 
 extension NodeConfiguration {
   /// Reads `path`. Relative paths in it start at its directory. All problems are reported at once.

@@ -1,6 +1,7 @@
 // Writes a configuration as a file in which every key is documented.
 
 import Platform
+import ServiceKit
 
 extension NodeConfiguration {
   /// The documented file with the default values, for `init`.

@@ -4,6 +4,7 @@
 import Networking
 import Platform
 import Primitives
+import ServiceKit
 
 extension Setting<NodeConfiguration> {
   private var commentedByDefault: Setting {

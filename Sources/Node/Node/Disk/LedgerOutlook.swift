@@ -4,6 +4,7 @@ public import APIModel
 public import Ledger
 import Platform
 import Primitives
+public import ServiceKit
 public import Storage
 
 public struct LedgerOutlook: Sendable {

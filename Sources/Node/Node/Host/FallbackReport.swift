@@ -6,6 +6,7 @@ import CommitteeKey
 import Governance
 import Primitives
 public import Replica
+public import ServiceKit
 import Threshold
 
 /// Taken on the host's loop in one moment.

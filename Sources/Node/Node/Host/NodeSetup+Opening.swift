@@ -2,7 +2,7 @@
 
 import Books
 import Clearing
-import Consensus
+public import Consensus
 import Execution
 import Glibc
 import Gossip
@@ -13,7 +13,7 @@ public import NIOPosix
 import Platform
 public import Primitives
 import Reliability
-public import Replica
+import Replica
 public import Sodium
 import StateSync
 import Threshold

@@ -5,6 +5,7 @@ import Glibc
 import Ledger
 public import Platform
 import Primitives
+public import ServiceKit
 import Storage
 
 extension NodeSetup {

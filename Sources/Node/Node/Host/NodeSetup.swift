@@ -2,11 +2,13 @@
 
 import APIModel
 import Clearing
+public import Consensus
 public import Execution
 import Glibc
 public import Platform
 public import Primitives
-public import Replica
+import Replica
+import ServiceKit
 public import Sodium
 public import Transport
 

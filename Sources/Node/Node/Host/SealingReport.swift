@@ -8,6 +8,7 @@ import Platform
 import Primitives
 public import Replica
 import SealQueue
+public import ServiceKit
 
 /// Taken on the host's loop in one moment.
 public struct SealingReport: Sendable {

@@ -7,6 +7,7 @@ import Governance
 import Platform
 import Primitives
 public import Replica
+public import ServiceKit
 
 /// Taken on the host's loop in one moment.
 public struct ShareReport: Sendable {

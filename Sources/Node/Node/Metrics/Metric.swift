@@ -1,6 +1,7 @@
 // Counters and histograms that any thread updates, and that render themselves as Prometheus text.
 
 import NIOConcurrencyHelpers
+import ServiceKit
 import Synchronization
 
 protocol Metric: Sendable {

@@ -1,11 +1,13 @@
 // What a node counts as it happens. What it can be asked at any time stands in `NodeFigures`.
 
+import APIModel
 import Clearing
 import Consensus
 import Execution
 import Primitives
 import Reliability
 import Replica
+public import ServiceKit
 
 /// Each stored property is a metric, and is exported in this order.
 public final class NodeMetrics: Sendable {

@@ -2,6 +2,7 @@
 
 import Glibc
 import Platform
+public import ServiceKit
 
 public struct ProcessMetrics {
   public private(set) var processorSeconds = 0.0

@@ -1,6 +1,7 @@
 // Requests to the API by route and status. A series appears with its first request.
 
 import NIOConcurrencyHelpers
+import ServiceKit
 
 final class RequestMetrics: Metric {
   private static let requests: MetricFamily = .counter(

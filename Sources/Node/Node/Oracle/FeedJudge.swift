@@ -1,6 +1,7 @@
 // Which of a feeder's prices a validator signs: fresh ones that the market bears out. The median over validators guards the
 // network from a bad validator; this guards the validator from a bad feeder.
 
+import APIModel
 public import Clearing
 public import Primitives
 

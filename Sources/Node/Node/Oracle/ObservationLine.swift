@@ -1,25 +1,10 @@
 // One line of a price feeder: `{"underlying","price","time"}`, or `{"underlying","expiry","forward","volatilities","time"}`
 // for the surface of an expiry.
 
-import APIModel
+public import APIModel
 public import Clearing
 import Platform
 public import Primitives
-
-/// What became of a line of a feeder.
-public enum ObservationVerdict: String, Sendable, CaseIterable {
-  case accepted
-  /// No such JSON object, or a field of it does not say what it must.
-  case malformed
-  /// The underlying is none of the network's, or nothing of that expiry is listed.
-  case unlisted
-  /// More than three seconds old, or older than what came before.
-  case stale
-  /// From more than a second ahead of this machine's clock.
-  case early
-  /// Too far from what the network and this feeder said last, and not confirmed yet.
-  case wild
-}
 
 /// Why a line was not taken.
 public struct ObservationRefusal: Error, Equatable, Sendable {

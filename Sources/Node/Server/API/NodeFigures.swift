@@ -9,6 +9,7 @@ import Node
 import Platform
 import Primitives
 import Replica
+import ServiceKit
 import Storage
 import Transport
 

@@ -2,6 +2,7 @@
 
 import CLinux
 import Clearing
+import Consensus
 import Execution
 import Glibc
 import Logging

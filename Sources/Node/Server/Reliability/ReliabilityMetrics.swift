@@ -10,6 +10,7 @@ import Platform
 import Primitives
 import Reliability
 import Replica
+import ServiceKit
 
 extension APIServer {
   /// Uses the latest prediction, so that a scrape does not cause a new one.

@@ -4,6 +4,7 @@ import Networking
 import Node
 import Platform
 import Primitives
+import ServiceKit
 import Synchronization
 
 final class RemoteClients: Sendable {

@@ -2,6 +2,7 @@
 
 import Node
 import Replica
+import ServiceKit
 import Tuning
 
 struct TuningFigures: Sendable {

@@ -3,7 +3,6 @@
 import APIModel
 import Logging
 import NIOConcurrencyHelpers
-import Node
 import Platform
 import Primitives
 

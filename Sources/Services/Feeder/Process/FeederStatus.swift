@@ -1,7 +1,8 @@
 // The feeder's state after a pass, as Prometheus text and as one line for the service manager.
 
-import Node
+import APIModel
 import Platform
+import ServiceKit
 
 struct FeederStatus: Sendable {
   var reports: [UnderlyingReport] = []

@@ -1,6 +1,7 @@
 // Sessions between nodes over loopback while the committee changes: who keeps its session, and by which number it is known.
 
 import Clearing
+import Consensus
 import DevTools
 import Governance
 import Logging

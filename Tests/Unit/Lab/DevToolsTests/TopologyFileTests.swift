@@ -3,6 +3,7 @@
 import DevTools
 import Node
 import Primitives
+import ServiceKit
 import Simulator
 import Testing
 

@@ -3,6 +3,7 @@
 import Node
 import Platform
 import Primitives
+import ServiceKit
 import TestSupport
 import Testing
 

@@ -1,5 +1,6 @@
 import Foundation
 import Node
+import ServiceKit
 import TestSupport
 import Testing
 import Feeder

@@ -7,6 +7,7 @@ import Logging
 import Node
 import Platform
 import Primitives
+import ServiceKit
 import Sodium
 import Synchronization
 import Testing

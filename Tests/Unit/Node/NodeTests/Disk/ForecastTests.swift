@@ -3,6 +3,7 @@
 import APIModel
 import Node
 import Primitives
+import ServiceKit
 import Storage
 import Testing
 import Wire

@@ -5,6 +5,7 @@ import Logging
 import Node
 import Platform
 import Server
+import ServiceKit
 import Synchronization
 import Testing
 

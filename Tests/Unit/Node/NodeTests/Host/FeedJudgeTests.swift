@@ -1,5 +1,6 @@
 // What a validator takes from its feeder, and what it refuses.
 
+import APIModel
 import Clearing
 import Node
 import Primitives

@@ -9,7 +9,7 @@ public struct MetricFamily: Sendable {
   /// One sentence without line ends.
   var help: String
   /// Upper bounds of a histogram's buckets, ascending; seconds.
-  var bounds: [Double]
+  public var bounds: [Double]
 
   public static func counter(_ name: String, _ help: String) -> MetricFamily {
     MetricFamily(name: name, kind: .counter, help: help, bounds: [])
@@ -19,7 +19,7 @@ public struct MetricFamily: Sendable {
     MetricFamily(name: name, kind: .gauge, help: help, bounds: [])
   }
 
-  static func histogram(_ name: String, _ bounds: [Double], _ help: String) -> MetricFamily {
+  public static func histogram(_ name: String, _ bounds: [Double], _ help: String) -> MetricFamily {
     MetricFamily(name: name, kind: .histogram, help: help, bounds: bounds)
   }
 }
@@ -33,7 +33,7 @@ public struct MetricLabels: Sendable, Hashable {
   }
 
   /// These labels and one more, for the buckets of a histogram.
-  func with(_ name: String, _ value: String) -> String {
+  public func with(_ name: String, _ value: String) -> String {
     text.isEmpty ? "{\(name)=\"\(value)\"}" : text.dropLast() + ",\(name)=\"\(value)\"}"
   }
 
@@ -75,7 +75,7 @@ public struct PrometheusText {
     for (labels, value) in samples { sample(family.name, MetricLabels(labels).text, value) }
   }
 
-  static func number(_ value: Double) -> String {
+  public static func number(_ value: Double) -> String {
     if value == .infinity { return "+Inf" }
     return value.magnitude < 9e15 && value == value.rounded(.towardZero) ? String(Int64(value)) : "\(value)"
   }

@@ -4,13 +4,13 @@ import Platform
 
 /// One key of a file that is read into a `Configuration`.
 public struct Setting<Configuration> {
-  let section: String
-  let name: String
-  let documentation: [String]
-  let kind: Kind
+  public let section: String
+  public let name: String
+  public let documentation: [String]
+  public let kind: Kind
   /// The file has it as a comment while it has its default value, so that a release that does not know it reads the file.
-  var isCommentedByDefault: Bool = false
-  var path: String { "\(section).\(name)" }
+  public var isCommentedByDefault: Bool = false
+  public var path: String { "\(section).\(name)" }
 
   public static func setting(_ section: String, _ name: String, _ kind: Kind, _ documentation: String...) -> Self {
     Setting(section: section, name: name, documentation: documentation, kind: kind)
@@ -57,7 +57,7 @@ extension Setting.Kind {
   }
 
   /// What the key accepts, for documentation and refusals.
-  var accepted: String {
+  public var accepted: String {
     switch self {
     case .text(_, let accepted, _), .list(_, let accepted, _): accepted
     case .path: "a path of 1 to 4095 bytes"
