@@ -8,6 +8,11 @@ if ! command -v swift >/dev/null && [ -x /opt/swift/usr/bin/swift ]; then
   export PATH="/opt/swift/usr/bin:$PATH"
 fi
 
+# What test-tools.sh provides.
+if [[ :$PATH: != *:$PWD/.build/python/bin:* ]]; then
+  export PATH="$PWD/.build/python/bin:$PATH:$PWD/.build/prometheus/usr/bin:$PWD/.build/nginx/usr/sbin"
+fi
+
 # Colour only for a person at a terminal.
 if [ -t 1 ]; then bold=$'\e[1m' red=$'\e[31m' plain=$'\e[0m'; else bold='' red='' plain=''; fi
 
@@ -40,6 +45,15 @@ script_tests=(--script Tests/EndToEnd/System/test-package.sh)
 for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench; do
   script_tests+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
 done
+
+# Builds the executable and the tests, and meanwhile gets the tests' tools. Only one apt-get can run at a time.
+prepare_tests() {
+  deploy/dev/dependencies.sh
+  deploy/dev/test-tools.sh &
+  local tools=$! status=0
+  deploy/build.sh --with-tests || status=$?
+  wait "$tools" && return "$status"
+}
 
 # run_tests BUILD_FOLDER [OPTION...]. With NOVATION_STRICT_SKIPS set, an unexpected skip is a failure.
 run_tests() {

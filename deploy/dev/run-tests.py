@@ -83,12 +83,22 @@ class Outcome:
     failure: str | None
 
 
+@dataclass(frozen=True)
+class Times:
+    """Seconds. Processor time includes the processes that the job waited for, but not detached nodes."""
+
+    wall: float
+    processor: float
+    tests: dict[str, float]
+
+
 class Run:
     """A started job. It leads a session and a process group, so that whatever it leaves behind can be ended with it."""
 
     def __init__(self, job: Job, folder: Path) -> None:
         self.job: Job = job
-        self.began: float = time.monotonic()
+        self._began: float = time.monotonic()
+        self._processor_seconds: float = 0
         stem: str = re.sub(r"\W+", "-", job.name)
         self._log: Path = folder / f"{stem}.log"
         self._events: Path = folder / f"{stem}.events"
@@ -118,7 +128,11 @@ class Run:
             return
 
     def is_over(self) -> bool:
-        return self._process.poll() is not None or time.monotonic() - self.began > JOB_SECONDS_MAX
+        pid, status, usage = os.wait4(self._process.pid, os.WNOHANG)
+        if pid:
+            self._process.returncode = os.waitstatus_to_exitcode(status)
+            self._processor_seconds = usage.ru_utime + usage.ru_stime
+        return pid != 0 or time.monotonic() - self._began > JOB_SECONDS_MAX
 
     def stop(self) -> None:
         with contextlib.suppress(ProcessLookupError):
@@ -130,7 +144,7 @@ class Run:
         self.stop()
         if not self.job.tests and code in (0, SKIPPED):
             return Outcome(1, [], None) if code == 0 else Outcome(0, [self.job.name], None)
-        ended, skipped = self._tests_with("testEnded"), self._tests_with("testSkipped")
+        ended, skipped = set(self._instants("testEnded")), set(self._instants("testSkipped"))
         missing: list[str] = sorted(self.job.tests - ended - skipped)
         if code == 0 and not missing:
             if "NOVATION_MEASURE" in os.environ:
@@ -141,24 +155,30 @@ class Run:
             reason += f"; {len(missing)} tests did not finish, such as {missing[0]}"
         return Outcome(0, sorted(skipped), f"{self._output()}\n{self.job.name}: {reason}")
 
+    def times(self) -> Times:
+        started, ended = self._instants("testStarted"), self._instants("testEnded")
+        tests: dict[str, float] = {test: ended[test] - started[test] for test in sorted(ended.keys() & started.keys())}
+        return Times(time.monotonic() - self._began, self._processor_seconds, tests)
+
     def _output(self) -> str:
         """What the job printed, without the lines for tests that started or passed."""
         lines: list[str] = self._log.read_text(errors="replace").splitlines()
         return "\n".join(line for line in lines if not line.startswith(("◇", "✔")))
 
-    def _tests_with(self, kind: str) -> set[str]:
-        found: set[str] = set()
+    def _instants(self, kind: str) -> dict[str, float]:
+        """When each of the job's tests had an event of this kind."""
+        found: dict[str, float] = {}
         for line in self._events.read_text(errors="replace").splitlines() if self._events.exists() else []:
             # A process that crashed can leave half a line.
             with contextlib.suppress(json.JSONDecodeError):
                 payload = json.loads(line)["payload"]
                 if payload.get("kind") == kind:
                     # An event adds the source location to the name.
-                    found.add(payload.get("testID", "").rpartition("/")[0])
-        return found & self.job.tests
+                    found[payload.get("testID", "").rpartition("/")[0]] = payload["instant"]["absolute"]
+        return {test: instant for test, instant in found.items() if test in self.job.tests}
 
 
-def swift_jobs(executable: str, pattern: str, full: str) -> list[Job]:
+def swift_jobs(executable: str, pattern: str, full: str, is_serial: bool) -> list[Job]:
     """A job with a test that matches `full` runs at full volume."""
     base: tuple[str, ...] = (executable, "--testing-library", "swift-testing")
     listing: str = subprocess.run([*base, "--list-tests"], check=True, capture_output=True, text=True).stdout
@@ -175,7 +195,11 @@ def swift_jobs(executable: str, pattern: str, full: str) -> list[Job]:
         # One argument cannot hold the names of a large target's tests.
         if tests == {test for test in listing.splitlines() if test.startswith(f"{name}.")}:
             selection = re.escape(f"{name}.")
-        options: tuple[str, ...] = ("--filter", f"^({selection})", *(["--no-parallel"] if is_waiting else []))
+        options: tuple[str, ...] = (
+            "--filter",
+            f"^({selection})",
+            *(["--no-parallel"] if is_waiting or is_serial else []),
+        )
         is_full: bool = bool(full) and any(re.search(full, test) for test in tests)
         command: tuple[str, ...] = (*(["env", "NOVATION_TEST_FULL=1"] if is_full else []), *base, *options)
         jobs.append(Job(name, "waiting" if is_waiting else "computing", command, frozenset(tests)))
@@ -186,10 +210,11 @@ def rank(job: Job) -> int:
     return next((place for place, name in enumerate(LONGEST) if job.name.endswith(name)), len(LONGEST))
 
 
-def run_all(jobs: list[Job], slots: dict[Lane, int], folder: Path) -> dict[str, Outcome]:
+def run_all(jobs: list[Job], slots: dict[Lane, int], folder: Path) -> tuple[dict[str, Outcome], dict[str, Times]]:
     pending: list[Job] = sorted(jobs, key=rank)
     running: list[Run] = []
     outcomes: dict[str, Outcome] = {}
+    times: dict[str, Times] = {}
     try:
         while pending or running:
             for job in list(pending):
@@ -201,14 +226,24 @@ def run_all(jobs: list[Job], slots: dict[Lane, int], folder: Path) -> dict[str, 
                 running.remove(run)
                 outcome = outcomes[run.job.name] = run.finish()
                 verdict: str = "FAILED" if outcome.failure else "ok" if outcome.passed else "skipped"
-                seconds: float = time.monotonic() - run.began
+                times[run.job.name] = run.times()
+                seconds: float = times[run.job.name].wall
                 print(f"[{len(outcomes):3}/{len(jobs)}] {verdict:7} {seconds:4.0f} s  {run.job.name}", flush=True)
                 if outcome.failure:
                     print(outcome.failure, flush=True)
     finally:
         for run in running:
             run.stop()
-    return outcomes
+    return outcomes, times
+
+
+def times_table(times: dict[str, Times]) -> str:
+    """Each job, the costliest first, and then its tests. Tests that run in parallel also wait for each other."""
+    rows: list[str] = ["kind\twall\tprocessor\tname"]
+    for name, job in sorted(times.items(), key=lambda entry: -entry[1].processor):
+        rows.append(f"job\t{job.wall:.1f}\t{job.processor:.1f}\t{name}")
+        rows += [f"test\t{wall:.1f}\t\t{test}" for test, wall in sorted(job.tests.items(), key=lambda entry: -entry[1])]
+    return "\n".join(rows) + "\n"
 
 
 def unexpected(skipped: list[str], expectations: Path) -> list[str]:
@@ -226,6 +261,10 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--suites", type=int, help="suites with nodes to run at once (default: 5 on 2 processors)")
     parser.add_argument("--expected-skips", type=Path, required=True, help="patterns of the tests that may skip")
     parser.add_argument("--strict", action="store_true", help="fail if any other test skips")
+    parser.add_argument(
+        "--times", type=argparse.FileType("w"), metavar="FILE", help="write the seconds of each job and test"
+    )
+    parser.add_argument("--serial", action="store_true", help="run a job's tests one at a time, to time each alone")
     arguments: argparse.Namespace = parser.parse_args()
     try:
         re.compile(arguments.filter)
@@ -239,7 +278,7 @@ def parse_arguments() -> argparse.Namespace:
 def main() -> int:
     arguments: argparse.Namespace = parse_arguments()
     began: float = time.monotonic()
-    jobs: list[Job] = swift_jobs(arguments.executable, arguments.filter, arguments.full)
+    jobs: list[Job] = swift_jobs(arguments.executable, arguments.filter, arguments.full, arguments.serial)
     if not jobs:
         print(f"No test matches {arguments.filter!r}. Names look like ConsensusTests.Suite/test().", file=sys.stderr)
         return 2
@@ -248,7 +287,10 @@ def main() -> int:
     slots: dict[Lane, int] = {"waiting": arguments.suites or 2 * processors + 1, "computing": processors}
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with tempfile.TemporaryDirectory(prefix="novation-tests-") as folder:
-        outcomes: dict[str, Outcome] = run_all(jobs, slots, Path(folder))
+        outcomes, times = run_all(jobs, slots, Path(folder))
+    if arguments.times:
+        with arguments.times as file:
+            file.write(times_table(times))
 
     skipped: list[str] = [test for outcome in outcomes.values() for test in outcome.skipped]
     surprises: list[str] = unexpected(skipped, arguments.expected_skips)

@@ -2,7 +2,7 @@
 # Runs every suite once, those that use `TestVolume` or `cover` at their full volume, and then the mutants.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-deploy/build.sh --with-tests
+prepare_tests
 setsid deploy/dev/mutants.sh --build &
 building=$!
 trap 'kill -- "-$building" 2>/dev/null || true' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds the executable and the tests, and runs the quick suite. Arguments go to run-tests.py:
+# Builds the executable and the tests, gets their tools, and runs the quick suite. Arguments go to run-tests.py:
 #   deploy/dev/test.sh --filter ConsensusTests
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-deploy/build.sh --with-tests
+prepare_tests
 [ $# -eq 0 ] || script_tests=()
 say "testing"
 run_tests .build "${script_tests[@]}" "$@"

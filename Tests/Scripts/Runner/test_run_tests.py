@@ -31,6 +31,16 @@ class RunnerTests(unittest.TestCase):
         self.assertIn("broken2", failing.stdout)
         self.assertEqual(run("--filter", QUICK, "--script", "sh -c 'exit 77'", "--strict").returncode, 1)
 
+    def test_times_are_written_for_jobs_and_tests(self) -> None:
+        with tempfile.NamedTemporaryFile("r") as file:
+            self.assertEqual(run("--filter", QUICK, "--script", "sleep 1", "--times", file.name).returncode, 0)
+            rows = [line.split("\t") for line in file.read().splitlines()]
+        jobs = {name: (float(wall), float(processor)) for kind, wall, processor, name in rows if kind == "job"}
+        self.assertEqual(set(jobs), {"WireTests", "sleep 1"})
+        self.assertGreaterEqual(jobs["sleep 1"][0], 1)
+        self.assertLess(jobs["sleep 1"][1], 0.5)
+        self.assertTrue(any(kind == "test" and name.startswith("WireTests.") for kind, _, _, name in rows))
+
     def test_a_filter_that_selects_nothing_is_an_error(self) -> None:
         self.assertEqual(run("--filter", "NoSuchTest").returncode, 2)
         self.assertEqual(run("--filter", "(").returncode, 2)

@@ -1,0 +1,118 @@
+#!/usr/bin/env bash
+# Usage: test-tools.sh [--lint]
+# Provides the programs that some tests need, and with --lint the linters too. If all are present it uses neither root nor
+# network. It never asks for a password: it lists what it could not get, and then fails only if NOVATION_STRICT_SKIPS is set.
+source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
+[[ $# -eq 0 || "$*" == --lint ]] || refuse "usage: deploy/dev/test-tools.sh [--lint]"
+
+is_root() { [ "$(id -u)" -eq 0 ]; }
+has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null; }
+
+# Each row has a program, its Debian package, and what happens without it.
+installed=(
+  'chromium chromium the browser tests skip'
+  'curl curl the test of the API manual skips'
+  'lintian lintian the package test skips'
+  'litecoind litecoind the swap test skips'
+  'openssl openssl the tests that use TLS fail'
+  'systemd-analyze systemd the tests of the systemd units skip'
+  'xz xz-utils the package test cannot run'
+)
+# These are only unpacked, because installing them would start a server.
+unpacked=(
+  'nginx nginx the remote trading tests skip'
+  'promtool prometheus the alert tests skip'
+)
+# Pinned, so that a linter's new rule fails no old commit.
+python_packages=(PyNaCl==1.6.2 embit==0.8.0)
+if [ $# -gt 0 ]; then
+  installed+=('make make no Makefile target runs' 'shellcheck shellcheck the scripts are not linted')
+  python_packages+=(mypy==2.5.0 ruff==0.17.8)
+fi
+# Only root can run the name resolution tests.
+if is_root; then installed+=('ip iproute2 the name resolution tests skip'); fi
+
+apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=1 -o Acquire::http::Timeout=15)
+as_root=()
+is_root || as_root=(sudo -n)
+can_install() { has apt-get && "${as_root[@]}" true 2>/dev/null; }
+
+# Once. A user who cannot write the system's package lists gets private ones.
+has_lists=''
+fetch_lists() {
+  [ -z "$has_lists" ] || return 0
+  has_lists=yes
+  if can_install; then
+    "${as_root[@]}" "${apt[@]}" update || true
+  else
+    mkdir -p .build/apt/lists/partial
+    apt+=(-o "Dir::State::Lists=$PWD/.build/apt/lists" -o "Dir::Cache=$PWD/.build/apt")
+    "${apt[@]}" update || true
+  fi
+}
+
+# unpack FOLDER PACKAGE... The folder appears only when it is complete.
+unpack() {
+  has apt-get || return 0
+  say "unpacking ${*:2} into $1"
+  fetch_lists
+  rm -rf "$1" "$1.new"
+  mkdir -p "$1.new"
+  if (cd "$1.new" && "${apt[@]}" -o APT::Sandbox::User=root download "${@:2}" &&
+    for file in *.deb; do dpkg-deb --extract "$file" files || exit; done); then
+    mv "$1.new/files" "$1"
+  fi
+  rm -rf "$1.new"
+}
+
+has_python_packages() {
+  python3 - "${python_packages[@]}" 2>/dev/null <<'END'
+import sys
+from importlib.metadata import version
+sys.exit(any(version(name) != wanted for name, wanted in (pin.split("==") for pin in sys.argv[1:])))
+END
+}
+
+packages=()
+for row in "${installed[@]}"; do
+  read -r program package _ <<<"$row"
+  has "$program" || packages+=("$package")
+done
+has_python_packages || python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
+if [ ${#packages[@]} -gt 0 ] && can_install; then
+  say "installing ${packages[*]}"
+  fetch_lists
+  "${as_root[@]}" "${apt[@]}" install -y --no-install-recommends "${packages[@]}" >/dev/null || true
+fi
+
+for row in "${unpacked[@]}"; do
+  read -r program package _ <<<"$row"
+  has "$program" || unpack ".build/$package" "$package"
+done
+# Installing the NSS modules would change /etc/nsswitch.conf.
+if is_root && [ ! -d .build/nss ]; then
+  unpack .build/nss libnss-myhostname libnss-resolve libnss-systemd libnss-mdns libnss-sss
+  [ ! -d .build/nss ] || find .build/nss -mindepth 2 -name 'libnss_*.so.2' -exec cp -t .build/nss {} +
+fi
+
+if ! has_python_packages; then
+  say "installing ${python_packages[*]} into .build/python"
+  # The system's packages stay visible, so a failure here takes nothing away.
+  { [ -x .build/python/bin/pip ] || python3 -m venv --system-site-packages .build/python; } &&
+    .build/python/bin/pip install --quiet --disable-pip-version-check --retries 1 "${python_packages[@]}" || true
+  hash -r
+fi
+
+missing=()
+for row in "${installed[@]}" "${unpacked[@]}"; do
+  read -r program package effect <<<"$row"
+  has "$program" || missing+=("$program (Debian package $package): $effect")
+done
+! is_root || [ -d .build/nss ] || missing+=("Debian's NSS modules: the name resolution tests check less")
+has_python_packages || missing+=("${python_packages[*]} (pip, python3-venv): the proof, quoting and swap tests may skip")
+[ ${#missing[@]} -gt 0 ] || exit 0
+
+say "these test tools are missing, and getting them needs apt, the network and for most of them root:"
+printf '    %s\n' "${missing[@]}"
+[ -z "${NOVATION_STRICT_SKIPS:-}" ] || refuse "NOVATION_STRICT_SKIPS is set, so every test tool is required"
