@@ -1,79 +1,95 @@
-import Foundation
 import Testing
 
-/// Holds the sources against the module table and the rules of the cores.
+/// Checks the rules of docs/architecture.md against the imports and the code in Sources.
 @Suite struct ArchitectureTests {
-  /// A new folder under Sources needs a row in the table, hence a place in the layering.
-  @Test func everyModuleIsInTheTable() throws {
-    let known = Set(Module.all.map(\.name))
-    let folders = try FileManager.default.contentsOfDirectory(atPath: PackageRoot.path("Sources"))
-    #expect(folders.contains("Primitives"))
-    #expect(folders.filter { !$0.hasPrefix(".") && !known.contains($0) } == [])
+  private static let engines: Set = ["Clearing", "Interchain", "Shards", "Books", "Execution"]
+
+  @Test func everyFolderOfSourcesIsInTheManifestAndHasItsAreaInTests() {
+    #expect(Module.areas.first == "Base" && Module.folders(in: "Sources") == Module.areas.sorted())
+    #expect(Module.all.map(\.name).filter { !Module.manifest.contains("\"\($0)\"") } == [])
+    #expect(Set(Module.folders(in: "Tests/Unit")).isSubset(of: Module.areas))
   }
 
-  @Test(arguments: Module.all.map(\.name)) func importsFollowTheTable(of name: String) throws {
-    let module = try #require(Module.all.first { $0.name == name })
-    #expect(violations(in: module, files: PackageRoot.swiftFiles(under: "Sources/\(name)")) == [])
+  @Test(arguments: Module.all.map(\.name)) func aModuleKeepsTheRulesOfItsArea(name: String) throws {
+    #expect(violations(in: try #require(Module.named(name))) == [])
   }
 
-  /// The table itself: an import never points to a higher layer.
-  @Test func theTablePointsDownward() {
-    let layers = Dictionary(uniqueKeysWithValues: Module.all.map { ($0.name, $0.layer) })
-    for module in Module.all {
-      for target in module.imports {
-        #expect(layers[target, default: 0] <= module.layer, "\(module.name) imports \(target)")
-      }
-      #expect(!module.isCore || !module.imports.contains("Foundation"))
-    }
+  @Test(arguments: [
+    // The library products compile neither an engine nor a node, and the verifier no networking.
+    ("NovationVerifier", engines.union(["Storage", "CLMDB", "CZlib", "Client", "Networking", "NIOCore"])),
+    ("NovationClient", engines.union(["Storage", "CLMDB", "CZlib", "Hummingbird"])),
+    // The model of private books is independent of their rules and proofs.
+    ("Reference", ["Books", "ChainModel", "ZeroKnowledge"]),
+    // Ordering knows nothing of what it orders, and the market nothing of keys or signatures.
+    ("Consensus", ["ClearingModel", "Ledger", "Gossip"]),
+    ("Gossip", ["ClearingModel", "Ledger", "Consensus"]),
+    ("Clearing", ["Curve", "Channel"]),
+    // The node reaches other networks only through separate processes.
+    ("Server", ["Client"]),
+  ])
+  func aModuleDoesNotReach(name: String, forbidden: Set<String>) {
+    let reach = Module.reach(of: name)
+    #expect(reach.contains("Primitives"))
+    #expect(reach.intersection(forbidden) == [])
   }
 
-  @Test func aRunningNodeNeedsNoDevelopmentToolAndAClientNeedsNoNode() {
-    #expect(Module.reach(of: "DevTools").contains("Reference"))
-    for name in ["Node", "Server", "Transport", "Maintenance"] {
-      #expect(Module.reach(of: name).isDisjoint(with: ["DevTools", "Reference", "Simulator"]), "\(name)")
-    }
-    for name in ["Client", "Verifier"] {
-      #expect(Module.reach(of: name).isDisjoint(with: ["Node", "Storage", "Transport"]), "\(name)")
-    }
+  @Test func reachFollowsIndirectImports() {
+    #expect(Module.reach(of: "novation").isSuperset(of: Self.engines.union(["Reference", "NIOSSL", "CLMDB"])))
   }
 
   /// What the suite must object to, it objects to; what only looks like it, it lets pass.
-  @Test func theCheckBites() throws {
-    let consensus = try #require(Module.all.first { $0.name == "Consensus" })
+  @Test func theCheckBites() {
     let forbidden = [
-      "import Foundation", "public import Storage", "@preconcurrency internal import struct Clearing.Order",
+      "import Foundation", "public import Storage", "@preconcurrency internal import struct Replica.Effect",
       "let x = 1; import Node", "let a = try! f()", "let a = b as! C", "fatalError(\"no\")", "var rate: Double",
       "func f() async {}", "let now = Date()", "var g = SystemRandomNumberGenerator()", "let s = \"\\(try! f())\"",
-      "let n = Int.random(in: 0..<9)", "/* a */ import Ledger", "let q = #\"\"\"\n\"\"#\n\"\"\"#; let d = Float(1)",
+      "let n = Int.random(in: 0..<9)", "/* a */ import Glibc", "let q = #\"\"\"\n\"\"#\n\"\"\"#; let d = Float(1)",
+      "import Synchronization",
     ]
-    for text in forbidden {
-      #expect(violations(in: consensus, files: [("planted", text)]).count == 1, "\(text)")
-    }
+    for text in forbidden { #expect(violations(planting: text, in: "Ordering").count == 1, "\(text)") }
     let allowed = [
       "import Wire", "public import Primitives", "// import Foundation", "/* try! /* nested */ as! */ let x = 1",
       "let s = \"fatalError( and Double\"", "let DoubleVote = 1", "let m = \"\"\"\n  import Node\n  \"\"\"",
       "let r = #\"\\(try!)\"#", "let n = Int.random(in: 0..<9, using: &generator)", "let asynchronous = 1",
     ]
-    for text in allowed {
-      #expect(violations(in: consensus, files: [("planted", text)]) == [], "\(text)")
-    }
+    for text in allowed { #expect(violations(planting: text, in: "Ordering") == [], "\(text)") }
+    #expect(violations(planting: "import Simulator", in: "Node").count == 1)
+    #expect(violations(planting: "import Platform", in: "Analytics").count == 1)
+    #expect(violations(planting: "import Logging", in: "Analytics").count == 1)
+    #expect(violations(planting: "import Logging; import Replica; let x = 0.5 as Double", in: "Node") == [])
+  }
+
+  private func violations(planting text: String, in area: String) -> [String] {
+    violations(in: Module(area: area, name: "Planted", texts: [("planted", text)]))
   }
 
   /// "file:line: what is wrong", for each wrong import and, in a core, for each forbidden construct.
-  private func violations(in module: Module, files: [(path: String, text: String)]) -> [String] {
-    files.flatMap { path, text in
-      let source = SwiftSource(text)
-      let imports = source.imports.filter { !module.imports.contains($0.module) }
+  private func violations(in module: Module) -> [String] {
+    module.files.flatMap { path, source in
+      let imports = source.imports.filter { !mayImport($0.module, into: module) }
         .map { "\(path):\($0.line): \(module.name) imports \($0.module)" }
       guard module.isCore else { return imports }
       // The one place where a core stops on purpose.
-      let exempt: String? = path == "Sources/Base/Primitives/Assertions.swift" ? "fatalError" : nil
+      let exempt = path == "Sources/Base/Primitives/Assertions.swift" ? "fatalError" : nil
       let constructs = source.lines.enumerated().flatMap { index, line in
         ForbiddenConstruct.all.filter { $0.name != exempt && line.contains($0.pattern) }.map {
-          "\(path):\(index + 1): \($0.name)"
+          "\(path):\(index + 1): \($0.name) in a core"
         }
       }
       return imports + constructs
     }
+  }
+
+  private func mayImport(_ name: String, into module: Module) -> Bool {
+    if let target = Module.named(name) {
+      let isEarlier = Module.areas.prefix { $0 != module.area }.contains(target.area)
+      return (isEarlier || target.area == module.area) && (target.isCore || !module.isCore)
+    }
+    // The pool of protected memory and the in-memory store are shared between threads, and need a lock.
+    if module.isCore { return name == "Synchronization" && ["Sodium", "Ledger"].contains(module.name) }
+    // These compute without input or output, and take only mathematical functions from the C library.
+    if module.area == "Analytics" { return name == "Glibc" }
+    if module.name == "Simulator" { return ["HeapModule", "Synchronization"].contains(name) }
+    return true
   }
 }

@@ -33,15 +33,6 @@ import Testing
     #expect(!exposed.isEmpty && Set(exposed).isSubset(of: ["NovationTypes", "FoundationEssentials"]))
   }
 
-  /// By the imports in the sources, which is what an outside package has to compile and link.
-  @Test func theVerifierHasNoNetworkingAndNeitherProductHasANode() {
-    let verifier = imports(reachedFrom: "NovationVerifier")
-    #expect(verifier.contains("Threshold") && verifier.filter { $0.hasPrefix("NIO") || $0 == "Client" } == [])
-    let client = imports(reachedFrom: "NovationClient")
-    #expect(client.contains("NIOSSL"))
-    #expect(client.union(verifier).isDisjoint(with: ["Replica", "Storage", "CLMDB", "CZlib", "Node", "Hummingbird"]))
-  }
-
   @Test func declarationsAreFound() {
     let found = PublicDeclaration.all(
       in: """
@@ -69,17 +60,7 @@ import Testing
   }
 
   private func files(of module: String) -> [(path: String, text: String)] {
-    PackageRoot.swiftFiles(under: "Sources/\(module)")
-  }
-
-  private func imports(reachedFrom module: String) -> Set<String> {
-    var found: Set<String> = []
-    var pending = [module]
-    while let next = pending.popLast() {
-      pending += files(of: next).flatMap { SwiftSource($0.text).imports.map(\.module) }
-        .filter { found.insert($0).inserted }
-    }
-    return found
+    PackageRoot.swiftFiles(under: "Sources/SDK/\(module)")
   }
 }
 
