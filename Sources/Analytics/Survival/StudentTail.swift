@@ -15,5 +15,8 @@ public enum StudentTail {
   }
 
   /// Highest power first.
-  private static let series: [Double] = (1...8).reversed().map { Double(2 * $0) / Double(2 * $0 + 1) }
+  private static let series: [Double] = (1...8).reversed().map { (power: Int) -> Double in
+    let even = Double(2 * power)
+    return even / (even + 1)
+  }
 }

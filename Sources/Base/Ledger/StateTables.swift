@@ -3,6 +3,8 @@
 /// An operation that is applied to each table of a set in turn.
 public protocol TableVisitor {
   mutating func visit<Key, Record>(_ table: inout Table<Key, Record>)
+  /// For a table that was listed as busy. The default is `visit(_:)`.
+  mutating func visit<Key, Record>(busy table: inout Table<Key, Record>)
 }
 
 /// A struct whose stored properties are tables, or nested sets of tables.
@@ -36,6 +38,17 @@ extension TableVisitor {
     return Listed()
   }
 
+  /// Lists a table in which a block may change thousands of records. It gets its own copy of the code that seals and rolls
+  /// back, which is faster to run and slower to compile.
+  @inlinable @inline(__always)
+  public mutating func list<Key, Record>(busy table: inout Table<Key, Record>) -> Listed<Table<Key, Record>> {
+    visit(busy: &table)
+    return Listed()
+  }
+
+  @inlinable @inline(__always)
+  public mutating func visit<Key, Record>(busy table: inout Table<Key, Record>) { visit(&table) }
+
   /// Lists a nested set. Its table numbers may interleave with those of the outer set.
   @inlinable @inline(__always)
   public mutating func list<Nested: StateTables>(_ tables: inout Nested) -> Listed<Nested> {
@@ -63,6 +76,7 @@ extension StateTables {
   }
 
   /// The numbers of all tables, ascending.
+  @_semantics("optimize.no.crossmodule")
   public var ids: [TableID] {
     var tables: Self = self
     var numbers: TableNumbers = TableNumbers()
@@ -81,7 +95,8 @@ extension StateTables {
   }
 
   /// Undoes the newest sealed block and appends the changes that do so (see `Table.rollbackBlock`).
-  @inlinable public mutating func rollbackBlock(into changes: inout [RecordChange]) {
+  @_semantics("optimize.no.crossmodule")
+  public mutating func rollbackBlock(into changes: inout [RecordChange]) {
     var visitor = RollbackBlock(changes: changes)
     changes = []
     visit(&visitor)
@@ -135,8 +150,13 @@ extension StateTables {
 
   @inlinable init(_ marks: TableMarks) { self.marks = marks }
 
-  @inlinable mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
+  @inlinable @inline(__always) mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
     table.rollback(to: Int(marks.lengths[position]))
+    position &+= 1
+  }
+
+  @inlinable mutating func visit<Key, Record>(busy table: inout Table<Key, Record>) {
+    table.rollbackBusy(to: Int(marks.lengths[position]))
     position &+= 1
   }
 }

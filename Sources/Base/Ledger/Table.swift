@@ -1,5 +1,5 @@
 public import Primitives
-public import Wire
+import Wire
 
 /// All records of one kind, in memory: the only way in which the engine reads and writes replicated state.
 ///
@@ -157,15 +157,6 @@ public import Wire
     }
   }
 
-  /// Every key, ascending by canonical bytes. Sorts: for snapshots, checks and tests.
-  public func sortedKeys() -> [Key] {
-    var named: [(bytes: [UInt8], key: Key)] = []
-    named.reserveCapacity(count)
-    forEach { key, _, _ in named.append((key.wireBytes, key)) }
-    named.sort { bytesPrecede($0.bytes, $1.bytes) }
-    return named.map(\.key)
-  }
-
   // MARK: Writing
 
   /// Adds or replaces a record; returns its slot.
@@ -207,25 +198,13 @@ public import Wire
     return record
   }
 
-  /// Puts a stored record into a table at restart: not logged, not part of any block.
-  public mutating func load(keyBytes: [UInt8], valueBytes: [UInt8]) throws(WireError) {
-    precondition(undo.isEmpty && sealed.isEmpty, "load belongs before the first block")
-    let key = try WireReader.decode(Key.self, from: keyBytes)
-    let record = try WireReader.decode(Record.self, from: valueBytes)
-    guard !contains(key) else { throw WireError(.invalid("second record of one key"), at: 0) }
-    load(record, for: key)
-  }
-
-  /// The same for a record that is at hand; the table must not hold one for the key.
+  /// Puts a record into a table at restart: not logged, not part of any block. The table must not hold one for the key.
   @inlinable public mutating func load(_ record: Record, for key: Key) {
     precondition(undo.isEmpty && sealed.isEmpty, "load belongs before the first block")
     let slot = occupyNew(record, for: key)
     // Not logged in this block: its first change must be.
     slots[Int(slot)].stamp = 0
   }
-
-  /// Makes room for so many records, so that loading them moves nothing.
-  @inlinable public mutating func reserveCapacity(_ count: Int) { slots.reserveCapacity(count) }
 }
 
 // MARK: - Slots

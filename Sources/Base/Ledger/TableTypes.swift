@@ -157,6 +157,9 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
   @inlinable @inline(__always)
   public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) { table.sealBlock(into: &list) }
 
+  @inlinable @inline(__always)
+  public mutating func visit<Key, Record>(busy table: inout Table<Key, Record>) { table.sealBusyBlock(into: &list) }
+
   /// The changes of all visited tables. Ends the gathering.
   @inlinable public mutating func finish() -> [RecordChange] { list.finish() }
 }
@@ -168,9 +171,8 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
   /// After `changes`, which stay.
   @inlinable public init(changes: [RecordChange] = []) { list = ChangeList(changes) }
 
-  @inlinable public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
-    table.rollbackBlock(into: &list)
-  }
+  @_semantics("optimize.no.crossmodule")
+  public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) { table.rollbackBlock(into: &list) }
 
   /// The changes of all visited tables. Ends the gathering.
   @inlinable public mutating func finish() -> [RecordChange] { list.finish() }
@@ -191,35 +193,8 @@ public struct FindPrematureTable: TableVisitor {
 
   public init(under rules: ProtocolRules) { self.rules = rules }
 
-  @inlinable public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
+  @inlinable @inline(__always) public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
     if table.count > 0, !rules.includes(table.since) { found = table.id }
-  }
-}
-
-/// Offers one stored record to every visited table; the one with its number takes it.
-@frozen public struct LoadRecord: TableVisitor {
-  @usableFromInline let table: TableID
-  @usableFromInline let key: [UInt8]
-  @usableFromInline let value: [UInt8]
-  /// Whether a table took the record.
-  public private(set) var isTaken = false
-  /// Why the table refused it.
-  public private(set) var error: WireError?
-
-  public init(table: TableID, key: [UInt8], value: [UInt8]) {
-    self.table = table
-    self.key = key
-    self.value = value
-  }
-
-  public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
-    guard table.id == self.table else { return }
-    isTaken = true
-    do throws(WireError) {
-      try table.load(keyBytes: key, valueBytes: value)
-    } catch {
-      self.error = error
-    }
   }
 }
 

@@ -1,4 +1,6 @@
 // Transactions and blocks of a table: marks, rollback, and the net changes of a block.
+//
+// Only busy tables get their own copy of this code. The others share the functions marked `optimize.no.crossmodule`.
 
 public import Wire
 
@@ -10,7 +12,14 @@ extension Table {
   }
 
   /// Takes back every change since `mark`, newest first; keys are at their slots of then (see `Table`).
-  @inlinable public mutating func rollback(to mark: Int) {
+  @inlinable @inline(__always) public mutating func rollback(to mark: Int) {
+    if undo.count == mark { epoch += 1 } else { rollbackChanges(to: mark) }
+  }
+
+  @usableFromInline @_semantics("optimize.no.crossmodule")
+  mutating func rollbackChanges(to mark: Int) { rollbackBusy(to: mark) }
+
+  @inlinable mutating func rollbackBusy(to mark: Int) {
     precondition(mark >= 0 && mark <= undo.count, "mark of another block")
     while undo.count > mark { revert(undo.removeLast()) }
     epoch += 1
@@ -35,7 +44,15 @@ extension Table {
     if !undo.isEmpty { sealChanges(into: &list) }
   }
 
-  @inlinable @inline(never) mutating func sealChanges(into list: inout ChangeList) {
+  @inlinable @inline(__always) mutating func sealBusyBlock(into list: inout ChangeList) {
+    blocks += 1
+    if !undo.isEmpty { sealBusyChanges(into: &list) }
+  }
+
+  @usableFromInline @_semantics("optimize.no.crossmodule")
+  mutating func sealChanges(into list: inout ChangeList) { sealBusyChanges(into: &list) }
+
+  @inlinable @inline(never) mutating func sealBusyChanges(into list: inout ChangeList) {
     addChanges(of: undo, to: &list)
     sealed.append(SealedBlock(number: blocks, changes: undo))
     swap(&undo, &spare)
@@ -45,7 +62,7 @@ extension Table {
 
   /// Undoes the newest sealed block, after everything in the open one, and adds the changes that take the state tree
   /// from the end of that block back to its start.
-  @inlinable mutating func rollbackBlock(into list: inout ChangeList) {
+  mutating func rollbackBlock(into list: inout ChangeList) {
     rollback(to: 0)
     precondition(released < blocks, "no sealed block")
     blocks -= 1
@@ -61,10 +78,12 @@ extension Table {
   @inlinable @inline(__always) public mutating func releaseBlock() {
     precondition(released < blocks, "no sealed block")
     released += 1
-    if !sealed.isEmpty, sealed[0].number == released { releaseChanges() }
+    if !sealed.isEmpty { releaseChanges() }
   }
 
-  @inlinable @inline(never) mutating func releaseChanges() {
+  @usableFromInline @_semantics("optimize.no.crossmodule")
+  mutating func releaseChanges() {
+    guard sealed[0].number == released else { return }
     // Mostly it is the only one, and taking the last moves nothing.
     var changes = (sealed.count == 1 ? sealed.removeLast() : sealed.removeFirst()).changes
     // The next block is about as large, so it gets the memory; that of genesis or of an odd large one goes.

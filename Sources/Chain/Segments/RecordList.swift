@@ -138,6 +138,8 @@ struct LoadTables: TableVisitor {
 
   init(from list: RecordList) { self.list = list }
 
+  /// One copy serves all tables.
+  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
     let indices: Range<Int> = list.indices(of: table.id)
     table.reserveCapacity(indices.count)
