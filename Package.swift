@@ -24,8 +24,9 @@ let sources: [Module] = [
     module("Governance", uses: ["Ledger"])
     module("Outage", uses: ["Ledger", "Pricing"])
     module("SealQueue", uses: ["Ledger"])
-    module("Clearing", uses: ["Governance", "Outage", "SealQueue"])
-    module("History", uses: ["Clearing"])
+    module("ClearingModel", uses: ["Governance", "Pricing", "SealQueue"])
+    module("Clearing", uses: ["ClearingModel", "Outage"])
+    module("History", uses: ["ClearingModel"])
   },
   area("Ordering") {
     module("Consensus", uses: ["Sodium", "Wire"])
@@ -34,10 +35,11 @@ let sources: [Module] = [
     module("Tuning", uses: ["Pricing"])
   },
   area("Chain") {
-    module("Interchain", uses: ["Clearing", "Consensus", "Threshold"])
+    module("ChainModel", uses: ["ClearingModel", "Consensus", "Gossip", "Threshold", "ZeroKnowledge"])
+    module("Interchain", uses: ["ChainModel", "Clearing"])
     module("Shards", uses: ["Interchain"])
-    module("Books", uses: ["Interchain", "ZeroKnowledge"])
-    module("Execution", uses: ["Books", "CommitteeKey", "Gossip", "Shards"])
+    module("Books", uses: ["Interchain"])
+    module("Execution", uses: ["Books", "CommitteeKey", "Shards"])
     module("Segments", uses: ["Execution"])
     module("StateSync", uses: ["Execution"])
     module("Replica", uses: ["StateSync", "Tuning"])
@@ -54,25 +56,26 @@ let sources: [Module] = [
     module("Platform", uses: ["CLinux", "DequeModule", "Logging", "Sodium"])
     module("Storage", uses: ["CLMDB", "CZlib", "Ledger"])
     module("Networking", uses: ["NIOConcurrencyHelpers", "NIOCore", "NIOPosix", "Platform"])
+    module("ServiceKit", uses: ["Platform", "TOMLKit"])
   },
   area("SDK") {
-    module("APIModel", uses: ["Execution", "Platform"])
-    module("Verifier", uses: ["APIModel"])
+    module("APIModel", uses: ["ChainModel", "CommitteeKey", "Outage", "Platform"])
+    module("Verifier", uses: ["APIModel"], .unoptimised)
     module("Client", uses: ["Networking", "NIOHTTP1", "NIOSSL", "NIOTLS", "Verifier"])
-    module("BookWallet", uses: ["Client"])
+    module("BookWallet", uses: ["Client"], .unoptimised)
     module("NovationTypes", uses: ["Platform"])
     module("NovationVerifier", uses: ["NovationTypes", "Verifier"])
     module("NovationClient", uses: ["Client", "NovationTypes"])
   },
   area("Node") {
-    module("Transport", uses: ["Channel", "Networking", "Replica"])
-    module("Node", uses: ["APIModel", "CoreMetrics", "Reliability", "Storage", "TOMLKit", "Transport"])
+    module("Transport", uses: ["Channel", "Consensus", "Gossip", "Governance", "Networking"])
+    module("Node", uses: ["APIModel", "Reliability", "Replica", "ServiceKit", "Storage", "Transport"])
     module("Server", uses: ["History", "Node", "NIOHTTP1", "ServiceLifecycle", "Survival"] + httpServer)
-    module("Maintenance", uses: ["Client", "Node"])
+    module("Maintenance", uses: ["Client", "Node"], .unoptimised)
   },
   area("Services") {
-    module("Feeder", uses: ["Client", "Node", "SmileFit"] + httpServer)
-    module("InterchainServices", uses: ["Client", "Segments"] + httpServer)
+    module("Feeder", uses: ["Clearing", "Client", "ServiceKit", "SmileFit"] + httpServer, .unoptimised)
+    module("InterchainServices", uses: ["Client", "Segments"] + httpServer, .unoptimised)
   },
   area("Lab") {
     c("CPoll")
@@ -87,7 +90,7 @@ let sources: [Module] = [
         + ["Training", "UnixSignals"])
   },
   area("CLI") {
-    executable("novation", uses: ["ArgumentParser", "DevTools", "Feeder", "Maintenance", "Server"])
+    executable("novation", uses: ["ArgumentParser", "DevTools", "Feeder", "Maintenance", "Server"], .unoptimised)
   },
 ].flatMap(\.self)
 
@@ -98,12 +101,15 @@ let tests: [Module] = [
     c("AllocationCounter")
     c("DiskRecorder")
     executable("CrashProbe", uses: ["DiskRecorder", "Storage"])
+    module("RandomMarkets", uses: ["Reference"], .unoptimised)
+    module("Scenarios", uses: ["Simulator"], .unoptimised)
+    module("ProofFixtures", uses: ["Replica", "Verifier"], .unoptimised)
   },
   folder("Fuzz") {
     module("FuzzTargets", uses: ["BlockSimulator", "Channel", "Reliability", "Replica", "Storage"], .unoptimised)
-    module("TextFuzzTargets", uses: ["DevTools", "FuzzTargets", "Maintenance", "Server"], .unoptimised)
+    module("TextFuzzTargets", uses: ["DevTools", "FuzzTargets", "Maintenance", "ProofFixtures", "Server"], .unoptimised)
     executable("Fuzz", uses: [Variant.fuzzesTexts ? "TextFuzzTargets" : "FuzzTargets"])
-    suite("Fuzz", uses: ["FuzzTargets"])
+    suite("Fuzz", uses: ["TextFuzzTargets"])
   },
   folder("Unit/Base") { ["Primitives", "Wire", "Sodium", "Ledger"].map { suite($0) } },
   folder("Unit/Crypto") {
@@ -114,7 +120,7 @@ let tests: [Module] = [
   folder("Unit/Market") {
     ["Pricing", "Outage"].map { suite($0) }
     suite("Clearing", uses: ["AllocationCounter"])
-    suite("History", uses: ["FuzzTargets"])
+    suite("History", uses: ["Clearing"])
   },
   folder("Unit/Ordering") {
     ["Consensus", "Election", "Coin"].map { suite($0, uses: ["CommitteeKey"]) }
@@ -131,28 +137,35 @@ let tests: [Module] = [
     suite("SmileFit", uses: ["Pricing"])
   },
   folder("Unit/System") {
+    suite("Platform")
     suite("Storage", uses: ["CrashProbe"])
     suite("Throttle", uses: ["Networking"])
   },
   folder("Unit/SDK") {
     suite("BookWallet", uses: ["FuzzTargets"])
-    suite("Library", uses: ["NovationClient"])
+    suite("APIModel", uses: ["FuzzTargets", "RandomMarkets"])
+    suite("Client", uses: ["BlockSimulator", "ProofFixtures"])
+    suite("Library", uses: ["Execution", "NovationClient"])
   },
-  folder("Unit/Node") { suite("Node", uses: ["TextFuzzTargets"]) },
+  folder("Unit/Node") { suite("Node", uses: ["Client", "Server"]) },
   folder("Unit/Services") {
-    suite("Feeder")
+    suite("Feeder", uses: ["Node"])
     suite("ShardServices", uses: ["BlockSimulator", "InterchainServices"])
   },
-  folder("Unit/Lab") { ["Reference", "Training", "OptionChains"].map { suite($0) } },
+  folder("Unit/Lab") {
+    ["Training", "OptionChains"].map { suite($0) }
+    suite("Reference", uses: ["FuzzTargets", "History", "RandomMarkets"])
+    suite("DevTools", uses: ["RandomMarkets"])
+  },
   folder("Models") {
     suite("BarrierModel", uses: ["Threshold"], .optimised)
     suite("ElectionModel", uses: ["Consensus"], .optimised)
   },
   folder("Simulation") {
-    suite("Simulator", uses: ["Reliability"])
+    suite("Simulator", uses: ["Reliability", "Scenarios"])
     ["InterchainSimulator", "BookSimulator"].map { suite($0, uses: ["BlockSimulator"]) }
   },
-  folder("Mutants") { suite("Mutant", uses: ["BlockSimulator", "Simulator"]) },
+  folder("Mutants") { suite("Mutant", uses: ["BlockSimulator", "RandomMarkets", "Scenarios"]) },
   folder("EndToEnd") { suite("Network", uses: ["DevTools", "NovationClient", "NovationVerifier"]) },
   folder("Architecture") { suite("Architecture") },
 ].flatMap(\.self)
@@ -165,7 +178,6 @@ let fetched: [(repository: String, version: Version, products: [String])] = [
   ("apple/swift-collections", "1.6.0", ["DequeModule", "HeapModule"]),
   ("apple/swift-http-types", "1.8.0", ["HTTPTypes"]),
   ("apple/swift-log", "1.16.0", ["Logging"]),
-  ("apple/swift-metrics", "2.13.0", ["CoreMetrics"]),
   ("apple/swift-nio", "2.101.0", ["NIOConcurrencyHelpers", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOTLS"]),
   ("apple/swift-nio-ssl", "2.37.0", ["NIOSSL"]),
   ("hummingbird-project/hummingbird", "2.28.0", ["Hummingbird", "HummingbirdCore"]),
@@ -205,7 +217,9 @@ struct Module {
   var swiftSettings: [SwiftSetting] {
     // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
     var release = ["-Xfrontend", "-gline-tables-only"]
-    release += code == .unoptimised && !Variant.fuzzes ? ["-Onone"] : ["-cross-module-optimization"]
+    if code == .unoptimised, !Variant.fuzzes { release.append("-Onone") }
+    // The generic code of the cores, such as codecs and lists of tables, is specialised in the modules that use it.
+    if path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) { release.append("-cross-module-optimization") }
     if code == .uncheckedExclusivity { release.append("-enforce-exclusivity=unchecked") }
     let sanitizers = ["-sanitize=address", "-sanitize-coverage=edge,trace-cmp,inline-8bit-counters,pc-table"]
     return ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
