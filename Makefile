@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo demo-interchain demo-private test test-full test-mutants test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
+.PHONY: help build demo demo-interchain demo-private check test test-full test-mutants test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 18
@@ -16,6 +16,9 @@ demo-interchain: build ## a spread moves between two networks, and a shard's for
 
 demo-private: build ## a private book: 1,000 off-chain trades in one proof, an expiry, a refused batch and a closure
 	@deploy/dev/demo-private.py
+
+check: ## one area's quick tests in an incremental debug build: AREA=Market, optionally FILTER=REGEX
+	@deploy/dev/check.sh "$$AREA" $${FILTER:+--filter "$$FILTER"}
 
 test: ## the quick test suite; FILTER=REGEX runs the tests whose names match, FULL=1 is test-full
 	@$(if $(FULL),deploy/dev/test-full.sh,deploy/dev/test.sh $${FILTER:+--filter "$$FILTER"})

@@ -48,14 +48,13 @@ books() {
 
 mutants() {
   say "mutants, up to ${1:-300} seeds each from ${2:-1} on"
-  NOVATION_MUTANTS=1 NOVATION_CAMPAIGN="${1:-300}" NOVATION_SEED="${2:-1}" swift test --scratch-path .build/mutants/campaign \
-    "${swift_flags[@]}" --disable-testable-imports --filter MutantTests
+  NOVATION_MUTANTS=1 NOVATION_CAMPAIGN="${1:-300}" NOVATION_SEED="${2:-1}" deploy/dev/compile.sh test \
+    --package-path "$(side_package mutants)" "${swift_flags[@]}" --disable-testable-imports --filter MutantTests
 }
 
 crash() {
   say "crash images, ${1:-13} times the suite's"
-  NOVATION_CORES=1 NOVATION_CAMPAIGN="${1:-13}" swift test --scratch-path .build/cores "${swift_flags[@]}" \
-    --disable-testable-imports --filter CrashImageTests
+  NOVATION_CAMPAIGN="${1:-13}" deploy/dev/test.sh --filter CrashImageTests
 }
 
 fuzz() { run_fuzzer 1 .build/fuzz-build "$@"; }

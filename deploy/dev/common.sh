@@ -40,6 +40,14 @@ require_release() {
 # Tests and executable share one configuration, so that each file is compiled once for both.
 swift_flags=(-c release)
 
+# side_package NAME prints a package folder for a build with fewer dependencies, which must not rewrite our Package.resolved.
+side_package() {
+  local package=.build/$1/novation name
+  mkdir -p "$package"
+  for name in Package.swift Sources Tests; do [ -L "$package/$name" ] || ln -s "../../../$name" "$package/$name"; done
+  echo "$package"
+}
+
 # The tests that are not written in Swift, as options of run_tests.
 script_tests=(--script Tests/EndToEnd/System/test-package.sh)
 for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench; do

@@ -4,11 +4,8 @@
 # With --build it only builds, at the lowest priority, on processor time that other work leaves. Start that with `setsid`.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-# This build has fewer dependencies. In a package folder of its own it cannot rewrite the main build's Package.resolved.
-package=.build/mutants/novation
-mkdir -p "$package"
-for name in Package.swift Sources Tests; do [ -L "$package/$name" ] || ln -s "../../../$name" "$package/$name"; done
-build=(env NOVATION_MUTANTS=1 swift build --package-path "$package" "${swift_flags[@]}" --build-tests)
+package=$(side_package mutants)
+build=(env NOVATION_MUTANTS=1 deploy/dev/compile.sh build --package-path "$package" "${swift_flags[@]}" --build-tests)
 if [ "${1:-}" = --build ]; then
   # Where the kernel shares the processors between sessions, `nice` counts only within one.
   { echo 19 >/proc/self/autogroup; } 2>/dev/null || true
