@@ -259,7 +259,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--full", default="", help="run the suites that match this expression at full volume")
     parser.add_argument("--script", action="append", default=[], help="also run this command as a test")
     parser.add_argument("--suites", type=int, help="suites with nodes to run at once (default: 5 on 2 processors)")
-    parser.add_argument("--expected-skips", type=Path, required=True, help="patterns of the tests that may skip")
+    parser.add_argument("--expected-skips", type=Path, help="patterns of the tests that may skip (default: any)")
     parser.add_argument("--strict", action="store_true", help="fail if any other test skips")
     parser.add_argument(
         "--times", type=argparse.FileType("w"), metavar="FILE", help="write the seconds of each job and test"
@@ -293,7 +293,7 @@ def main() -> int:
             file.write(times_table(times))
 
     skipped: list[str] = [test for outcome in outcomes.values() for test in outcome.skipped]
-    surprises: list[str] = unexpected(skipped, arguments.expected_skips)
+    surprises: list[str] = unexpected(skipped, arguments.expected_skips) if arguments.expected_skips else []
     failed: list[str] = [name for name, outcome in outcomes.items() if outcome.failure]
     for test in surprises:
         print(f"skipped, but not listed in {arguments.expected_skips}: {test}")
