@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import FuzzTargets
 import Testing
@@ -6,7 +7,7 @@ import Testing
 /// Long runs are `deploy/dev/campaign.sh`.
 @Suite struct FuzzTests {
   @Test(arguments: FuzzTarget.all.map(\.name)) func seedsAndTheirMutationsDoNotTrap(name: String) throws {
-    try #require(FuzzTarget.named(name)).replay(rounds: 400)
+    try #require(FuzzTarget.named(name)).replay(rounds: TestVolume.choose(quick: 100, full: 400))
   }
 
   /// Inputs that were found by the fuzzer to break something, kept so that they never do again.

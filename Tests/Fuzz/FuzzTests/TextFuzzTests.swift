@@ -18,7 +18,7 @@ import TextFuzzTargets
     await #expect(processExitsWith: .success) {
       await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
         Thread.detachNewThread {
-          FuzzTarget.request.replay(rounds: 800, mutation: FuzzTarget.mutatedText)
+          FuzzTarget.request.replay(rounds: TestVolume.choose(quick: 300, full: 800), mutation: FuzzTarget.mutatedText)
           done.resume()
         }
       }

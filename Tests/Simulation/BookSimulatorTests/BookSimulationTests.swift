@@ -5,11 +5,15 @@ import TestSupport
 import Testing
 
 @Suite struct BookSimulationTests {
-  /// Fails unless the runs keep every rule, and together reach every one of `marks`.
-  private func check(_ runs: [BookOptions], reach marks: [String]) {
-    let reports = runs.map(BookSimulation.run)
+  /// Fails unless the runs keep every rule, and together reach every one of `marks`. Given `least`, the quick suite stops
+  /// when that many have run and the marks are reached.
+  private func check(_ runs: [BookOptions], least: Int = .max, reach marks: [String]) {
+    func missing(in reports: [BookReport]) -> [String] {
+      marks.filter { mark in reports.allSatisfy { $0.counts[mark] == nil } }
+    }
+    let reports = TestVolume.runs(least, of: runs, until: { missing(in: $0).isEmpty }, BookSimulation.run)
     for report in reports { #expect(report.violations == [], "seed \(report.seed)") }
-    #expect(marks.filter { mark in reports.allSatisfy { $0.counts[mark] == nil } } == [])
+    #expect(missing(in: reports) == [])
   }
 
   private func withoutExpiry(_ options: BookOptions) -> BookOptions {
@@ -24,8 +28,11 @@ import Testing
       "seatsWithNothingToSpare", "sharesWithNothingToSpare", "depositsWhilePending", "restartsWhilePending",
       "deadlinesPassedInQueue", "closedForSilence", "lateClaims", "clientsPaidInFull", "remaindersPaid",
     ]
-    let refusals = BookReport.marks.filter { $0.hasPrefix("caught") || $0.hasPrefix("refusedAs") }
-    check((1...TestVolume.choose(quick: 6, full: 40)).map(BookOptions.init(seed:)), reach: marks + refusals)
+    let cheats = BookReport.marks.filter { $0.hasPrefix("caught") }
+    let refusals = BookReport.marks.filter { $0.hasPrefix("refusedAs") }
+    check(
+      (1...40).map(BookOptions.init(seed:)), least: 1,
+      reach: cheats + TestVolume.choose(quick: [], full: marks + refusals))
   }
 
   @Test("ZK-13, ZK-14: after a gap the books close, and their clients share what is left") func gap() {

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct InterchainSimulationTests {
-  @Test(arguments: 1...TestVolume.choose(quick: 2, full: 12) as ClosedRange<UInt64>)
+  @Test(arguments: 1...TestVolume.choose(quick: 1, full: 12) as ClosedRange<UInt64>)
   func aDrawnRunKeepsEveryRule(seed: UInt64) {
     let report = InterchainSimulation.run(InterchainOptions(seed: seed))
     #expect(report.violations == [])

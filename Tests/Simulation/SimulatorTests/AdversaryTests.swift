@@ -1,5 +1,6 @@
-// Each named adversary, alone among three honest validators and twice among five, on a network with faults.
+// Each named adversary, alone among three honest validators and at full volume twice among five, on a network with faults.
 
+import TestSupport
 import Primitives
 import Simulator
 import Sodium
@@ -9,7 +10,7 @@ import Testing
   /// `ElectionScenarioTests` has the adversaries that need elections.
   @Test(arguments: AdversaryKind.allCases.filter { !AdversaryKind.ofElections.contains($0) })
   func isBorne(kind: AdversaryKind) {
-    for (seed, validators) in [(901, 4), (902, 4), (903, 7)] as [(UInt64, Int)] {
+    for (seed, validators) in TestVolume.first(1, of: [(901, 4), (902, 4), (903, 7)] as [(UInt64, Int)]) {
       var options = SimulationOptions.swarm(seed: seed, validators: validators, duration: 60 * Duration64.second)
       options.signatures = .standIn
       options.duration = 60 * Duration64.second

@@ -1,5 +1,6 @@
 // The checkers bite: what no agreement can bear is noticed, and soon.
 
+import TestSupport
 import Primitives
 import Simulator
 import Testing
@@ -18,17 +19,18 @@ import Testing
 
   @Test func moreThanFEquivocatorsAreNoticed() {
     var noticed = 0
-    for seed in 1...10 as ClosedRange<UInt64> where noticed < 3 {
+    let wanted = TestVolume.choose(quick: 1, full: 3)
+    for seed in 1...10 as ClosedRange<UInt64> where noticed < wanted {
       let report = Simulation(Self.collusion(seed: seed)).run()
       if !report.violations.isEmpty { noticed += 1 }
     }
     // One equivocator alone is never noticed (below). Two need a view that one of them leads and a split that holds.
-    #expect(noticed >= 3, "noticed in \(noticed) of 10 runs")
+    #expect(noticed >= wanted, "noticed in \(noticed) of 10 runs")
   }
 
   /// The same two kinds, one of them at a time, and nothing is broken.
   @Test(arguments: [0, 1]) func oneOfThemIsBorne(place: Int) {
-    for seed in 1...4 as ClosedRange<UInt64> {
+    for seed in TestVolume.first(1, of: 1...4 as ClosedRange<UInt64>) {
       var options = Self.collusion(seed: seed)
       options.adversaries = [options.adversaries[place]]
       let report = Simulation(options).run()

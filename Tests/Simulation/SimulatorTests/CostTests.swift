@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import Primitives
 import Simulator
@@ -95,7 +96,7 @@ extension SimulationOptions {
     #expect(try #require(narrow.latency(perMille: 500)) > 2 * #require(wide.latency(perMille: 500)))
   }
 
-  @Test(arguments: 1...6 as ClosedRange<UInt64>)
+  @Test(arguments: TestVolume.first(2, of: 1...6 as ClosedRange<UInt64>))
   func `TUNE-4 The protocol's checks hold under faults with costs`(seed: UInt64) {
     var options = SimulationOptions.swarm(seed: seed, validators: 4, duration: 60 * Duration64.second)
     var costs = CostOptions()

@@ -1,12 +1,13 @@
 // A run is a function of its options.
 
+import TestSupport
 import Primitives
 import Simulator
 import Sodium
 import Testing
 
 @Suite struct DeterminismTests {
-  @Test(arguments: [1, 7, 20] as [UInt64]) func oneSeedGivesOneTrace(seed: UInt64) {
+  @Test(arguments: TestVolume.first(1, of: [1, 7, 20] as [UInt64])) func oneSeedGivesOneTrace(seed: UInt64) {
     let options = SimulationOptions.swarm(seed: seed, duration: 60 * Duration64.second)
     let first = Simulation(options).run()
     let second = Simulation(options).run()

@@ -1,5 +1,6 @@
 // What clients see, judged from outside: the judge against an exhaustive search, and networks under faults against the judge.
 
+import TestSupport
 import Foundation
 import Primitives
 import Simulator
@@ -11,7 +12,9 @@ import Testing
     1, ProcessInfo.processInfo.environment["NOVATION_CAMPAIGN"].flatMap { Int($0) } ?? 1)
 
   /// Odd seeds have an observer that is asked as well, even ones a Byzantine validator.
-  @Test(arguments: 1...4 as ClosedRange<UInt64>) func historiesUnderFaultsAreLinearizable(seed: UInt64) {
+  @Test(arguments: TestVolume.first(2, of: 1...4 as ClosedRange<UInt64>)) func historiesUnderFaultsAreLinearizable(
+    seed: UInt64
+  ) {
     let operations = 2_500 * Self.campaign
     let report = Simulation(.histories(seed: seed, operations: operations)).run()
     #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
@@ -69,14 +72,14 @@ import Testing
   @Test func theJudgeAgreesWithAnExhaustiveSearch() {
     var random = SeededRandom(seed: 1)
     var verdicts = [true: 0, false: 0]
-    for _ in 0..<10_000 {
+    for _ in 0..<TestVolume.choose(quick: 2_000, full: 10_000) {
       let history = Self.chance(&random)
       let isLinearizable = Self.explains(
         history.operations.filter { $0.action == .write || $0.outcome == .done }, from: 0)
       #expect((history.nonlinearizable() == nil) == isLinearizable, "\(history.knossos)")
       verdicts[isLinearizable, default: 0] += 1
     }
-    #expect(verdicts.values.allSatisfy { $0 > 1_000 }, "\(verdicts)")
+    #expect(verdicts.values.allSatisfy { $0 > TestVolume.choose(quick: 100, full: 1_000) }, "\(verdicts)")
   }
 
   /// One client that writes 1 and 2, and one that is answered `value` at `height` afterwards.

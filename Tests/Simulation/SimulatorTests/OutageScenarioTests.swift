@@ -12,7 +12,7 @@ private let attacks: [AdversaryKind] = [.silentLeader, .lateLeader, .backdatingL
 private let latency: Instant = 75 * Duration64.millisecond
 
 @Suite struct OutageScenarioTests {
-  @Test(arguments: attacks, [4, 7]) func `DSR-7: one or two faulty validators cause no add-on`(
+  @Test(arguments: attacks, TestVolume.first(1, of: [4, 7])) func `DSR-7: one or two faulty validators cause no add-on`(
     attack: AdversaryKind, validators: Int
   ) {
     let scenario = OutageScenario.attack(attack, validators: validators, latency: latency)
@@ -29,7 +29,9 @@ private let latency: Instant = 75 * Duration64.millisecond
     #expect(findings.gapBoundSeconds > 1 && findings.monthTargetPpm <= 4_025)
   }
 
-  @Test(arguments: [4, 7]) func `DSR-5: the blocks of f leaders do not split an outage`(validators: Int) {
+  @Test(arguments: TestVolume.first(1, of: [4, 7])) func `DSR-5: the blocks of f leaders do not split an outage`(
+    validators: Int
+  ) {
     let findings = OutageScenario.splitOutage(validators: validators).run(seed: 1)
     #expect(findings.report.violations.isEmpty, "\(findings.report.violations)")
     #expect(findings.gapBoundSeconds >= 128)

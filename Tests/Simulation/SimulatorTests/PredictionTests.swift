@@ -75,7 +75,9 @@ import Testing
     }
   }
 
-  @Test(arguments: [0, 3] as [UInt64]) func `RTT-3: liars distort only their own links`(seed: UInt64) {
+  @Test(arguments: TestVolume.first(1, of: [0, 3] as [UInt64])) func `RTT-3: liars distort only their own links`(
+    seed: UInt64
+  ) {
     let report = LinkAttack.run(seed: seed)
     #expect(report.violations.isEmpty, "\(report.violations)")
     #expect(report.height > 20)

@@ -1,5 +1,6 @@
 // The scheduler stops a network that relies on timers, and does not stop one that elects its leaders.
 
+import TestSupport
 import Primitives
 import Simulator
 import Testing
@@ -18,7 +19,7 @@ import Testing
     #expect(report.nullifiedViews > 30)
   }
 
-  @Test(arguments: [4, 7, 10]) func electionsFinaliseBlocksUnderAttack(validators: Int) {
+  @Test(arguments: TestVolume.first(1, of: [4, 7, 10])) func electionsFinaliseBlocksUnderAttack(validators: Int) {
     let report = Simulation(.asynchronous(seed: 1, validators: validators)).run()
     let fallback = report.fallback
     #expect(report.violations.isEmpty, "\(report.violations)")

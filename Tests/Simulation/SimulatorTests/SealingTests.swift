@@ -17,7 +17,7 @@ import Testing
     }
   }
 
-  @Test(arguments: TestVolume.choose(quick: [.readingLeader, .withheldBundles], full: SealingScenario.allCases))
+  @Test(arguments: TestVolume.choose(quick: [.withheldBundles], full: SealingScenario.allCases))
   func `the scenarios hold with seven validators`(scenario: SealingScenario) {
     let report = scenario.run(seed: 2, validators: 7)
     #expect(report.violations.isEmpty, "\(report.violations.prefix(3))")
@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test func `sealed orders under random faults break no rule`() {
-    let reports = cover(.sealed, seeds: TestVolume.choose(quick: 2, full: 12)) {
+    let reports = cover(.sealed, seeds: TestVolume.choose(quick: 1, full: 12)) {
       .sealed(seed: $0, validators: 4, duration: 30 * Duration64.second)
     }
     #expect(reports.allSatisfy { $0.marks[.envelopeOpened] > 0 })
@@ -45,8 +45,8 @@ import Testing
     #expect(Simulation(options).run().traceHash == Simulation(options).run().traceHash)
   }
 
-  /// In four parts, which run in parallel. Together they are 1,000 seeds at full volume.
-  @Test(arguments: 0..<4 as Range<UInt64>)
+  /// At full volume, 1,000 seeds in four parts that run in parallel.
+  @Test(arguments: TestVolume.first(1, of: 0..<4 as Range<UInt64>))
   func `SEAL-8 a front-runner profits from plain orders and gains nothing from sealed ones`(part: UInt64) {
     let count: UInt64 = TestVolume.choose(quick: 5, full: 250)
     var sums = FrontRunning()

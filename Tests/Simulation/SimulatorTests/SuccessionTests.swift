@@ -12,7 +12,7 @@ import Testing
   private static let campaign = max(
     1, ProcessInfo.processInfo.environment["NOVATION_CAMPAIGN"].flatMap { UInt64($0) } ?? 1)
 
-  @Test(arguments: 1...TestVolume.choose(quick: 2, full: 4) * SuccessionTests.campaign)
+  @Test(arguments: 1...TestVolume.choose(quick: 1, full: 4) * SuccessionTests.campaign)
   func committeesChangeUnderFaults(seed: UInt64) {
     let report = Simulation(.succession(seed: seed)).run()
     #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
@@ -32,7 +32,7 @@ import Testing
     #expect(first.successions >= 2, "\(first.successions) of \(first.changes)")
     #expect(first.marks[.committeeTookOver] >= 8 && first.marks[.joinerVoted] > 0 && first.marks[.leaverFollowed] > 0)
     #expect(first.overdue == 0)
-    let second = Simulation(options).run()
-    #expect(first.traceHash == second.traceHash)
+    options.duration = TestVolume.choose(quick: 20 * Duration64.second, full: options.duration)
+    #expect(Simulation(options).run().traceHash == Simulation(options).run().traceHash)
   }
 }

@@ -6,8 +6,8 @@ import TestSupport
 import Testing
 
 @Suite struct SurfaceScenarioTests {
-  @Test(arguments: [4, 7]) func `SURF-3: marks follow a crash without arbitrage while f validators lie`(validators: Int)
-  {
+  @Test(arguments: TestVolume.first(1, of: [4, 7]))
+  func `SURF-3: marks follow a crash without arbitrage while f validators lie`(validators: Int) {
     for seed: UInt64 in 1...TestVolume.choose(quick: 1, full: 10) {
       var scenario = SurfaceScenario(seed: seed, validators: validators)
       let report = scenario.run()

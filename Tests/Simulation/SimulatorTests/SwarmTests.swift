@@ -9,8 +9,8 @@ import Testing
 
 @Suite struct SwarmTests {
   private static let parts: UInt64 = TestVolume.choose(quick: 2, full: 12)
-  private static let seedsInPart: UInt64 = TestVolume.choose(quick: 8, full: 10)
-  private static let minutes: Int64 = TestVolume.choose(quick: 5, full: 12)
+  private static let seedsInPart: UInt64 = TestVolume.choose(quick: 4, full: 10)
+  private static let minutes: Int64 = TestVolume.choose(quick: 2, full: 12)
 
   /// Marks reached so far, and parts that are done.
   private static let reached = Mutex((marks: Marks(), parts: 0 as UInt64, hours: 0.0))
@@ -40,19 +40,20 @@ import Testing
   @Test(arguments: 0..<TestVolume.choose(quick: 1, full: 2) as Range<UInt64>) func norWhereEverythingIsSlow(
     part: UInt64
   ) {
-    var forked: UInt64 = 0
-    for seed in (part * 16 + 1)...(part + 1) * 16 {
-      let report = Simulation(.strained(seed: seed, duration: 120 * Duration64.second)).run()
-      #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
-      forked += report.marks[.forkedLane]
+    func hasFork(_ reports: [SimulationReport]) -> Bool { reports.contains { $0.marks[.forkedLane] > 0 } }
+    let reports = TestVolume.runs(4, of: (part * 16 + 1)...(part + 1) * 16, until: hasFork) {
+      Simulation(.strained(seed: $0, duration: 120 * Duration64.second)).run()
     }
-    #expect(forked > 0)
+    for report in reports {
+      #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)\n\(report.options)")
+    }
+    #expect(hasFork(reports))
   }
 
   /// About one seed in four shares a loss, and any change of timing moves which. So seeds are added until every mark is reached.
   @Test func norWhileAccountsAreLiquidated() {
     var unreached: [Mark] = SimulationFamily.crisis.marks
-    for seed in 10..<50 as Range<UInt64> where seed < 16 || !unreached.isEmpty {
+    for seed in 10..<50 as Range<UInt64> where seed < TestVolume.choose(quick: 11, full: 16) || !unreached.isEmpty {
       let report: SimulationReport = Simulation(.crisis(seed: seed)).run()
       #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
       unreached.removeAll { report.judged > 0 && report.marks[$0] > 0 }
@@ -61,9 +62,14 @@ import Testing
   }
 
   @Test func norWhileSharesChange() {
-    let reports = (1...6).map { Simulation(.resharing(seed: $0)).run() }
+    func isRenewed(_ reports: [SimulationReport]) -> Bool {
+      reports.contains { $0.keyEpochs > 3 && $0.marks[.certificatesReturned] > 0 }
+    }
+    let reports = TestVolume.runs(1, of: 1...6 as ClosedRange<UInt64>, until: isRenewed) {
+      Simulation(.resharing(seed: $0)).run()
+    }
     for report in reports { #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)") }
-    #expect(reports.contains { $0.keyEpochs > 3 && $0.marks[.certificatesReturned] > 0 })
+    #expect(isRenewed(reports))
   }
 
   @Test(arguments: 1...3) func networksThatBearNoFaultHealToo(validators: Int) {
@@ -81,7 +87,9 @@ import Testing
 
   /// Disks are lost as fast as the simulator allows, between crashes that undo what was not yet durable. It must never
   /// leave more than f nodes without their memory, or the network would rightly stall.
-  @Test(arguments: 1...3 as ClosedRange<UInt64>) func disksLostInQuickSuccessionStallNobody(seed: UInt64) {
+  @Test(arguments: TestVolume.first(1, of: 1...3 as ClosedRange<UInt64>)) func disksLostInQuickSuccessionStallNobody(
+    seed: UInt64
+  ) {
     var options = SimulationOptions.storm(seed: seed, validators: 4)
     options.adversaries = []
     options.faults = [.lostJournal, .olderDisk, .crash]

@@ -67,7 +67,7 @@ import Testing
 
   /// Under a loss of one message in a hundred. `NOVATION_CAMPAIGN` also runs n = 31.
   @Test(arguments: campaign > 0 ? [7, 31] : [7]) func keysComeToBeUnderLoss(validators: Int) {
-    for loss in [0, 10] as [UInt64] {
+    for loss in TestVolume.first(1, of: [10, 0] as [UInt64]) {
       var options = calm(6, validators: validators, epochBlocks: 80, seconds: 120)
       // Loss is a fault: there has to be a phase for it.
       options.faultPhase = options.duration + 1

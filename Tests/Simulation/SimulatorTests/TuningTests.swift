@@ -24,7 +24,9 @@ import Tuning
 
   private func median(_ report: SimulationReport) throws -> Instant { try #require(report.latency(perMille: 500)) }
 
-  @Test(arguments: [1, 2] as [UInt64]) func `TUNE-3: profile zero is the untuned replica`(seed: UInt64) {
+  @Test(arguments: TestVolume.first(1, of: [1, 2] as [UInt64])) func `TUNE-3: profile zero is the untuned replica`(
+    seed: UInt64
+  ) {
     var options = SimulationOptions.storm(seed: seed, duration: 15 * Duration64.second)
     options.measuresLinks = true
     let untuned = Simulation(options).run()
@@ -60,7 +62,7 @@ import Tuning
   }
 
   @Test func `TUNE-3: no profile gives up on a correct leader`() {
-    for seed in TestVolume.choose(quick: [0, 1, 7, 13], full: Array(0..<16 as Range<UInt64>)) {
+    for seed in TestVolume.choose(quick: [0, 13], full: Array(0..<16 as Range<UInt64>)) {
       let report = TuningScenario.mixedProfiles.run(seed: seed)
       #expect(report.violations.isEmpty, "seed \(seed): \(report.violations)")
       #expect(report.receipts > 100)
@@ -68,7 +70,8 @@ import Tuning
   }
 
   @Test(
-    arguments: [TuningScenario.calmMarket, .smallBatches, .forgedFeatures, .badModel, .handOver], [1, 2] as [UInt64])
+    arguments: [TuningScenario.calmMarket, .smallBatches, .forgedFeatures, .badModel, .handOver],
+    TestVolume.first(1, of: [1, 2] as [UInt64]))
   func `TUNE-3, TUNE-5: limits and guards hold`(scenario: TuningScenario, seed: UInt64) {
     let report = scenario.run(seed: seed)
     #expect(report.violations.isEmpty, "\(report.violations)")
@@ -76,7 +79,7 @@ import Tuning
   }
 
   @Test func mixedAndWorstCaseProfilesAreSafeAndLiveUnderFaults() {
-    let reports = cover(.tuned, seeds: TestVolume.choose(quick: 4, full: 24)) { .tuned(seed: $0) }
+    let reports = cover(.tuned, seeds: TestVolume.choose(quick: 2, full: 24)) { .tuned(seed: $0) }
     #expect(reports.allSatisfy { $0.height > 0 })
   }
 }

@@ -21,7 +21,7 @@ import Testing
   }
 
   @Test func ver2ver3UpgradesUnderFaultsBreakNoRuleAndReachEveryMark() {
-    let reports: [SimulationReport] = cover(.upgrade, seeds: TestVolume.choose(quick: 4, full: 12)) {
+    let reports: [SimulationReport] = cover(.upgrade, seeds: TestVolume.choose(quick: 2, full: 12)) {
       .upgrade(seed: $0, duration: 40 * Duration64.second)
     }
     for report in reports { #expect(report.marks[.upgradeActivated] == 1, "\(report.command)") }

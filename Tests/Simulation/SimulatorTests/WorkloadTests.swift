@@ -1,5 +1,6 @@
 // The workload is mostly accepted, and still trades, settles and meets many kinds of rejection.
 
+import TestSupport
 import Primitives
 import Simulator
 import Testing
@@ -21,16 +22,13 @@ import Testing
   func atLeastFourFifthsAreAccepted(family: SimulationFamily) {
     // Many seeds of the swarm have hardly any load.
     let seeds: ClosedRange<UInt64> = family == .swarm || family == .strained ? 1...12 : 1...2
-    let reports: [SimulationReport] = seeds.map { Simulation(options(family, seed: $0)).run() }
+    let reports = TestVolume.runs(1, of: seeds, until: { Sums($0).isVaried && Sums($0).isMostlyAccepted }) {
+      Simulation(options(family, seed: $0)).run()
+    }
     for report in reports { #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)") }
-    let receipts: UInt64 = reports.reduce(0) { $0 + $1.receipts }
-    let accepted: UInt64 = reports.reduce(0) { $0 + $1.accepted }
-    let trades: UInt64 = reports.reduce(0) { $0 + $1.trades }
-    let rejections: [String: UInt64] = reports.reduce([:]) { $0.merging($1.rejections, uniquingKeysWith: +) }
-    #expect(receipts > 200)
-    #expect(accepted * 100 >= receipts * 80, "\(accepted) of \(receipts) accepted; rejected: \(rejections)")
-    #expect(accepted + rejections.values.reduce(0, +) == receipts)
-    #expect(trades > 0 && rejections.count >= 5, "\(trades) trades; rejected: \(rejections)")
+    let sums = Sums(reports)
+    #expect(sums.isVaried && sums.isMostlyAccepted, "\(sums)")
+    #expect(sums.accepted + sums.rejections.values.reduce(0, +) == sums.receipts)
   }
 
   /// With a market clock that passes all expiries of the genesis in 48 s, trading goes on in newly listed ones.
@@ -45,4 +43,23 @@ import Testing
     #expect(late.trades > early.trades + 20, "\(early.trades) trades, then \(late.trades)")
     for mark in [Mark.optionsExpired, .depositMade, .withdrawalMade] { #expect(late.marks[mark] > 0, "\(mark)") }
   }
+}
+
+private struct Sums {
+  var receipts: UInt64 = 0
+  var accepted: UInt64 = 0
+  var trades: UInt64 = 0
+  var rejections: [String: UInt64] = [:]
+
+  init(_ reports: [SimulationReport]) {
+    for report in reports {
+      receipts += report.receipts
+      accepted += report.accepted
+      trades += report.trades
+      rejections.merge(report.rejections, uniquingKeysWith: +)
+    }
+  }
+
+  var isVaried: Bool { receipts > 200 && trades > 0 && rejections.count >= 5 }
+  var isMostlyAccepted: Bool { accepted * 100 >= receipts * 80 }
 }

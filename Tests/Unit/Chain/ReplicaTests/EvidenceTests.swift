@@ -1,5 +1,6 @@
 // Misbehaviour on whole replicas: noticed, reported, punished once, and the same on every node (rules J1 to J9).
 
+import TestSupport
 import Clearing
 import Consensus
 import Execution
@@ -99,7 +100,8 @@ import Wire
   }
 
   /// J9: crashes, restarts and lost journals of honest validators leave nothing to report.
-  @Test(arguments: 0..<4 as Range<UInt64>) func `J9: an honest validator that crashes produces no evidence`(
+  @Test(arguments: TestVolume.first(1, of: 0..<4 as Range<UInt64>))
+  func `J9: an honest validator that crashes produces no evidence`(
     seed: UInt64
   ) throws {
     let cluster = Cluster(seed: 60 + seed)

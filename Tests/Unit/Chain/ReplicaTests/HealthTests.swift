@@ -1,6 +1,7 @@
 // Whole replicas heal themselves: who is dead gives its place to who stands by, and nobody else does (H1 to H9 of
 // docs/spec/validators.md).
 
+import TestSupport
 import Clearing
 import Execution
 import Consensus
@@ -136,7 +137,7 @@ import Testing
 
   /// Rogues attack one victim, and say each epoch that it is late: it stays, and so does every other honest validator, while
   /// somebody else stands ready.
-  @Test(arguments: 1...4 * campaign) func fRoguesPushNobodyOut(seed: UInt64) throws {
+  @Test(arguments: 1...TestVolume.choose(quick: 3, full: 4) * campaign) func fRoguesPushNobodyOut(seed: UInt64) throws {
     let validators = seed % 4 == 0 ? 7 : 4
     let cluster = try #require(Self.network(validators: validators, seed: 20 + seed))
     let rogues = Set((0..<validators).suffix((validators - 1) / 3))

@@ -1,5 +1,6 @@
 // DUP-1 to DUP-6: one life for a key.
 
+import TestSupport
 import Consensus
 import Primitives
 import Replica
@@ -143,7 +144,8 @@ private let second = Duration64.second
   @Test(arguments: [1, 2, 3, 4, 6, 7, 9, 10, 13]) func oneOfTwoGoesOn(_ n: Int) {
     guard n > 1 else { return }
     var worked = [0, 0]
-    for seed in 0..<300 {
+    let least = TestVolume.choose(quick: 30, full: 300)
+    for seed in 0..<300 where seed < least || (n <= 10 && worked.contains(0)) {
       var twins = Twins(n: n, keys: keys(n), seed: UInt64(seed))
       for _ in 0..<400 {
         twins.step(isCalm: false)

@@ -1,3 +1,4 @@
+import TestSupport
 import Clearing
 import Consensus
 import Execution
@@ -99,7 +100,7 @@ import Testing
   }
 
   @Test func nothingAcknowledgedIsLostWhenAllCrashAtOnce() {
-    for seed in 1...10 {
+    for seed in 1...TestVolume.choose(quick: 3, full: 10) {
       let cluster = Cluster(seed: UInt64(seed))
       var sum: Amount = 0
       for round in 0..<5 {
@@ -171,7 +172,7 @@ import Testing
   }
 
   @Test func lossyLinksDelayButDoNotStop() {
-    for seed in 1...5 {
+    for seed in 1...TestVolume.choose(quick: 2, full: 5) {
       let cluster = Cluster(seed: UInt64(seed))
       cluster.loss = 100
       let tickets = (0..<12).map { cluster.submit(transfer(cluster, amount: Int64($0 + 1)), to: $0 % 4) }

@@ -174,7 +174,8 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
   }
 
   /// Every node is stopped at some moment around the change, and starts from what it kept.
-  @Test(arguments: 0..<6 as Range<UInt64>) func theChangeSurvivesARestartOfAll(moment: UInt64) throws {
+  @Test(arguments: TestVolume.choose(quick: [0, 3], full: Array(0..<6 as Range<UInt64>)))
+  func theChangeSurvivesARestartOfAll(moment: UInt64) throws {
     let cluster = Self.network(seed: 7 + moment)
     _ = try #require(cluster.groupKey())
     #expect(Self.propose(.add(Self.validator(cluster, 4)), 1, in: cluster))

@@ -1,6 +1,7 @@
 // Random networks: crashes, restarts, loss and partitions, then calm. Whatever happened, all agree, nothing
 // acknowledged is lost, and the chain goes on.
 
+import TestSupport
 import Clearing
 import Consensus
 import Execution
@@ -13,7 +14,7 @@ import Testing
   private static let second = Duration64.second
 
   @Test(arguments: 0..<8) func agreementAndProgressAfterAnything(_ part: Int) {
-    for seed in 0..<15 { run(UInt64(part * 15 + seed + 1)) }
+    for seed in 0..<TestVolume.choose(quick: 2, full: 15) { run(UInt64(part * 15 + seed + 1)) }
   }
 
   private func run(_ seed: UInt64) {

@@ -1,6 +1,7 @@
 // Epoch after epoch on one chain: the group key is made once and stays, whatever fails; old shares are wiped when the
 // new ones have proven themselves.
 
+import TestSupport
 import Primitives
 import Sodium
 import Testing
@@ -210,7 +211,7 @@ struct EpochNetwork {
   }
 
   /// Nodes go up and down at random through every phase; the key never changes and the active shares always give it.
-  @Test(arguments: 0..<4) func randomOutages(_ seed: Int) throws {
+  @Test(arguments: TestVolume.first(1, of: 0..<4)) func randomOutages(_ seed: Int) throws {
     var random = SeededRandom(seed: UInt64(seed))
     var network = try EpochNetwork(4, threshold: 3, epochBlocks: 36)
     var groupKey: PublicKey?

@@ -1,5 +1,6 @@
 // The engine against the model on random commands (see docs/spec/testing.md).
 
+import TestSupport
 import RandomMarkets
 import Clearing
 import Primitives
@@ -16,7 +17,7 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
   private static let perSeed = 2_500
 
   @Test func `The engine does what the rulebook says`() {
-    let commands = campaign ?? 150_000
+    let commands = campaign ?? TestVolume.choose(quick: 25_000, full: 150_000)
     let first = getenv("NOVATION_SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
     var report = Differential.Report()
     var seed = first
@@ -30,7 +31,8 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
       seed += 1
     }
     print("\(seed - first) seeds: \(report)")
-    guard campaign == nil else { return }
+    #expect(report.trades > 0 && report.rollbacks > 0)
+    guard campaign == nil, TestVolume.isFull else { return }
     // What must have been seen on the way.
     #expect(report.trades > 1_500 && report.marginCalls > 5 && report.settled > 200 && report.rollbacks > 200)
     #expect(report.comboTrades > 50 && report.negotiatedTrades > 100 && report.auctions > 5)

@@ -1,5 +1,6 @@
 // The engine against the model while the reliability record and the outage add-on are in play (DSR-5 to DSR-8).
 
+import TestSupport
 import RandomMarkets
 import Clearing
 import Primitives
@@ -21,8 +22,9 @@ import Testing
     let cases =
       AdmissionPath.allCases.map(OutageCase.refusal) + AddOnExemption.allCases.map(OutageCase.exemption)
       + [.longGap, .gapAcrossDays, .unwitnessedRound, .staleRound, .rise, .cancelledRise, .cut, .liquidation]
+    let least = TestVolume.choose(quick: 9_000, full: 45_000)
     // Some cases are rare, so the run goes on for a while if one is missing.
-    while report.commands < campaign ?? (cases.allSatisfy { report.outages[$0] != nil } ? 45_000 : 300_000) {
+    while report.commands < campaign ?? (cases.allSatisfy { report.outages[$0] != nil } ? least : 300_000) {
       var run = Differential(seed: seed, regime: .halts)
       let difference = run.run(commands: 3_000)
       try #require(difference == nil, "seed \(seed)")
@@ -35,7 +37,7 @@ import Testing
   @Test func `DSR-6, DSR-8: over weeks, the horizon and the rate rise and fall alike`() throws {
     var report = Differential.Report()
     // The seed chooses the usual gap: 1,024 s for the long run, and 512, 256 and 128 s for the others.
-    for (seed, days) in [(4, 40), (1, 5), (2, 4), (3, 4)] as [(UInt64, Int64)] {
+    for (seed, days) in TestVolume.first(1, of: [(4, 40), (1, 5), (2, 4), (3, 4)] as [(UInt64, Int64)]) {
       var run = Differential(seed: seed, regime: .sparsePrices)
       while run.generator.time < Generator.start + days * Duration64.day {
         let difference = run.step()
@@ -43,8 +45,10 @@ import Testing
       }
       report.add(run.report)
     }
+    expect([.gapAcrossDays], in: report)
+    guard TestVolume.isFull else { return }
     expect([256, 512, 1_024, 2_048].map { .review(horizon: $0) }, in: report)
-    expect([.rise, .fall, .gapAcrossDays], in: report)
+    expect([.rise, .fall], in: report)
   }
 
   private func expect(_ cases: [OutageCase], in report: Differential.Report) {

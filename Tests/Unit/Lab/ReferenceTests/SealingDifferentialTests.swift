@@ -25,7 +25,7 @@ import Testing
   @Test func `SEAL-5 to SEAL-10: envelopes are queued, dropped, opened and abandoned alike`() throws {
     var report = Differential.Report()
     var seed: UInt64 = 1
-    let least = TestVolume.choose(quick: 40_000, full: 300_000)
+    let least = TestVolume.choose(quick: 8_000, full: 300_000)
     // Some cases are rare, so the run goes on for a while if one is missing.
     while report.commands < (Self.required.allSatisfy { report.sealing[$0] != nil } ? least : 400_000) {
       var run = Differential(seed: seed, regime: seed % 5 == 0 ? .halts : .ordinary, isSealing: true)

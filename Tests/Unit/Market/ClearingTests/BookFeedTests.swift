@@ -1,5 +1,6 @@
 // A subscriber's book, kept from a snapshot and the events since, is the engine's after every block.
 
+import TestSupport
 import Clearing
 import Ledger
 import Primitives
@@ -51,7 +52,7 @@ private struct BookMirror: Equatable {
 }
 
 @Suite struct BookFeedTests {
-  @Test(arguments: [1, 2, 3, 4, 5, 6] as [UInt64])
+  @Test(arguments: TestVolume.first(3, of: [1, 2, 3, 4, 5, 6] as [UInt64]))
   func `OB1 OB2: a book kept from a snapshot and events is the engine's`(_ seed: UInt64) {
     var chaos = Chaos(seed: seed)
     chaos.waits = seed % 2 == 1

@@ -1,5 +1,6 @@
 // The audit trail is whole: whoever adds up the events of every block knows every balance to the unit.
 
+import TestSupport
 import Clearing
 import Ledger
 import Primitives
@@ -168,7 +169,7 @@ private struct Book {
     #expect(book.cash[alice] == usd(1_000_000) - 3 * SealedMarket.fee)
   }
 
-  @Test(arguments: [1, 2, 3, 4] as [UInt64])
+  @Test(arguments: TestVolume.first(3, of: [1, 2, 3, 4] as [UInt64]))
   func `Rule 4, INV-3: every payment of anything at all is an event`(_ seed: UInt64) {
     var chaos = Chaos(seed: seed)
     (chaos.delegates, chaos.waits) = (seed == 2, seed == 3)

@@ -1,6 +1,7 @@
 // Random and mutated transactions, extreme numbers, forks and restarts: nothing traps, every invariant holds after every
 // block, and the same blocks give the same state whatever was tried in between.
 
+import TestSupport
 import Clearing
 import Ledger
 import Primitives
@@ -297,7 +298,7 @@ struct Chaos {
     return rules
   }
 
-  @Test(arguments: [1, 2, 3, 4, 5, 6] as [UInt64])
+  @Test(arguments: TestVolume.first(3, of: [1, 2, 3, 4, 5, 6] as [UInt64]))
   func `Any transactions leave every invariant intact`(_ seed: UInt64) {
     var chaos = Chaos(seed: seed)
     var genesis = Market.genesis(
@@ -393,7 +394,7 @@ struct Chaos {
     #expect(fired > refused && refused > 0 && linked > 0, "seed \(seed): \(fired), \(refused), \(linked)")
   }
 
-  @Test(arguments: [11, 12, 13] as [UInt64])
+  @Test(arguments: TestVolume.first(2, of: [11, 12, 13] as [UInt64]))
   func `INV-21 abandoned blocks and restarts leave no trace`(_ seed: UInt64) {
     var chaos = Chaos(seed: seed)
     chaos.waits = seed != 13

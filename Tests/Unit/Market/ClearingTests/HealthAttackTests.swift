@@ -1,5 +1,6 @@
 // What f validators may try with the health of others, and what anybody may try with what it is made of.
 
+import TestSupport
 import Clearing
 import Governance
 import Ledger
@@ -41,7 +42,9 @@ import Wire
 
   /// f rogues at random, against victims of their choice: words, prices, views given away. No honest validator loses its
   /// place, while somebody ready waits all the time; a rogue may lose its own.
-  @Test(arguments: 0..<12 as Range<UInt64>) func aCoalitionAtRandomPushesNoHonestOneOut(seed: UInt64) {
+  @Test(arguments: TestVolume.first(4, of: 0..<12 as Range<UInt64>)) func aCoalitionAtRandomPushesNoHonestOneOut(
+    seed: UInt64
+  ) {
     var random = SeededRandom(seed: 70 + seed)
     let count = [4, 5, 7, 10][Int(seed % 4)]
     let f = (count - 1) / 3

@@ -1,5 +1,6 @@
 // What a validator may try with changes of the committee: to stay one, to stand in the way, to take another's place.
 
+import TestSupport
 import Clearing
 import Governance
 import Ledger
@@ -116,7 +117,7 @@ import Testing
   }
 
   /// Byzantine approvals, refused ones and those of strangers, in any order: only Q present validators approve.
-  @Test(arguments: 0..<4 as Range<UInt64>) func noOrderOfCommandsGetsPastQ(seed: UInt64) {
+  @Test(arguments: TestVolume.first(2, of: 0..<4 as Range<UInt64>)) func noOrderOfCommandsGetsPastQ(seed: UInt64) {
     var random = SeededRandom(seed: 50 + seed)
     let chamber = Chamber(5)
     var pool = (0..<8).map { key(400 + UInt64($0)) }

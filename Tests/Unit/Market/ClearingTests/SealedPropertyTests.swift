@@ -1,5 +1,6 @@
 // SEAL-9 under random traffic: what a batch does is fixed at its close, whatever happens before it opens.
 
+import TestSupport
 import Clearing
 import Governance
 import Ledger
@@ -112,7 +113,7 @@ private struct SealedTraffic {
     }
   }
 
-  @Test(arguments: [1, 2, 3, 6] as [UInt64])
+  @Test(arguments: TestVolume.first(3, of: [1, 2, 3, 6] as [UInt64]))
   func `SEAL-9: a batch does the same after any waiting blocks, rollbacks and restarts`(seed: UInt64) {
     let market = market(seed)
     var traffic = SealedTraffic(seed: seed, time: market.time)
@@ -150,7 +151,7 @@ private struct SealedTraffic {
     #expect(fills >= leastFills && committees > 0 && parameters > 0, "\(fills) fills, \(committees), \(parameters)")
   }
 
-  @Test(arguments: [11, 12, 13] as [UInt64])
+  @Test(arguments: TestVolume.first(2, of: [11, 12, 13] as [UInt64]))
   func `INV-21: with envelopes and long locks, forks and restarts leave no trace`(seed: UInt64) {
     let market = market(seed)
     var traffic = SealedTraffic(seed: seed, time: market.time)

@@ -1,3 +1,4 @@
+import TestSupport
 import CommitteeKey
 import Ledger
 import Primitives
@@ -7,7 +8,9 @@ import Threshold
 
 @Suite struct SchedulePropertyTests {
   /// Crashes, lost files, slow lanes, false reports, locks and hand-overs in any order, and then a calm period.
-  @Test(arguments: 1...12 as ClosedRange<UInt64>) func invariantsHoldUnderRandomFaults(seed: UInt64) throws {
+  @Test(arguments: TestVolume.first(3, of: 1...12 as ClosedRange<UInt64>)) func invariantsHoldUnderRandomFaults(
+    seed: UInt64
+  ) throws {
     var random = SeededRandom(seed: seed)
     let network = KeyNetwork(members: 4, nodes: 6)
     network.blockInterval = 400 * KeyNetwork.millisecond

@@ -5,6 +5,7 @@
 // State: the multiset of honest validators' votes. Messages are never unsent, so "some honest validator can do X now"
 // depends on the votes cast so far alone. Blocks are interchangeable, and so are honest non-leaders.
 
+import TestSupport
 import Consensus
 import Testing
 
@@ -184,7 +185,7 @@ private struct Model {
     }
   }
 
-  @Test(arguments: [4, 5, 6, 7])
+  @Test(arguments: TestVolume.first(2, of: [4, 5, 6, 7]))
   func c3ToC10NoViewContradictsItself(n: Int) {
     for blocks in 1...3 {
       for byzantineLeader in blocks == 1 ? [false, true] : [true] {

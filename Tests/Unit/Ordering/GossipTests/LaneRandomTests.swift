@@ -1,5 +1,6 @@
 // Properties on random networks: loss, duplication, reordering, restarts, withholding owners.
 
+import TestSupport
 import Gossip
 import Primitives
 import Sodium
@@ -11,7 +12,7 @@ private let ms = Duration64.millisecond
 @Suite struct LaneRandomTests {
   /// Every view a leader's cut is voted on by those who can get the data; it is final when Q of them can. All honest
   /// nodes, restarted ones included, end with the same batches in the same order, linked, each transaction once.
-  @Test(arguments: 1...40) func allNodesOrderTheSameBatches(seed: Int) throws {
+  @Test(arguments: TestVolume.first(6, of: 1...40)) func allNodesOrderTheSameBatches(seed: Int) throws {
     let n = seed % 3 == 0 ? 7 : 4
     var network = LaneNetwork(n: n, observers: 1, seed: UInt64(seed))
     network.loss = network.random.below(25)

@@ -1,5 +1,6 @@
 // The account history against the engine's own state, after every block of random trading.
 
+import TestSupport
 import Clearing
 import Governance
 import History
@@ -97,7 +98,7 @@ struct Follower {
 @Suite struct ReconciliationTests {
   @Test func `HISTORY-1, HISTORY-2: orders, cash and equity equal the engine's after every block`() throws {
     var seen: Set<String> = []
-    for seed: UInt64 in Array(1...12) + [18] {
+    for seed: UInt64 in TestVolume.first(3, of: Array(1...12 as ClosedRange<UInt64>) + [18]) {
       var market = RandomMarket(seed: seed, isSealing: seed % 3 == 0)
       var follower = Follower(history: try market.history())
       for _ in 0..<200 {
@@ -113,12 +114,14 @@ struct Follower {
       }
       seen.formUnion(follower.seen)
     }
+    #expect(seen.contains("fill trade"))
+    guard TestVolume.isFull else { return }
     let fills = ["trade", "comboLeg", "negotiated", "liquidation", "transfer", "settlement"].map { "fill \($0)" }
     let origins = ["order", "quote", "trigger", "sealed", "liquidation"].map { "origin \($0)" }
     #expect(seen == Set(fills + origins + OrderEntry.State.allCases.map { "state \($0)" }))
   }
 
-  @Test(arguments: [2, 4, 5] as [UInt64])
+  @Test(arguments: TestVolume.first(1, of: [2, 4, 5] as [UInt64]))
   func `HISTORY-3: a history that starts from a state reconciles, and gives the same fills`(seed: UInt64) throws {
     var market = RandomMarket(seed: seed)
     var full = try market.history()
