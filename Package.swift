@@ -143,8 +143,8 @@ let tests: [Module] = [
   },
   folder("Unit/SDK") {
     suite("BookWallet", uses: ["FuzzTargets"])
-    suite("APIModel", uses: ["FuzzTargets", "RandomMarkets"])
-    suite("Client", uses: ["BlockSimulator", "ProofFixtures"])
+    suite("APIModel", uses: ["FuzzTargets", "Node", "RandomMarkets"])
+    suite("Client", uses: ["BlockSimulator", "Node", "ProofFixtures"])
     suite("Library", uses: ["Execution", "NovationClient"])
   },
   folder("Unit/Node") { suite("Node", uses: ["Client", "Server"]) },

@@ -6,6 +6,7 @@ import Execution
 import FuzzTargets
 import Interchain
 import Ledger
+import Node
 import Platform
 import Primitives
 import Shards

@@ -8,6 +8,7 @@ import Consensus
 import Execution
 import Interchain
 import Ledger
+import Node
 import Platform
 import Primitives
 import Sodium

@@ -1,12 +1,13 @@
 // Offline verification of an underlying's reliability record: every printed figure must follow from the proven records.
 
-import ProofFixtures
 import APIModel
 import Clearing
 import Execution
 import Ledger
+import Node
 import Platform
 import Primitives
+import ProofFixtures
 import Testing
 import Verifier
 import Wire
