@@ -101,7 +101,7 @@ let tests: [Module] = [
     c("AllocationCounter")
     c("DiskRecorder")
     executable("CrashProbe", uses: ["DiskRecorder", "Storage"])
-    module("RandomMarkets", uses: ["Reference"], .unoptimised)
+    module("RandomMarkets", uses: ["Reference"])
     module("Scenarios", uses: ["Simulator"], .unoptimised)
     module("ProofFixtures", uses: ["Replica", "Verifier"], .unoptimised)
   },
@@ -123,8 +123,9 @@ let tests: [Module] = [
     suite("History", uses: ["Clearing"])
   },
   folder("Unit/Ordering") {
-    ["Consensus", "Election", "Coin"].map { suite($0, uses: ["CommitteeKey"]) }
-    ["CommitteeKey", "Gossip", "Tuning"].map { suite($0) }
+    ["Election", "Coin"].map { suite($0, uses: ["CommitteeKey"]) }
+    ["Consensus", "Gossip"].map { suite($0, uses: ["CommitteeKey"], .optimised) }
+    ["CommitteeKey", "Tuning"].map { suite($0) }
   },
   folder("Unit/Chain") {
     ["Swaps", "Links", "Shards"].map { suite($0, uses: ["BlockSimulator"]) }
