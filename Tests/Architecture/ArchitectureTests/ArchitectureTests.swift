@@ -2,7 +2,7 @@ import Testing
 
 /// Checks the rules of docs/architecture.md against the imports and the code in Sources.
 @Suite struct ArchitectureTests {
-  private static let engines: Set = ["Clearing", "Interchain", "Shards", "Books", "Execution"]
+  private static let engines = ["Clearing", "Interchain", "Shards", "Books", "Execution"]
 
   @Test func everyFolderOfSourcesIsInTheManifestAndHasItsAreaInTests() {
     #expect(Module.areas.first == "Base" && Module.folders(in: "Sources") == Module.areas.sorted())
@@ -14,10 +14,10 @@ import Testing
     #expect(violations(in: try #require(Module.named(name))) == [])
   }
 
-  @Test(arguments: [
+  private static let exclusions: [(String, [String])] = [
     // The library products compile neither an engine nor a node, and the verifier no networking.
-    ("NovationVerifier", engines.union(["Storage", "CLMDB", "CZlib", "Client", "Networking", "NIOCore"])),
-    ("NovationClient", engines.union(["Storage", "CLMDB", "CZlib", "Hummingbird"])),
+    ("NovationVerifier", engines + ["Storage", "CLMDB", "CZlib", "Client", "Networking", "NIOCore"]),
+    ("NovationClient", engines + ["Storage", "CLMDB", "CZlib", "Hummingbird"]),
     // The model of private books is independent of their rules and proofs.
     ("Reference", ["Books", "ChainModel", "ZeroKnowledge"]),
     // Ordering knows nothing of what it orders, and the market nothing of keys or signatures.
@@ -26,15 +26,16 @@ import Testing
     ("Clearing", ["Curve", "Channel"]),
     // The node reaches other networks only through separate processes.
     ("Server", ["Client"]),
-  ])
-  func aModuleDoesNotReach(name: String, forbidden: Set<String>) {
+  ]
+
+  @Test(arguments: exclusions) func aModuleDoesNotReach(name: String, forbidden: [String]) {
     let reach = Module.reach(of: name)
     #expect(reach.contains("Primitives"))
     #expect(reach.intersection(forbidden) == [])
   }
 
   @Test func reachFollowsIndirectImports() {
-    #expect(Module.reach(of: "novation").isSuperset(of: Self.engines.union(["Reference", "NIOSSL", "CLMDB"])))
+    #expect(Module.reach(of: "novation").isSuperset(of: Self.engines + ["Reference", "NIOSSL", "CLMDB"]))
   }
 
   /// What the suite must object to, it objects to; what only looks like it, it lets pass.

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import Glibc
 
 /// A new directory under /tmp, which is removed with everything in it when this object goes.
@@ -10,5 +11,5 @@ public final class TemporaryDirectory: Sendable {
     path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 
-  deinit { nftw(path, { entry, _, _, _ in remove(entry) }, 16, Int32(FTW_DEPTH | FTW_PHYS)) }
+  deinit { try? FileManager.default.removeItem(atPath: path) }
 }

@@ -12,7 +12,7 @@ struct TuneTrainCommand: ParsableCommand {
     commandName: "train", abstract: "Train a tuning model in the simulator.",
     discussion: """
       Draws regimes from the seed, runs every profile in each, and fits the decision tree. The result does not \
-      depend on --jobs, and the defaults reproduce the shipped model. It takes a few minutes.
+      depend on --jobs. The shipped model was trained with the defaults. It takes a few minutes.
       """)
 
   @Option(help: "Seed of the regimes and their runs.") var seed: UInt64 = Trainer.defaultSeed
