@@ -98,13 +98,15 @@ area("Lab") {
   module("BlockSimulator", uses: ["Reference", "Segments"])
   module("Training", uses: ["Simulator"])
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
-  let tools = ["BlockSimulator", "BookWallet", "InterchainServices", "OptionChains", "SmileFit", "Training"]
-  module("DevTools", uses: tools + ["CPoll", "Node", "UnixSignals"])
+  let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator", "UnixSignals"]
+  module("DevTools", uses: devnet + ["OptionChains", "SmileFit"], .unoptimised)
+  module("Benchmarks", uses: ["BlockSimulator", "CPoll", "DevTools", "Training"])
   tests("Reference", "Training", "OptionChains", "DevTools", uses: ["FuzzTargets", "History", "RandomMarkets"])
 }
 area("CLI") {
   module(
-    "novation", uses: ["ArgumentParser", "DevTools", "Feeder", "Maintenance", "Server"], .unoptimised, as: .executable)
+    "novation", uses: ["ArgumentParser", "Benchmarks", "Feeder", "Maintenance", "Server"], .unoptimised, as: .executable
+  )
 }
 
 testFolder("Support") {
@@ -128,7 +130,7 @@ testFolder("Simulation") {
   tests("InterchainSimulator", "BookSimulator", uses: ["BlockSimulator"])
 }
 testFolder("Mutants") { tests("Mutant", uses: ["BlockSimulator", "RandomMarkets", "Scenarios"]) }
-testFolder("EndToEnd") { tests("Network", uses: ["DevTools", "NovationClient", "NovationVerifier"]) }
+testFolder("EndToEnd") { tests("Network", uses: ["Benchmarks", "NovationClient", "NovationVerifier"]) }
 testFolder("Architecture") { tests("Architecture") }
 
 /// The fetched packages, and the products that modules may name.

@@ -15,8 +15,8 @@ link real/lib "$NOVATION_TOOLCHAIN/lib"
 link ../../../deploy/dev/compilers/swift-frontend "$NOVATION_TOOLCHAIN/bin/swift-frontend"
 
 export CC=${CC:-$PWD/deploy/dev/compilers/clang}
-# The compilers allocate gigabytes, and huge pages save a seventh of their time.
-[ "$1" != build ] || export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}
+# The compilers allocate gigabytes, and spend less time on it with huge pages and larger thread caches.
+[ "$1" != build ] || export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000}
 # Our own modules keep their line tables; see Package.swift.
 exec swift "$1" -debug-info-format none --disable-index-store \
   -Xswiftc -driver-use-frontend-path -Xswiftc "$NOVATION_TOOLCHAIN/bin/swift-frontend" "${@:2}"

@@ -1,7 +1,7 @@
 // `novation bench --private`.
 
 import ArgumentParser
-import DevTools
+import Benchmarks
 import Platform
 
 extension BenchCommand {

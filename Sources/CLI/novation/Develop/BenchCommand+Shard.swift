@@ -1,6 +1,7 @@
 // `novation bench --shard`.
 
 import ArgumentParser
+import Benchmarks
 import DevTools
 import Platform
 

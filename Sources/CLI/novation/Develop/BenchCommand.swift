@@ -1,6 +1,7 @@
 // `novation bench`: load on a running network, and what it bears.
 
 import ArgumentParser
+import Benchmarks
 import DevTools
 import Execution
 import Platform

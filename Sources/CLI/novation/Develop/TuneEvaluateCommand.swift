@@ -1,6 +1,7 @@
 // `novation tune evaluate`: compares a tuning model with its rivals in the withheld regimes.
 
 import ArgumentParser
+import Benchmarks
 import DevTools
 import Node
 import Platform

@@ -5,18 +5,18 @@ import Glibc
 import Platform
 
 /// Failures carry the sentence for the operator.
-struct ChildProcessError: Error, CustomStringConvertible {
-  var description: String
+package struct ChildProcessError: Error, CustomStringConvertible {
+  package var description: String
 }
 
-enum ChildProcess {
+package enum ChildProcess {
   /// POSIX_SPAWN_SETSID of spawn.h, which is a GNU extension that the module of the C library does not show.
   private static let newSession: Int16 = 0x80
 
   /// Starts a program in a session of its own, so that closing the terminal does not end it. Standard input is
   /// /dev/null; both outputs are appended to `log`. Nothing else that is open here is handed on: whoever waits for the end
   /// of a pipe must not wait for the node.
-  static func start(_ program: String, _ arguments: [String], log: String) throws(ChildProcessError) -> pid_t {
+  package static func start(_ program: String, _ arguments: [String], log: String) throws(ChildProcessError) -> Int32 {
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
@@ -44,7 +44,7 @@ enum ChildProcess {
   }
 
   /// Whether a process exists and is no zombie of ours.
-  static func isRunning(_ pid: pid_t) -> Bool {
+  package static func isRunning(_ pid: Int32) -> Bool {
     guard pid > 1 else { return false }
     var status: Int32 = 0
     if waitpid(pid, &status, WNOHANG) == pid { return false }
@@ -73,7 +73,7 @@ enum ChildProcess {
   }
 
   /// Path of this program's own file.
-  static func ownProgram() -> String {
+  package static func ownProgram() -> String {
     var buffer = [CChar](repeating: 0, count: 4096)
     let count = readlink("/proc/self/exe", &buffer, buffer.count - 1)
     guard count > 0 else { return CommandLine.arguments.first ?? "novation" }

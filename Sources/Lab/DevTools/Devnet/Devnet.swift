@@ -16,7 +16,7 @@ public import Tuning
 
 public struct DevnetError: Error, CustomStringConvertible {
   public var description: String
-  init(_ text: String) { description = text }
+  package init(_ text: String) { description = text }
 }
 
 /// What may be chosen about a devnet.
@@ -57,8 +57,8 @@ public struct DevnetOptions: Sendable {
   var shardGenesis: GenesisFile?
   public var logLevel = LogLevel.info
   /// Ports that the caller has reserved, and the entries of `network.peers`, for the first nodes.
-  var ports: [UInt16] = []
-  var peers: [[String]] = []
+  package var ports: [UInt16] = []
+  package var peers: [[String]] = []
 
   public init() {}
 }
@@ -234,7 +234,7 @@ public struct Devnet: Sendable {
   /// A validator serves this many observers by default.
   private static let observersMax = 64
 
-  static func reservePort() throws(DevnetError) -> UInt16 {
+  package static func reservePort() throws(DevnetError) -> UInt16 {
     guard let port = ChildProcess.reservePort() else {
       throw DevnetError("no TCP port is free on 127.0.0.1; stop other networks, or raise `ulimit -n`")
     }
@@ -279,7 +279,7 @@ public struct Devnet: Sendable {
   public func isRunning(_ node: Int) -> Bool { process(node).runningID != nil }
 
   /// Does nothing if the node is not running.
-  func signal(_ signal: Int32, _ node: Int) { if let pid = process(node).runningID { kill(pid, signal) } }
+  package func signal(_ signal: Int32, _ node: Int) { if let pid = process(node).runningID { kill(pid, signal) } }
 
   public var nodeCount: Int { document.nodes.count }
   public var validatorCount: Int { document.validatorCount }

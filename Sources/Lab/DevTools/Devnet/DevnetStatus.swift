@@ -104,7 +104,7 @@ extension DevnetStatusDocument {
     ]
   }
 
-  static func milliseconds(_ value: Double?) -> String {
+  package static func milliseconds(_ value: Double?) -> String {
     value.map { Decimal.format(Int64(($0 * 100).rounded()), scale: 2) } ?? "-"
   }
 

@@ -1,5 +1,6 @@
 // A network whose links go through `LinkProxy`.
 
+import Benchmarks
 import DevTools
 import Glibc
 import Testing

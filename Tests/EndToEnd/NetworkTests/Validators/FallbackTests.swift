@@ -1,5 +1,6 @@
 // Four validators and an observer whose links are all slower than the largest consensus timeout (docs/spec/asynchrony.md).
 
+import Benchmarks
 import Clearing
 import Consensus
 import DevTools

@@ -1,8 +1,8 @@
 // Sessions between nodes over loopback while the committee changes: who keeps its session, and by which number it is known.
 
+import Benchmarks
 import Clearing
 import Consensus
-import DevTools
 import Governance
 import Logging
 import NIOCore

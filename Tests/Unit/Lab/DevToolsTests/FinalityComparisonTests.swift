@@ -1,4 +1,4 @@
-import DevTools
+import Benchmarks
 import Testing
 
 @Suite struct FinalityComparisonTests {

@@ -2,6 +2,7 @@
 
 import Clearing
 import Client
+import DevTools
 import Platform
 import Primitives
 import Sodium

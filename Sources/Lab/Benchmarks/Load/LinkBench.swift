@@ -2,6 +2,7 @@
 
 import Clearing
 import Client
+import DevTools
 import Glibc
 import Interchain
 import InterchainServices

@@ -1,5 +1,6 @@
 // The results of the phases that ran, and the table of measurements that is made from them.
 
+import DevTools
 import Platform
 
 struct BenchFigures {

@@ -2,6 +2,7 @@
 // would run: delays through `LinkProxy`, stalls and crashes by signals, and orders through the load generator.
 
 import Client
+import DevTools
 import FoundationEssentials
 import Glibc
 import Node

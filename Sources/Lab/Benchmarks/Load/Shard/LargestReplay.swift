@@ -3,6 +3,7 @@
 import BlockSimulator
 import Clearing
 import Client
+import DevTools
 import Execution
 import InterchainServices
 import Platform

@@ -4,6 +4,7 @@
 // drift in the machine's speed affects both alike. Nothing is proven or signed while orders are timed.
 
 import Books
+import DevTools
 public import Platform
 import Primitives
 import Sodium

@@ -1,6 +1,7 @@
 // What `bench` prints: measurements, the machine's limits and correctness checks.
 
 public import APIModel
+import DevTools
 public import Platform
 import Primitives
 

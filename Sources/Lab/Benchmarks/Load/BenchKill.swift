@@ -2,6 +2,7 @@
 
 import APIModel
 import Client
+import DevTools
 import Glibc
 import Platform
 import Primitives

@@ -1,5 +1,6 @@
 // `novation bench --shard`: what shards cost their anchor.
 
+import DevTools
 import Glibc
 public import Platform
 import Primitives

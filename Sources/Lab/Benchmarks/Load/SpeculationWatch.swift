@@ -2,6 +2,7 @@
 // the node itself waits for.
 
 import Client
+import DevTools
 import Platform
 import Primitives
 

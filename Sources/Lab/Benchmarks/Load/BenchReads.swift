@@ -3,6 +3,7 @@
 import APIModel
 import Clearing
 import Client
+import DevTools
 import Platform
 import Primitives
 

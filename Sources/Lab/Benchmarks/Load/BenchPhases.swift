@@ -1,6 +1,7 @@
 // The loads of a benchmark: an idle network, saturation, a held rate, batches, and a fixed number of actions.
 
 import Clearing
+import DevTools
 import Platform
 import Primitives
 

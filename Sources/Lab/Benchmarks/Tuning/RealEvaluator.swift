@@ -1,5 +1,6 @@
 // TUNE-6 on real processes: a model, the heuristic and a fixed setting meet the same scripts on devnets of their own.
 
+import DevTools
 import Glibc
 import Platform
 import Primitives

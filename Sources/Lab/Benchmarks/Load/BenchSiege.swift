@@ -3,6 +3,7 @@
 
 import APIModel
 import Clearing
+import DevTools
 import Glibc
 import NIOCore
 import NIOPosix
