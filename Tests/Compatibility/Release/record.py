@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Records the fixtures of a release with its own executable: record.py EXECUTABLE Tests/Compatibility/Recorded/release-N
+"""Records the fixtures of a release with its own executable: record.py EXECUTABLE ../Recorded/release-N
 
 The folder must not exist: a release is recorded once. docs/spec/fixtures.md lists what is in it.
 """
 
 import argparse
+import contextlib
 import hashlib
 import json
 import lzma
@@ -13,42 +14,43 @@ import sys
 import tarfile
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import books
+import committee
+import interchain
 import scenarios
+from census import Census
 from network import Failure, Node, require, say, wait
 from recording import Recording
 from scenarios import CALL, EXPIRING, FUTURE, NEAR
 
 LEFT_OUT = {"log", "novation.sock", "lock"}
-TOPICS = "blocks,trades,books,orders,marks,settlements,margin,liquidations"
+TOPICS = "blocks,trades,books,orders,marks,settlements,margin,liquidations,sealing"
 
 
-def write(path: Path, document: object) -> None:
-    path.parent.mkdir(exist_ok=True)
-    path.write_text(json.dumps(document, indent=1, sort_keys=True) + "\n")
-
-
-def record_proofs(net: Recording, receipt: Any) -> None:
-    node, alice = net.nodes["node0"], net.account("alice")
-    queries = {
-        "account": ["query", "account", alice, "--proof"],
-        "positions": ["query", "position", alice, "--proof"],
-        "orders": ["order", "list", alice, "--proof"],
-        "order": ["query", "order", node.get(f"/v1/accounts/{alice}")["orders"][0]["id"], "--proof"],
-        "instrument": ["query", "instrument", CALL, "--proof"],
-        "withdrawal": ["query", "withdrawal", 4, "--proof"],
-        "block": ["query", "block", receipt["height"], "--proof"],
-        "receipt": ["query", "transaction", receipt["transaction"], "--proof"],
-        "certificate": ["query", "certificate", "latest"],
-        "votes": ["query", "certificate", 40, "--votes"],
-    }
-    trust = ["--chain", net.chain.hex(), "--group-key", node.status()["groupKey"]]
-    for name, query in queries.items():
-        path = net.folder / "proofs" / f"{name}.json"
-        write(path, net.program.ask(*query, "--socket", node.socket))
-        net.program.run("verify", path, *trust)
+def record_proofs(net: Recording, receipt: Any, sealed: Any) -> None:
+    alice = net.account("alice")
+    order = net.nodes["node0"].get(f"/v1/accounts/{alice}")["orders"][0]["id"]
+    net.save_proofs(
+        {
+            "account": ["query", "account", alice, "--proof"],
+            "positions": ["query", "position", alice, "--proof"],
+            "orders": ["order", "list", alice, "--proof"],
+            "order": ["query", "order", order, "--proof"],
+            "instrument": ["query", "instrument", CALL, "--proof"],
+            "withdrawal": ["query", "withdrawal", 4, "--proof"],
+            "block": ["query", "block", receipt["height"], "--proof"],
+            "receipt": ["query", "transaction", receipt["transaction"], "--proof"],
+            "sealed-receipt": ["query", "transaction", sealed["transaction"], "--proof"],
+            "sealing": ["query", "sealing", "--proof"],
+            "reliability": ["query", "reliability", "ETH", "--proof"],
+            "certificate": ["query", "certificate", "latest"],
+            "votes": ["query", "certificate", 40, "--votes"],
+        }
+    )
 
 
 def answers_of(net: Recording, node: Node, paths: list[str], commands: list[list[str]]) -> list[dict[str, Any]]:
@@ -65,47 +67,64 @@ def answers_of(net: Recording, node: Node, paths: list[str], commands: list[list
 def record_live_answers(net: Recording) -> None:
     """What only a running network answers."""
     node = net.nodes["node0"]
-    answers = answers_of(net, node, ["/v1/status", "/v1/reliability"], [["status"], ["reliability"]])
-    write(net.folder / "answers" / "live.json", answers)
+    paths = ["/v1/status", "/v1/reliability", "/v1/tuning", "/v1/oracle/feeds"]
+    net.save("answers/live.json", answers_of(net, node, paths, [["status"], ["reliability"], ["tune", "status"]]))
     (net.folder / "answers" / "metrics.txt").write_bytes(node.request("/metrics")[1])
 
 
-def record_state_answers(net: Recording, receipt: Any) -> None:
-    """What node0 answers about its last state. It runs alone, so that the state stays, and on a copy of its home."""
-    node, alice, maker = Node(net.folder / "copy"), net.account("alice"), net.account("maker")
-    shutil.copytree(net.nodes["node0"].home, node.home, ignore=lambda _, names: LEFT_OUT & set(names))
-    net.nodes["copy"] = node
+@contextlib.contextmanager
+def running_alone(net: Recording, name: str) -> Iterator[Node]:
+    """Runs a node on a copy of its home. Without a quorum, it stays at its last state."""
+    node = net.nodes["copy"] = Node(net.folder / "copy")
+    shutil.copytree(net.nodes[name].home, node.home, ignore=lambda _, names: LEFT_OUT & set(names))
     net.start("copy")
-    order = node.get(f"/v1/accounts/{alice}?consistency=local")["orders"][0]["id"]
-    paths = [
-        *(
-            f"accounts/{account}"
-            for account in [alice, maker, net.account("bob"), net.account("frank"), "0" * 63 + "f"]
-        ),
-        *[f"accounts/{alice}/greeks", "instruments", f"instruments/{NEAR}", f"instruments/{NEAR}/greeks", "combos"],
-        *[f"books/{FUTURE}", f"books/{FUTURE}/orders", f"trades/{FUTURE}", f"orders/{order}", "withdrawals"],
-        *["withdrawals/4", "listing-rules", "oracle", "liquidations", "validators", f"blocks/{receipt['height']}"],
-        *[f"transactions/{receipt['transaction']}", "certificates/latest"],
-    ]
-    queries = [
-        *[["query", "account", alice], ["query", "position", alice], ["query", "greeks", alice]],
-        *[["query", "instrument", EXPIRING], ["query", "trade", FUTURE], ["query", "oracle"]],
-        *[["query", "liquidations"], ["query", "withdrawal"], ["order", "list", alice], ["combo", "list"]],
-        *[["validator", "list"], ["validator", "status"]],
-    ]
-    answers = answers_of(
-        net,
-        node,
-        ["/v1/genesis", f"/v1/events?from=1&account={maker}", *(f"/v1/{path}?consistency=local" for path in paths)],
-        [[*query, "--consistency", "local"] for query in queries],
-    )
-    write(net.folder / "answers" / "state.json", answers)
-    write(net.folder / "answers" / "stream.json", dict(node.events(f"topics={TOPICS}&from=1", seconds=3)))
+    yield node
     net.stop("copy")
     shutil.rmtree(net.nodes.pop("copy").home)
 
 
-def record_heads(net: Recording) -> None:
+def record_state_answers(net: Recording, node: Node, paths: list[str], queries: list[list[str]]) -> None:
+    local = [f"/v1/{path}" if "?" in path or path == "genesis" else f"/v1/{path}?consistency=local" for path in paths]
+    net.save("answers/state.json", answers_of(net, node, local, [[*q, "--consistency", "local"] for q in queries]))
+
+
+def record_market_answers(net: Recording, receipt: Any, sealed: Any) -> None:
+    alice, maker = net.account("alice"), net.account("maker")
+    with running_alone(net, "node0") as node:
+        order = node.get(f"/v1/accounts/{alice}?consistency=local")["orders"][0]["id"]
+        accounts = [alice, maker, net.account("bob"), net.account("frank"), "0" * 63 + "f"]
+        paths = [
+            *["genesis", f"events?from=1&account={maker}", *(f"accounts/{account}" for account in accounts)],
+            *[f"accounts/{alice}/greeks", "instruments", f"instruments/{NEAR}", f"instruments/{NEAR}/greeks", "combos"],
+            *[f"books/{FUTURE}", f"books/{FUTURE}/orders", f"trades/{FUTURE}", f"orders/{order}", "withdrawals"],
+            *["withdrawals/4", "listing-rules", "oracle", "liquidations", "validators", f"blocks/{receipt['height']}"],
+            *[f"transactions/{receipt['transaction']}", f"transactions/{sealed['transaction']}", "certificates/latest"],
+            *["parameters", "keys", "sealing", "reliability/ETH", f"accounts/{alice}/survival"],
+        ]
+        queries = [
+            *[["query", "account", alice], ["query", "position", alice], ["query", "greeks", alice]],
+            *[["query", "instrument", EXPIRING], ["query", "trade", FUTURE], ["query", "oracle"]],
+            *[["query", "liquidations"], ["query", "withdrawal"], ["order", "list", alice], ["combo", "list"]],
+            *[["validator", "list"], ["validator", "status"], ["query", "parameters"], ["query", "keys"]],
+            *[["query", "sealing"], ["query", "reliability", "ETH"]],
+        ]
+        record_state_answers(net, node, paths, queries)
+        net.save("answers/stream.json", dict(node.events(f"topics={TOPICS}&from=1", seconds=3)))
+        paths = [f"/v1/accounts/{alice}/{part}?consistency=local" for part in ["orders", "pnl"]]
+        wait("the account history", lambda: node.get(paths[0]))
+        net.save("answers/history-node0.json", answers_of(net, node, paths, []))
+
+
+def record_synced_history(net: Recording, height: int) -> None:
+    """What observer1's index holds, which its ledger could not give again. Alice's orders do not change any more."""
+    node, path = net.nodes["observer1"], f"/v1/accounts/{net.account('alice')}/orders?consistency=local"
+    node.root(height)
+    document = {key: value for key, value in node.get(path).items() if key in ("coverage", "orders")}
+    require(document["coverage"]["fromHeight"] < height, f"observer1 has no history: {document}")
+    net.save("answers/history-observer1.json", [{"path": path, "document": document}])
+
+
+def record_heads(net: Recording, census: Census) -> None:
     """Writes where each ledger ends, as the release reads it from a copy, and the trusted values of the network."""
     heads = {}
     for name, node in net.nodes.items():
@@ -113,39 +132,125 @@ def record_heads(net: Recording) -> None:
         shutil.copytree(node.home, copy, ignore=lambda _, names: LEFT_OUT & set(names))
         report = net.program.ask("export-state", "--config", copy / "novation.toml", "--out", copy / "state")
         heads[name] = {"height": report["height"], "stateRoot": report["stateRoot"], "key": net.account(name)}
+        census.count_tables((copy / "state").read_bytes(), report["records"])
         if name == "node0":
             shutil.copy(copy / "state", net.folder / "state")
-            facts = {"chain": net.chain.hex(), "groupKey": report["groupKey"], "ended": int(time.time())}
+            net.facts |= {"chain": net.chain.hex(), "groupKey": report["groupKey"], "ended": int(time.time())}
         shutil.rmtree(copy)
-    write(net.folder / "recorded.json", facts | {"nodes": heads})
+    net.save("recorded.json", net.facts | {"nodes": heads})
+    with running_alone(net, "node0") as node:
+        census.count_actions(node, net.chain)
+    census.take_messages(net.relays)
 
 
-def record_market(net: Recording) -> None:
-    scenarios.open_market(net)
-    scenarios.trade_before_the_expiry(net)
-    scenarios.trade_in_the_last_half_hour(net)
-    scenarios.default(net)
-    backup = ["backup", "--config", net.nodes["node0"].config, "--into", net.folder / "backups"]
-    net.program.run(*backup)
-    scenarios.lose_messages(net)
-    scenarios.meet_other_peers(net)
-    scenarios.misbehave(net)
-    scenarios.change_validators(net)
-    receipt = scenarios.fill_tables(net)
-    scenarios.sync_state(net)
-    say("proofs, answers and a second backup")
-    record_proofs(net, receipt)
-    record_live_answers(net)
-    net.program.run(*backup)
-    wait("an exchange of contacts", lambda: net.relays.samples[16, 4])
-    scenarios.end_in_mid_run(net)
-    record_state_answers(net, receipt)
-    samples = [message.hex() for _, known in sorted(net.relays.samples.items()) for message in known]
-    write(
-        net.folder / "messages.json", {"messages": samples, "greetings": sorted(map(bytes.hex, net.relays.greetings))}
-    )
-    say("message kinds: " + " ".join(".".join(map(str, kind)) for kind in sorted(net.relays.samples)))
-    record_heads(net)
+def record_market(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "market") as net:
+        scenarios.open_market(net)
+        scenarios.trade_before_the_expiry(net)
+        scenarios.trade_in_the_last_half_hour(net)
+        scenarios.default(net)
+        backup = ["backup", "--config", net.nodes["node0"].config, "--into", net.folder / "backups"]
+        net.program.run(*backup)
+        scenarios.lose_messages(net)
+        scenarios.meet_other_peers(net)
+        scenarios.misbehave(net)
+        scenarios.change_validators(net)
+        scenarios.sync_state(net, "observer1", ["node0", "node1", "node2", "node4"])
+        scenarios.index_history(net, "observer1")
+        receipt, sealed = scenarios.fill_tables(net), scenarios.seal_an_order(net)
+        say("proofs, answers and a second backup")
+        record_proofs(net, receipt, sealed)
+        record_live_answers(net)
+        record_synced_history(net, sealed["height"])
+        net.program.run(*backup)
+        wait("an exchange of contacts", lambda: net.relays.samples[16, 4])
+        scenarios.end_in_mid_run(net)
+        record_market_answers(net, receipt, sealed)
+        record_heads(net, census)
+
+
+def record_custody(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "custodian") as former:
+        scenarios.run_custodian(former)
+        record_heads(former, census)
+    with Recording(executable, scratch / "resumed", like=former) as net:
+        scenarios.run_resumed(net, former)
+        record_heads(net, census)
+
+
+def record_upgrade(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "upgraded") as net:
+        committee.upgrade(net)
+        record_heads(net, census)
+
+
+def record_committee(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "committee") as net:
+        committee.open_network(net)
+        committee.elect_leaders(net)
+        committee.repair_a_share(net)
+        committee.replace_the_group_key(net)
+        committee.lock_a_batch(net)
+        net.stop(*net.processes)
+        record_heads(net, census)
+
+
+def record_ancestor_blocks(executable: Path, scratch: Path, census: Census) -> None:
+    """Only the message is kept."""
+    with Recording(executable, scratch / "stalled") as net:
+        census.messages[26,] = [committee.finalise_through_a_descendant(net)]
+    shutil.rmtree(net.folder)
+
+
+def record_split_checkpoint(executable: Path, scratch: Path, census: Census) -> None:
+    """Only the message is kept: the state behind it is too large."""
+    with Recording(executable, scratch / "oversized") as net:
+        committee.open_network(net)
+        committee.lock_a_batch(net)
+        census.messages[27,] = [committee.split_a_checkpoint(net)]
+    shutil.rmtree(net.folder)
+
+
+def record_interchain(executable: Path, scratch: Path, census: Census) -> None:
+    with (
+        Recording(executable, scratch / "anchor") as anchor,
+        Recording(executable, scratch / "peer", like=anchor) as peer,
+        Recording(executable, scratch / "shard", like=anchor) as shard,
+    ):
+        interchain.open_network(anchor, ["node0", "node1"])
+        interchain.open_network(peer, ["node0"])
+        interchain.swap(anchor)
+        link = interchain.use_a_link(anchor, peer)
+        peer.stop("node0")
+        with Recording(executable, scratch / "halted", like=anchor) as halted:
+            interchain.close_a_shard(anchor, halted)
+        shutil.rmtree(halted.folder)
+        books.commit_batches(anchor)
+        books.close_a_book(anchor)
+        interchain.use_a_shard(anchor, shard)
+        books.leave_a_batch_pending(anchor)
+        record_live_answers(anchor)
+        interchain.stop(anchor, shard)
+        paths = [
+            *["links", f"links/{link}", "shards", f"shards/{shard.chain.hex()}", f"shards/{halted.chain.hex()}"],
+            *["private-books", *(f"private-books/{part}" for part in ["0", "0/seats/0", "0/sheet", "1", "2"])],
+        ]
+        with running_alone(anchor, "node0") as node:
+            record_state_answers(anchor, node, paths, [["query", "private-book", "0"]])
+            anchor.save("answers/stream.json", dict(node.events("topics=blocks,interchain,private&from=1", seconds=3)))
+        for net in [anchor, peer, shard]:
+            record_heads(net, census)
+
+
+PARTS = [
+    record_custody,
+    record_upgrade,
+    record_committee,
+    record_ancestor_blocks,
+    record_split_checkpoint,
+    record_interchain,
+    record_market,
+]
 
 
 def pack(scratch: Path, archive: Path) -> None:
@@ -164,17 +269,11 @@ def anonymous(entry: tarfile.TarInfo) -> tarfile.TarInfo:
 
 
 def record(executable: Path, scratch: Path, target: Path) -> None:
-    with Recording(executable, scratch / "custodian") as former:
-        scenarios.run_custodian(former)
-        record_heads(former)
-    with Recording(executable, scratch / "resumed") as net:
-        scenarios.run_resumed(net, former)
-        record_heads(net)
-    with Recording(executable, scratch / "claimed") as net:
-        scenarios.run_claimed_upgrade(net)
-        record_heads(net)
-    with Recording(executable, scratch / "market") as net:
-        record_market(net)
+    census = Census()
+    for part in PARTS:
+        part(executable, scratch, census)
+    census.require_all()
+    (scratch / "market" / "messages.json").write_text(json.dumps(census.message_document(), indent=1) + "\n")
     pack(scratch, scratch.with_suffix(".tar.xz"))
     target.mkdir()
     archive = Path(shutil.move(scratch.with_suffix(".tar.xz"), target / "networks.tar.xz"))

@@ -1,17 +1,21 @@
 """A test network that is being recorded: its files, processes and prices."""
 
+import contextlib
 import json
 import re
+import shutil
 import signal
+import struct
 import subprocess
 import threading
 import time
+from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from network import Key, Node, Program, free_port, require, wait
-from relay import Relays
+from network import Key, Node, Program, free_port, require, sized, wait
+from relay import Filter, Relays
 
 TRADERS = ["alice", "bob", "carol", "dave", "erin", "frank", "maker", "custodian", "authority"]
 
@@ -19,7 +23,8 @@ TRADERS = ["alice", "bob", "carol", "dave", "erin", "frank", "maker", "custodian
 class Recording:
     """Every configuration names its files relative to itself, so the folder can be unpacked anywhere."""
 
-    def __init__(self, executable: Path, folder: Path) -> None:
+    def __init__(self, executable: Path, folder: Path, like: "Recording | None" = None) -> None:
+        """With `like`, the traders have the keys that they have on that network."""
         folder.mkdir()
         self.folder = folder
         self.program = Program(executable, folder)
@@ -34,8 +39,12 @@ class Recording:
         self.began = 0
         self.clock = (0.0, 1)
         self.over = threading.Event()
+        self.facts: dict[str, object] = {}
+        if like:
+            shutil.copytree(like.folder / "keys", folder / "keys")
         for name in TRADERS:
-            self.program.run("key", "new", name, "--unencrypted", "--keystore", folder / "keys")
+            if not like:
+                self.program.run("key", "new", name, "--unencrypted", "--keystore", folder / "keys")
             self.keys[name] = Key(folder / "keys" / f"{name}.key")
 
     def __enter__(self) -> "Recording":
@@ -62,6 +71,7 @@ class Recording:
         genesis = {
             "name": self.folder.name,
             "network": "test",
+            "protocolVersion": 2,
             "time": datetime.fromtimestamp(self.began, UTC).strftime("%Y-%m-%dT%H:%M:%SZ"),
             "clockStart": start,
             "clockRate": rate,
@@ -74,17 +84,27 @@ class Recording:
             "keys": {"epochBlocks": 64},
         } | terms
         (self.folder / "genesis.json").write_text(json.dumps(genesis, indent=2) + "\n")
-        self.chain = self.relays.chain = bytes.fromhex(
-            self.program.run("genesis", "check", self.folder / "genesis.json")
-        )
+        self.adopt_genesis()
         threading.Thread(target=self.feed, daemon=True).start()
 
-    def start(self, *names: str, options: tuple[str, ...] = ()) -> None:
+    def adopt_genesis(self, *validators: str) -> None:
+        """Adds validators to the genesis in the folder, and takes its chain id."""
+        genesis = self.folder / "genesis.json"
+        for name in validators:
+            entry = ["--validator", name, "--key", self.account(name), "--address", self.addresses[name]]
+            self.program.run("genesis", "add", genesis, *entry)
+        self.chain = self.relays.chain = bytes.fromhex(self.program.run("genesis", "check", genesis))
+
+    def start(self, *names: str) -> None:
         for name in names:
-            node = self.nodes[name]
-            self.processes[name] = self.program.spawn(node.home / "log", "start", "--config", node.config, *options)
+            self.processes[name] = self.program.start(self.nodes[name].home)
         for name in names:
             wait(f"{name} to answer", self.nodes[name].status)
+
+    def serve(self, name: str, *arguments: object) -> None:
+        """Starts a process that is not a node. It has a folder of that name."""
+        (self.folder / name).mkdir(exist_ok=True)
+        self.processes[name] = self.program.spawn(self.folder / name / "log", *arguments)
 
     def stop(self, *names: str, by: signal.Signals = signal.SIGTERM) -> None:
         for name in names:
@@ -109,7 +129,7 @@ class Recording:
                     if expiry > now
                 ],
             }
-            for name in list(self.processes) if prices else []:
+            for name in self.processes.keys() & self.nodes.keys() if prices else []:
                 self.nodes[name].request("/v1/test/observations", json.dumps(observation).encode())
 
     def move(self, **prices: int) -> None:
@@ -126,6 +146,30 @@ class Recording:
         """The receipt of a command that has to be accepted."""
         signing = ["--key", self.keys[signer].path, "--socket", self.nodes[node].socket]
         return self.program.ask(*arguments, *signing, text=text)
+
+    def ask(self, *arguments: object) -> Any:
+        """The document of a command that needs no key."""
+        return self.program.ask(*arguments, "--socket", self.nodes["node0"].socket)
+
+    def has_record(self, table: int, key: bytes) -> bool:
+        request = struct.pack("<IB", 1, table) + sized(key)
+        status, body = self.nodes["node0"].request("/v1/records?consistency=local", request, "application/octet-stream")
+        # Height, time, state root and a count come first.
+        return status == 200 and body[52] == 1
+
+    def save(self, name: str, document: object) -> Path:
+        path = self.folder / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(json.dumps(document, indent=1, sort_keys=True) + "\n")
+        return path
+
+    def trust(self) -> list[str]:
+        """The options of `novation verify` for this network."""
+        return ["--chain", self.chain.hex(), "--group-key", self.nodes["node0"].status()["groupKey"]]
+
+    def save_proofs(self, queries: dict[str, list[object]]) -> None:
+        for name, query in queries.items():
+            self.program.run("verify", self.save(f"proofs/{name}.json", self.ask(*query)), *self.trust())
 
     def act(self, signer: str, *actions: dict[str, object], node: str = "node0") -> Any:
         """Submits actions; tries again while a busy machine has let the prices grow old."""
@@ -145,6 +189,22 @@ class Recording:
     def hurry(self) -> None:
         """Makes a block."""
         self.nodes["node0"].submit(self.keys["maker"].transfer(self.chain, self.keys["alice"]))
+
+    def hurry_until(self, what: str, holds: Callable[[], object], pause: float = 0.05) -> None:
+        def after_a_block() -> object:
+            self.hurry()
+            return holds()
+
+        wait(what, after_a_block, 240, pause)
+
+    def provoke(self, *kinds: tuple[int, ...]) -> None:
+        self.hurry_until(f"messages of the kinds {kinds}", lambda: all(self.relays.samples[k] for k in kinds), 0.2)
+
+    @contextlib.contextmanager
+    def filtered(self, change: Filter) -> Iterator[None]:
+        self.relays.filter = change
+        yield
+        self.relays.filter = None
 
 
 def order(side: str, instrument: str, quantity: str, price: int | None, **more: object) -> dict[str, object]:

@@ -24,10 +24,12 @@ SAMPLES_PER_KIND = 4
 
 
 def kind_of(message: bytes) -> tuple[int, ...]:
-    """Consensus, lane and overlay messages have kinds of their own; a bound message wraps another."""
+    """Consensus, election, lane, overlay and repair messages have kinds of their own; a bound message wraps another."""
     if message[0] == 12:
         return (12, *kind_of(message[9:]))
-    return tuple(message[: 2 if message[0] in (1, 2, 16) else 1])
+    if message.startswith(b"\x01\x0b"):
+        return (1, 11, message[10])
+    return tuple(message[: 2 if message[0] in (1, 2, 16, 20) else 1])
 
 
 def agreement_key(key: Key) -> PrivateKey:

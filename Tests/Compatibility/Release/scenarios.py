@@ -1,18 +1,15 @@
-"""What happens on the recorded networks: every action, every table and every peer message."""
+"""What happens on the networks `market`, `custodian` and `resumed`: trading, custody and validator changes."""
 
-import contextlib
 import json
-import shutil
 import signal
 import struct
 import time
-from collections.abc import Iterator
 from typing import Any
 
 from nacl.public import PrivateKey
 from network import digest, require, say, sized, tagged, wait
 from recording import Recording, order
-from relay import Filter, kind_of
+from relay import kind_of
 
 FOUNDERS = ["node0", "node1", "node2", "node3"]
 EXPIRING, CALL, PUT = "BTC-27MAR26", "BTC-27MAR26-100000-C", "BTC-27MAR26-100000-P"
@@ -54,10 +51,19 @@ def open_market(net: Recording) -> None:
         trading={"bandOfMarkPpm": 50000, "bandOfIndexPpm": 25000, "volatilityAuctionSeconds": 2},
         liquidation={"houseCapital": "500", "graceSeconds": 1, "bookTurns": 1, "auctionTurns": 5, "lastTurns": 2},
         custody={"sources": ["bank", "chain"], "delaySeconds": 20},
+        parameters={"auctionCooldownFactor": 1},
+        sealing={},
     )
     net.start(*FOUNDERS, "observer0")
     net.move(BTC=100_000, ETH=3_500)
     wait("the group key", lambda: net.nodes["node0"].status()["groupKey"])
+    index_history(net, "node0")
+
+
+def index_history(net: Recording, name: str) -> None:
+    """The first request makes a node keep its index of orders and P&L."""
+    path = f"/v1/accounts/{net.account('alice')}/orders?consistency=local"
+    wait(f"the account history of {name}", lambda: net.nodes[name].get(path))
 
 
 def trade_before_the_expiry(net: Recording) -> None:
@@ -67,10 +73,10 @@ def trade_before_the_expiry(net: Recording) -> None:
     net.trade("maker", "dave", ETHER, "10", 3_500)
     net.trade("maker", "erin", ETHER, "10", 3_500)
     require(net.market_time() < "2026-03-27T07:30", "the machine was too slow to trade before the last half hour")
+    use_custody(net)
     del net.prices["ETH"]
     silent = time.monotonic()
     net.act("authority", {"type": "list", "instruments": [{"instrument": FAR, "tick": "1", "lot": "0.01"}]})
-    use_custody(net)
     hold_volatility_auctions(net)
     time.sleep(max(0, silent + 13 - time.monotonic()))
     net.move(ETH=3_501)
@@ -97,7 +103,7 @@ def hold_volatility_auctions(net: Recording) -> None:
     def state() -> str:
         return str(net.nodes["node0"].get(f"/v1/instruments/{FUTURE}")["instrument"]["state"])
 
-    for trades in [False, False, True]:
+    for trades in [False, True]:
         net.trade("alice", "bob", FUTURE, "0.1", 108_000)
         require(state() == "auction", "no volatility auction began")
         if trades:
@@ -106,6 +112,8 @@ def hold_volatility_auctions(net: Recording) -> None:
             for name in ["alice", "bob"]:
                 net.act(name, {"type": "cancel", "instrument": FUTURE})
         wait("the end of the auction", lambda: state() == "open")
+        # The cooldown is as long as the auction.
+        time.sleep(2.2)
     net.act("bob", {"type": "cancel", "instrument": FUTURE})
 
 
@@ -115,15 +123,14 @@ def stage_of(net: Recording, name: str) -> str:
 
 
 def trade_in_the_last_half_hour(net: Recording) -> None:
-    """A late move of the index liquidates Carol, although it barely changes the settlement price."""
+    """A late move of the index barely changes the expected settlement price, so Carol is not liquidated."""
     say("the last half hour of an expiry")
     wait("07:35", lambda: net.market_time() > "2026-03-27T07:35")
     net.trade("bob", "alice", PUT, "1", 200)
     net.trade("alice", "bob", EXPIRING, "0.5", 100_000)
     wait("07:52", lambda: net.market_time() > "2026-03-27T07:52")
     net.move(BTC=107_000)
-    net.act("maker", order("sell", EXPIRING, "0.3", 107_100))
-    wait("Carol's liquidation", lambda: stage_of(net, "carol"), 10)
+    require(not stage_of(net, "carol"), "Carol is in liquidation")
     path = f"/v1/instruments/{CALL}?consistency=local"
     wait("the settlement", lambda: net.nodes["node0"].get(path)["instrument"]["state"] == "settled")
     net.move(BTC=100_000)
@@ -132,7 +139,8 @@ def trade_in_the_last_half_hour(net: Recording) -> None:
 def default(net: Recording) -> None:
     """Dave's positions are auctioned; Erin's debt passes through the whole waterfall and leaves claims."""
     say("liquidation and default")
-    net.act("bob", {"type": "fund", "amount": "100"}, {"type": "backstop", "amount": "10"})
+    net.act("bob", {"type": "fund", "amount": "100"})
+    net.act("bob", {"type": "backstop", "amount": "10"})
     net.trade("alice", "maker", ETHER, "100", 3_501)
     net.move(ETH=4_000)
     wait("Dave's auction", lambda: stage_of(net, "dave") == "auction")
@@ -143,45 +151,30 @@ def default(net: Recording) -> None:
     net.act("alice", {"type": "fund", "amount": "1000"})
 
 
-@contextlib.contextmanager
-def filtered(net: Recording, change: Filter) -> Iterator[None]:
-    net.relays.filter = change
-    yield
-    net.relays.filter = None
-
-
-def provoke(net: Recording, kinds: list[tuple[int, ...]]) -> None:
-    def heard() -> bool:
-        net.hurry()
-        return all(net.relays.samples[kind] for kind in kinds)
-
-    wait(f"messages of the kinds {kinds}", heard, pause=0.2)
-
-
 def lose_messages(net: Recording) -> None:
     """Losses and a lost journal make the nodes ask each other for what they lack."""
     say("lost messages and a lost journal")
-    with filtered(net, lambda _, to, m: [] if to == "node2" and kind_of(m) == (1, 1) else [m]):
-        provoke(net, [(1, 6)])
-    with filtered(net, lambda _, to, m: [] if to == "node2" and kind_of(m) == (2, 0) else [m]):
-        provoke(net, [(2, 4), (2, 5), (10,)])
-    with filtered(net, lambda _, to, m: [] if to == "node2" and kind_of(m) in [(1, 2), (1, 3), (7,)] else [m]):
-        provoke(net, [(1, 7), (1, 3)])
+    with net.filtered(lambda _, to, m: [] if to == "node2" and kind_of(m) == (1, 1) else [m]):
+        net.provoke((1, 6))
+    with net.filtered(lambda _, to, m: [] if to == "node2" and kind_of(m) == (2, 0) else [m]):
+        net.provoke((2, 4), (2, 5), (10,))
+    with net.filtered(lambda _, to, m: [] if to == "node2" and kind_of(m) in [(1, 1), (1, 2), (1, 3), (7,)] else [m]):
+        net.provoke((1, 7), (1, 3))
     net.stop("node2")
     (net.nodes["node2"].home / "ledger" / "journal").unlink()
     net.start("node2")
-    provoke(net, [(1, 8), (1, 9), (2, 7), (2, 8)])
+    net.provoke((1, 8), (1, 9), (2, 7), (2, 8))
 
 
 def meet_other_peers(net: Recording) -> None:
     """A second instance of a validator's key, and more observers than a validator serves."""
     say("a duplicate instance, and observers without a place")
-    waiting_life = struct.pack("<I?qQB", 1, True, time.time_ns(), 1, 0)
+    waiting_life = struct.pack("<I?qQB", 2, True, time.time_ns(), 1, 0)
     session, _ = net.relays.dial("node0", net.relays.keys["node1"], waiting_life)
     net.relays.keep(next(session.messages()))
     sessions = [session]
     while not net.relays.samples[16, 2]:
-        session, _ = net.relays.dial("node0", PrivateKey.generate(), struct.pack("<I?", 1, False))
+        session, _ = net.relays.dial("node0", PrivateKey.generate(), struct.pack("<I?", 2, False))
         sessions.append(session)
         session.send(b"\x0e\x02")
         session.send(struct.pack("<BBH?", 16, 0, 0, False))
@@ -206,18 +199,18 @@ def misbehave(net: Recording) -> None:
         rival = rogue.batch(net.chain, lane, sequence, previous, rogue.transfer(net.chain, net.keys["alice"]))
         return [message, b"\x02\x00" + rival]
 
-    with filtered(net, fork):
-        provoke(net, [(2, 6)])
-    provoke(net, [(2, 1), (2, 2), (2, 3)])
+    with net.filtered(fork):
+        net.provoke((2, 6))
+    net.provoke((2, 1), (2, 2), (2, 3))
     keys = b"".join(net.keys[name].public for name in FOUNDERS)
     committee = tagged(b"novation/committee/v1", net.chain + struct.pack("<QIIII", 0, 4, 1, 1, 4) + keys)
     view = net.nodes["node0"].status()["view"] + 2
     for block in [b"one", b"other"]:
         statement = struct.pack("<QQB?", 0, view, 1, True) + digest(block) + bytes(32)
-        signature = rogue.sign(sized(b"novation/vote/v1") + net.chain + committee + statement)
+        signature = rogue.sign(sized(b"novation/vote/v2") + net.chain + committee + statement)
         vote = b"\x01" + statement[:16] + statement[17:] + sized(b"") + struct.pack("<H", 3) + signature
         net.relays.inject("node3", "node0", b"\x01\x02" + vote)
-    provoke(net, [(1, 4)])
+    net.provoke((1, 4))
     wait("the punishment", lambda: net.nodes["node0"].get("/v1/validators")["validators"][3]["jailed"])
     late = net.keys["node0"].transaction(net.chain, struct.pack("<BQIH", 28, 0, 1, 3))
     require(net.nodes["node0"].submit(late)[0] == 200, "the report of a late validator was refused")
@@ -238,11 +231,10 @@ def change_validators(net: Recording) -> None:
         net.command(name, "validator", "approve", change)
 
     def changed() -> bool:
-        net.hurry()
         listed = net.nodes["node0"].get("/v1/validators?consistency=local")["validators"]
         return [validator["name"] for validator in listed] == ["node0", "node1", "node2", "node4"]
 
-    wait("the new committee", changed, 240, pause=0.1)
+    net.hurry_until("the new committee", changed, 0.1)
     net.command("node0", "validator", "propose", "data", "node0", "--operator", "Example")
     net.command("node0", "validator", "withdraw", last_change(net))
     net.command("node1", "validator", "propose", "data", "node1", "--country", "FI")
@@ -262,7 +254,8 @@ def fill_tables(net: Recording) -> Any:
     net.act("bob", order("buy", NEAR, "1", None, volatility="0.55"))
     net.act("maker", {"type": "protect", "underlying": "BTC", "window": "5s", "quantity": "10"})
     quote = {"instrument": FAR, "bidPrice": "7000", "bidQuantity": "1", "askPrice": "9500", "askQuantity": "1"}
-    net.act("maker", {"type": "quote", "quotes": [quote]}, {"type": "lease", "span": "1h"})
+    net.act("maker", {"type": "quote", "quotes": [quote]})
+    net.act("maker", {"type": "lease", "span": "1h"})
     legs = [{"instrument": NEAR, "ratio": "1"}, {"instrument": FAR, "ratio": "-1"}]
     net.act("maker", {"type": "createCombo", "legs": legs})
     net.trade("alice", "maker", "BTC-COMBO-1", "0.5", 3_700)
@@ -292,27 +285,29 @@ def fill_tables(net: Recording) -> Any:
     return net.trade("maker", "frank", FUTURE, "1", 100_000)
 
 
-def sync_state(net: Recording) -> None:
+def seal_an_order(net: Recording) -> Any:
+    """Gives the receipt."""
+    terms = ["--side", "buy", "--instrument", FUTURE, "--quantity", "0.1", "--price", 96_500]
+    wait("the sealing key", lambda: net.nodes["node0"].get("/v1/sealing").get("key"))
+    return net.command("bob", "order", "place", "--sealed", *terms)
+
+
+def sync_state(net: Recording, observer: str, validators: list[str]) -> None:
     """An observer is told that the old blocks are gone, so the validators cut a checkpoint and it begins with that."""
     say("state sync")
-    names = ["node0", "node1", "node2", "node4"]
-    net.nodes["observer1"].configure(
-        peers=[f"{net.account(name)}@{net.addresses[name]}" for name in names],
+    net.nodes[observer].configure(
+        peers=[f"{net.account(name)}@{net.addresses[name]}" for name in validators],
         group_key=net.nodes["node0"].status()["groupKey"],
     )
 
     def prune(_: str, receiver: str, message: bytes) -> list[bytes]:
         """Empties the lists of blocks, and of other observers that have them."""
         kind = kind_of(message)
-        return [bytes(kind) + bytes(4)] if receiver == "observer1" and kind in [(7,), (16, 1), (16, 4)] else [message]
+        return [bytes(kind) + bytes(4)] if receiver == observer and kind in [(7,), (16, 1), (16, 4)] else [message]
 
-    def synced() -> bool:
-        net.hurry()
-        return net.nodes["observer1"].height() > 0
-
-    with filtered(net, prune):
-        net.start("observer1")
-        wait("the state to arrive", synced, pause=0.3)
+    with net.filtered(prune):
+        net.start(observer)
+        net.hurry_until("the state to arrive", net.nodes[observer].height, 0.3)
     require(net.relays.samples[(19,)], "the observer did not begin with a state")
 
 
@@ -321,11 +316,7 @@ def end_in_mid_run(net: Recording) -> None:
     say("a kill during key generation")
 
     def reach(place: int) -> None:
-        def reached() -> bool:
-            net.hurry()
-            return place <= net.nodes["node0"].height() % 64 < place + 6
-
-        wait(f"block {place} of an epoch", reached, pause=0.02)
+        net.hurry_until(f"block {place} of an epoch", lambda: 0 <= net.nodes["node0"].height() % 64 - place < 6, 0.02)
 
     net.move(BTC=108_000)
     wait("Frank's liquidation", lambda: stage_of(net, "frank") in ("book", "auction"))
@@ -362,31 +353,10 @@ def run_resumed(net: Recording, former: Recording) -> None:
     say("a resumed network")
     net.add_node("node0")
     node, genesis, state = net.nodes["node0"], net.folder / "genesis.json", former.folder / "state"
-    shutil.copytree(former.folder / "keys", net.folder / "keys", dirs_exist_ok=True)
     net.program.run("genesis", "resume", genesis, "--from", state, "--former", former.folder / "genesis.json")
-    validator = ["--validator", "node0", "--key", net.account("node0"), "--address", net.addresses["node0"]]
-    net.program.run("genesis", "add", genesis, *validator)
-    net.chain = bytes.fromhex(net.program.run("genesis", "check", genesis))
+    net.adopt_genesis("node0")
     net.program.run("restore", "--config", node.config, "--state", state)
     net.start("node0")
     net.act("custodian", {"type": "attest", "number": 2, "account": net.account("node0"), "amount": "1000"})
     wait("the new group key", lambda: node.get("/v1/certificates/latest"))
-    net.stop("node0")
-
-
-def run_claimed_upgrade(net: Recording) -> None:
-    """The table of versions is empty until an upgrade, which this release can only claim to run."""
-    say("a network that claims the next version")
-    net.add_node("node0")
-    net.create(["node0"], {net.account(name): 1_000 for name in ["maker", "alice", "node0"]}, "2026-03-27T00:00:00Z", 1)
-    node = net.nodes["node0"]
-    net.start("node0", options=("--claimed-version", "2"))
-    wait("the first block", node.height)
-    net.command("node0", "validator", "propose", "upgrade", 2, "--from", node.height() + 20)
-
-    def upgraded() -> bool:
-        net.hurry()
-        return bool(node.status()["protocolVersion"] == 2)
-
-    wait("the upgrade", upgraded)
     net.stop("node0")

@@ -11,7 +11,9 @@ import Testing
     let found: Program.Result = Program.runTool(["-C", folder, "find", ".", "-mindepth", "2", "-type", "f"])
     let files: [Substring] = found.output.split(separator: "\n").map { $0.dropFirst("./".count) }
     // A line has 64 digits and two spaces before the name.
-    let listed: [Substring] = Package.text("Tests/Compatibility/Recorded/SHA256SUMS").split(separator: "\n").map { $0.dropFirst(66) }
+    let listed: [Substring] = Package.text("Tests/Compatibility/Recorded/SHA256SUMS").split(separator: "\n").map {
+      $0.dropFirst(66)
+    }
     #expect(!files.isEmpty && files.sorted() == listed.sorted())
   }
 }

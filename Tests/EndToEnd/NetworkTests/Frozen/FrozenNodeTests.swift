@@ -41,27 +41,61 @@ extension NetworkTests {
       try network.expectNewCertificates()
     }
 
+    /// The anchor has a batch that waits for its verdict, and the other network a ceremony that waits for a validator.
+    @Test(arguments: FrozenRelease.versionsFrom2) func theNewerNetworksGoOnAndReplay(version: ProtocolVersion) throws {
+      let release: FrozenRelease = try FrozenRelease(version)
+      for frozen in [release.anchor, release.upgraded, release.peer, release.shard] {
+        let network: RevivedNetwork = try RevivedNetwork(frozen)
+        defer { network.stop() }
+        try network.start(frozen.nodes)
+        try network.startFresh("fresh", identity: ("keys/frank.key", ""))
+        try expectReplay(by: "fresh", of: network)
+        // The shard's validator has no money to make a block with.
+        if frozen.directory != release.shard.directory { try network.expectNewCertificates() }
+        guard frozen.directory == release.anchor.directory else { continue }
+        try expectAnswers("live", of: network)
+        try expectMetrics(of: network)
+      }
+    }
+
+    @Test(arguments: FrozenRelease.versionsFrom2) func aLockedBatchOpens(version: ProtocolVersion) throws {
+      let frozen: FrozenNetwork = try FrozenRelease(version).committee
+      let network: RevivedNetwork = try RevivedNetwork(frozen)
+      defer { network.stop() }
+      try network.start(frozen.nodes)
+      try network.expectNewCertificates()
+      func receipt(_ name: String) -> JSON {
+        network.api("node0").get("/v1/transactions/" + frozen.recorded[name].text).json
+      }
+      #expect(receipt("envelope")["sealed"]["state"].text == "opened", network.logs)
+      #expect(receipt("envelope")["orders"][0]["state"].text == "open")
+      #expect(receipt("held")["height"].integer == receipt("envelope")["sealed"]["openedHeight"].integer)
+      // The chain has elected blocks, and a replacement of its group key.
+      try network.startFresh("fresh", identity: ("keys/frank.key", ""))
+      try expectReplay(by: "fresh", of: network)
+    }
+
     /// A validator without a quorum stays at its recorded state, so it has to answer what the release answered.
     @Test(arguments: FrozenRelease.versions) func everyAnswerKeepsItsKeys(version: ProtocolVersion) throws {
+      let release: FrozenRelease = try FrozenRelease(version)
+      let topics: String = "blocks,trades,books,orders,marks,settlements,margin,liquidations"
+      let streams: [(FrozenNetwork, String)] =
+        version == 1
+        ? [(release.market, topics)]
+        : [(release.market, topics + ",sealing"), (release.anchor, "blocks,interchain,private")]
+      for (frozen, topics) in streams {
+        let network: RevivedNetwork = try RevivedNetwork(frozen)
+        defer { network.stop() }
+        try network.start(["node0"])
+        try expectAnswers("state", of: network)
+        try expectEvents(topics, of: network)
+      }
+    }
+
+    @Test(arguments: FrozenRelease.versionsFrom2) func theAccountHistoryIsKept(version: ProtocolVersion) throws {
       let network: RevivedNetwork = try RevivedNetwork(FrozenRelease(version).market)
       defer { network.stop() }
-      try network.start(["node0"])
-      try expectAnswers("state", of: network)
-      let events: JSON = network.frozen.json("answers/stream.json")
-      let topics: String = "blocks,trades,books,orders,marks,settlements,margin,liquidations"
-      let socket: Socket = try #require(Socket(unix: network.api("node0").socket))
-      socket.send("GET /v1/stream?topics=\(topics)&from=1 HTTP/1.0\r\n\r\n")
-      let end: Data = Data("id: \(network.frozen.head(of: "node0").height)".utf8)
-      let stream: [UInt8] = socket.receive(seconds: 60) { Data($0.suffix(70_000)).range(of: end) != nil }.bytes
-      let lines: [String] = stream.split(separator: 0x0a).map { String(decoding: $0, as: UTF8.self) }
-      #expect(!events.keys.isEmpty)
-      for name in events.keys {
-        // The last one of each name was recorded; the very last line may be cut off.
-        let data: JSON? = lines.indices.filter { lines[$0] == "event: " + name }.suffix(2).compactMap { place in
-          lines[place...].first { $0.hasPrefix("data: ") }.flatMap { JSON.parse(String($0.dropFirst(6))) }
-        }.last
-        #expect(keyPaths(events[name]).subtracting(keyPaths(data ?? .null)) == [], "\(name)")
-      }
+      try expectHistory(of: "node0", in: network)
     }
 
     @Test(arguments: FrozenRelease.versions) func doctorFindsNothing(version: ProtocolVersion) throws {
@@ -122,16 +156,29 @@ extension NetworkTests {
     }
 
     @Test(arguments: FrozenRelease.versions) func proofsVerify(version: ProtocolVersion) throws {
-      let frozen: FrozenNetwork = try FrozenRelease(version).market
-      let proofs: [String] = try frozen.names(in: "proofs").map { frozen.path("proofs/" + $0) }
-      try #require(!proofs.isEmpty)
-      let otherKey: [String] = frozen.trust.dropLast() + [frozen.release.custodian.recorded["groupKey"].text]
-      for proof in proofs {
-        try frozen.ask(["verify", proof] + frozen.trust)
-        #expect(Program.run(["verify", proof] + otherKey).code == 1, "\(proof)")
+      let release: FrozenRelease = try FrozenRelease(version)
+      for frozen in [release.market] + (version >= 2 ? [release.anchor, release.committee] : []) {
+        let proofs: [String] = try frozen.names(in: "proofs").map { frozen.path("proofs/" + $0) }
+        try #require(!proofs.isEmpty)
+        let otherKey: [String] = frozen.trust.dropLast() + [release.custodian.recorded["groupKey"].text]
+        for proof in proofs {
+          try frozen.ask(["verify", proof] + frozen.trust)
+          #expect(Program.run(["verify", proof] + otherKey).code == 1, "\(proof)")
+        }
       }
-      let byVotes: [String] = ["--chain", frozen.recorded["chain"].text, "--genesis", frozen.path("genesis.json")]
-      try frozen.ask(["verify", frozen.path("proofs/votes.json")] + byVotes)
+      let market: FrozenNetwork = release.market
+      let byVotes: [String] = ["--chain", market.recorded["chain"].text, "--genesis", market.path("genesis.json")]
+      try market.ask(["verify", market.path("proofs/votes.json")] + byVotes)
+    }
+
+    /// One pin is from before the group key was replaced, and the other has followed the succession.
+    @Test(arguments: FrozenRelease.versionsFrom2) func aTrustFileNamesItsKey(version: ProtocolVersion) throws {
+      let frozen: FrozenNetwork = try FrozenRelease(version).committee
+      let (old, new) = (frozen.path("old-certificate.json"), frozen.path("proofs/certificate.json"))
+      for (pin, valid, invalid) in [("old-pin.json", old, new), ("pin.json", new, old)] {
+        try frozen.ask(["verify", valid, "--trust", frozen.path(pin)])
+        #expect(Program.run(["verify", invalid, "--trust", frozen.path(pin)]).code == 1, "\(pin)")
+      }
     }
 
     // MARK: Steps
@@ -165,9 +212,50 @@ extension NetworkTests {
         let today: JSON =
           command.isEmpty
           ? api.get(answer["path"].text).json : try network.frozen.ask(command + ["--socket", api.socket])
-        let missing: Set<String> = keyPaths(answer["document"]).subtracting(keyPaths(today))
+        // A node has these only after minutes of probes, and while it has been given prices.
+        let missing: Set<String> = keyPaths(answer["document"]).subtracting(keyPaths(today)).filter {
+          name != "live" || !($0.hasPrefix(".predictionError.") || $0.hasPrefix(".underlyings[].expiries[]"))
+        }
         #expect(missing.sorted() == [], "\(answer["path"].text) \(command)")
       }
+    }
+
+    private func expectEvents(_ topics: String, of network: RevivedNetwork) throws {
+      let events: JSON = network.frozen.json("answers/stream.json")
+      let socket: Socket = try #require(Socket(unix: network.api("node0").socket))
+      socket.send("GET /v1/stream?topics=\(topics)&from=1 HTTP/1.0\r\n\r\n")
+      let end: Data = Data("id: \(network.frozen.head(of: "node0").height)".utf8)
+      let stream: [UInt8] = socket.receive(seconds: 60) { Data($0.suffix(70_000)).range(of: end) != nil }.bytes
+      let lines: [String] = stream.split(separator: 0x0a).map { String(decoding: $0, as: UTF8.self) }
+      #expect(!events.keys.isEmpty)
+      for name in events.keys {
+        // The last one of each name was recorded; the very last line may be cut off.
+        let data: JSON? = lines.indices.filter { lines[$0] == "event: " + name }.suffix(2).compactMap { place in
+          lines[place...].first { $0.hasPrefix("data: ") }.flatMap { JSON.parse(String($0.dropFirst(6))) }
+        }.last
+        #expect(keyPaths(events[name]).subtracting(keyPaths(data ?? .null)) == [], "\(name)")
+      }
+    }
+
+    /// The node runs alone, so its state stays.
+    private func expectHistory(of node: String, in network: RevivedNetwork) throws {
+      network.stop()
+      try network.start([node])
+      let answers: [JSON] = network.frozen.json("answers/history-\(node).json").list
+      try #require(answers.first?["document"]["orders"].list.isEmpty == false)
+      for answer in answers {
+        let path: String = answer["path"].text
+        try #require(Moment.wait(30) { network.api(node).get(path).status == 200 }, network.logs)
+        let today: JSON = network.api(node).get(path).json
+        #expect(isKept(answer["document"], in: today), "\(node) \(path): \(today)")
+      }
+    }
+
+    /// Whether every recorded value is still there. Keys may have been added.
+    private func isKept(_ recorded: JSON, in today: JSON) -> Bool {
+      if !recorded.keys.isEmpty { return recorded.keys.allSatisfy { isKept(recorded[$0], in: today[$0]) } }
+      if recorded.list.isEmpty { return recorded == today }
+      return recorded.list.count == today.list.count && zip(recorded.list, today.list).allSatisfy(isKept)
     }
 
     private func expectMetrics(of network: RevivedNetwork) throws {

@@ -10,6 +10,9 @@ final class FrozenRelease: Sendable {
     $0 == 1 || FileManager.default.fileExists(atPath: Package.path("Tests/Compatibility/Recorded/release-\($0)"))
   }
 
+  /// Those that have `upgraded`, `committee` and `anchor`.
+  static let versionsFrom2: [ProtocolVersion] = versions.filter { $0 >= 2 }
+
   private let folder: TemporaryFolder
 
   init(_ version: ProtocolVersion) throws {
@@ -27,6 +30,15 @@ final class FrozenRelease: Sendable {
   var custodian: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("custodian")) }
   /// One validator that went on from the exported state of `custodian`.
   var resumed: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("resumed")) }
+  /// Four validators that began at version 1, in the first ceremony of their coin.
+  var upgraded: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("upgraded")) }
+  /// Four validators and an observer, with a replaced group key and a locked batch of sealed orders.
+  var committee: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("committee")) }
+  /// Two validators, with swaps, a link, shards and private books.
+  var anchor: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("anchor")) }
+  /// One validator each: the other end of the anchor's link, and its open shard.
+  var peer: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("peer")) }
+  var shard: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("shard")) }
 }
 
 struct FrozenNetwork: Sendable {

@@ -20,22 +20,29 @@ import Wire
   @Test(arguments: FrozenFiles.versions) func everyActionWasExecuted(version: ProtocolVersion) throws {
     let rules: ProtocolRules = ProtocolRules(version: version)
     var executed: Set<UInt8> = []
-    for name in ["market", "custodian"] {
-      let network: FrozenFiles = try FrozenFiles(name, of: version)
+    for network in try FrozenFiles.all(of: version) where !["claimed", "resumed"].contains(network.name) {
       let chain: Digest = try network.genesis().chain
+      // A sealed or held transaction gets its receipt in a later block.
+      var (tags, accepted): ([Digest: [UInt8]], Set<Digest>) = ([:], [])
       try forEachBlock(of: network) { stored, _ in
         let outcomes: [TransactionOutcome] = try stored.receipts.map { try recode($0, rules) }
-        let accepted: Set<Digest> = Set(outcomes.filter { $0.rejection == nil && $0.errors.isEmpty }.map(\.hash))
+        accepted.formUnion(outcomes.filter { $0.rejection == nil && $0.errors.isEmpty }.map(\.hash))
         let block: FinalBlock = try #require(FinalBlock(stored))
         #expect(block.proposal.wireBytes == stored.proposal && block.batches.map(\.wireBytes) == stored.batches)
         let _: Certificates = try recode(stored.certificates, rules)
-        for bytes in block.batches.flatMap(\.transactions) where !KeyMessageEnvelope.isOne(bytes) {
+        for bytes in block.batches.flatMap(\.transactions) {
+          if KeyMessageEnvelope.isOne(bytes) || ProbeMarker.isOne(bytes, under: rules) { continue }
+          if BundleEntry.isOne(bytes, under: rules) {
+            let _: BundleEntry = try recode(bytes, rules)
+            continue
+          }
           let transaction: Transaction = try recode(bytes, rules)
           let input: TransactionInput = TransactionCheck.run(bytes, chain: chain, scheme: .ed25519, rules: rules)
           #expect(input.signatureValid)
-          if accepted.contains(input.hash) { executed.formUnion(transaction.actions.map { $0.wireBytes[0] }) }
+          tags[input.hash] = transaction.actions.map { $0.wireBytes[0] }
         }
       }
+      executed.formUnion(accepted.flatMap { tags[$0] ?? [] })
     }
     #expect(executed.sorted() == ActionTag.allCases.filter { rules.includes($0.since) }.map(\.rawValue).sorted())
   }
@@ -44,11 +51,10 @@ import Wire
     let rules: ProtocolRules = ProtocolRules(version: version)
     var known: Set<UInt8> = []
     var filled: Set<UInt8> = []
-    for name in ["market", "custodian", "resumed", "claimed"] {
-      let network: FrozenFiles = try FrozenFiles(name, of: version)
+    for network in try FrozenFiles.all(of: version) {
       for (node, head) in try network.recorded().nodes {
         let census: Census = try network.withLedger(of: node) { try open($0, of: network, under: rules) }
-        #expect(census.tree.root.hex == head.stateRoot, "\(name) \(node)")
+        #expect(census.tree.root.hex == head.stateRoot, "\(network.name) \(node)")
         known.formUnion(census.known)
         filled.formUnion(census.filled)
       }
@@ -78,9 +84,7 @@ import Wire
     #expect(seen.count == 4 && seen.values.allSatisfy { $0 > 0 }, "\(seen)")
     #expect(seen["volatility auctions", default: 0] >= seen["auctions with a trade", default: 0] + 2, "\(seen)")
     #expect(timesToExpiry.contains { (0..<Limits.settlementWindow).contains($0) })
-    let state: LedgerState = try network.withLedger(of: "node0") {
-      try LedgerState(of: $0, genesis: network.genesis(), scheme: .ed25519)
-    }
+    let state: LedgerState = try network.state()
     var delays: Set<Bool> = []
     state.clearing.tables.withdrawals.forEach { _, _, record in delays.insert(record.payableFrom > record.requested) }
     #expect(delays == [false, true])
@@ -96,6 +100,10 @@ import Wire
       } else {
         let message: PeerMessage = try recode(bytes, rules)
         #expect(rules.includes(message.minimumVersion))
+        if case .splitCheckpoint(let offered) = message {
+          let checkpoint: Checkpoint = try recode(offered, rules)
+          #expect(!checkpoint.manifest.splits.isEmpty && checkpoint.manifest.root == checkpoint.votes.stateRoot)
+        }
       }
     }
     let kinds: [[UInt8]] = messageKinds(under: rules) + LifeMessage.kinds.map { [$0] }
@@ -110,12 +118,13 @@ import Wire
   }
 
   @Test(arguments: FrozenFiles.versions) func everyJournalIsWhatItWas(version: ProtocolVersion) throws {
-    let network: FrozenFiles = try FrozenFiles("market", of: version)
-    for node in try network.withLedger(of: "node0", { try validators(in: $0, of: network) }) {
-      let journal: JournalContents = try Journal.examine(
-        image: network.bytes(node.name + "/ledger/journal"), owner: Digest(words: node.key.words))
-      #expect(!journal.records.isEmpty, "\(node.name): \(journal.condition)")
-      for bytes in journal.records { let _: JournalRecord = try recode(bytes, ProtocolRules(version: version)) }
+    for network in try FrozenFiles.all(of: version) where ["market", "committee"].contains(network.name) {
+      for node in try network.state().clearing.validators {
+        let journal: JournalContents = try Journal.examine(
+          image: network.bytes(node.name + "/ledger/journal"), owner: Digest(words: node.key.words))
+        #expect(!journal.records.isEmpty, "\(network.name) \(node.name): \(journal.condition)")
+        for bytes in journal.records { let _: JournalRecord = try recode(bytes, ProtocolRules(version: version)) }
+      }
     }
   }
 
@@ -141,10 +150,6 @@ import Wire
     let value: Value = try WireReader.decode(Value.self, from: bytes, rules: rules)
     try #require(value.wireBytes == bytes, "\(Value.self) has other bytes today")
     return value
-  }
-
-  private func validators(in store: LMDBStore, of network: FrozenFiles) throws -> [Validator] {
-    try LedgerState(of: store, genesis: network.genesis(), scheme: .ed25519).clearing.validators
   }
 
   private func forEachBlock(of network: FrozenFiles, _ body: (StoredBlock, [Event]) throws -> Void) throws {

@@ -1,4 +1,4 @@
-// The files of one network that a released executable recorded, unpacked into a temporary folder (docs/spec/fixtures.md).
+// The files of a network that a released executable recorded, unpacked into a temporary folder (docs/spec/fixtures.md).
 
 import APIModel
 import Execution
@@ -7,6 +7,7 @@ import Ledger
 import Platform
 import Primitives
 import Replica
+import Sodium
 import Storage
 import TestSupport
 import Testing
@@ -36,26 +37,43 @@ final class FrozenFiles {
     $0 == 1 || FileAccess.exists("\(recordings)/release-\($0)")
   }
 
-  private let folder: TemporaryDirectory = TemporaryDirectory()
-  private let network: String
+  let name: String
+  private let folder: TemporaryDirectory
 
-  init(_ network: String, of version: ProtocolVersion) throws {
-    self.network = network
-    let tar: Process = Process()
+  private init(_ name: String, in folder: TemporaryDirectory) {
+    self.name = name
+    self.folder = folder
+  }
+
+  convenience init(_ name: String, of version: ProtocolVersion) throws {
+    self.init(name, in: try Self.unpack([name], of: version))
+  }
+
+  static func all(of version: ProtocolVersion) throws -> [FrozenFiles] {
+    let folder = try unpack([], of: version)
+    return FileAccess.names(in: folder.path).sorted().map { FrozenFiles($0, in: folder) }
+  }
+
+  private static func unpack(_ names: [String], of version: ProtocolVersion) throws -> TemporaryDirectory {
+    let (folder, tar) = (TemporaryDirectory(), Process())
     tar.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    tar.arguments = [
-      "tar", "-xJf", "\(Self.recordings)/release-\(version)/networks.tar.xz", "-C", folder.path, network,
-    ]
+    tar.arguments = ["tar", "-xJf", "\(recordings)/release-\(version)/networks.tar.xz", "-C", folder.path] + names
     try tar.run()
     tar.waitUntilExit()
     try #require(tar.terminationStatus == 0, "unpacking needs tar and xz")
+    return folder
   }
 
-  func path(_ name: String) -> String { "\(folder.path)/\(network)/\(name)" }
+  func path(_ name: String) -> String { "\(folder.path)/\(self.name)/\(name)" }
   func bytes(_ name: String) throws -> [UInt8] { try FileAccess.read(path(name), limit: 64 << 20) }
   func genesis() throws -> Genesis { try GenesisFile.read(path("genesis.json")) }
   func recorded() throws -> Recorded { try JSONDecoder().decode(Recorded.self, from: Data(bytes("recorded.json"))) }
   func messages() throws -> Messages { try JSONDecoder().decode(Messages.self, from: Data(bytes("messages.json"))) }
+
+  /// The state at the end of node0's ledger.
+  func state() throws -> LedgerState {
+    try withLedger(of: "node0") { try LedgerState(of: $0, genesis: genesis(), scheme: .ed25519) }
+  }
 
   func withLedger<Value>(of node: String, _ body: (LMDBStore) throws -> Value) throws -> Value {
     let store: LMDBStore = try LMDBStore(path: path(node + "/ledger/state"), chain: genesis().chain, opening: .existing)
