@@ -2,7 +2,7 @@
 //
 //   NOVATION_MEASURE=1 deploy/dev/test.sh --no-parallel --filter PredictionMeasurements
 
-import DevTools
+import Benchmarks
 import Foundation
 import Glibc
 import Primitives
