@@ -7,7 +7,7 @@ deploy/dev/dependencies.sh
 products=(--product novation)
 [ "${1:-}" != --with-tests ] || products=(--build-tests)
 say "building novation ($(swift --version 2>/dev/null | sed -n 's/^Swift version \([^ ]*\).*/Swift \1/p'))"
-deploy/dev/compile.sh build "${swift_flags[@]}" "${products[@]}"
+deploy/dev/compile.sh "${swift_flags[@]}" "${products[@]}"
 
 built=.build/release/novation
 # The bugs that tests compile in on purpose (Mutant.swift) have one variable.

@@ -48,8 +48,8 @@ books() {
 
 mutants() {
   say "mutants, up to ${1:-300} seeds each from ${2:-1} on"
-  NOVATION_MUTANTS=1 NOVATION_CAMPAIGN="${1:-300}" NOVATION_SEED="${2:-1}" deploy/dev/compile.sh test \
-    --package-path "$(side_package mutants)" "${swift_flags[@]}" --disable-testable-imports --filter MutantTests
+  NOVATION_MUTANTS=1 NOVATION_CAMPAIGN="${1:-300}" NOVATION_SEED="${2:-1}" swift test --scratch-path .build/mutants/campaign \
+    "${swift_flags[@]}" --disable-testable-imports --filter MutantTests
 }
 
 crash() {

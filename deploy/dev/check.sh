@@ -13,6 +13,6 @@ for name in "${areas[@]}"; do [ "${name,,}" != "$(tr '[:upper:]' '[:lower:]' <<<
 deploy/dev/dependencies.sh
 package=$(side_package check)
 say "building $area"
-NOVATION_AREA=$area deploy/dev/compile.sh build --package-path "$package" --build-tests
+NOVATION_AREA=$area deploy/dev/compile.sh --package-path "$package" --build-tests
 say "testing $area"
 deploy/dev/run-tests.py "$package/.build/debug/novationPackageTests.xctest" "${@:2}"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs `swift build` or `swift test` the way that all our builds do, so that they share their object files:
-#   deploy/dev/compile.sh build -c release --product novation
+# Runs `swift build` the way that all our builds do, so that they share their object files:
+#   deploy/dev/compile.sh -c release --product novation
 # Plain `swift build` gives the same program, more slowly.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -16,7 +16,7 @@ link ../../../deploy/dev/compilers/swift-frontend "$NOVATION_TOOLCHAIN/bin/swift
 
 export CC=${CC:-$PWD/deploy/dev/compilers/clang}
 # The compilers allocate gigabytes, and spend less time on it with huge pages and larger thread caches.
-[ "$1" != build ] || export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000}
+export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000}
 # Our own modules keep their line tables; see Package.swift.
-exec swift "$1" -debug-info-format none --disable-index-store \
-  -Xswiftc -driver-use-frontend-path -Xswiftc "$NOVATION_TOOLCHAIN/bin/swift-frontend" "${@:2}"
+exec swift build -debug-info-format none \
+  -Xswiftc -driver-use-frontend-path -Xswiftc "$NOVATION_TOOLCHAIN/bin/swift-frontend" "$@"

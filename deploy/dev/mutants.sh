@@ -5,7 +5,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 package=$(side_package mutants)
-build=(env NOVATION_MUTANTS=1 deploy/dev/compile.sh build --package-path "$package" "${swift_flags[@]}" --build-tests)
+build=(env NOVATION_MUTANTS=1 deploy/dev/compile.sh --package-path "$package" "${swift_flags[@]}" --build-tests)
 if [ "${1:-}" = --build ]; then
   # Where the kernel shares the processors between sessions, `nice` counts only within one.
   { echo 19 >/proc/self/autogroup; } 2>/dev/null || true
