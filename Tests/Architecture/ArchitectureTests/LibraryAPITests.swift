@@ -5,7 +5,7 @@ import Testing
 /// What the library products declare is a promise to other packages: docs/client-libraries.md.
 @Suite struct LibraryAPITests {
   private static let modules = ["NovationTypes", "NovationClient", "NovationVerifier"]
-  private static let listing = "Tests/Architecture/ArchitectureTests/library-api.txt"
+  private static let listing = "Tests/Architecture/library-api.txt"
 
   @Test func thePublicAPIIsTheListedOne() throws {
     let declared = Self.modules.flatMap { module in
