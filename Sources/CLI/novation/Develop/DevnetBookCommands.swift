@@ -17,7 +17,7 @@ extension DevnetCommand {
 
   struct Trade: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Make random off-chain trades between a private book's member and its clients.",
+      commandName: "trade", abstract: "Make random off-chain trades between a private book's member and its clients.",
       discussion: """
         Each trade is for 0.01 to 0.1 contracts at the mark, and is offered, signed and recorded in the parties' \
         wallets. Their keys must be in the devnet's keys directory. `novation private prove` then commits the net.
@@ -47,6 +47,7 @@ extension DevnetCommand {
 
   struct Overdraw: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "overdraw",
       abstract: "Submit a private book's batch in which one seat is 0.000001 USD short of margin.",
       discussion: """
         The member and the seat's client sign a withdrawal of one unit more than the seat can spare, and the member \

@@ -37,7 +37,7 @@ struct DevnetCommand: AsyncParsableCommand {
     enum TuningMode: String, WordArgument { case heuristic, learned }
 
     static let configuration = CommandConfiguration(
-      abstract: "Create and start a network, or start a stopped one.",
+      commandName: "up", abstract: "Create and start a network, or start a stopped one.",
       discussion: """
         Without --detach, the command stays in the foreground, shows the nodes and stops them on ^C. The \
         validators, clock, seed and instruments are fixed when the network is created.
@@ -234,7 +234,7 @@ struct DevnetCommand: AsyncParsableCommand {
   }
 
   struct Down: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Stop a network and keep its data.")
+    static let configuration = CommandConfiguration(commandName: "down", abstract: "Stop a network and keep its data.")
     @OptionGroup var directory: Directory
 
     func run() async throws {
@@ -245,7 +245,7 @@ struct DevnetCommand: AsyncParsableCommand {
 
   struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show the status of a network's nodes.",
+      commandName: "status", abstract: "Show the status of a network's nodes.",
       discussion: "Fails if two nodes have different state roots at one height.")
     @OptionGroup var directory: Directory
     @Flag(help: "Print one JSON document.") var json = false
@@ -265,7 +265,7 @@ struct DevnetCommand: AsyncParsableCommand {
 
   struct Restart: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Restart one node, or start it if it is stopped.",
+      commandName: "restart", abstract: "Restart one node, or start it if it is stopped.",
       discussion: "Returns once the node is serving and has caught up with the running nodes.")
     @OptionGroup var directory: Directory
     @Option(help: "Number of the node, from 0, or its name: node0, observer0.") var node: String

@@ -9,7 +9,7 @@ import Primitives
 extension DevnetCommand {
   struct Forge: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Make all validators of a devnet's shard sign a checkpoint that mints money.",
+      commandName: "forge", abstract: "Make all validators of a devnet's shard sign a checkpoint that mints money.",
       discussion: """
         Stops the shard's signers, alters the next checkpoint, signs it with their keys and returns once the anchor \
         has posted it. The watcher should then challenge it, which closes the shard for good.

@@ -23,7 +23,8 @@ struct LinkCommand: AsyncParsableCommand {
     ])
 
   struct List: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(abstract: "List this network's links.")
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "list", abstract: "List this network's links.")
     @OptionGroup var query: QueryOptions
 
     func run() async throws { query.print(try await query.read(RequestPath("links")), LinkView.list) }
@@ -31,7 +32,7 @@ struct LinkCommand: AsyncParsableCommand {
 
   struct Show: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Show a link's peer, limits, fees, unsettled packets and parcels.")
+      commandName: "show", abstract: "Show a link's peer, limits, fees, unsettled packets and parcels.")
     @OptionGroup var link: LinkArgument
     @Option(help: "Show only the packets and parcels of this account.") var account: String?
     @OptionGroup var query: QueryOptions
@@ -45,7 +46,7 @@ struct LinkCommand: AsyncParsableCommand {
 
   struct Identity: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Print a network's chain ID and group key, as --peer takes them.",
+      commandName: "identity", abstract: "Print a network's chain ID and group key, as --peer takes them.",
       discussion: "This is the node's word. Ask a node that you trust, or compare the answers of several validators.")
     @OptionGroup var socket: SocketOption
     @OptionGroup var timeout: TimeoutOption

@@ -10,7 +10,7 @@ import Primitives
 extension LinkCommand {
   struct Accept: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Authorise one arrival of positions over a link.",
+      commandName: "accept", abstract: "Authorise one arrival of positions over a link.",
       discussion: """
         Run it on the receiving network, before the sender's `novation link send`. Cash alone needs no \
         authorisation. Without --position, this cancels the authorisation for that link and sender.
@@ -73,7 +73,7 @@ extension LinkCommand {
 
   struct Collect: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Empty a settled packet's parcel into your account.",
+      commandName: "collect", abstract: "Empty a settled packet's parcel into your account.",
       discussion: """
         That happens by itself at settlement, unless your account lacks the margin or prices are stale. \
         `novation link show` lists the parcels that wait. With --subaccount, any of your accounts can take one.
@@ -106,7 +106,7 @@ extension LinkCommand {
 
   struct Concede: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Give up an unsettled packet's cash or positions, for good.",
+      commandName: "concede", abstract: "Give up an unsettled packet's cash or positions, for good.",
       discussion: """
         For a link whose peer will never answer. The sponsor concedes a packet that did not arrive, which returns \
         it to its sender. The sender concedes one that did, which gives it to the sponsor. A later answer changes \

@@ -98,7 +98,7 @@ extension LinkCommand {
 
   struct Rekey: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Prove to a link that the peer has replaced its group key.",
+      commandName: "rekey", abstract: "Prove to a link that the peer has replaced its group key.",
       discussion: """
         A running relayer does this by itself. The link's allowances on this network fall to zero, until its sponsor \
         confirms the new key with `novation link limit --peer`.
@@ -134,6 +134,7 @@ extension LinkCommand {
 
   struct Conflict: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "conflict",
       abstract: "Stop a link for good, by proving that the peer certified two blocks at one height.",
       discussion: "Each file is the output of `novation query certificate HEIGHT --json` from a node of the peer.")
     @OptionGroup var link: LinkArgument

@@ -10,7 +10,7 @@ import Primitives
 extension LinkCommand {
   struct Send: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Send cash or positions over a link, and wait for the peer's answer.",
+      commandName: "send", abstract: "Send cash or positions over a link, and wait for the peer's answer.",
       discussion: """
         Everything arrives, or everything returns. Positions travel in a parcel, whose equity must be 125 % of its \
         initial margin, and their recipient must first run `novation link accept` on the other network. Exits with 1 \
@@ -147,7 +147,7 @@ extension LinkCommand {
 
   struct Wait: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Show or wait for the outcome of an earlier `link send`.",
+      commandName: "wait", abstract: "Show or wait for the outcome of an earlier `link send`.",
       discussion: "Exits with 0 if the peer accepted the packet, 1 if it refused it, and 4 if it is still in transit.")
     @Argument(help: "Hash of the transaction that sent the packet.") var transaction: String
     @OptionGroup var socket: SocketOption

@@ -38,7 +38,7 @@ struct LinkTermsOptions: ParsableArguments {
 extension LinkCommand {
   struct Open: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Open your side of a link, as its sponsor.",
+      commandName: "open", abstract: "Open your side of a link, as its sponsor.",
       discussion: """
         Run it on both networks, each time naming the other. Both must print the same link ID. The link account \
         pays what arrives here, so fund it. Your main account pays the opening fee of at least 1,000 USD, which is \
@@ -101,7 +101,7 @@ extension LinkCommand {
 
   struct Limit: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Change a link's allowances or fee on this network, as its sponsor.",
+      commandName: "limit", abstract: "Change a link's allowances or fee on this network, as its sponsor.",
       discussion: """
         A lower allowance and a new fee apply at once, and a higher allowance after a day. What you leave out \
         stays, including a pending raise. `--allowance 0` halts the link.

@@ -6,12 +6,12 @@ import Clearing
 extension ValidatorCommand {
   struct Bond: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Manage a validator's bond, which is slashed for proven misbehaviour.",
+      commandName: "bond", abstract: "Manage a validator's bond, which is slashed for proven misbehaviour.",
       subcommands: [Post.self, Release.self])
 
     struct Post: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        abstract: "Post a bond from the key's own account.",
+        commandName: "post", abstract: "Post a bond from the key's own account.",
         discussion: "The bond is locked while the key belongs to a validator, and for the evidence window afterwards.")
       @Argument(help: "USD, at most 6 decimals.") var amount: MoneyArgument
       @OptionGroup var signing: SigningOptions
@@ -24,7 +24,8 @@ extension ValidatorCommand {
     }
 
     struct Release: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(abstract: "Release a bond after the evidence window has ended.")
+      static let configuration = CommandConfiguration(
+        commandName: "release", abstract: "Release a bond after the evidence window has ended.")
       @Argument(help: "USD, at most 6 decimals.") var amount: MoneyArgument
       @OptionGroup var signing: SigningOptions
 

@@ -18,7 +18,8 @@ struct GenesisCommand: ParsableCommand {
     subcommands: [Create.self, Add.self, Show.self, Check.self, GenesisResume.self])
 
   struct Create: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Create a genesis file with no validators.")
+    static let configuration = CommandConfiguration(
+      commandName: "create", abstract: "Create a genesis file with no validators.")
 
     @Argument(help: "File to write.") var file: String
     @Option(help: "Name of the network.") var name: String
@@ -82,7 +83,7 @@ struct GenesisCommand: ParsableCommand {
 
   struct Add: ParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Add a validator or a funded account.",
+      commandName: "add", abstract: "Add a validator or a funded account.",
       discussion: """
         For a validator, give --validator NAME --key PUBLICKEY --address HOST:PORT. The optional operator details \
         let `novation reliability` report how few operators could halt the network. For an account, give \
@@ -122,7 +123,8 @@ struct GenesisCommand: ParsableCommand {
   }
 
   struct Show: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show the contents of a genesis file.")
+    static let configuration = CommandConfiguration(
+      commandName: "show", abstract: "Show the contents of a genesis file.")
     @Argument(help: "Genesis file.") var file: String
     @Flag(help: "Print the file as one JSON document, in its canonical form.") var json = false
 
@@ -138,7 +140,7 @@ struct GenesisCommand: ParsableCommand {
 
   struct Check: ParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Validate a genesis file and print its chain ID.")
+      commandName: "check", abstract: "Validate a genesis file and print its chain ID.")
     @Argument(help: "Genesis file.") var file: String
     @Option(help: "Fail unless the chain ID equals this value.") var chain: String?
     @Flag(help: "Print one JSON document.") var json = false

@@ -13,6 +13,7 @@ struct OracleCommand: AsyncParsableCommand {
 
   struct Publish: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "publish",
       abstract: "Have a validator sign and publish prices read as JSON lines from standard input.",
       discussion: """
         Run a price feeder, in any language, next to each validator. It writes lines such as

@@ -9,7 +9,7 @@ import Primitives
 extension ValidatorCommand {
   struct Nominate: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Nominate a standby validator to replace one that fails.",
+      commandName: "nominate", abstract: "Nominate a standby validator to replace one that fails.",
       discussion: """
         Sign with a validator's identity key. The candidate becomes a standby once a quorum has submitted \
         identical nominations. Its node runs in the validator role and signals readiness with `novation validator \
@@ -38,7 +38,7 @@ extension ValidatorCommand {
 
   struct Dismiss: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Remove a standby validator.",
+      commandName: "dismiss", abstract: "Remove a standby validator.",
       discussion:
         "This needs a quorum of validators. Until a nomination is approved, its first nominator can remove it alone.")
     @Argument(help: "Public identity key (64 hexadecimal digits).") var publicKey: String
@@ -52,7 +52,7 @@ extension ValidatorCommand {
 
   struct Rejoin: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Signal that this standby node is ready to become a validator.",
+      commandName: "rejoin", abstract: "Signal that this standby node is ready to become a validator.",
       discussion: """
         Sign with the node's own identity key. Use this after being nominated, or after the cooldown that follows \
         automatic demotion or removal.

@@ -15,7 +15,7 @@ struct TuneCommand: AsyncParsableCommand {
 
   struct Status: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Show a node's settings in force, and the measurements behind them.")
+      commandName: "status", abstract: "Show a node's settings in force, and the measurements behind them.")
 
     @OptionGroup var socket: SocketOption
     @OptionGroup var timeout: TimeoutOption

@@ -181,7 +181,7 @@ struct AddressArgument: ExpressibleByArgument {
 extension ValidatorCommand {
   struct Propose: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Propose a validator set change, signed with a validator's identity key.",
+      commandName: "propose", abstract: "Propose a validator set change, signed with a validator's identity key.",
       discussion: """
           novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
           novation validator propose remove frankfurt1 --key identity.key --dry-run
@@ -190,7 +190,7 @@ extension ValidatorCommand {
 
     struct Add: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        abstract: "Add a validator.",
+        commandName: "add", abstract: "Add a validator.",
         discussion:
           """
           Start its node first, in the validator role. The node follows the chain until it joins, and must take \
@@ -214,7 +214,7 @@ extension ValidatorCommand {
     }
 
     struct Remove: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(abstract: "Remove a validator.")
+      static let configuration = CommandConfiguration(commandName: "remove", abstract: "Remove a validator.")
       @Argument(help: "Name, index or public key.") var validator: String
       @OptionGroup var options: ProposalOptions
 
@@ -240,7 +240,7 @@ extension ValidatorCommand {
     }
 
     struct Address: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(abstract: "Change a validator's address.")
+      static let configuration = CommandConfiguration(commandName: "address", abstract: "Change a validator's address.")
       @Argument(help: "Name, index or public key.") var validator: String
       @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
       @OptionGroup var options: ProposalOptions
@@ -254,7 +254,8 @@ extension ValidatorCommand {
     }
 
     struct Data: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(abstract: "Change a validator's operator details.")
+      static let configuration = CommandConfiguration(
+        commandName: "data", abstract: "Change a validator's operator details.")
       @Argument(help: "Name, index or public key.") var validator: String
       @OptionGroup var about: OperatorOptions
       @OptionGroup var options: ProposalOptions
@@ -269,7 +270,7 @@ extension ValidatorCommand {
 
     struct Upgrade: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        abstract: "Schedule a protocol upgrade at a block height.",
+        commandName: "upgrade", abstract: "Schedule a protocol upgrade at a block height.",
         discussion: """
           Every node must run a release that supports the new version by that height; `novation validator list` \
           shows which do. The upgrade must be approved while at least half of the blocks from proposal to \
@@ -288,7 +289,7 @@ extension ValidatorCommand {
 
     struct Parameter: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        abstract: "Change a network parameter.",
+        commandName: "parameter", abstract: "Change a network parameter.",
         discussion: """
           The new value applies from the block after a quorum has approved it. `novation query parameters` lists the \
           parameters with their values and ranges.
@@ -326,7 +327,7 @@ extension ValidatorCommand {
   }
 
   struct Approve: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Approve a proposed change.")
+    static let configuration = CommandConfiguration(commandName: "approve", abstract: "Approve a proposed change.")
     @Argument(help: "Change number.") var change: UInt64
     @OptionGroup var signing: SigningOptions
 
@@ -338,7 +339,7 @@ extension ValidatorCommand {
 
   struct Withdraw: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Withdraw a change that this validator has proposed.",
+      commandName: "withdraw", abstract: "Withdraw a change that this validator has proposed.",
       discussion:
         """
         A change can be withdrawn until key resharing starts for it, and an upgrade until it activates. After \
@@ -352,7 +353,7 @@ extension ValidatorCommand {
 
   struct Retire: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Propose removing this validator from the set.",
+      commandName: "retire", abstract: "Propose removing this validator from the set.",
       discussion: "The node continues as an observer once the change takes effect.")
     @OptionGroup var options: ProposalOptions
 

@@ -19,7 +19,7 @@ struct ValidatorCommand: AsyncParsableCommand {
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "List validators with their states, addresses and keys.",
+      commandName: "list", abstract: "List validators with their states, addresses and keys.",
       discussion:
         """
         PROTOCOL is the newest version that each node advertises. A node that is too old halts before a \
@@ -34,6 +34,7 @@ struct ValidatorCommand: AsyncParsableCommand {
 
   struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "status",
       abstract: "Show quorums, the group key, validator health as seen by this node, and pending changes.",
       discussion: """
         VOTES counts votes in the certificates of recent blocks. A certificate contains only the votes that \

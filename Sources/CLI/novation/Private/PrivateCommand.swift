@@ -28,7 +28,8 @@ struct PrivateCommand: AsyncParsableCommand {
     ])
 
   struct List: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(abstract: "List the private books.")
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "list", abstract: "List the private books.")
     @OptionGroup var query: QueryOptions
 
     func run() async throws {
@@ -38,7 +39,7 @@ struct PrivateCommand: AsyncParsableCommand {
 
   struct Status: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Show a book's series, seats, totals and last batch.")
+      commandName: "status", abstract: "Show a book's series, seats, totals and last batch.")
     @OptionGroup var book: BookArgument
     @OptionGroup var query: QueryOptions
 

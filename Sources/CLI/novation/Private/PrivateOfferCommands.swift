@@ -63,7 +63,7 @@ extension PrivateCommand {
 
   struct Sign: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Check a member's offer, store its openings and sign it.",
+      commandName: "sign", abstract: "Check a member's offer, store its openings and sign it.",
       discussion: """
         It shows the trade and asks before signing. The offer must follow from your own last state and the trade shown. \
         Until its deadline the member may commit the signed state, or drop it; `novation private check` shows which. \
@@ -115,7 +115,7 @@ extension PrivateCommand {
 
   struct Record: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Store a client's signed offer or withdrawal for the next batch.",
+      commandName: "record", abstract: "Store a client's signed offer or withdrawal for the next batch.",
       discussion: """
         The seat's other open offers lapse. Recording a file again is safe.
 
@@ -147,7 +147,7 @@ extension PrivateCommand {
 
   struct Withdraw: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Write a signed request to pay cash out of your seat.",
+      commandName: "withdraw", abstract: "Write a signed request to pay cash out of your seat.",
       discussion: """
         The member records the file, and the next batch pays your account. Until then, a second request replaces the \
         first. If the member does nothing, use `novation private notice`.

@@ -13,7 +13,7 @@ import ZeroKnowledge
 extension PrivateCommand {
   struct Prove: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Prove every seat's margin and commit the recorded trades.",
+      commandName: "prove", abstract: "Prove every seat's margin and commit the recorded trades.",
       discussion: """
         It takes a sheet of prices, proves on all cores, submits the batch and waits for the outcome. The batch also \
         moves positions between your account and the pool, so that the pool holds what the clients hold. A book that \

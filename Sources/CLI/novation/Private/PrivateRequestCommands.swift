@@ -12,7 +12,7 @@ import ZeroKnowledge
 extension PrivateCommand {
   struct Create: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Create a book for a member.",
+      commandName: "create", abstract: "Create a book for a member.",
       discussion: """
         Choose a number that `novation private list` does not show. The book closes unless the member commits a batch \
         within every --silence, starting now.
@@ -64,7 +64,8 @@ extension PrivateCommand {
 
   struct Admit: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Give a client a seat.", discussion: "  novation private admit 0 --client alice --key bob")
+      commandName: "admit", abstract: "Give a client a seat.",
+      discussion: "  novation private admit 0 --client alice --key bob")
     @OptionGroup var book: BookArgument
     @Option(help: "The client: a key name or a main account's ID.") var client: String
     @OptionGroup var request: PrivateRequestOptions
@@ -87,7 +88,7 @@ extension PrivateCommand {
 
   struct Fund: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Add cash to the member's share of the pool.",
+      commandName: "fund", abstract: "Add cash to the member's share of the pool.",
       discussion: """
         After each batch, the share must cover the pool's initial margin and the book's reserve. Take cash back with \
         `novation private prove --withdraw`.
@@ -107,7 +108,7 @@ extension PrivateCommand {
 
   struct Hedge: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Move positions between the member's account and the pool.",
+      commandName: "hedge", abstract: "Move positions between the member's account and the pool.",
       discussion: """
         `novation private prove` does this with each batch, so that the pool holds what the clients hold.
 
@@ -129,7 +130,7 @@ extension PrivateCommand {
 
   struct Deposit: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Move cash from your account to your seat.",
+      commandName: "deposit", abstract: "Move cash from your account to your seat.",
       discussion: """
         The amount is public. It counts as margin from the next sheet.
 
@@ -150,7 +151,7 @@ extension PrivateCommand {
 
   struct Notice: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Demand that the member opens and pays your seat.",
+      commandName: "notice", abstract: "Demand that the member opens and pays your seat.",
       discussion: """
         Opening publishes your committed positions and closes them at the marks. If the member does not pay in time, \
         the book closes. A notice cannot be taken back.

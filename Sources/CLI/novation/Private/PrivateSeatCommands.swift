@@ -12,7 +12,7 @@ extension PrivateCommand {
   /// ZK-11.
   struct Check: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Check your seat's record against your openings, and show it.",
+      commandName: "check", abstract: "Check your seat's record against your openings, and show it.",
       discussion: """
         With --group-key or --trust, the record must be proven and at most a minute old. The wallet then discards the \
         states that a later committed one has replaced.
@@ -39,7 +39,7 @@ extension PrivateCommand {
   /// ZK-10.
   struct Open: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Remove a seat by publishing its committed positions.",
+      commandName: "open", abstract: "Remove a seat by publishing its committed positions.",
       discussion: """
         Use it for a seat that is short of margin or has given notice. Its positions pass to your share at the marks, \
         which must stay covered, and its uncommitted trades lapse. The next batch pays the client its equity.
@@ -68,7 +68,7 @@ extension PrivateCommand {
   /// ZK-14.
   struct Claim: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Claim a seat's equity from a closed book.",
+      commandName: "claim", abstract: "Claim a seat's equity from a closed book.",
       discussion: """
         It publishes the seat's committed positions. The money goes to the client's account once the pool is flat, and \
         every seat is claimed or the claim period is over. The member can claim for any seat.

@@ -19,7 +19,7 @@ struct ExportCommand: AsyncParsableCommand {
 
   struct Trades: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Export trades, one row per trade with both sides.")
+      commandName: "trades", abstract: "Export trades, one row per trade with both sides.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
       let columns = [
@@ -48,7 +48,8 @@ struct ExportCommand: AsyncParsableCommand {
   }
 
   struct Settlements: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Export the settlement of each position at expiry.")
+    static let configuration = CommandConfiguration(
+      commandName: "settlements", abstract: "Export the settlement of each position at expiry.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
       let columns = ["height", "time", "sequence", "instrument", "price", "account", "quantity", "amount"]
@@ -59,7 +60,8 @@ struct ExportCommand: AsyncParsableCommand {
   }
 
   struct Fees: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Export the fee for each side of each trade.")
+    static let configuration = CommandConfiguration(
+      commandName: "fees", abstract: "Export the fee for each side of each trade.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
       let columns = ["height", "time", "sequence", "trade", "instrument", "account", "role", "quantity", "fee"]
@@ -86,6 +88,7 @@ struct ExportCommand: AsyncParsableCommand {
 
   struct Statement: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "statement",
       abstract: "Export every change to an account's cash and positions, including realised P&L.",
       discussion: """
         The amount column is the cash received (negative if paid), excluding the fee; balance is the cash after \

@@ -10,7 +10,7 @@ import Primitives
 extension QueryCommand {
   struct Margin: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show an account's portfolio margin, or run a what-if scenario.",
+      commandName: "margin", abstract: "Show an account's portfolio margin, or run a what-if scenario.",
       discussion: """
         The --what-if file describes a scenario in JSON. Every part is optional, and they apply in this order: a \
         cash deposit, immediate trades (at the mark price if none is given), new resting orders, and market moves:
@@ -72,7 +72,7 @@ extension QueryCommand {
 
   struct Greeks: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show delta, gamma, vega and theta for an instrument or a portfolio.",
+      commandName: "greeks", abstract: "Show delta, gamma, vega and theta for an instrument or a portfolio.",
       discussion: """
         Greeks use the same pricing model and volatility surface as margin. vega is per 1.00 of volatility and \
         theta is per year; vegaPerPoint (0.01) and thetaPerDay are also given. An account's Greeks are summed \

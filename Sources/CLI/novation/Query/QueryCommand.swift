@@ -19,7 +19,7 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Account: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show an account's balances, positions, P&L, open orders and margin.")
+      commandName: "account", abstract: "Show an account's balances, positions, P&L, open orders and margin.")
     @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
     @OptionGroup var query: QueryOptions
     func run() async throws {
@@ -28,7 +28,8 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Position: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show an account's positions and unrealised P&L.")
+    static let configuration = CommandConfiguration(
+      commandName: "position", abstract: "Show an account's positions and unrealised P&L.")
     @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
     @Argument(help: "Show only this instrument.") var instrument: String?
     @Option(name: .customLong("instrument"), help: ArgumentHelp("The same, as an option.", valueName: "instrument"))
@@ -49,7 +50,8 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Order: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show an open order, or all those of an account.")
+    static let configuration = CommandConfiguration(
+      commandName: "order", abstract: "Show an open order, or all those of an account.")
     @Argument(help: "Order ID, key name or account ID.") var subject: String
     @Option(help: "Of an account's orders, show only those in this instrument.") var instrument: String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
@@ -75,7 +77,7 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Book: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show an instrument's order book.")
+    static let configuration = CommandConfiguration(commandName: "book", abstract: "Show an instrument's order book.")
     @OptionGroup var book: BookArguments
     @OptionGroup var query: QueryOptions
     func run() async throws { query.print(try await query.read(book.path), MarketView.book) }
@@ -83,7 +85,7 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Instrument: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show one instrument, or list those that pass the filters.")
+      commandName: "instrument", abstract: "Show one instrument, or list those that pass the filters.")
     @Argument(help: "Instrument, such as BTC-27MAR26-100000-C, or an underlying. (default: all)") var instrument:
       String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
@@ -111,7 +113,8 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Trade: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show an instrument's latest trades.")
+    static let configuration = CommandConfiguration(
+      commandName: "trade", abstract: "Show an instrument's latest trades.")
     @Argument(help: "Instrument, such as BTC-27MAR26-100000-C.") var instrument: String
     @OptionGroup var query: QueryOptions
     func run() async throws {
@@ -120,7 +123,7 @@ struct QueryCommand: AsyncParsableCommand {
   }
 
   struct Block: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show a block.")
+    static let configuration = CommandConfiguration(commandName: "block", abstract: "Show a block.")
     @Argument(help: "Height, or latest.") var height = HeightArgument.latest
     @OptionGroup var query: QueryOptions
     func run() async throws {
@@ -160,7 +163,7 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Validator: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show validators' keys, votes, key shares and latencies.")
+      commandName: "validator", abstract: "Show validators' keys, votes, key shares and latencies.")
     @Argument(help: "Name, index or public key. (default: all)") var validator: String?
     @OptionGroup var query: QueryOptions
     func run() async throws {
@@ -171,7 +174,7 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Liquidations: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show accounts in liquidation and the default waterfall's funds.")
+      commandName: "liquidations", abstract: "Show accounts in liquidation and the default waterfall's funds.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(try await query.read(RequestPath("liquidations")), MarketView.liquidations)
@@ -180,7 +183,7 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Withdrawal: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show one open withdrawal, or list all.",
+      commandName: "withdrawal", abstract: "Show one open withdrawal, or list all.",
       discussion:
         "With --proof --json, prints the proof that a custodian verifies before paying; see docs/api-and-proofs.md.")
     @Argument(help: "Withdrawal number. (default: all)") var number: UInt64?
@@ -202,13 +205,14 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct ListingRules: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show the rules that list new expiries and strikes.")
+      commandName: "listing-rules", abstract: "Show the rules that list new expiries and strikes.")
     @OptionGroup var query: QueryOptions
     func run() async throws { query.print(try await query.read(RequestPath("listing-rules")), MarketView.listingRules) }
   }
 
   struct Oracle: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show index prices and implied volatility surfaces.")
+    static let configuration = CommandConfiguration(
+      commandName: "oracle", abstract: "Show index prices and implied volatility surfaces.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(try await query.read(RequestPath("oracle")), MarketView.oracle)

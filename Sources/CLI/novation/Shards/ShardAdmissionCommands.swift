@@ -45,7 +45,7 @@ extension ShardCommand {
 
   struct Register: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Propose a shard and its terms, as a validator of the anchor.",
+      commandName: "register", abstract: "Propose a shard and its terms, as a validator of the anchor.",
       discussion: """
         The command first checks that the genesis belongs to this anchor. It prints the hash of the terms, which \
         the other validators give to `novation shard approve`.
@@ -78,7 +78,7 @@ extension ShardCommand {
 
   struct Approve: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Approve a registered shard, as a validator of the anchor.",
+      commandName: "approve", abstract: "Approve a registered shard, as a validator of the anchor.",
       discussion: """
         Read the terms in `novation shard status` first. The command checks that they describe this genesis file, \
         and that the file belongs to this anchor. A quorum of approvals admits the shard.
@@ -117,11 +117,12 @@ extension ShardCommand {
 
   struct Bond: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Manage the bond that a shard's validator keeps on the anchor.", subcommands: [Post.self, Release.self])
+      commandName: "bond", abstract: "Manage the bond that a shard's validator keeps on the anchor.",
+      subcommands: [Post.self, Release.self])
 
     struct Post: AsyncParsableCommand {
       static let configuration: CommandConfiguration = CommandConfiguration(
-        abstract: "Lock the shard's bond, with the validator's identity key.",
+        commandName: "post", abstract: "Lock the shard's bond, with the validator's identity key.",
         discussion: "The key needs the cash on the anchor. The shard opens once a quorum of its validators is bonded.")
       @OptionGroup var shard: ShardOption
       @OptionGroup var signing: SigningOptions
@@ -131,6 +132,7 @@ extension ShardCommand {
 
     struct Release: AsyncParsableCommand {
       static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "release",
         abstract: "Take the bond back, once the key has left the committee and its checkpoints are decided.")
       @OptionGroup var shard: ShardOption
       @OptionGroup var signing: SigningOptions

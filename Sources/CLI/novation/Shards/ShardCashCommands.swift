@@ -20,7 +20,7 @@ extension ShardCommand {
 
   struct Deposit: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Move cash from the anchor to your main account on a shard.",
+      commandName: "deposit", abstract: "Move cash from the anchor to your main account on a shard.",
       discussion: """
         The cash enters the shard's vault at once, and the shard credits it with the next delivery. If the shard \
         never does, `novation shard exit` returns it.
@@ -37,7 +37,7 @@ extension ShardCommand {
 
   struct Withdraw: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Send free cash from a shard back to its anchor.",
+      commandName: "withdraw", abstract: "Send free cash from a shard back to its anchor.",
       discussion: """
         Give a node of the shard. The amount is debited at once. After the anchor has accepted a checkpoint that \
         includes it, a watcher or `novation shard exit` claims it for your main account on the anchor.
@@ -59,7 +59,7 @@ extension ShardCommand {
 
   struct Force: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Act on your shard account through the anchor, if the shard ignores you.",
+      commandName: "force", abstract: "Act on your shard account through the anchor, if the shard ignores you.",
       discussion: """
         The shard must execute the request within its halt period, or it is closed and everybody is paid out. Its \
         margin rules still apply, so a final receipt means that the request is queued, not that it succeeded. \
@@ -88,7 +88,7 @@ extension ShardCommand {
 
     struct Cancel: AsyncParsableCommand {
       static let configuration: CommandConfiguration = CommandConfiguration(
-        abstract: "Cancel all of the account's orders.")
+        commandName: "cancel", abstract: "Cancel all of the account's orders.")
       @OptionGroup var target: Target
 
       func run() async throws { try await target.send { _ in .cancelOrders } }
@@ -96,7 +96,7 @@ extension ShardCommand {
 
     struct Reduce: AsyncParsableCommand {
       static let configuration: CommandConfiguration = CommandConfiguration(
-        abstract: "Place a reduce-only, immediate-or-cancel order.")
+        commandName: "reduce", abstract: "Place a reduce-only, immediate-or-cancel order.")
       @Option(help: "buy or sell.") var side: OrderCommand.SideArgument
       @Option(help: "Instrument name, such as BTC-27MAR26-100000-C.") var instrument: String
       @Option(help: "Contracts, at most 3 decimals.") var quantity: QuantityArgument
@@ -120,7 +120,7 @@ extension ShardCommand {
 
     struct Withdraw: AsyncParsableCommand {
       static let configuration: CommandConfiguration = CommandConfiguration(
-        abstract: "Send free cash back to the anchor.")
+        commandName: "withdraw", abstract: "Send free cash back to the anchor.")
       @OptionGroup var cash: Cash
       @OptionGroup var target: Target
 

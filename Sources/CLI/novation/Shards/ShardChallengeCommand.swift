@@ -9,7 +9,7 @@ import Shards
 extension ShardCommand {
   struct Challenge: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Challenge a posted checkpoint.",
+      commandName: "challenge", abstract: "Challenge a posted checkpoint.",
       discussion: """
         This costs the shard's stake if the checkpoint turns out to be valid, and cannot be withdrawn. If it is \
         invalid, you get the stake back and a tenth of its signers' bonds. `novation shard watch` replays first \

@@ -12,7 +12,7 @@ import Shards
 extension ShardCommand {
   struct Exit: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Claim what a shard owes you on the anchor.",
+      commandName: "exit", abstract: "Claim what a shard owes you on the anchor.",
       discussion: """
         From an open shard that is what you have withdrawn under accepted checkpoints, up to the shard's allowance. \
         From a closed one it is the value of all your accounts, once the payouts are fixed. The command succeeds \

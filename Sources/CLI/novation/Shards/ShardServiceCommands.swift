@@ -57,7 +57,7 @@ struct ShardServiceOptions: ParsableArguments {
 extension ShardCommand {
   struct Sign: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Build and sign a shard's checkpoints, as one of its validators.",
+      commandName: "sign", abstract: "Build and sign a shard's checkpoints, as one of its validators.",
       discussion: """
         Executes the final blocks of the validator's node again, stores them as segments, serves those to the \
         anchor's validators, and signs each checkpoint on the anchor. --key is the validator's identity key. With \
@@ -88,7 +88,7 @@ extension ShardCommand {
 
   struct Attest: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Store and attest a shard's segments, as a validator of the anchor.",
+      commandName: "attest", abstract: "Store and attest a shard's segments, as a validator of the anchor.",
       discussion: """
         Also replays challenged checkpoints in a child process, starts the halt clock of a silent shard, and values \
         the accounts of a closed one. --key is the validator's identity key. Give --from for the shard's signers and \
@@ -111,7 +111,7 @@ extension ShardCommand {
 
   struct Watch: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Replay a shard's checkpoints, and challenge an invalid one.",
+      commandName: "watch", abstract: "Replay a shard's checkpoints, and challenge an invalid one.",
       discussion: """
         Anybody may run it. The key's account on the anchor pays the stake of a challenge, and gets it back with a \
         reward. It also submits the claims of all owners. Give --from for several of the anchor's validators. Runs \
@@ -134,7 +134,8 @@ extension ShardCommand {
 
   struct Replay: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Replay segments for `attest` or `watch`, which start this themselves.", shouldDisplay: false)
+      commandName: "replay", abstract: "Replay segments for `attest` or `watch`, which start this themselves.",
+      shouldDisplay: false)
 
     @Option(help: "Directory of the shard's archive.") var dir: String
     @Flag(help: "Run at a low priority.") var background: Bool = false

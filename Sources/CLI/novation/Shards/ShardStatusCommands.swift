@@ -9,7 +9,7 @@ import Primitives
 extension ShardCommand {
   struct Status: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "List an anchor's shards and registrations, or show one shard.",
+      commandName: "status", abstract: "List an anchor's shards and registrations, or show one shard.",
       discussion: "On a node of a shard, it shows what has arrived from the anchor and what was sent back.")
     @Option(help: "Name or chain ID of a shard. (default: list all)") var shard: String?
     @Option(help: "Also show what this owner has withdrawn or been paid: a key name or an account ID.")
@@ -34,6 +34,7 @@ extension ShardCommand {
     enum Goal: String, WordArgument { case signed, accepted, finished }
 
     static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "wait",
       abstract: "Wait until a checkpoint covers everything sent so far, or a closed shard can pay out.",
       discussion: """
         With signed or accepted, the command waits for a checkpoint in that state that is later than its own start \

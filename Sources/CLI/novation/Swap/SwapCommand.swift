@@ -25,7 +25,7 @@ struct SwapCommand: AsyncParsableCommand {
 
   struct Lock: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Lock cash for a recipient until a deadline.")
+      commandName: "lock", abstract: "Lock cash for a recipient until a deadline.")
     @Option(help: "Recipient: a key name, a sub-account such as bob/1, or an account ID.") var to: String
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @Option(help: "New file for the secret, which this command chooses.", completion: .file()) var secretFile: String?
@@ -56,7 +56,7 @@ struct SwapCommand: AsyncParsableCommand {
 
   struct Claim: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Pay a lock to its recipient by publishing the secret.")
+      commandName: "claim", abstract: "Pay a lock to its recipient by publishing the secret.")
     @Option(help: "Owner of the lock: a key name or a main account's ID.") var payer: String
     @Option(help: "File with the secret, as 64 hexadecimal digits.", completion: .file()) var secretFile: String
     @OptionGroup var signing: SigningOptions
@@ -79,7 +79,7 @@ struct SwapCommand: AsyncParsableCommand {
 
   struct Refund: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Return a lock to its payer after the deadline.")
+      commandName: "refund", abstract: "Return a lock to its payer after the deadline.")
     @Option(help: "The lock's hash.") var hash: HashArgument
     @Option(help: "Owner of the lock: a key name or a main account's ID. (default: the key's)") var payer: String?
     @OptionGroup var signing: SigningOptions

@@ -54,7 +54,7 @@ struct AccountCommand: AsyncParsableCommand {
   }
 
   struct Open: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Open a sub-account.")
+    static let configuration = CommandConfiguration(commandName: "open", abstract: "Open a sub-account.")
     @Argument(help: "Sub-account number, from 1 to 32.") var number: UInt8
     @OptionGroup var signing: SigningOptions
 
@@ -69,7 +69,7 @@ struct AccountCommand: AsyncParsableCommand {
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "List an account's sub-accounts with their equity and excess margin.")
+      commandName: "list", abstract: "List an account's sub-accounts with their equity and excess margin.")
     @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
     @OptionGroup var query: QueryOptions
 
@@ -124,6 +124,7 @@ struct AccountCommand: AsyncParsableCommand {
 
   struct Mode: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "mode",
       abstract: "Choose portfolio margin or full collateral for an account with no positions or orders.",
       discussion: """
         standard is scenario-based portfolio margin: positions offset each other, and the account can be \
@@ -143,7 +144,7 @@ struct AccountCommand: AsyncParsableCommand {
 
   struct Accept: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Authorise one position transfer from another owner's account.",
+      commandName: "accept", abstract: "Authorise one position transfer from another owner's account.",
       discussion: """
         The positions move at their mark prices when the sender submits exactly this transfer with `novation \
         transfer`, provided that your margin covers them. Without --position, this cancels the authorisation for \

@@ -19,7 +19,7 @@ struct ComboCommand: AsyncParsableCommand {
 
   struct Create: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Create the order book for a spread or other combo.",
+      commandName: "create", abstract: "Create the order book for a spread or other combo.",
       discussion: """
         For example, a call spread: --leg BTC-27MAR26-100000-C:1 --leg BTC-27MAR26-110000-C:-1. A combo has 2 to \
         8 legs on one underlying, with ratios of at most 10, one of which must be 1. Legs are sorted by contract \
@@ -68,7 +68,8 @@ struct ComboCommand: AsyncParsableCommand {
   }
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List all combos with their legs and best prices.")
+    static let configuration = CommandConfiguration(
+      commandName: "list", abstract: "List all combos with their legs and best prices.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(try await query.read(RequestPath("combos")), MarketView.combos)

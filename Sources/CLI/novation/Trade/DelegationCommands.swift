@@ -17,7 +17,7 @@ enum ScopeArgument: String, WordArgument {
 extension KeyCommand {
   struct Delegate: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Authorise another key to sign for your account, with limits and an expiry.",
+      commandName: "delegate", abstract: "Authorise another key to sign for your account, with limits and an expiry.",
       discussion: """
         Delegating to the same key again replaces its terms. The holder uses the key with --on-behalf-of \
         YOUR_ACCOUNT. A key that can trade can also lose money, so set limits and avoid granting the withdraw \
@@ -68,7 +68,7 @@ extension KeyCommand {
 
   struct Revoke: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Revoke a delegated key.",
+      commandName: "revoke", abstract: "Revoke a delegated key.",
       discussion:
         """
         The revocation takes effect before any order or payment that the key sends in the same block. The key's \

@@ -65,7 +65,7 @@ struct KeyCommand: AsyncParsableCommand {
   }
 
   struct New: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Generate a key.")
+    static let configuration = CommandConfiguration(commandName: "new", abstract: "Generate a key.")
     @Argument(help: "Key name.") var name: String
     @Flag(help: "Store the key unencrypted; for test networks only.") var unencrypted = false
     @OptionGroup var password: PasswordOption
@@ -82,7 +82,8 @@ struct KeyCommand: AsyncParsableCommand {
   }
 
   struct List: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List the keys that commands can use by name.")
+    static let configuration = CommandConfiguration(
+      commandName: "list", abstract: "List the keys that commands can use by name.")
     @OptionGroup var options: StoreOptions
 
     func run() throws {
@@ -116,7 +117,8 @@ struct KeyCommand: AsyncParsableCommand {
   }
 
   struct Show: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Show a key's public details without decrypting it.")
+    static let configuration = CommandConfiguration(
+      commandName: "show", abstract: "Show a key's public details without decrypting it.")
     @Argument(help: "Name or key file.", completion: .file()) var key: String
     @OptionGroup var options: StoreOptions
 
@@ -129,7 +131,7 @@ struct KeyCommand: AsyncParsableCommand {
 
   struct Import: ParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Import a key into the keystore.",
+      commandName: "import", abstract: "Import a key into the keystore.",
       discussion:
         """
         The input is a key file or a seed of 64 hexadecimal digits. For an encrypted key file, the command asks \
@@ -164,7 +166,7 @@ struct KeyCommand: AsyncParsableCommand {
 
   struct Export: ParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Print a key file, for a backup or another machine.",
+      commandName: "export", abstract: "Print a key file, for a backup or another machine.",
       discussion: "The key stays encrypted with its password unless you pass --unencrypted.")
     @Argument(help: "Key name.") var name: String
     @Flag(help: "Print the secret key unencrypted.") var unencrypted = false

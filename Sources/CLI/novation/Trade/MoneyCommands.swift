@@ -55,7 +55,7 @@ struct WithdrawCommand: AsyncParsableCommand {
     subcommands: [Request.self, Cancel.self], defaultSubcommand: Request.self)
 
   struct Request: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Request a withdrawal.")
+    static let configuration = CommandConfiguration(commandName: "request", abstract: "Request a withdrawal.")
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @Option(help: "Payout address in the funding source's format, at most 128 bytes.") var destination: String
     @Option(help: "Funding source that pays, as named in the genesis. (default: the first)") var source: String?
@@ -78,7 +78,8 @@ struct WithdrawCommand: AsyncParsableCommand {
   }
 
   struct Cancel: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Cancel a withdrawal that is not yet authorised.")
+    static let configuration = CommandConfiguration(
+      commandName: "cancel", abstract: "Cancel a withdrawal that is not yet authorised.")
     @Argument(help: "Withdrawal number.") var number: UInt64
     @OptionGroup var signing: SigningOptions
 
@@ -127,7 +128,7 @@ struct AttestCommand: AsyncParsableCommand {
 
   struct Payment: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Attest that a withdrawal was paid or, with --refused, that it was not.")
+      commandName: "payment", abstract: "Attest that a withdrawal was paid or, with --refused, that it was not.")
     @Argument(help: "Withdrawal number.") var number: UInt64
     @Flag(help: "Attest that the withdrawal was not paid and its payout window has closed.") var refused = false
     @OptionGroup var signing: SigningOptions

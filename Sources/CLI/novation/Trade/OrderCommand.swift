@@ -17,7 +17,7 @@ struct OrderCommand: AsyncParsableCommand {
 
   struct Place: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Place a limit, market, stop, take-profit or iceberg order.",
+      commandName: "place", abstract: "Place a limit, market, stop, take-profit or iceberg order.",
       discussion:
         """
         Prices are in USD per contract and quantities in contracts: --quantity 0.5 --price 1250.25. With --stop \
@@ -126,7 +126,8 @@ struct OrderCommand: AsyncParsableCommand {
   }
 
   struct Cancel: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Cancel one order or mass-cancel many.")
+    static let configuration = CommandConfiguration(
+      commandName: "cancel", abstract: "Cancel one order or mass-cancel many.")
     @OptionGroup var selection: CancelSelection
     @OptionGroup(title: SealOptions.title) var seal: SealOptions
     @OptionGroup var signing: SigningOptions
@@ -136,7 +137,7 @@ struct OrderCommand: AsyncParsableCommand {
 
   struct Amend: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Change an order's price, its remaining quantity, or both.",
+      commandName: "amend", abstract: "Change an order's price, its remaining quantity, or both.",
       discussion: "Reducing the quantity at the same price keeps the order's queue priority.")
     @Argument(help: "Order ID.") var id: UInt64?
     @Option(help: "Select the order by its client order ID instead.") var clientId: UInt64?
@@ -178,7 +179,8 @@ struct OrderCommand: AsyncParsableCommand {
   }
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List an account's open orders and triggers.")
+    static let configuration = CommandConfiguration(
+      commandName: "list", abstract: "List an account's open orders and triggers.")
     @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String?
     @Option(help: "Use this key's account instead; no password is needed.", completion: .file()) var key: String?
     @Option(help: "Show only this instrument.") var instrument: String?

@@ -13,6 +13,7 @@ struct LiquidationCommand: AsyncParsableCommand {
 
   struct Bid: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "bid",
       abstract: "Take over a share of an account's positions at mark prices, for the current reward.",
       discussion: """
         The bid fills only as far as needed to restore the account's margin. Your own margin must cover the \
@@ -51,7 +52,7 @@ struct LiquidationCommand: AsyncParsableCommand {
 
   struct Backstop: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Offer to take over positions that the auction does not sell.",
+      commandName: "backstop", abstract: "Offer to take over positions that the auction does not sell.",
       discussion: "Backstop providers receive the positions pro rata at mark prices, with the maximum reward.")
     @Option(help: "Maximum maintenance margin, in USD, to take from one account in one round; 0 cancels the offer.")
     var limit: MoneyArgument
@@ -74,7 +75,7 @@ struct FundCommand: AsyncParsableCommand {
 
   struct Contribute: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Pay into the default fund.",
+      commandName: "contribute", abstract: "Pay into the default fund.",
       discussion: """
         Contributions cover default losses after the house capital and the insurance fund. In a default, members \
         may be assessed once more for the same amount.
@@ -91,6 +92,7 @@ struct FundCommand: AsyncParsableCommand {
 
   struct Withdraw: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "withdraw",
       abstract: "Withdraw a contribution after its notice period, unless a pending loss could reach it.")
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @OptionGroup var signing: SigningOptions

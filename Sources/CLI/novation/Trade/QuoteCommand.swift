@@ -17,7 +17,7 @@ struct QuoteCommand: AsyncParsableCommand {
 
   struct Set: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Replace the account's quote in one instrument.",
+      commandName: "set", abstract: "Replace the account's quote in one instrument.",
       discussion: "Quotes are post-only. Omitting a side cancels the quote on that side.")
     @Option(help: "Instrument, such as BTC-27MAR26-100000-C.") var instrument: String
     @Option(help: "Bid price in USD per contract.") var bid: MoneyArgument?
@@ -50,7 +50,7 @@ struct QuoteCommand: AsyncParsableCommand {
 
   struct Protect: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Set market-maker protection (MMP) for one underlying.",
+      commandName: "protect", abstract: "Set market-maker protection (MMP) for one underlying.",
       discussion: """
         When fills within the window reach a limit, all of the account's quotes on the underlying are cancelled \
         before anything else trades. Giving no limits turns the protection off. `novation query account` shows \

@@ -20,7 +20,7 @@ struct RFQCommand: AsyncParsableCommand {
 
   struct Quote: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Sign a firm quote and print it.",
+      commandName: "quote", abstract: "Sign a firm quote and print it.",
       discussion: """
         For one instrument, give --leg BTC-27MAR26-100000-C. For a spread, give 2 to 8 --leg NAME:RATIO options, \
         as for a combo. Send the output to the taker; the command does not show the quote to the node.
@@ -78,7 +78,8 @@ struct RFQCommand: AsyncParsableCommand {
   }
 
   struct Show: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Verify firm quotes and list them, best price first.")
+    static let configuration = CommandConfiguration(
+      commandName: "show", abstract: "Verify firm quotes and list them, best price first.")
     @Argument(help: "Firm quote files, or - for standard input.", completion: .file()) var file: [String]
     @OptionGroup var socket: SocketOption
     @OptionGroup var pin: PinOptions
@@ -107,7 +108,7 @@ struct RFQCommand: AsyncParsableCommand {
 
   struct Take: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Execute firm quotes in one atomic trade.",
+      commandName: "take", abstract: "Execute firm quotes in one atomic trade.",
       discussion: "The best prices are used first, until the quantity is reached.")
     @Argument(help: "Firm quote files, or - for standard input.", completion: .file()) var file: [String]
     @Option(help: "Quantity in contracts. (default: the total quoted)") var quantity: QuantityArgument?
