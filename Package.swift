@@ -51,7 +51,8 @@ area("Chain") {
   module("Segments", uses: ["Execution"])
   module("StateSync", uses: ["Execution"])
   module("Replica", uses: ["StateSync", "Tuning"])
-  tests("Swaps", "Links", "Shards", "Books", "Segments", "Replica", uses: ["BlockSimulator", "Simulator"])
+  tests("Swaps", "Links", "Shards", "Books", "Segments", uses: ["BlockSimulator", "Simulator"])
+  tests("Replica", uses: ["Storage"], code: .optimised)
 }
 area("Analytics") {
   module("Reliability", uses: ["Consensus", "Governance"])
@@ -178,9 +179,12 @@ struct Module {
     // The generic code of the cores, such as codecs and lists of tables, is specialised in the modules that use it.
     if path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) { release.append("-cross-module-optimization") }
     if code == .uncheckedExclusivity { release.append("-enforce-exclusivity=unchecked") }
+    // The arithmetic below the engines seldom changes, and is too slow to test them without optimisation.
+    let debug = Variant.area != nil && path.contains(/^Sources.(Base|Crypto|Market.Pricing)/) ? ["-O"] : []
     let sanitizers = ["-sanitize=address", "-sanitize-coverage=edge,trace-cmp,inline-8bit-counters,pc-table"]
     return ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
       + [.treatAllWarnings(as: .error), .unsafeFlags(release, .when(configuration: .release))]
+      + [.unsafeFlags(debug, .when(configuration: .debug))]
       + (Variant.fuzzing.map { [.unsafeFlags(sanitizers), .define($0 == "texts" ? "TEXTS" : "CORES")] } ?? [])
       + (Variant.hasMutants ? [.define("MUTANTS")] : [])
   }

@@ -73,7 +73,7 @@ import Testing
       // The one place where a core stops on purpose.
       let exempt = path == "Sources/Base/Primitives/Assertions.swift" ? "fatalError" : nil
       let constructs = source.lines.enumerated().flatMap { index, line in
-        ForbiddenConstruct.all.filter { $0.name != exempt && line.contains($0.pattern) }.map {
+        ForbiddenConstruct.found(in: line).filter { $0.name != exempt }.map {
           "\(path):\(index + 1): \($0.name) in a core"
         }
       }

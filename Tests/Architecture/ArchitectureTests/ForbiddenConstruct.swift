@@ -1,9 +1,20 @@
+import Glibc
+
 /// What the rules of the cores forbid, as it looks in code.
 struct ForbiddenConstruct {
   let name: String
   let pattern: Regex<Substring>
 
-  nonisolated(unsafe) static let all: [ForbiddenConstruct] = [
+  /// A line that has none of these matches no pattern. Searching for them is a hundred times faster than matching.
+  private static let hints = [
+    "try!", "as!", "fatalError", "Double", "Float", "async", "await", "Date", "Clock", "andom", "shuffled",
+  ]
+
+  static func found(in line: String) -> [ForbiddenConstruct] {
+    hints.contains { strstr(line, $0) != nil } ? all.filter { line.contains($0.pattern) } : []
+  }
+
+  nonisolated(unsafe) private static let all: [ForbiddenConstruct] = [
     ForbiddenConstruct(name: "try!", pattern: /\btry!/),
     ForbiddenConstruct(name: "as!", pattern: /\bas!/),
     ForbiddenConstruct(name: "fatalError", pattern: /\bfatalError\s*\(/),

@@ -13,6 +13,7 @@ import Testing
     for path in paths {
       // A file that is deleted but not yet committed is still listed.
       guard let data = FileManager.default.contents(atPath: PackageRoot.path(path)) else { continue }
+      guard forbidden.contains(where: { data.range(of: Data($0.utf8)) != nil }) else { continue }
       #expect(occurrences(in: String(decoding: data, as: UTF8.self)) == [], "\(path)")
     }
   }

@@ -1,3 +1,5 @@
+import Glibc
+
 /// A Swift file as this suite reads it: its code without comments and without the text of string literals, and the
 /// modules it imports. It is a scanner, not a parser: regular-expression literals are taken for code.
 struct SwiftSource {
@@ -12,16 +14,15 @@ struct SwiftSource {
   /// The imported modules with their line numbers, submodules cut off: `public import struct NIOCore.ByteBuffer` is
   /// NIOCore.
   var imports: [(line: Int, module: String)] {
-    lines.enumerated().filter { $1.contains("import") }.flatMap { index, line in
+    lines.enumerated().filter { strstr($1, "import") != nil }.flatMap { index, line in
       line.split(separator: ";").compactMap { statement in
-        statement.firstMatch(of: importStatement).map { (index + 1, String($0.module)) }
+        statement.firstMatch(of: Self.importStatement).map { (index + 1, String($0.module)) }
       }
     }
   }
 
-  private var importStatement: Regex<(Substring, module: Substring)> {
+  nonisolated(unsafe) private static let importStatement: Regex<(Substring, module: Substring)> =
     /^\s*(?:@\w+(?:\([^)]*\))?\s+)*(?:(?:public|package|internal|fileprivate|private)\s+)?import\s+(?:(?:struct|class|enum|protocol|typealias|func|let|var)\s+)?(?<module>\w+)/
-  }
 }
 
 /// Copies code and drops the rest, a byte at a time: whatever matters here is ASCII.
@@ -60,7 +61,9 @@ private struct Scanner {
 
   private static let newline = UInt8(ascii: "\n")
 
-  private func starts(with text: StaticString) -> Bool { starts(with: text, hashes: 0) }
+  private func starts(with text: StaticString) -> Bool {
+    position < input.count && input[position] == text.utf8Start.pointee && starts(with: text, hashes: 0)
+  }
 
   /// Whether `text` stands here, followed by so many `#`.
   private func starts(with text: StaticString, hashes: Int) -> Bool {
