@@ -185,7 +185,8 @@ struct Module {
     return ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
       + [.treatAllWarnings(as: .error), .unsafeFlags(release, .when(configuration: .release))]
       + [.unsafeFlags(debug, .when(configuration: .debug))]
-      + (Variant.fuzzing.map { [.unsafeFlags(sanitizers), .define($0 == "texts" ? "TEXTS" : "CORES")] } ?? [])
+      + (Variant.fuzzing == nil ? [] : [.unsafeFlags(sanitizers)])
+      + (Variant.fuzzing == "texts" ? [.define("TEXTS")] : [])
       + (Variant.hasMutants ? [.define("MUTANTS")] : [])
   }
 
