@@ -15,4 +15,4 @@ package=$(side_package check)
 say "building $area"
 NOVATION_AREA=$area deploy/dev/compile.sh --package-path "$package" --build-tests
 say "testing $area"
-deploy/dev/run-tests.py "$package/.build/debug/novationPackageTests.xctest" "${@:2}"
+deploy/dev/run-tests.py "$package/.build/debug/novationPackageTests.xctest" --exclude Tests/optimised-only.txt "${@:2}"

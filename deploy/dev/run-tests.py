@@ -178,12 +178,16 @@ class Run:
         return {test: instant for test, instant in found.items() if test in self.job.tests}
 
 
-def swift_jobs(executable: str, pattern: str, full: str, is_serial: bool) -> list[Job]:
+def any_of(beginnings: set[str]) -> str:
+    return f"^({'|'.join(sorted(map(re.escape, beginnings)))})"
+
+
+def swift_jobs(executable: str, pattern: str, excluded: Path | None, full: str, is_serial: bool) -> list[Job]:
     """A job with a test that matches `full` runs at full volume."""
     base: tuple[str, ...] = (executable, "--testing-library", "swift-testing")
     listing: str = subprocess.run([*base, "--list-tests"], check=True, capture_output=True, text=True).stdout
     groups: defaultdict[str, set[str]] = defaultdict(set)
-    for test in listing.splitlines():
+    for test in not_listed(listing.splitlines(), excluded) if excluded else listing.splitlines():
         if re.search(pattern, test):
             target: str = test.partition(".")[0]
             suite: str = test.partition("`")[0].rpartition("/")[0]
@@ -191,15 +195,13 @@ def swift_jobs(executable: str, pattern: str, full: str, is_serial: bool) -> lis
     jobs: list[Job] = []
     for name, tests in groups.items():
         is_waiting: bool = min(tests).startswith(WAITING)
-        selection: str = "|".join(sorted(re.escape(test) for test in tests))
-        # One argument cannot hold the names of a large target's tests.
-        if tests == {test for test in listing.splitlines() if test.startswith(f"{name}.")}:
-            selection = re.escape(f"{name}.")
-        options: tuple[str, ...] = (
-            "--filter",
-            f"^({selection})",
-            *(["--no-parallel"] if is_waiting or is_serial else []),
-        )
+        # One argument cannot hold the names of a large target's tests, so the shorter list is given.
+        others = {test for test in listing.splitlines() if test.startswith(f"{name}.")} - tests
+        options = ["--filter", any_of(tests)]
+        if not is_waiting and len(others) < len(tests):
+            options = ["--filter", any_of({f"{name}."}), *(["--skip", any_of(others)] if others else [])]
+        if is_waiting or is_serial:
+            options.append("--no-parallel")
         is_full: bool = bool(full) and any(re.search(full, test) for test in tests)
         command: tuple[str, ...] = (*(["env", "NOVATION_TEST_FULL=1"] if is_full else []), *base, *options)
         jobs.append(Job(name, "waiting" if is_waiting else "computing", command, frozenset(tests)))
@@ -246,16 +248,18 @@ def times_table(times: dict[str, Times]) -> str:
     return "\n".join(rows) + "\n"
 
 
-def unexpected(skipped: list[str], expectations: Path) -> list[str]:
-    lines: list[str] = expectations.read_text().splitlines()
+def not_listed(tests: list[str], file: Path) -> list[str]:
+    """The tests that match none of the file's patterns."""
+    lines: list[str] = file.read_text().splitlines()
     patterns: list[str] = [line for line in lines if line and not line.startswith("#")]
-    return [test for test in skipped if not any(re.search(pattern, test) for pattern in patterns)]
+    return [test for test in tests if not any(re.search(pattern, test) for pattern in patterns)]
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("executable", help="the built tests")
     parser.add_argument("--filter", default="", help="run the tests whose names match this regular expression")
+    parser.add_argument("--exclude", type=Path, metavar="FILE", help="patterns of the tests to leave out")
     parser.add_argument("--full", default="", help="run the suites that match this expression at full volume")
     parser.add_argument("--script", action="append", default=[], help="also run this command as a test")
     parser.add_argument("--suites", type=int, help="suites with nodes to run at once (default: 5 on 2 processors)")
@@ -278,7 +282,9 @@ def parse_arguments() -> argparse.Namespace:
 def main() -> int:
     arguments: argparse.Namespace = parse_arguments()
     began: float = time.monotonic()
-    jobs: list[Job] = swift_jobs(arguments.executable, arguments.filter, arguments.full, arguments.serial)
+    jobs: list[Job] = swift_jobs(
+        arguments.executable, arguments.filter, arguments.exclude, arguments.full, arguments.serial
+    )
     if not jobs:
         print(f"No test matches {arguments.filter!r}. Names look like ConsensusTests.Suite/test().", file=sys.stderr)
         return 2
@@ -293,7 +299,7 @@ def main() -> int:
             file.write(times_table(times))
 
     skipped: list[str] = [test for outcome in outcomes.values() for test in outcome.skipped]
-    surprises: list[str] = unexpected(skipped, arguments.expected_skips) if arguments.expected_skips else []
+    surprises: list[str] = not_listed(skipped, arguments.expected_skips) if arguments.expected_skips else []
     failed: list[str] = [name for name, outcome in outcomes.items() if outcome.failure]
     for test in surprises:
         print(f"skipped, but not listed in {arguments.expected_skips}: {test}")
