@@ -15,7 +15,8 @@ final class Venues {
     folder = try #require(TemporaryFolder())
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     process.arguments = [
-      "python3", Package.path("Tests/EndToEnd/Venues/venues.py"), "--dir", folder.directory, "--certificate", certificate,
+      "python3", Package.path("Tests/EndToEnd/Venues/venues.py"), "--dir", folder.directory, "--certificate",
+      certificate,
     ]
     try process.run()
     _ = Moment.wait(60) { !folder.read("venues.json").isEmpty || !process.isRunning }
