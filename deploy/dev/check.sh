@@ -6,8 +6,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 areas=(Tests/Unit/*)
 areas=("${areas[@]##*/}")
-area=''
-for name in "${areas[@]}"; do [ "${name,,}" != "$(tr '[:upper:]' '[:lower:]' <<<"${1:-}")" ] || area=$name; done
+wanted=${1:-} area=''
+for name in "${areas[@]}"; do [ "${name,,}" != "${wanted,,}" ] || area=$name; done
 [ -n "$area" ] || refuse "usage: make check AREA=NAME, where NAME is one of ${areas[*]}"
 
 deploy/dev/dependencies.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs `swift build` the way that all our builds do, so that they share their object files:
+# Runs `swift build` with the options of `make build` and `make test`, so that builds share their object files:
 #   deploy/dev/compile.sh -c release --product novation
-# Plain `swift build` gives the same program, more slowly.
+# Plain `swift build` works too, but takes longer and optimises every dependency.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 # The driver looks for macros and libraries beside the compiler, so the two wrappers stand in a copy of the toolchain's layout.
