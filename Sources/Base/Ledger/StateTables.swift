@@ -38,7 +38,7 @@ extension TableVisitor {
     return Listed()
   }
 
-  /// Lists a table in which a block may change thousands of records. It gets its own copy of the code that seals and rolls
+  /// Lists a table that most blocks change. It gets its own copy of the code that seals, releases and rolls
   /// back, which is faster to run and slower to compile.
   @inlinable @inline(__always)
   public mutating func list<Key, Record>(busy table: inout Table<Key, Record>) -> Listed<Table<Key, Record>> {

@@ -184,6 +184,9 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
 
   @inlinable @inline(__always)
   public mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) { table.releaseBlock() }
+
+  @inlinable @inline(__always)
+  public mutating func visit<Key, Record>(busy table: inout Table<Key, Record>) { table.releaseBusyBlock() }
 }
 
 /// VER-7: finds a table that holds records although its protocol version is not active.

@@ -76,14 +76,24 @@ extension Table {
 
   /// Makes the oldest sealed block permanent.
   @inlinable @inline(__always) public mutating func releaseBlock() {
+    if countRelease() { releaseChanges() }
+  }
+
+  @inlinable @inline(__always) mutating func releaseBusyBlock() {
+    if countRelease() { releaseBusyChanges() }
+  }
+
+  /// Returns whether the released block changed this table.
+  @inlinable @inline(__always) mutating func countRelease() -> Bool {
     precondition(released < blocks, "no sealed block")
     released += 1
-    if !sealed.isEmpty { releaseChanges() }
+    return !sealed.isEmpty && sealed[0].number == released
   }
 
   @usableFromInline @_semantics("optimize.no.crossmodule")
-  mutating func releaseChanges() {
-    guard sealed[0].number == released else { return }
+  mutating func releaseChanges() { releaseBusyChanges() }
+
+  @inlinable @inline(never) mutating func releaseBusyChanges() {
     // Mostly it is the only one, and taking the last moves nothing.
     var changes = (sealed.count == 1 ? sealed.removeLast() : sealed.removeFirst()).changes
     // The next block is about as large, so it gets the memory; that of genesis or of an odd large one goes.

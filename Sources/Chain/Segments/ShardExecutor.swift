@@ -13,7 +13,12 @@ import Wire
 
 /// Checks what decides a block's outcome, and nothing that an honest committee could get wrong.
 public struct ShardExecutor: Sendable {
-  public private(set) var executor: BlockExecutor
+  public private(set) var executor: BlockExecutor {
+    _read { yield box[0] }
+    _modify { yield &box[0] }
+  }
+  /// One element. Stored inline, the executor adds 80 kB of copying code to every type that contains it.
+  private var box: [BlockExecutor]
   /// Orders the next block.
   private(set) var committee: Committee
   /// The last executed block, without its batches, and its hash.
@@ -44,7 +49,7 @@ public struct ShardExecutor: Sendable {
     system.rebuild()
     guard (1...ConsensusLimits.validators).contains(clearing.validators.count) else { throw .unusableState }
     committee = Committee(of: clearing)
-    executor = BlockExecutor(clearing: clearing, system: system, tree: records.tree)
+    box = [BlockExecutor(clearing: clearing, system: system, tree: records.tree)]
     (self.tip, tipHash, self.scheme) = (tip, checkpoint.header, scheme)
     // RECONF-2: a new committee starts with empty lanes.
     tipCut = tip.header.epoch == committee.epoch ? LaneCut(canonical: tip.cut) ?? LaneCut() : LaneCut()

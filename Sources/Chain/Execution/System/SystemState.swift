@@ -26,7 +26,7 @@ public struct SystemTables: StateTables {
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
-      visitor.list(&blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
+      visitor.list(busy: &blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
       visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&barrier), visitor.list(&interchain)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }

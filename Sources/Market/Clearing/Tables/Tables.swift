@@ -57,14 +57,15 @@ public struct ClearingTables: StateTables {
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
-      visitor.list(&totals), visitor.list(busy: &accounts), visitor.list(busy: &positions),
+      visitor.list(busy: &totals), visitor.list(busy: &accounts), visitor.list(busy: &positions),
       visitor.list(busy: &instruments), visitor.list(busy: &orders), visitor.list(busy: &commands),
       visitor.list(&deposits), visitor.list(&withdrawals), visitor.list(&feeds), visitor.list(&observations),
       visitor.list(&history), visitor.list(&liquidations), visitor.list(&fundShares), visitor.list(&backstops),
       visitor.list(&claims), visitor.list(&graces), visitor.list(&protections), visitor.list(&leases),
       visitor.list(&auctions), visitor.list(&combos), visitor.list(&delegations), visitor.list(&governance),
       visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs), visitor.list(&subAccounts),
-      visitor.list(&acceptances), visitor.list(busy: &turnovers), visitor.list(&solvency), visitor.list(&volatilities),
+      visitor.list(&acceptances), visitor.list(busy: &turnovers), visitor.list(busy: &solvency),
+      visitor.list(&volatilities),
       visitor.list(&surfaces), visitor.list(&smiles), visitor.list(&poolSales), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
       visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals)

@@ -9,7 +9,7 @@ public struct HealthMonitor: StateTables {
     var records: Table<HealthKey, HealthRecord> = Table(id: GovernanceTable.health)
 
     mutating func list(_ visitor: inout some TableVisitor) {
-      let listed = visitor.list(&records)
+      let listed = visitor.list(busy: &records)
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }
   }
