@@ -61,6 +61,9 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case coinShareBeforeReady, nullifyOnFewMissing, losingCandidatesCounted
   case electionNeverPreferred, electionAwaitedAlone, backdatedCandidateAccepted, coinShareUnchecked
   case candidateVoteAfterBlockVote, noReservedViews, candidateForgottenOnRestart
+  // Margin between scenarios.
+  case floorIgnoresDecay, floorIgnoresOrders, floorIgnoresBasis, longOptionsUncapped, marginNoticeSkipped
+  case sheetIgnoresStrikes
   // Swaps.
   case swapRefundedEarly, swapPreimageUnchecked
   // Links.

@@ -7,7 +7,7 @@
 public typealias ProtocolVersion = UInt32
 
 /// The newest version that this program runs. It runs all earlier ones as well.
-public let newestProtocolVersion: ProtocolVersion = 2
+public let newestProtocolVersion: ProtocolVersion = 3
 
 /// The behaviour of one protocol version.
 @frozen public struct ProtocolRules: Hashable, Sendable {
@@ -89,4 +89,17 @@ public let newestProtocolVersion: ProtocolVersion = 2
   @inlinable public var allowsSealedOrders: Bool { includes(2) }
   /// SWAP-1, LINK-1 and SHARD-1 with the rules after them: swaps, links and shards exist.
   @inlinable public var connectsNetworks: Bool { includes(2) }
+
+  // MARK: Risk
+
+  /// MARGIN-1 and the rules after it: margin also covers the losses between scenarios.
+  @inlinable public var marginsBetweenScenarios: Bool { includes(3) }
+
+  /// DEFAULT-1 and the rules after it: a default takes the cheapest way out, at a bounded cost, and spares hedged accounts.
+  @inlinable public var boundsDefaultCosts: Bool { includes(3) }
+
+  /// SETTLE-1: a settlement price averages no round from long before the settlement window.
+  @inlinable public var settlesWithinWindow: Bool { includes(3) }
+  /// EXIT-1: at a shard's exit, default fund contributions absorb a shortfall before customers do.
+  @inlinable public var subordinatesFundAtExit: Bool { includes(3) }
 }
