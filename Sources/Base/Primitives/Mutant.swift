@@ -23,7 +23,7 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case nonceReusable, tradeAtTakerPrice, feeRoundedDown, futureGainUnpaid, openInterestOneSided
   case marginUnchecked, marginCallTooEarly, settlementUnrounded, medianTooHigh, lastComeFirstServed
   case withdrawalNotSetAside
-  case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount
+  case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount, settlementReachesBack
   case bandNarrowerThanTick, auctionOrdersUncounted, auctionPricedOnceMore, firmQuoteReserveUnchecked
   case decrementIgnoresShare
   // Surface repair.
@@ -74,7 +74,7 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case shardAcceptsObservations, homeMessageRepeatable, claimUnderPostedRoot, claimRepeatable
   case checkpointWithoutQuorum, postedWithoutQuorum, acceptedBeforeWindow, acceptedWhileChallenged
   case verdictWithoutQuorum, signersNotSlashed, doubleCheckpointUnpunished, shardHaltIgnored
-  case replaySkipsSignatures, replaySkipsRoot, exitIgnoresShortfall
+  case replaySkipsSignatures, replaySkipsRoot, exitIgnoresShortfall, exitFundRanksEqually
   // Range proofs.
   case rangeCommitmentsUnbound, rangePolynomialUnchecked, rangeInnerProductUnchecked, rangeWeightsEqual
   case rangeScalarNoncanonical, rangeIdentityAccepted
