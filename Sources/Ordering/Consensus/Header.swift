@@ -64,9 +64,11 @@ public struct Header: WireCodable, Hashable, Sendable {
 
   /// VER-4: the version in four bytes, a byte that is 1 in a candidate (ASYNC-4), and 27 reserved zero bytes.
   /// Version 1 has this optional field and leaves it out, so verifiers of version 1 decode and hash newer headers unchanged.
+  /// A candidate states version 2 under later versions too, because released verifiers recognise it by exactly these bytes.
   public static func extensionSlot(under rules: ProtocolRules, isCandidate: Bool = false) -> Digest? {
     guard rules.marksHeaders else { return nil }
-    return Digest(words: (UInt64(rules.version.byteSwapped) << 32 | (isCandidate ? 1 << 24 : 0), 0, 0, 0))
+    let version: ProtocolVersion = isCandidate ? 2 : rules.version
+    return Digest(words: (UInt64(version.byteSwapped) << 32 | (isCandidate ? 1 << 24 : 0), 0, 0, 0))
   }
 
   public func encode(to writer: inout WireWriter) {

@@ -13,8 +13,8 @@ import Sodium
 import Wire
 
 public enum EvidenceCheck {
-  /// What a report in a transaction of its own proves; nil where nothing. Costs two signatures for each version up to
-  /// that of `rules`: which one the reported committee ran is for the engine to say (VER-6).
+  /// What a report in a transaction of its own proves; nil where nothing. Costs two signatures for each signature
+  /// domain up to that of `rules`: which version the reported committee ran is for the engine to say (VER-6).
   static func verdict(on transaction: Transaction, chain: Digest, scheme: SignatureScheme, rules: ProtocolRules)
     -> EvidenceVerdict?
   {
@@ -27,10 +27,15 @@ public enum EvidenceCheck {
       else {
         return nil
       }
+      // VER-5: versions that share their domains have the same voting rules.
+      var verdicts: [String: Bool] = [:]
       let versions = (1...rules.version).filter { version in
-        let committee = Committee(
-          chain: chain, epoch: report.committee, keys: report.keys, protocolRules: ProtocolRules(version: version))
-        return evidence.verify(committee: committee, scheme: scheme)
+        let rules = ProtocolRules(version: version)
+        if let known = verdicts[rules.ballotDomain] { return known }
+        let committee = Committee(chain: chain, epoch: report.committee, keys: report.keys, protocolRules: rules)
+        let isValid = evidence.verify(committee: committee, scheme: scheme)
+        verdicts[rules.ballotDomain] = isValid
+        return isValid
       }
       guard !versions.isEmpty, Int(evidence.culprit) < report.keys.count else { return nil }
       return EvidenceVerdict(offender: report.keys[Int(evidence.culprit)], place: evidence.view, versions: versions)

@@ -81,6 +81,14 @@ import Wire
     SuccessionTests.check(cluster)
   }
 
+  @Test(arguments: 2...newestProtocolVersion)
+  func `VER-4: a candidate keeps the mark that the verifier of 0.2.0 knows`(version: ProtocolVersion) {
+    let (rules, reserved) = (ProtocolRules(version: version), [UInt8](repeating: 0, count: 27))
+    let (ordinary, elected): ([UInt8], [UInt8]) = ([UInt8(version), 0, 0, 0, 0], [2, 0, 0, 0, 1])
+    #expect(Header.extensionSlot(under: rules)?.bytes == ordinary + reserved)
+    #expect(Header.extensionSlot(under: rules, isCandidate: true)?.bytes == elected + reserved)
+  }
+
   @Test func `VER-5: ballots and proposals are bound to their version, and state votes are not`() {
     let keys = (1...4).map { Cluster.key(UInt8($0)) }
     let old = Committee(chain: .zero, epoch: 0, keys: keys, protocolRules: one)
@@ -98,8 +106,8 @@ import Wire
     let check = EvidenceCheckTests()
     let old = Committee(chain: EvidenceCheckTests.chain, epoch: 2, keys: EvidenceCheckTests.keys, protocolRules: one)
     #expect(check.verdict(check.vote(.first, 1, in: old), check.vote(.first, 2, in: old))?.versions == [1])
-    #expect(check.verdict(check.vote(.first, 1), check.vote(.first, 2))?.versions == [2])
-    #expect(check.verdict(check.vote(.finalize, 1), check.vote(.finalize, 2))?.versions == [1, 2])
+    #expect(check.verdict(check.vote(.first, 1), check.vote(.first, 2))?.versions == [2, 3])
+    #expect(check.verdict(check.vote(.finalize, 1), check.vote(.finalize, 2))?.versions == [1, 2, 3])
     #expect(check.verdict(check.vote(.first, 1, in: old), check.vote(.first, 2)) == nil)
   }
 

@@ -40,7 +40,7 @@ import Wire
     #expect(market.house.committeeNumber == 1 && market.house.committeeKeys(1) == validators)
     #expect(market.house.activations.map(\.record.height) == [market.height])
     #expect([0, 1, 2].map(market.house.version(ofCommittee:)) == [1, 2, 2])
-    #expect(Parameter.allCases.allSatisfy { market.house.parameterRecord($0) != nil })
+    #expect(Parameter.allCases.allSatisfy { (market.house.parameterRecord($0) != nil) == ($0.terms.since == 2) })
     var changes: [RecordChange] = []
     market.house.rollbackBlock(into: &changes)
     #expect(market.state() == before && market.house.rules.version == 1 && market.house.committeeNumber == 0)
@@ -69,11 +69,21 @@ import Wire
     #expect(market.house.version(ofCommittee: 1) == 2)
   }
 
-  @Test func `VER-7: a chain founded at version 2 migrates in its first block and keeps its committee`() {
-    let market = Market(priced: false)
+  @Test func `VER-6, VER-7: a second upgrade keeps the first one's record and parameters`() {
+    let market = beforeActivation()
+    market.decide(.parameter(ParameterValue(.epochSeconds, 45)))
+    market.upgradeNow()
+    #expect([0, 1, 2].map(market.house.version(ofCommittee:)) == [1, 2, 3])
+    #expect(market.house.parameter(.epochSeconds) == 45)
+    #expect(Parameter.allCases.allSatisfy { market.house.parameterRecord($0) != nil })
+  }
+
+  @Test(arguments: 2...newestProtocolVersion)
+  func `VER-7: a new chain migrates in its first block and keeps its committee`(version: ProtocolVersion) {
+    let market = Market(Market.genesis(), priced: false, version: version)
     #expect(prematureTable(market) == nil, "block 0 is what a version 1 program writes")
     market.block([])
-    #expect(market.house.committeeNumber == 0 && market.house.version(ofCommittee: 0) == 2)
+    #expect(market.house.committeeNumber == 0 && market.house.version(ofCommittee: 0) == version)
     #expect(market.house.parameterRecord(.rekeySeconds)?.value == 600)
   }
 
@@ -133,12 +143,13 @@ import Wire
   }
 
   @Test(arguments: Parameter.allCases)
-  func `VER-2: a nested case of version 2 does not decode under version 1`(parameter: Parameter) throws {
+  func `VER-2: a nested case does not decode before its version`(parameter: Parameter) throws {
     let action = Action.proposeChange(.parameter(ParameterValue(parameter, 1)))
     #expect(try WireReader.decode(Action.self, from: action.wireBytes) == action)
     let error = #expect(throws: WireError.self) {
-      try WireReader.decode(Action.self, from: action.wireBytes, rules: ProtocolRules(version: 1))
+      try WireReader.decode(
+        Action.self, from: action.wireBytes, rules: ProtocolRules(version: parameter.terms.since - 1))
     }
-    #expect(error?.reason == .needsVersion(2))
+    #expect(error?.reason == .needsVersion(parameter.terms.since))
   }
 }
