@@ -31,7 +31,10 @@ say "four validators under $directory"
   --clock-start "$clock_start" --clock-rate "$clock_rate"
 
 say "a session from seed $seed"
-"$novation" replay --tape "$seed" --dir "$directory"
+"$novation" replay --tape "$seed" --dir "$directory" | tee "$directory/replay.txt"
+error_ppm=$(sed -n 's/.*settled within.* \([0-9,]*\) ppm.*/\1/p' "$directory/replay.txt" | tr -d ,)
+[ -n "$error_ppm" ] || refuse "no expiry settled"
+[ "$error_ppm" -le 10000 ] || refuse "a settlement price is more than 1 % from the tape's last half hour"
 
 say "a sealed order, which no validator can read until its place is final"
 "$novation" order place --sealed --socket "$directory/node0/novation.sock" --key "$directory/keys/alice.key" \

@@ -49,13 +49,15 @@ extension Model {
     points.removeFirst(stop ?? 0)
     guard let first = points.first else { return (feed.price, 1, 0) }
     var start = first.marketTime
-    if points.count > 30 {
-      start = max(start, min(series.expiry - 1_800 * Self.second, points[points.count - 30].marketTime))
+    // SETTLE-1
+    let least = (0..<30).count { !protocolRules.settlesWithinWindow || Int64($0) * genesis.clockRate < 30 }
+    if points.count > least {
+      start = max(start, min(series.expiry - 1_800 * Self.second, points[points.count - least].marketTime))
     }
     var (sum, weight, observations) = (Int128(0), Int128(0), 0)
     for (place, point) in points.enumerated() {
       let end = place + 1 < points.count ? points[place + 1].marketTime : series.expiry
-      guard end > start || points.count <= 30 else { continue }
+      guard end > start || points.count <= least else { continue }
       let share = Int128(end - max(point.marketTime, start))
       sum += share * Int128(point.price)
       weight += share

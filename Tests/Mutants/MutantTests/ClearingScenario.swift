@@ -13,7 +13,7 @@ private let tick: Price = ScriptedMarket.tick
 
 enum ClearingScenario: CaseIterable, Sendable {
   case narrowBand, largeAuction, repricedAuction, firmQuoteOnDegradedSurface, proRataSelfTrade
-  case addOnAdmission, addOnPace
+  case addOnAdmission, addOnPace, fastSettlement
 
   /// The first expectation that does not hold.
   func violation() -> String? {
@@ -26,12 +26,19 @@ enum ClearingScenario: CaseIterable, Sendable {
       case .proRataSelfTrade: try decrementTakesOnlyTheProRataShare()
       case .addOnAdmission: try addOnAppliesOnlyToNewRisk()
       case .addOnPace: try addOnKeepsItsPace()
+      case .fastSettlement: try aFastClockSettlesWithinTheWindow()
       }
       return nil
     } catch {
       return error.expectation
     }
   }
+}
+
+private func aFastClockSettlesWithinTheWindow() throws(ScenarioFailure) {
+  let market = ScriptedMarket { $0.clockRate = 3_600 }
+  for hour in 2...96 { market.publishPrices(volatility: 600_000, index: hour < 90 ? 100_000 : 90_000) }
+  try require(market.house.instrument(call)?.settlementPrice == usd(90_000), "earlier hours do not count")
 }
 
 private func bandIsAtLeastOneTickWide() throws(ScenarioFailure) {

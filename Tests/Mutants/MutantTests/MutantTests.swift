@@ -141,6 +141,7 @@ extension Mutant {
       .settlementMeanIgnored, .auctionHeldForFree, .outflowCountedPerAccount:
       .market
     case .bandNarrowerThanTick: .scripted(.narrowBand)
+    case .settlementReachesBack: .scripted(.fastSettlement)
     case .auctionOrdersUncounted: .scripted(.largeAuction)
     case .auctionPricedOnceMore: .scripted(.repricedAuction)
     case .firmQuoteReserveUnchecked: .scripted(.firmQuoteOnDegradedSurface)

@@ -55,4 +55,19 @@ public struct Recording: Sendable {
     self.symbols = symbols
     self.snapshots = snapshots
   }
+
+  /// The mean index of the settlement window, on straight lines between snapshots. Nil unless they cover the window.
+  public func settlementIndex(of symbol: String, expiry: Timestamp) -> Double? {
+    guard let place = symbols.firstIndex(of: symbol) else { return nil }
+    var (sum, covered): (Double, Timestamp) = (0, 0)
+    for (a, b) in zip(snapshots, snapshots.dropFirst()) {
+      let (from, to) = (max(a.time, expiry - Limits.settlementWindow), min(b.time, expiry))
+      guard from < to, let first = a.index[place], let last = b.index[place] else { continue }
+      let middle: Timestamp = from + (to - from) / 2
+      let share = Double(middle - a.time) / Double(b.time - a.time)
+      sum += (first + (last - first) * share) * Double(to - from)
+      covered += to - from
+    }
+    return covered == Limits.settlementWindow ? sum / Double(covered) : nil
+  }
 }

@@ -103,6 +103,8 @@ public struct ReplayReport: Codable, Sendable {
   public var settlements: [Settlement]
   public var positionsSettled: UInt64
   public var cashMoved: String?
+  /// The largest distance of a settlement price from the recorded index of its last half hour.
+  public var settlementErrorPpm: Int?
   public var marks: Marks?
   public var marginCalls: [MarginCall]
   public var liquidations: [Liquidation]
@@ -155,6 +157,7 @@ extension ReplayReport {
       "settled",
       "\(settlements.count) expiries, \(positionsSettled) positions"
         + (cashMoved.map { ", \(amount($0)) USD paid" } ?? ""))
+    facts.add("settled within", settlementErrorPpm.map { "\(count($0)) ppm of the recorded index" })
     facts.add("margin calls", "\(marginCalls.count)")
     let open: Int = liquidations.count { !$0.ended }
     facts.add("liquidations", "\(liquidations.count)" + (open > 0 ? ", \(open) still under way" : ""))

@@ -37,6 +37,7 @@ extension ReplaySession {
       futuresNotional: money(Int64(clamping: counts.futuresNotional)), openInterest: openInterest.document,
       openInterestMost: openInterestMost.document, settlements: settlements,
       positionsSettled: settlements.reduce(0) { $0 + UInt64($1.positions) }, cashMoved: Self.sum(settlements),
+      settlementErrorPpm: settlements.compactMap { errorPpm(of: $0) }.max(),
       marks: comparison.report, marginCalls: marginCalls(heard), liquidations: heard.liquidations.liquidations,
       badDebt: debt.total, badDebtPaid: debt.paid, badDebtOutstanding: debt.outstanding,
       finality: Self.finality(counts.latencies),
@@ -55,6 +56,13 @@ extension ReplaySession {
     return heard.settlements.filter { mine.contains($0.underlying + $0.expiry) }.map {
       .init(underlying: $0.underlying, expiry: $0.expiry, price: $0.price, positions: $0.positions, paid: $0.paid)
     }
+  }
+
+  private func errorPpm(of settlement: ReplayReport.Settlement) -> Int? {
+    guard let expiry = ISO8601.parse(settlement.expiry), let price = Double(settlement.price),
+      let recorded = recording.settlementIndex(of: settlement.underlying, expiry: expiry)
+    else { return nil }
+    return Int(exactly: (abs(price / recorded - 1) * 1e6).rounded())
   }
 
   /// Nil where a settlement does not tell what it paid.

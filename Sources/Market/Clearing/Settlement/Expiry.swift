@@ -1,7 +1,9 @@
 // Expiry: trading ends, the settlement price is found, every series of the expiry is exercised and paid in one event.
 
+import Governance
 import Ledger
 import Primitives
+import SealQueue
 
 extension ClearingHouse {
   /// Rule 26: at their market time instruments stop trading and lose their orders.
@@ -83,11 +85,25 @@ extension ClearingHouse {
     var observations: Int
   }
 
-  /// Rule 27: the time-weighted mean of the index over the last 30 minutes of market time, or over the last 30 rounds where
-  /// fewer fall into that window (a market clock that runs faster), or over what there is. Rounded down to 0.001 USD.
+  /// SETTLE-1: the rounds that the mean takes at least, which are those of 30 seconds of market time.
+  var settlementRounds: Int {
+    guard rules.settlesWithinWindow, !Mutant.has(.settlementReachesBack) else { return Limits.settlementRounds }
+    // SEAL-9: a batch executes on the marks of its close, also on a node that restarts after the activation.
+    if let lock = tables.seals.lock,
+      let first = activations.first(where: { ProtocolRules(version: $0.version).settlesWithinWindow }),
+      first.record.height > lock.height
+    {
+      return Limits.settlementRounds
+    }
+    return (Limits.settlementRounds - 1) / Int(genesis.clockRate) + 1
+  }
+
+  /// Rule 27: the time-weighted mean of the index over the last 30 minutes of market time, or over the last
+  /// `settlementRounds` where fewer fall into that window, or over what there is. Rounded down to 0.001 USD.
   func settlementPrice(_ key: FeedKey) -> Mean? {
     var found: [HistoryRecord] = []
     var next: Round?
+    let roundsMin = settlementRounds
     let window = key.expiry - Limits.settlementWindow
     for round in live.history[Int(key.underlying)].reversed() {
       guard let record = tables.history[HistoryKey(key.underlying, round)], record.marketTime < key.expiry else {
@@ -98,7 +114,7 @@ extension ClearingHouse {
       next = round
       found.append(record)
       // The first one at or before the window's beginning tells the price that it begins with.
-      if record.marketTime <= window, found.count >= Limits.settlementRounds { break }
+      if record.marketTime <= window, found.count >= roundsMin { break }
     }
     guard let last = found.first else {
       // Every price is younger than the expiry: the index of now is the nearest there is.
@@ -108,7 +124,7 @@ extension ClearingHouse {
     var weight: Int128 = 0
     var until = key.expiry
     let start =
-      found.count > Limits.settlementRounds ? min(window, found[Limits.settlementRounds - 1].marketTime) : .min
+      found.count > roundsMin ? min(window, found[roundsMin - 1].marketTime) : .min
     var used = 0
     for record in found where until > start {
       let share = Int128(until) - Int128(max(record.marketTime, start))

@@ -4,6 +4,7 @@
 // index record and the index history, so a restarted node derives the same one. It ignores the expiry's forward: a feeder that
 // already blends the mean into its forward would otherwise have the move damped twice, and the margin with it.
 
+import Governance
 import Ledger
 import Primitives
 
@@ -37,9 +38,15 @@ extension ClearingHouse {
   /// Market time between two rounds.
   var roundSpan: Timestamp { genesis.clockRate * Limits.roundLength }
 
+  /// SETTLE-1: has the forecasts derived again if a version has activated since the block that last made the marks.
+  mutating func invalidateForecasts(madeAt height: Height) {
+    guard tables.governance.protocolState.versionRecord?.since ?? 0 > height else { return }
+    for place in live.groups.indices { live.groups[place].forecastIndex = nil }
+  }
+
   /// Nil while no part of the mean is fixed, and once all of it is. Reads at most a window's rounds.
   ///
-  /// Also nil before the last half hour. On a fast test clock the mean's thirty rounds can span days, and marks on that mean
+  /// Also nil before the last half hour. Without SETTLE-1 the mean can span days on a fast test clock, and marks on it
   /// would have nothing to do with the market that is being replayed.
   func settlementForecast(_ key: FeedKey, index: FeedRecord) -> SettlementForecast? {
     let left: Timestamp = key.expiry - index.marketTime
@@ -47,14 +54,15 @@ extension ClearingHouse {
     let window: Timestamp = key.expiry - Limits.settlementWindow
     // The present round and those to come count towards the rounds that the mean takes at least.
     var rounds: Int = Int((left + roundSpan - 1) / roundSpan)
+    let roundsMin = settlementRounds
     var (start, next): (Timestamp, Round) = (index.marketTime, index.round)
     var sum: Int128 = Int128(left) * Int128(index.price)
     for round in live.history[Int(key.underlying)].reversed() where round < index.round {
-      guard start > window || rounds < Limits.settlementRounds, next <= round.saturatingAdding(Limits.settlementGap),
+      guard start > window || rounds < roundsMin, next <= round.saturatingAdding(Limits.settlementGap),
         let record = tables.history[HistoryKey(key.underlying, round)]
       else { break }
       rounds += 1
-      let from: Timestamp = rounds > Limits.settlementRounds ? max(record.marketTime, window) : record.marketTime
+      let from: Timestamp = rounds > roundsMin ? max(record.marketTime, window) : record.marketTime
       sum += Int128(start - from) * Int128(record.price)
       (start, next) = (from, round)
     }

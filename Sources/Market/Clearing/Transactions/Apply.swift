@@ -60,6 +60,7 @@ extension ClearingHouse {
     beginGovernance(input)
     beginOutages(ledBy: input.leader)
     forgetCommands()
+    invalidateForecasts(madeAt: lock?.height ?? input.height &- 1)
     authoriseWithdrawals()
     endTimedOrders()
     endLeases()

@@ -20,13 +20,17 @@ final class SealedMarket {
   var outcomes: [TransactionOutcome] { market.result.outcomes }
   var events: [EventKind] { market.result.events.map(\.kind) }
 
-  init(_ genesis: MarketGenesis = Market.genesis(), parameters: [Parameter: Int64] = [:]) {
+  init(
+    _ genesis: MarketGenesis = Market.genesis(), parameters: [Parameter: Int64] = [:],
+    version: ProtocolVersion = newestProtocolVersion
+  ) {
     let values = parameters.merging([.sealing: 1]) { given, _ in given }.map { ParameterValue($0, $1) }
     let validators = Market.validators.enumerated().map {
       Validator(name: "v\($0)", key: $1, host: "10.0.0.\($0)", port: 7000)
     }
     market = Market(genesis, priced: false)
-    market.house = ClearingHouse(genesis: genesis, chain: Market.chain, validators: validators, parameters: values)
+    market.house = ClearingHouse(
+      genesis: genesis, chain: Market.chain, validators: validators, version: version, parameters: values)
     market.house.sealGenesis(into: &market.genesisChanges)
     market.price()
   }

@@ -205,4 +205,22 @@ import Testing
     market.house.rollbackBlock(into: &changes)
     #expect(mark(market, future) == usd(91_000))
   }
+
+  @Test(arguments: [false, true])
+  func `SETTLE-1, SEAL-9: the upgrade moves marks once no batch is locked, with or without a restart`(isLocked: Bool) {
+    let sealed = SealedMarket(Market.genesis(rate: 600), version: 2)
+    let market = sealed.market
+    // A round is ten minutes, and the expiry is in round 576.
+    market.time = start + 540 * second
+    for round in 541...575 { market.price(round < 573 ? 100_000 : 90_000) }
+    let from = market.scheduleUpgrade()
+    sealed.block(isLocked ? [sealed.envelope(Market.alice, [futureOrder(.buy, 1)])] : [])
+    while market.height < from { sealed.block() }
+    #expect(mark(market, future) == usd(isLocked ? 99_000 : 90_000))
+    #expect(restarted(&market.house).instrument(future)?.markPrice == mark(market, future))
+    if isLocked { sealed.open() }
+    #expect(mark(market, future) == usd(90_000))
+    market.price(90_000)
+    #expect(market.house.instrument(future)?.settlementPrice == usd(90_000))
+  }
 }

@@ -53,14 +53,26 @@ import Testing
     #expect(market.house.instrument(call)?.settlementPrice == usd(100_000))
   }
 
-  @Test func `Rule 27: a fast market clock takes thirty rounds`() {
-    let market = Market(rate: 3_600)
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `Rule 27, SETTLE-1: a fast market clock takes thirty rounds only before version 3`(version: ProtocolVersion) {
+    let market = Market(Market.genesis(rate: 3_600), version: version)
     // One market hour a second: the expiry is 96 seconds away.
     for price in 1...95 { market.price(100_000 + Int64(price) * 100) }
     market.price(200_000)
     // The thirty rounds before the expiry, 106,500 ... 109,400, weigh an hour each.
     let settled = market.house.instrument(call)?.settlementPrice
-    #expect(settled == usd(107_950))
+    #expect(settled == usd(version == 2 ? 107_950 : 109_400))
+  }
+
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `SETTLE-1: in real time a lone round in an outage weighs no more than before`(version: ProtocolVersion) {
+    let market = Market(Market.genesis(), version: version)
+    market.time = Market.friday - 3_011 * second
+    for _ in 0..<39 { market.price() }
+    market.price(110_000, after: 1_472 * second)
+    market.price(after: 1_500 * second)
+    // It holds for 25 minutes, and the last thirty rounds span 50.
+    #expect(market.house.instrument(call)?.settlementPrice == usd(105_000))
   }
 
   @Test func `Rule 27: without prices an expiry settles after a minute on what there is`() {

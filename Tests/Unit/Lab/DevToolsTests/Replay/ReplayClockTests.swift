@@ -16,6 +16,15 @@ import Testing
     #expect(clock.real(at: first + 2 * Duration64.hour) == 102 * Duration64.second)
   }
 
+  @Test func theSettlementIndexIsTheMeanOfTheLastHalfHour() throws {
+    var tape = Tape.make(seed: 1, start: first, first: first)
+    // The snapshots are four hours apart.
+    (tape.snapshots[0].index[0], tape.snapshots[1].index[0]) = (100, 116)
+    let mean = try #require(tape.settlementIndex(of: tape.symbols[0], expiry: tape.snapshots[1].time))
+    #expect(abs(mean - 115) < 1e-9)
+    #expect(tape.settlementIndex(of: tape.symbols[0], expiry: first + Duration64.minute) == nil)
+  }
+
   @Test func suggestedClockFits() {
     let suggestion = fit.suggestion
     #expect(suggestion.rate == 4_800)
