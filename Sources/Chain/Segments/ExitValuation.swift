@@ -34,10 +34,18 @@ public struct ExitValuation: Sendable {
 
     // An account's debt is the house's loss, and is not taken from its owner's other accounts.
     var equities: [AccountID: Int128] = [:]
+    var shares: [AccountID: Int128] = [:]
+    // EXIT-1: the version is in the accepted records, so it does not matter who values them, or when.
+    let rules = ProtocolRules(version: tables.governance.protocolState.versionRecord?.version ?? 1)
+    let isSubordinated = rules.subordinatesFundAtExit && !Mutant.has(.exitFundRanksEqually)
     for (account, equity) in Self.equities(in: tables, at: ExitPrices(marks, unexecuted)) where equity > 0 {
-      equities[owner(of: account), default: 0] += equity
+      let share: Amount = isSubordinated ? tables.fundShares[AccountKey(account)]?.amount ?? 0 : 0
+      let junior = min(equity, Int128(max(0, share)))
+      equities[owner(of: account), default: 0] += equity - junior
+      shares[owner(of: account), default: 0] += junior
     }
-    shortfall = vault.pay(equities, rations: !Mutant.has(.exitIgnoresShortfall))
+    let unpaid = vault.pay(equities, rations: !Mutant.has(.exitIgnoresShortfall))
+    shortfall = unpaid.saturatingAdding(vault.pay(shares))
 
     var claims: [(number: UInt64, record: ClaimRecord)] = []
     tables.claims.forEach { key, _, record in claims.append((key.number, record)) }

@@ -56,5 +56,6 @@ struct InterchainScenario: Sendable {
     .replaySkipsSignatures: shard("SHARD-8", .forgesSignatures),
     .replaySkipsRoot: shard("SHARD-8", .mints),
     .exitIgnoresShortfall: shard("SHARD-11", .halts, .priceGap),
+    .exitFundRanksEqually: shard("SHARD-11", .halts, .priceGap),
   ]
 }

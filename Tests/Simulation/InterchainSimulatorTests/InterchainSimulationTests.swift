@@ -22,4 +22,17 @@ import Testing
     #expect(report.counts[.exitsPaid, default: 0] >= 4)
     #expect(InterchainSimulation.run(options) == report)
   }
+
+  @Test func `VER-3: links and a shard carry on while their ends upgrade one after the other`() {
+    let upgrades: [(Int, Incident)] = [(15, .upgrade(network: 0)), (35, .upgrade(network: 1))]
+    let report = InterchainSimulation.run(
+      InterchainOptions(seed: 1, networks: 2, shards: [ShardOptions(.honest)], incidents: upgrades))
+    #expect(report.violations == [] && report.counts[.upgrades] == 3)
+  }
+
+  @Test func `EXIT-1: a gap after a shard has halted reaches its default fund`() {
+    let options = InterchainOptions(seed: 1, networks: 1, shards: [ShardOptions(.halts)], incidents: [(22, .priceGap)])
+    let report = InterchainSimulation.run(options)
+    #expect(report.violations == [] && report.counts[.exitsWithFundLosses] == 1)
+  }
 }

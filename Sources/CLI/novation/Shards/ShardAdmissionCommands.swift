@@ -37,7 +37,10 @@ extension ShardCommand {
       guard try explained({ try source.genesis().chain }) == anchor.genesis.chain else {
         throw CommandFailure(.failed, "\(from) is not the genesis of the node's chain, \(anchor.genesis.chain.hex)")
       }
-      try explained { try source.shard(named: name, groupKey: anchor.groupKey).save(to: file, replacing: force) }
+      try explained {
+        try source.shard(named: name, groupKey: anchor.groupKey, version: anchor.version).save(
+          to: file, replacing: force)
+      }
       Terminal.error.line(
         "created \(printable(file)); add validators with `novation genesis add \(printable(file)) ...`")
     }
@@ -145,6 +148,8 @@ extension ShardCommand {
   private struct Anchor {
     let genesis: Genesis
     let groupKey: PublicKey
+    /// The active one, but at least the first with shards: a genesis can be prepared before that upgrade.
+    let version: ProtocolVersion
 
     init(_ socket: SocketOption, timeout: Duration) async throws(CommandFailure) {
       try socket.requireSocket()
@@ -161,13 +166,15 @@ extension ShardCommand {
         throw CommandFailure(.failed, "the network has no group key yet", hint: "see `novation query keys`")
       }
       (self.genesis, groupKey) = (genesis, key)
+      version = max(2, ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 0))
     }
 
     /// Reads a shard's genesis file, and refuses it unless it belongs to the node's network.
     static func checking(_ file: String, _ signing: SigningOptions) async throws -> (anchor: Anchor, shard: Genesis) {
       let shard: Genesis = try explained { try GenesisFile.read(file) }
       let anchor: Anchor = try await Anchor(signing.submit.socket, timeout: signing.duration)
-      if let fault: String = shard.fault(asShardOf: anchor.genesis, groupKey: anchor.groupKey) {
+      if let fault: String = shard.fault(asShardOf: anchor.genesis, groupKey: anchor.groupKey, version: anchor.version)
+      {
         throw CommandFailure(
           .failed, "\(file) is not a shard of this network: \(fault)", hint: "create it with `novation shard genesis`")
       }

@@ -39,6 +39,8 @@ public enum Incident: Hashable, Sendable {
   case rekey(network: Int)
   case validatorChange(network: Int)
   case resumption(network: Int)
+  /// The network has run the previous protocol version until now. Its shards follow some steps later.
+  case upgrade(network: Int)
   /// From now on the last network certifies packets and answers that it never had.
   case forgery
   /// Somebody shows its peers two of its certificates for one height.
@@ -90,5 +92,6 @@ public struct InterchainOptions: Sendable {
     if let outage = incidents.first(where: { $0.incident == .outage(hours: 25) }) {
       plan(.rekey(network: dice.number(in: anyNetwork)), percent: 30, steps: outage.step...outage.step)
     }
+    for network in anyNetwork { plan(.upgrade(network: network), percent: 30) }
   }
 }

@@ -13,7 +13,7 @@ public struct InterchainViolation: Hashable, Sendable, CustomStringConvertible {
 
 /// Things that a run counts, so that a campaign that never reaches one of them shows it.
 public enum InterchainMark: String, Sendable, CaseIterable {
-  case blocks, restarts, rollbacks, halts, outages, validatorChanges, resumptions
+  case blocks, restarts, rollbacks, halts, outages, validatorChanges, resumptions, upgrades
   case messagesLost, messagesRepeated, messagesDelayed, relayersKilled, attacksRefused
   case swapsClaimed, swapsRefunded
   case cashPacketsAccepted, positionPacketsAccepted, packetsExpired, packetsOverAllowance, packetsUnaccepted
@@ -24,7 +24,7 @@ public enum InterchainMark: String, Sendable, CaseIterable {
   case checkpointsAccepted, falseChallenges, liesByAttesters, replaysCrashed, validatorChangesInDisputes
   case mintingReverted, skippedOrdersReverted, forgedSignaturesReverted, forgedPricesReverted, skippedDepositsReverted
   case doubleSignersSlashed, closedUndecided, closedWithholding, closedCensoring, closedHalted, closedByResumption
-  case exitsPaid, exitsWithPositions, exitsWithShortfall
+  case exitsPaid, exitsWithPositions, exitsWithShortfall, exitsWithFundLosses
 
   /// "cash packets accepted"
   public var words: String { rawValue.map { $0.isUppercase ? " " + $0.lowercased() : String($0) }.joined() }

@@ -65,6 +65,7 @@ public final class InterchainSimulation {
     let network: SimulatedNetwork = SimulatedNetwork("network-\(number)", clock: clock, traders: 10, symbols: symbols) {
       $0.market.liquidation = Self.liquidation
       $0.market.liquidation.insurance = insurance
+      if options.incidents.contains(where: { $0.incident == .upgrade(network: number) }) { $0.version -= 1 }
     }
     let site: Site = Site(network, run: run)
     sites.append(site)
@@ -171,6 +172,7 @@ public final class InterchainSimulation {
       check()
       sites[number].network.resume()
       run.count(.resumptions)
+    case .upgrade(let number): sites[number].upgrade()
     case .forgery: isForging = true
     case .conflict:
       for adversary in adversaries where adversary.checker.route.source === sites.last { adversary.equivocate() }

@@ -17,8 +17,10 @@ import Wire
   private let funds = TestShard.funds
 
   /// Without fees, so that the expected amounts can be read off the trades.
-  private func shard() throws -> TestShard {
-    try TestShard { ($0.market.fees.taker, $0.market.fees.maker, $0.market.fees.tiers) = (0, 0, []) }
+  private func shard(version: ProtocolVersion = newestProtocolVersion) throws -> TestShard {
+    try TestShard {
+      ($0.version, $0.market.fees.taker, $0.market.fees.maker, $0.market.fees.tiers) = (version, 0, 0, [])
+    }
   }
 
   private func value(
@@ -88,8 +90,8 @@ import Wire
   }
 
   /// Trader 1 is short in a sub-account with 20,000 USD, and loses 50,000 USD to trader 0.
-  private func defaulted() throws -> TestShard {
-    let shard = try shard()
+  private func defaulted(version: ProtocolVersion = newestProtocolVersion) throws -> TestShard {
+    let shard = try shard(version: version)
     let (network, owner) = (shard.network, shard.traders[1])
     let sub = AccountID(subAccount: 1, of: owner.account)
     network.send(.openSubAccount(1), by: owner)
@@ -115,6 +117,30 @@ import Wire
     for (amount, equity) in zip(amounts, [150, 80, 100] as [Int64]) {
       #expect((0...1).contains(amount - (dollars(300_000) + 1) * equity / 330))
     }
+  }
+
+  @Test func `EXIT-1 the default fund takes a shortfall first, once the shard itself runs version 3`() throws {
+    let shard = try defaulted(version: 2)
+    #expect(shard.network.send(.fund(amount: dollars(40_000)), by: shard.traders[2]) == nil)
+    func payouts(at price: Int64) throws -> [Amount] {
+      try value(shard, marks: [shard.market.future: price]).amounts.map { $0 / dollars(1) }
+    }
+    #expect(try payouts(at: 150_000) == [136_363, 72_727, 90_909, 100_000])
+    try #require(shard.network.upgrade())
+    #expect(try payouts(at: 150_000) == [150_000, 80_000, 70_000, 100_000])
+    // A debt of 115,000 takes the whole fund, and a fifth of all other equity.
+    #expect(try payouts(at: 235_000) == [188_000, 64_000, 48_000, 100_000])
+    #expect(shard.signer.cases.allSatisfy { $0.verdict() == .valid })
+  }
+
+  @Test func `EXIT-1 a member's share pays its own debt before any other`() throws {
+    let shard = try shard()
+    for trader in shard.traders[1...2] {
+      #expect(shard.network.send(.fund(amount: dollars(40_000)), by: trader) == nil)
+    }
+    try shard.trade(shard.market.future, 1_000, at: 100_000, buyer: 0, seller: 1)
+    let (exit, amounts) = try value(shard, marks: [shard.market.future: 190_000])
+    #expect(amounts == [190_000, 10_000, 100_000, 100_000].map(dollars) && exit.shortfall == 0)
   }
 
   @Test func `SEG-5 claims for cut gains are paid in order from what is left`() throws {

@@ -46,6 +46,8 @@ final class ShardTraffic {
   func act(beside other: ShardTraffic?) {
     if checker.record?.status == .open {
       if !site.isHalted { trade() }
+      let isBehind = shard.house.protocolVersion < anchor.network.house.protocolVersion
+      if isBehind, !site.isHalted, !checker.hasTurned, run.sometimes(25) { site.upgrade() }
       if run.sometimes(8) { deposit(run.dice.number(in: 1...dollars(9_000)), by: run.dice.pick(traders)) }
       if run.sometimes(10) { force() }
       if run.sometimes(30) { attack(beside: other) }
@@ -70,6 +72,7 @@ final class ShardTraffic {
       site.trade(
         market.future, lots: 1_000, buyer: pair[losingSide == .buy ? 0 : 1], seller: pair[losingSide == .buy ? 1 : 0])
     }
+    if run.step == 8 { site.send(.fund(amount: dollars(5_000)), by: site.users[3]) }
     if run.sometimes(30) {
       site.trade(
         run.dice.pick(market.instruments), lots: run.dice.number(in: 1...300), buyer: run.dice.pick(traders),

@@ -78,7 +78,8 @@ final class Books {
     for event in block.events {
       switch event.kind {
       case .trade(let trade): disturbed.formUnion([trade.maker, trade.taker])
-      case .settled(let account, _, _, _), .claimPaid(let account, _): disturbed.insert(account)
+      case .settled(let account, _, _, _), .claimPaid(let account, _), .fundShare(let account, _, _):
+        disturbed.insert(account)
       case .waterfall(let debtor, _, let payer, _): disturbed.formUnion([debtor, payer])
       case .positionMoved(let from, let to, _, _, _, _):
         if liquidated.contains(from) || liquidated.contains(to) { disturbed.formUnion([from, to]) }

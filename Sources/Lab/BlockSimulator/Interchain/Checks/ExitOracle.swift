@@ -1,6 +1,7 @@
-// SHARD-11 once more, for a shard without sub-accounts, bonds or a default fund. It shares no code with `ExitValuation`.
+// SHARD-11 and EXIT-1 once more, for a shard without sub-accounts or bonds. It shares no code with `ExitValuation`.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 
@@ -10,6 +11,7 @@ struct ExitOracle {
   let total: Amount
   let hasPositions: Bool
   let hasShortfall: Bool
+  let hasFundLosses: Bool
 
   /// `records` are the shard's own at its last valid checkpoint. `owedInFull` is what was sent home or never credited.
   init(records: [RecordChange], prices: [InstrumentID: Price], owedInFull: [AccountID: Amount], vault: Amount) {
@@ -19,13 +21,19 @@ struct ExitOracle {
       tables.list(&loader)
     }
     let holdings: [AccountID: Holdings] = Holdings.read(tables).filter { !$0.key.isReserved }
-    let equities: [AccountID: Amount] = holdings.mapValues { held in
-      max(0, held.lots.reduce(held.cash) { $0 + $1.value * ((prices[$1.key] ?? 0) / Limits.pricePerLot) })
+    let rules = ProtocolRules(version: tables.governance.protocolState.versionRecord?.version ?? 1)
+    var (senior, junior): ([AccountID: Amount], [AccountID: Amount]) = ([:], [:])
+    for (account, held) in holdings {
+      let own: Amount = held.lots.reduce(held.cash) { $0 + $1.value * ((prices[$1.key] ?? 0) / Limits.pricePerLot) }
+      let whole = max(0, own + (tables.fundShares[AccountKey(account)]?.amount ?? 0))
+      let first = rules.subordinatesFundAtExit ? max(0, own) : whole
+      (senior[account], junior[account]) = (first, whole - first)
     }
     let available: Amount = vault - owedInFull.values.reduce(0, +)
-    let wanted: Amount = equities.values.reduce(0, +)
+    let wanted: Amount = senior.values.reduce(junior.values.reduce(0, +), +)
     hasPositions = holdings.values.contains { !$0.lots.isEmpty }
     hasShortfall = wanted > available
+    hasFundLosses = hasShortfall && junior.values.contains { $0 > 0 }
 
     // Gains that a default has cut come last, oldest first.
     var claims: [(number: UInt64, record: ClaimRecord)] = []
@@ -37,11 +45,17 @@ struct ExitOracle {
     }
     total = vault - left
 
-    for owner in Set(exact.keys).union(equities.keys) {
-      let equity: Amount = equities[owner] ?? 0
-      let share: Amount = hasShortfall ? Amount(Int128(equity) * Int128(available) / Int128(wanted)) : equity
-      let least: Amount = exact[owner, default: 0] + share
-      entitlements[owner] = least...(least + (hasShortfall && equity > 0 ? 1 : 0))
+    entitlements = exact.mapValues { $0...$0 }
+    left = available
+    for rank in [senior, junior] {
+      let owed: Amount = rank.values.reduce(0, +)
+      let paid = min(left, owed)
+      for (owner, debt) in rank where debt > 0 && paid > 0 {
+        let part = Amount(Int128(debt) * Int128(paid) / Int128(owed))
+        let (before, rounding): (ClosedRange<Amount>, Amount) = (entitlements[owner] ?? 0...0, paid < owed ? 1 : 0)
+        entitlements[owner] = (before.lowerBound + part)...(before.upperBound + part + rounding)
+      }
+      left -= paid
     }
   }
 }

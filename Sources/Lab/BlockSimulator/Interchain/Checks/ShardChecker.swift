@@ -280,6 +280,7 @@ final class ShardChecker {
     anchor.books.move(deposited + slashed - exit.total, from: .escrow, to: Books.insurance)
     if exit.hasPositions { run.count(.exitsWithPositions) }
     if exit.hasShortfall { run.count(.exitsWithShortfall) }
+    if exit.hasFundLosses { run.count(.exitsWithFundLosses) }
   }
 
   private func pay(_ event: InterchainEvent) {

@@ -81,6 +81,7 @@ public final class SimulatedNetwork {
     let terms: MarketGenesis = anchor.genesis.market
     var genesis: Genesis = Self.genesis(
       name, time: terms.time, symbols: terms.underlyings.map(\.symbol), scheme: anchor.scheme)
+    genesis.version = anchor.house.protocolVersion
     genesis.market.clockStart = terms.clockStart
     genesis.market.clockRate = terms.clockRate
     genesis.market.anchor = AnchorTerms(chain: anchor.chain, groupKey: anchor.groupKey)
@@ -344,6 +345,16 @@ public final class SimulatedNetwork {
     }
     makeBlock()
     return newcomer
+  }
+
+  /// Makes a block that approves the next protocol version, and its activation block. Returns whether it is active.
+  public func upgrade() -> Bool {
+    let (change, next) = (house.statistics.nextChange, house.protocolVersion + 1)
+    submit([.proposeChange(.upgrade(Upgrade(version: next, from: height + 2)))], by: validators[0])
+    for validator in validators[1..<committee.quorum] { submit([.approveChange(change)], by: validator) }
+    makeBlock()
+    makeBlock()
+    return house.protocolVersion == next
   }
 
   /// RESUME-3: goes on under a new genesis, chain id and group key, and makes the first block.

@@ -114,6 +114,11 @@ final class Site {
     }
   }
 
+  func upgrade() {
+    run.require(network.upgrade(), "VER-3", "\(network.name) did not activate the next version")
+    run.count(.upgrades)
+  }
+
   private func keepingRoot(_ fault: String, _ body: () -> Void) {
     let root: Digest = network.root
     body()

@@ -30,7 +30,9 @@ struct DevnetShard: Sendable {
   static func create(
     _ name: String, validators: Int, of anchor: Devnet, groupKey: PublicKey
   ) throws -> DevnetShardEntry {
-    var genesis: GenesisFile = try GenesisFile.load(anchor.layout.genesis).shard(named: name, groupKey: groupKey)
+    let source = try GenesisFile.load(anchor.layout.genesis)
+    // An anchor that was founded at version 1 has been upgraded since.
+    var genesis = try source.shard(named: name, groupKey: groupKey, version: max(2, source.protocolVersion ?? 1))
     // A delivery needs an account.
     genesis.accounts = [.init(account: try anchor.layout.keys.load(relayerKey).file.publicKey.hex, amount: "0")]
     var options: DevnetOptions = DevnetOptions()
