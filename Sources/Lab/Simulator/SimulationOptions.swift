@@ -71,7 +71,7 @@ public struct SimulationOptions: Sendable {
   public var operatorsPropose = true
   /// The protocol version of the genesis.
   public var version: ProtocolVersion = newestProtocolVersion
-  /// An upgrade from version 1: the nodes start with a program that runs nothing newer.
+  /// An upgrade from `version` to the next: the nodes start with a program that runs nothing newer.
   public var upgrade: UpgradeOptions?
   /// Pruned histories. Without them nodes catch up by blocks alone.
   public var stateSync: StateSyncOptions?

@@ -56,7 +56,7 @@ enum Arena: Sendable {
   case network(Help)
   /// With the adversaries that storms do not draw, and with a group key.
   case strained(Help), resharing
-  /// A network of version 1 that is upgraded.
+  /// A network that is upgraded.
   case upgrade(Help)
   case stateSync(Help)
   /// A network that loses its group key.

@@ -1,4 +1,4 @@
-// Networks of protocol version 1 that are upgraded node by node, under faults (docs/spec/simulation.md).
+// Networks that are upgraded node by node, under faults (docs/spec/simulation.md).
 
 import Primitives
 import Simulator
@@ -33,6 +33,17 @@ import Testing
     #expect(report.marks[.upgradeActivated] == 1 && report.marks[.outdatedNodeHalted] == 0)
     #expect(report.successions == 1 && report.overdue == 0)
     #expect(report.marks[.prematureActionOrdered] > 0)
+  }
+
+  @Test(arguments: [false, true]) func ver3SealingAndElectionsCarryOnIntoVersion3(isAttacked: Bool) {
+    var options = calm(seed: 1, epochBlocks: 64)
+    (options.version, options.sealing, options.isAsynchronous) = (2, SealingOptions(), isAttacked)
+    options.upgrade?.proposeAt = 5 * Duration64.second
+    let report = Simulation(options).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.marks[.upgradeActivated] == 1 && report.marks[.prematureActionOrdered] > 0)
+    #expect(report.marks[.envelopeOpened] > 0 && report.marks[.envelopeAbandoned] == 0)
+    #expect(!isAttacked || report.fallback.finalised > 0)
   }
 
   @Test func v14ANetworkWhoseNodesAreAllReplacedTooLateHaltsAndGoesOn() {

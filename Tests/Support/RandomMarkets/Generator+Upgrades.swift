@@ -1,4 +1,4 @@
-// Commands that reach the rules of protocol version 2, and the upgrade to it.
+// Commands that reach the rules of later protocol versions, and the upgrades to them.
 
 import Reference
 import Clearing
@@ -23,7 +23,9 @@ extension Generator {
   mutating func motions(on model: Model) -> [Wish] {
     guard era != .released, model.state.motions.isEmpty else { return [] }
     let change: ValidatorChange
-    if model.state.version < newestProtocolVersion {
+    // Sealing comes on first, so that the next activation can meet a locked batch.
+    let awaitsSealing = sealer != nil && model.protocolRules.allowsSealedOrders && model.parameter(.sealing) == 0
+    if model.state.version < newestProtocolVersion, !awaitsSealing {
       guard chance(regime == .ordinary && sealer == nil ? 20 : 200) else { return [] }
       change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
     } else if sealer != nil, chance(model.parameter(.sealing) == 1 ? 80 : 300), let value = sealer?.parameter(on: model)

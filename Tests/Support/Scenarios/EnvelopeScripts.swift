@@ -140,7 +140,7 @@ struct EnvelopeScripts {
         return stage.run.chain.receipts[envelope.hash] != nil
       }
       try stage.expect(envelope, nil, rejection)
-      try stage.reach("the upgrade activates") { stage.hosts.allSatisfy { $0.isUp && $0.rules == .newest } }
+      try stage.reach("the upgrade activates") { stage.hosts.allSatisfy { $0.isUp && $0.rules.allowsSealedOrders } }
     }
     stage.run.operators.wantsSealing = true
   }

@@ -203,7 +203,7 @@ extension SimulationFamily: EnumerableFlag {
     case .sealed: "Sealed and forged orders under faults, with validators that read, withhold and forge shares."
     case .elections:
       "Elections under the scheduler, with a scripted fault for each seed: liars, crashes, lost shares, Twins."
-    case .upgrade: "A network of protocol version 1 is upgraded node by node, with faults around the activation."
+    case .upgrade: "A network of an older version is upgraded node by node, with faults around the activation."
     case .stateSync:
       "State sync: ledgers are pruned, so nodes that were offline or lost their disks must fetch a checkpoint."
     }

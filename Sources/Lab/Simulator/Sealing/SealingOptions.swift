@@ -33,7 +33,7 @@ extension SealingOptions: CustomStringConvertible {
 
 extension SimulationOptions {
   /// Sealed and forged orders under faults. The seed modulo 4 selects the setting: 0 is checked against the reference model, 1
-  /// prunes its ledgers, 2 changes its validators, and 3 is upgraded from version 1.
+  /// prunes its ledgers, 2 changes its validators, and 3 is upgraded.
   public static func sealed(seed: UInt64, validators: Int? = nil, duration: Instant = 60 * Duration64.second) -> Self {
     var random: SeededRandom = SeededRandom(seed: seed).stream(Purpose.sealing.rawValue)
     var options: Self = brisk(.sealed, seed: seed, validators: validators, duration: duration, &random)
@@ -52,7 +52,9 @@ extension SimulationOptions {
       options.epochBlocks = Self.endlessEpoch
       options.hasOracle = !options.adversaries.contains { $0.kind == .priceLiar }
     case 1: options.stateSync = StateSyncOptions(&random)
-    case 3: options.planUpgrade(within: 5 * Duration64.second, &random)
+    case 3:
+      options.planUpgrade(within: 5 * Duration64.second, &random)
+      options.version = options.outdatedVersion
     default: break
     }
     return options

@@ -27,7 +27,8 @@ final class Rollout {
 
   /// Called a few times a second.
   func tick(_ simulation: Simulation) {
-    for (host, time) in zip(simulation.hosts, plan.replacements) where host.newestVersion < newestProtocolVersion {
+    for (host, time) in zip(simulation.hosts, plan.replacements)
+    where host.newestVersion < simulation.options.nextVersion {
       guard let time, time <= simulation.now, !simulation.isProbingLiveness else { continue }
       replace(host, downFor: random.between(10, 2_000), simulation)
     }
@@ -36,7 +37,7 @@ final class Rollout {
 
   private func replace(_ host: SimulatedHost, downFor milliseconds: Int64, _ simulation: Simulation) {
     simulation.crash(host, for: milliseconds * Duration64.millisecond)
-    host.newestVersion = newestProtocolVersion
+    host.newestVersion = simulation.options.nextVersion
   }
 
   /// V14. Returns false if the node had no reason to halt: the next block is of a version that it runs.
@@ -80,7 +81,9 @@ final class Rollout {
   /// What a healed network still has to do before the upgrade counts as done; nil if nothing.
   func unfinishedWork(_ simulation: Simulation) -> String? {
     for host in simulation.honest {
-      guard let replica = host.process?.replica, replica.committee.protocolRules == .newest else {
+      guard let replica = host.process?.replica,
+        replica.committee.protocolRules.version == simulation.options.nextVersion
+      else {
         return "node \(host.number) does not run the new version; activation at \(governance.activation ?? 0)"
       }
       guard governance.hasChangedParameter(in: replica.clearing) else {

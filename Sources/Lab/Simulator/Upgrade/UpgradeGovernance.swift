@@ -1,5 +1,5 @@
 // The transactions of a simulated upgrade: validators propose, approve, withdraw and postpone it, and parameter changes, which
-// version 1 does not know, are submitted before the activation and after it.
+// the old version does not know, are submitted before the activation and after it.
 
 import Clearing
 import Consensus
@@ -42,11 +42,12 @@ struct UpgradeGovernance {
 
   mutating func tick(_ simulation: Simulation) {
     let voters: [SimulatedHost] = simulation.hosts.filter { $0.process?.replica.index != nil }
-    guard let host = random.element(of: voters), let view = host.process.map({ ChainView($0.replica.clearing) }),
+    guard let host = random.element(of: voters),
+      let view = host.process.map({ ChainView($0.replica.clearing, next: simulation.options.nextVersion) }),
       view.height >= heightRead
     else { return }
     observe(view, simulation)
-    if view.version < newestProtocolVersion {
+    if view.version < simulation.options.nextVersion {
       steerUpgrade(view, at: host, voters, simulation)
       submitTooEarly(view, at: host, voters, simulation)
     } else {
@@ -63,9 +64,9 @@ struct UpgradeGovernance {
     let activatedAt: Height?
     let proposals: [(id: ChangeID, record: ChangeRecord)]
 
-    init(_ clearing: ClearingHouse) {
+    init(_ clearing: ClearingHouse, next: ProtocolVersion) {
       (height, version, upgrade) = (clearing.height, clearing.protocolVersion, clearing.upgrade)
-      activatedAt = clearing.activations.last?.record.height
+      activatedAt = clearing.activations.last { $0.version == next }?.record.height
       proposals = clearing.changes.filter { if case .upgrade = $0.record.change { true } else { false } }
     }
   }
@@ -107,7 +108,7 @@ struct UpgradeGovernance {
     // V12: a proposal lapses if the approvals take half of the notice, so the next one gives more.
     plan.notice += 4
     nextProposal = simulation.now + Self.proposalPause
-    simulation.order(.proposeChange(.upgrade(Upgrade(version: newestProtocolVersion, from: from))), by: host)
+    simulation.order(.proposeChange(.upgrade(Upgrade(version: simulation.options.nextVersion, from: from))), by: host)
   }
 
   /// VER-2: now and then, and at every turn shortly before the activation. A Byzantine validator's host checks its own
@@ -119,19 +120,27 @@ struct UpgradeGovernance {
     let host: SimulatedHost = voters.first { !$0.isHonest && random.below(2) == 0 } ?? host
     guard host.isUp else { return }
     let signer: Signer = host.isHonest && random.below(2) == 0 ? simulation.identities.traders[0] : host.signer
-    let bytes: [UInt8] = simulation.transaction(by: signer, [parameterChange()])
+    let bytes: [UInt8] = simulation.transaction(by: signer, [firstAction(of: simulation.options.nextVersion)])
     let input: TransactionInput = TransactionCheck.run(
       bytes, chain: simulation.chain, scheme: simulation.options.signatures,
       rules: host.isHonest ? host.rules : .newest)
-    simulation.versionChecker.sees(needingVersion2: input.hash)
+    simulation.versionChecker.sees(premature: input.hash)
     premature = (bytes, simulation.checker.lastTold)
     simulation.submit(bytes, to: host, checked: input)
+  }
+
+  /// A change of a parameter that the version introduces.
+  private mutating func firstAction(of version: ProtocolVersion) -> Action {
+    guard Parameter.rekeySeconds.terms.since < version,
+      let new = Parameter.allCases.first(where: { $0.terms.since == version })
+    else { return parameterChange() }
+    return .proposeChange(.parameter(ParameterValue(new, new.terms.initial)))
   }
 
   // MARK: After the activation
 
   private mutating func changeParameter(at host: SimulatedHost, _ simulation: Simulation) {
-    guard host.rules == .newest, simulation.now >= nextProposal else { return }
+    guard host.rules.version == simulation.options.nextVersion, simulation.now >= nextProposal else { return }
     if let premature { simulation.submit(premature.bytes, to: host, after: premature.after) }
     premature = nil
     nextProposal = simulation.now + Self.proposalPause

@@ -1,4 +1,4 @@
-// The plan of a simulated upgrade from protocol version 1, and the family of runs that draws one.
+// The plan of a simulated upgrade to the next protocol version, and the family of runs that draws one.
 
 public import Primitives
 import Sodium
@@ -28,14 +28,20 @@ extension UpgradeOptions: CustomStringConvertible {
 }
 
 extension SimulationOptions {
-  /// A network of version 1 that is upgraded under faults. The seed modulo 4 selects the setting: 0 and 1 have no group
+  /// The version that `upgrade` leads to.
+  var nextVersion: ProtocolVersion { version + 1 }
+
+  /// Each version but the newest in turn, for four seeds at a time.
+  var outdatedVersion: ProtocolVersion { 1 + ProtocolVersion(seed / 4 % UInt64(newestProtocolVersion - 1)) }
+
+  /// A network that is upgraded under faults. The seed modulo 4 selects the setting: 0 and 1 have no group
   /// key, 2 has one, and 3 also changes its validators. A third of the runs prune their histories.
   public static func upgrade(
     seed: UInt64, validators: Int? = nil, duration: Instant = 60 * Duration64.second
   ) -> Self {
     var random: SeededRandom = SeededRandom(seed: seed).stream(Purpose.upgrade.rawValue)
     var options: Self = brisk(.upgrade, seed: seed, validators: validators, duration: duration, &random)
-    options.version = 1
+    options.version = options.outdatedVersion
     options.drawMembership(hasGroupKey: seed % 4 >= 2, hasJoiners: seed % 4 == 3, &random)
     for place in options.adversaries.indices where random.below(3) == 0 {
       options.adversaries[place].kind = .versionForger

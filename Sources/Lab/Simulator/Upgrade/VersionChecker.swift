@@ -11,14 +11,14 @@ import Threshold
 final class VersionChecker {
   /// The version of each committee, as the first node to reach it had it.
   private var versions: [Epoch: ProtocolVersion]
-  /// Transactions that do not decode under version 1.
-  private var needingVersion2: Set<Digest> = []
-  /// The group key in the last state of version 1 that was seen.
+  /// Transactions that do not decode under the old version.
+  private var premature: Set<Digest> = []
+  /// The group key in the last state of the old version that was seen.
   private var groupKeyBefore: PublicKey?
 
   init(_ founding: Committee) { versions = [founding.epoch: founding.protocolRules.version] }
 
-  func sees(needingVersion2 transaction: Digest) { needingVersion2.insert(transaction) }
+  func sees(premature transaction: Digest) { premature.insert(transaction) }
 
   func rules(of epoch: Epoch) -> ProtocolRules { ProtocolRules(version: versions[epoch] ?? 0) }
 
@@ -51,13 +51,16 @@ final class VersionChecker {
       simulation.violate("VER-4: a header states its committee's version", who)
     }
     guard simulation.options.upgrade != nil, let process = host.process else { return }
-    let isActive: Bool = process.replica.clearing.activations.contains { $0.record.height < block.header.height }
-    if isActive != (rules == .newest) {
+    let next = simulation.options.nextVersion
+    let isActive: Bool = process.replica.clearing.activations.contains {
+      $0.version == next && $0.record.height < block.header.height
+    }
+    if isActive != (rules.version == next) {
       simulation.violate("VER-3: the activation block ends its committee", "\(who), ordered under \(rules.version)")
     }
     guard !isActive else { return }
     groupKeyBefore = groupKeyBefore ?? process.replica.groupKeys?.groupKey
-    for outcome in block.executed.result.outcomes where needingVersion2.contains(outcome.hash) {
+    for outcome in block.executed.result.outcomes where premature.contains(outcome.hash) {
       simulation.note(.prematureActionOrdered)
       if outcome.rejection != .malformed { simulation.violate("VER-2: a premature action does not decode", who) }
     }
