@@ -2132,6 +2132,9 @@ components:
         newestProtocolVersion:
           type: integer
           description: "The newest protocol version that this node supports."
+        marginNoticeEnd:
+          type: string
+          description: "Only while a margin notice runs: the real time from which the new maintenance margin applies."
         shares:
           $ref: "#/components/schemas/Shares"
         safeToStop:
@@ -2635,6 +2638,12 @@ components:
         outageAddOn:
           description: "The part of excess that new risk and withdrawals must leave. It is not included in initial."
           $ref: "#/components/schemas/Decimal"
+        announcedMaintenance:
+          description: "Only while a margin notice runs: the maintenance margin under the new rules, at present prices."
+          $ref: "#/components/schemas/Decimal"
+        noticeEnd:
+          type: string
+          description: "The real time from which announcedMaintenance applies."
     Order:
       type: object
       required: [id, instrument, side, price, quantity, filled, remaining, shown, volatility, state, timeInForce, goodTill, untilHeight, reduceOnly, postOnly, clientId, label]

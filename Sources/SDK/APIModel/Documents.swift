@@ -187,6 +187,8 @@ public struct StatusDocument: Codable, Sendable {
   public var protocolVersion: UInt32
   public var newestProtocolVersion: UInt32
   @Nullable public var upgrade: Upgrade?
+  /// Only while a margin notice runs: when the new maintenance margin starts to apply.
+  public var marginNoticeEnd: String?
   /// Absent in the answers of a version 1 release, like `safeToStop`.
   public var shares: SharesDocument?
   public var safeToStop: SafeToStopDocument?
@@ -208,7 +210,8 @@ public struct StatusDocument: Codable, Sendable {
     standby: Standby? = nil, syncing: Bool, sync: Sync? = nil, peers: Int, observers: Int, validators: Int, quorum: Int,
     finality: Finality, certifiedHeight: UInt64, storedHeight: UInt64, totals: Totals, marketTime: String,
     clockRate: UInt64, uptimeSeconds: Int64, version: String, protocolVersion: UInt32, newestProtocolVersion: UInt32,
-    upgrade: Upgrade? = nil, shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
+    upgrade: Upgrade? = nil, marginNoticeEnd: String? = nil,
+    shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
     ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
     interchain: InterchainStatus? = nil, warnings: [String], consistency: String
   ) {
@@ -241,6 +244,7 @@ public struct StatusDocument: Codable, Sendable {
     self.protocolVersion = protocolVersion
     self.newestProtocolVersion = newestProtocolVersion
     self.upgrade = upgrade
+    self.marginNoticeEnd = marginNoticeEnd
     self.shares = shares
     self.safeToStop = safeToStop
     self.ledger = ledger
@@ -291,6 +295,9 @@ public struct MarginDocument: Codable, Sendable {
   public var excess: String
   /// The part of `excess` that new risk and withdrawals must leave. It is not included in `initial`.
   public var outageAddOn: String
+  /// Only while a margin notice runs: the maintenance margin under the new rules, and when it starts to apply.
+  public var announcedMaintenance: String?
+  public var noticeEnd: String?
 }
 
 /// What trades cost the account today, and the turnover that decides it: of its owner, in USD at the index.

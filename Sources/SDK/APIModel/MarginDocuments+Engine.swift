@@ -8,7 +8,9 @@ extension MarginDocument {
   init(_ view: MarginView) {
     self.init(
       mode: view.mode.rawValue, equity: money(view.equity), initial: money(view.initial),
-      maintenance: money(view.maintenance), excess: money(view.excess), outageAddOn: money(view.outageAddOn))
+      maintenance: money(view.maintenance), excess: money(view.excess), outageAddOn: money(view.outageAddOn),
+      announcedMaintenance: view.announcedMaintenance.map { money($0) },
+      noticeEnd: view.noticeEnd.map { ISO8601.format($0) })
   }
 }
 

@@ -98,6 +98,12 @@ extension QueryCommand {
 }
 
 enum MarginReport {
+  /// Nil unless a margin notice is running.
+  static func notice(_ margin: JSONValue?) -> String? {
+    guard let margin, let amount = margin["announcedMaintenance"]?.string else { return nil }
+    return "maintenance \(HumanText.decimal(amount)) from \(margin.text("noticeEnd"))"
+  }
+
   static func render(_ answer: JSONValue, isSupposed: Bool, moves: [String], _ style: Style) -> String {
     var facts = Facts()
     facts.add("account", answer["account"]?.string)
@@ -107,6 +113,7 @@ enum MarginReport {
         facts.add(name, HumanText.decimal(answer["before"]?.text(name) ?? ""))
       }
       OutageAddOnView.add(answer["before"], to: &facts)
+      facts.add("margin notice", notice(answer["before"]))
       return facts.render(style: style)
     }
     for move in moves { facts.add("move", TextTable.Cell(move)) }
@@ -117,6 +124,7 @@ enum MarginReport {
       facts.add("new risk", TextTable.Cell("not allowed: the excess is below the outage add-on", .red))
     }
     facts.add("fees", HumanText.decimal(answer.text("fees")))
+    facts.add("margin notice", notice(answer["after"]))
     var table = TextTable([.init(""), .init("NOW", .decimal), .init("WHAT-IF", .decimal)])
     for name in ["equity", "initial", "maintenance", "excess"] {
       table.add([

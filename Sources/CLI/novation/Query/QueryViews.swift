@@ -40,6 +40,7 @@ enum AccountView {
       let excess = HumanText.decimal(margin.text("excess"))
       facts.add("excess", TextTable.Cell(excess, excess.hasPrefix("-") ? .red : nil))
       OutageAddOnView.add(margin, to: &facts)
+      facts.add("margin notice", MarginReport.notice(margin))
     }
     if let fees = account["fees"] {
       facts.add(

@@ -48,6 +48,7 @@ enum StatusView {
     facts.add("ledger", ledger(status["ledger"]))
     facts.add("market time", market(status))
     facts.add("protocol", version(status))
+    facts.add("margin notice", status["marginNoticeEnd"]?.string.map { "new maintenance margin from \($0)" })
     facts.add("uptime", status["uptimeSeconds"]?.integer.map(uptime))
     return warnings.joined() + (warnings.isEmpty ? "" : "\n") + facts.render(style: style)
   }

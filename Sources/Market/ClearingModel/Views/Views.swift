@@ -97,6 +97,9 @@ public struct MarginView: Hashable, Sendable {
   public var excess: Amount
   /// DSR-7: the part of `excess` that new risk and withdrawals must leave. It is not included in `initial`.
   public var outageAddOn: Amount
+  /// While a margin notice runs: the maintenance margin under the new rules, and the real time from which it applies.
+  public var announcedMaintenance: Amount?
+  public var noticeEnd: Timestamp?
 
   package init(
     mode: MarginMode, equity: Amount, initial: Amount, maintenance: Amount, excess: Amount, outageAddOn: Amount

@@ -27,6 +27,7 @@ public enum NodeWarnings {
         : nil,
       replica.isBehind ? nil : clock(lead: host.clockLead, isInFallback: replica.fallback.active),
       disk(free: DiskSpace.left(home: home)), info.tuning.warning,
+      unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in
         unready(
@@ -46,6 +47,13 @@ public enum NodeWarnings {
     validators < 4
       ? "with fewer than four validators it cannot safely vote again; continue from a new genesis (see \"Halt and resume\" in docs/recovery.md)"
       : "it resumes voting once the other validators prove that this is safe"
+  }
+
+  /// Only test networks may stay on rules that let traders take the house's money.
+  public static func unsafeRules(_ rules: ProtocolRules, network: String) -> String? {
+    guard network != "test", !rules.marginsBetweenScenarios else { return nil }
+    return "this network should upgrade to protocol version 3: under version \(rules.version), margin misses losses "
+      + "between scenarios, and a defaulter can collect the insurance fund (see docs/upgrades.md)"
   }
 
   public static func outdated(_ upgrade: Upgrade, newest: ProtocolVersion) -> String {

@@ -236,6 +236,10 @@ public struct DocumentWriter: ~Copyable {
 
   private mutating func append(_ margin: MarginView) {
     json.open("{")
+    if let announced = margin.announcedMaintenance {
+      json.key("announcedMaintenance")
+      json.money(announced)
+    }
     json.key("equity")
     json.money(margin.equity)
     json.key("excess")
@@ -246,6 +250,10 @@ public struct DocumentWriter: ~Copyable {
     json.money(margin.maintenance)
     json.key("mode")
     json.string(margin.mode.rawValue)
+    if let end = margin.noticeEnd {
+      json.key("noticeEnd")
+      json.string(ISO8601.format(end))
+    }
     json.key("outageAddOn")
     json.money(margin.outageAddOn)
     json.close("}")

@@ -60,4 +60,11 @@ import Testing
       unready(2, 1, 2, nil)?.hasSuffix(
         ": v1, v3 (not connected); the network will stall at that block unless a quorum upgrades") == true)
   }
+
+  @Test(arguments: 1...newestProtocolVersion) func aMainNetworkIsToldToUpgradeToVersion3(version: ProtocolVersion) {
+    let rules = ProtocolRules(version: version)
+    let warning = NodeWarnings.unsafeRules(rules, network: "main")
+    #expect(warning?.contains("under version \(version), margin misses") == (version < 3 ? true : nil))
+    #expect(NodeWarnings.unsafeRules(rules, network: "test") == nil)
+  }
 }
