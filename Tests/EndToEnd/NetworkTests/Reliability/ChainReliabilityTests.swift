@@ -116,6 +116,7 @@ extension NetworkTests {
       let document = expect(devnet, "BTC", is: 200)
       #expect(document["status"].text == "notActive" && document["addOnPpm"].integer == 0)
       #expect(expect(devnet, "BTC?proof=true", is: 409).rendered.contains("notActive"))
+      #expect(devnet.api(0).status["fallback"]["reason"].text == "notActive")
       #expect(devnet.screen(["query", "reliability", "BTC"]).output.contains("require protocol version 2"))
       #expect(devnet.ask(["query", "account", "alice"]).json["margin"]["outageAddOn"].decimal == 0)
     }
