@@ -10,6 +10,8 @@ package struct Portfolio {
   var orders: [Order]
   /// W1.
   var isCollateralised = false
+  /// SPREAD-3: a combo order that is supposed filled. Only the scenarios net its legs with what is held.
+  var filledCombo: Order?
 }
 
 package struct Requirement {
@@ -18,8 +20,6 @@ package struct Requirement {
   var maintenance: Int128 = 0
   /// Z3, part of `initial`.
   var haircut: Int128 = 0
-  /// Rule 22, part of `initial`.
-  var shortCharge: Int128 = 0
   /// DSR-7, not part of `initial`.
   package var outageAddOn: Int128 = 0
   package var excess: Int128 { equity - initial }
@@ -52,7 +52,6 @@ extension Model {
       sum.initial += part.initial
       sum.maintenance += part.maintenance
       sum.haircut += part.haircut
-      sum.shortCharge += part.shortCharge
       if !portfolio.isCollateralised { sum.outageAddOn += part.outageAddOn }
     }
     return portfolio.isCollateralised ? collateralised(portfolio, sum) : sum
@@ -133,17 +132,27 @@ extension Model {
   package func requirement(_ portfolio: Portfolio, _ underlying: UnderlyingID) -> Requirement {
     let risk = genesis.risk
     let orders = portfolio.orders.filter { self.underlying($0.instrument) == underlying }
+    let combos = portfolio.filledCombo.map { self.underlying($0.instrument) == underlying ? [$0] : [] } ?? []
+    var netted = portfolio
+    for combo in combos {
+      for leg in legs(combo.instrument) {
+        netted.positions[leg.instrument, default: Position()].quantity += combo.lots * leg.ratio
+      }
+    }
     var result = Requirement()
+    var marked: Int128 = 0
     var scenarios = Array(repeating: Int128(0), count: 40)
     var (delta, up, down, openLots) = (Int128(0), Int128(0), Int128(0), Int128(0))
-    for (id, position) in portfolio.positions where Terms(id)?.underlying == underlying {
+    for (id, position) in netted.positions where Terms(id)?.underlying == underlying {
       let value = value(of: id) ?? Valuation()
       let lots = Int128(position.quantity)
       result.equity += lots * Int128(value.mark) - (Terms(id)?.kind == .future ? Int128(position.entry) : 0)
+      marked += lots * Int128(value.mark)
       delta += lots * Int128(value.delta)
       for slot in 0..<40 { scenarios[slot] += lots * Int128(value.changes[slot]) }
     }
-    let between = betweenExpiries(portfolio, orders, underlying)
+    let held = scenarios
+    let between = betweenExpiries(netted, orders, underlying)
     let worstHeld = max(-min(0, scenarios.min() ?? 0), between.loss)
     for order in orders {
       let value = value(of: order.instrument) ?? Valuation()
@@ -155,19 +164,41 @@ extension Model {
       for slot in 0..<40 { scenarios[slot] += min(0, lots * Int128(value.changes[slot] + edge)) }
     }
     let worst = max(-min(0, scenarios.min() ?? 0), between.lossWithOrders)
-    let options = options(portfolio, orders, underlying)
+    let options = options(portfolio, orders + combos, underlying)
     let index = Int128(index(underlying) / 1_000)
     let shortCharge = up6(options.short * index * Int128(risk.shortOption))
     let netDelta: Int128 = max(abs(delta + up), abs(delta + down))
     let charge = deltaCharge(netDelta, index)
     let vegaCharge = up6(between.vega * Int128(risk.vega))
     result.haircut = options.haircut
-    result.shortCharge = shortCharge
     result.outageAddOn = up6(up6(netDelta * index) * Int128(state.outages[underlying]?.rate ?? 0))
-    result.initial = worst + shortCharge + charge + vegaCharge + options.haircut + openLots * feePerLot(underlying)
+    result.initial = worst + shortCharge + charge + vegaCharge
     result.maintenance =
       up6(worstHeld * Int128(risk.maintenance)) + up6(shortCharge * Int128(risk.maintenanceShortOption))
       + (charge + 1) / 2 + (vegaCharge + 1) / 2
+    if state.floor != .absent, options.sag > 0 {
+      var floor = Floor(
+        lines: combos.map { floorLine($0.instrument, $0.lots) }, sag: options.sag, hasExpiring: options.hasExpiring)
+      for (id, position) in portfolio.positions where id.underlying == underlying {
+        floor.lines.append(floorLine(id, position.quantity))
+      }
+      if state.floor == .inForce {
+        let loss = floor.loss(scenarios: held, basis: between.loss) {
+          $0 * Int128(risk.maintenance) > result.maintenance * 1_000_000
+        }
+        result.maintenance = max(result.maintenance, up6(loss * Int128(risk.maintenance)))
+      }
+      floor.lines += orders.map { floorLine($0.instrument, $0.lots, price: $0.price) }
+      let loss = floor.loss(scenarios: scenarios, basis: between.lossWithOrders) { $0 > result.initial }
+      result.initial = max(result.initial, loss)
+    }
+    if state.floor != .absent, options.short == 0, !options.hasFutures {
+      let most = orders.reduce(marked) { $0 + max(0, Int128($1.lots) * Int128($1.price / 1_000)) }
+      result.initial = min(result.initial, most)
+      result.outageAddOn = min(result.outageAddOn, most - result.initial)
+      result.maintenance = min(result.maintenance, marked)
+    }
+    result.initial += options.haircut + openLots * feePerLot(underlying)
     return result
   }
 
@@ -175,10 +206,14 @@ extension Model {
   /// nothing of a combo (SPREAD-3).
   private func options(
     _ portfolio: Portfolio, _ orders: [Order], _ underlying: UnderlyingID
-  ) -> (short: Int128, haircut: Int128) {
-    var (short, haircut) = (Int128(0), Int128(0))
+  ) -> (short: Int128, haircut: Int128, sag: Int128, hasFutures: Bool, hasExpiring: Bool) {
+    var (short, haircut, sag, hasFutures, hasExpiring) = (Int128(0), Int128(0), Int128(0), false, false)
     func add(_ id: InstrumentID, bought: Quantity, sold: Quantity) {
-      guard let terms = Terms(id), terms.underlying == underlying, terms.kind != .future else { return }
+      guard let terms = Terms(id), terms.underlying == underlying, max(bought, sold) > 0 else { return }
+      hasFutures = hasFutures || terms.kind == .future
+      guard terms.kind != .future else { return }
+      hasExpiring = hasExpiring || state.values[id]?.curve?.expiresWithinDay == true
+      sag += Int128(max(0, bought)) * (state.values[id]?.curve?.sag ?? 0)
       short += Int128(max(0, sold))
       haircut += Int128(max(0, bought)) * Int128(state.values[id]?.haircut ?? 0)
     }
@@ -195,7 +230,7 @@ extension Model {
         add(leg.instrument, bought: order.lots * leg.ratio, sold: -order.lots * leg.ratio)
       }
     }
-    return (short, haircut)
+    return (short, haircut, sag, hasFutures, hasExpiring)
   }
 
   /// Z1 and Z2: the sum of what each expiry loses by itself, without and with the orders that make it worse, and the vega that

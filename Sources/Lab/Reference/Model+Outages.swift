@@ -118,15 +118,11 @@ extension Model {
 
   private func total(_ before: Portfolio, filling order: Order) -> Int128 {
     var after: Portfolio = before
-    for leg in legs(order.instrument) {
-      after.positions[leg.instrument, default: Position()].quantity += order.lots * leg.ratio
+    if isCombo(order.instrument) {
+      after.filledCombo = order
+    } else {
+      after.positions[order.instrument, default: Position()].quantity += order.lots
     }
-    let filled: Requirement = requirement(after)
-    guard isCombo(order.instrument) else { return filled.total }
-    // SPREAD-3: these two charges do not net the legs with what is held, as while the order rests.
-    var withOrder: Portfolio = before
-    withOrder.orders.append(order)
-    let resting: Requirement = requirement(withOrder)
-    return filled.total - filled.shortCharge - filled.haircut + resting.shortCharge + resting.haircut
+    return requirement(after).total
   }
 }

@@ -34,6 +34,7 @@ public struct Model: Sendable {
     self.genesis = genesis
     self.chain = chain
     state.version = version
+    if protocolRules.marginsBetweenScenarios { state.floor = .inForce }
     for entry in parameters { state.parameters[entry.parameter] = entry.value }
     for account in SystemAccount.allCases { state.open(account.id) }
     for key in [genesis.custodian, genesis.listingAuthority] + genesis.validators {
@@ -78,6 +79,7 @@ public struct Model: Sendable {
     state.timestamp = time(of: block)
     state.delegationsBefore = state.delegations
     let isActivation = enactMotions()
+    advanceNotice()
     watchOutages(leader: block.leader)
     authoriseWithdrawals()
     endTimedOrders()

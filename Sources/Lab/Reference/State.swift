@@ -169,6 +169,7 @@ package struct State: Sendable {
   var actions: UInt64 = 0
   var nextCombo: UInt32 = 1
   package var version: ProtocolVersion = 1
+  var floor: FloorStage = .absent
   package var parameters: [Parameter: Int64] = [:]
   package var motions: [ChangeID: Motion] = [:]
   package var nextMotion: ChangeID = 1

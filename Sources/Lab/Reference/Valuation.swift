@@ -55,7 +55,7 @@ package struct Terms {
 }
 
 /// One lot's mark, delta in 1e-6 of a contract, and change of value in each scenario.
-package struct Valuation: Equatable {
+package struct Valuation: Sendable {
   package var mark: Int64 = 0
   var delta: Int64 = 0
   var changes: [Int64] = Array(repeating: 0, count: 40)
@@ -67,6 +67,8 @@ package struct Valuation: Equatable {
   var haircut: Int64 = 0
   /// With a point of volatility more, as it is.
   var point: Int64 = 0
+  /// Nil for a combo.
+  var curve: LotCurve?
 }
 
 /// One round's prices of an expiry, with what all its instruments share.
@@ -92,6 +94,7 @@ struct Outlook {
   var forwards: [(price: Price, ln: Int128, weight: Int64)] = []
   /// The underlying in the scenarios: the same as the forwards, but for MARK-1.
   var spots: [Price] = []
+  let nodes: Nodes
 
   static let year: Int128 = 365 * 24 * 3_600 * 1_000_000_000
 
@@ -122,6 +125,7 @@ struct Outlook {
       }
       forwards.append((price, Exact.ln(price), weight))
     }
+    nodes = Nodes(low: forwards[0].price, high: forwards[26].price)
   }
 
   static func rootYears(_ nanoseconds: Int64) -> Int128 {
@@ -197,6 +201,15 @@ struct Outlook {
     return min(max(variance, (variances.min() ?? 0) / 4), 10_000_000_000_000_000)
   }
 
+  /// Phi(d1) and Phi(d2) in units of 2^-80, for a positive total volatility.
+  static func odds(moneyness: Int128, total: Int64) -> (gain: Int128, cost: Int128) {
+    let s = Int128(total)
+    var (whole, rest) = (moneyness / s, moneyness % s)
+    if abs(whole) > 64 << 56 { (whole, rest) = (whole.signum() * (64 << 56), 0) }
+    let ratio = (whole << 56) + (rest << 56) / s
+    return (Exact.normal(ratio + (s << 55)) >> 32, Exact.normal(ratio - (s << 55)) >> 32)
+  }
+
   /// Black-76 in 1e-6 USD, to the nearest; `total` in 2^-56.
   static func black(
     _ kind: InstrumentKind, _ forward: (price: Price, ln: Int128, weight: Int64), _ strike: Price,
@@ -205,13 +218,8 @@ struct Outlook {
     let intrinsic = max(0, forward.price - strike)
     var call = intrinsic
     if total > 0 {
-      let (s, moneyness) = (Int128(total), forward.ln - lnStrike)
-      var (whole, rest) = (moneyness / s, moneyness % s)
-      if abs(whole) > 64 << 56 { (whole, rest) = (whole.signum() * (64 << 56), 0) }
-      let ratio = (whole << 56) + (rest << 56) / s
-      let gain = Int128(forward.price) * (Exact.normal(ratio + (s << 55)) >> 32)
-      let cost = Int128(strike) * (Exact.normal(ratio - (s << 55)) >> 32)
-      call = Int64((gain - cost + (1 << 79)) >> 80)
+      let (gain, cost) = odds(moneyness: forward.ln - lnStrike, total: total)
+      call = Int64((Int128(forward.price) * gain - Int128(strike) * cost + (1 << 79)) >> 80)
       call = min(max(call, intrinsic), forward.price)
     }
     return kind == .call ? call : call - forward.price + strike
@@ -220,11 +228,12 @@ struct Outlook {
   /// Nil for an option where there are no volatilities.
   func value(_ terms: Terms) -> Valuation? {
     let values: [Int64]
+    var levels: [Int64] = []
     if terms.kind == .future {
       values = forwards.map { Self.perLot($0.price) }
     } else {
       guard volatilities.count == 9 else { return nil }
-      values = optionValues(terms)
+      (values, levels) = optionValues(terms)
     }
     let mark = values[13]
     let rise = Self.perLot(spots[16]) - Self.perLot(spots[10])
@@ -236,6 +245,7 @@ struct Outlook {
       changes.append(Int64((product < 0 ? product - 999_999 : product) / 1_000_000))
     }
     var result = Valuation(mark: mark, delta: delta, changes: changes)
+    result.curve = LotCurve(terms, nodes: nodes, totals: levels, basis: basis)
     func weighed(_ change: Int64) -> Int64 {
       let product = Int128(change) * basis
       return Int64((product < 0 ? product - 999_999 : product) / 1_000_000)
@@ -257,7 +267,7 @@ struct Outlook {
       Self.black(terms.kind, forwards[13], terms.strike, lnStrike: Exact.ln(terms.strike), total: total))
   }
 
-  private func optionValues(_ terms: Terms) -> [Int64] {
+  private func optionValues(_ terms: Terms) -> (values: [Int64], levels: [Int64]) {
     let volatility = volatility(at: terms.strike)
     let flat = Self.total(volatility, root)
     let up = max(Int64(clamping: (Int128(flat) * ((2 << 32) + term)) >> 33), Self.total(450_000_000, root))
@@ -265,8 +275,8 @@ struct Outlook {
     let tilt = skew * min(max(place(of: terms.strike) ?? 0, -20_000), 20_000) / 20_000
     func tilted(_ change: Int128) -> Int64 { Int64(clamping: (Int128(flat) * ((1 << 32) + change)) >> 32) }
     func towards(_ shocked: Int64) -> Int64 { flat + Int64((Int128(shocked - flat) * abs(apart)) >> 32) }
-    let lnStrike = Exact.ln(terms.strike)
-    return (0..<40).map { slot in
+    let lnStrike = nodes.ln(terms.strike)
+    let values: [Int64] = (0..<40).map { slot in
       let total =
         switch slot {
         case 0..<27: [down, flat, up][slot % 3]
@@ -280,6 +290,7 @@ struct Outlook {
       let price = Self.black(terms.kind, forwards[slot], terms.strike, lnStrike: lnStrike, total: total)
       return Self.perLot(price)
     }
+    return (values, [down, flat, up, Self.total(volatility, rootTomorrow)])
   }
 
   /// To the nearest 0.001 USD.

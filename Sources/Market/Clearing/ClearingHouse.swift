@@ -62,7 +62,7 @@ public struct ClearingHouse: Sendable {
     tables.governance = ValidatorGovernance(initialParameters: parameters)
     self.genesis = genesis
     self.chain = chain
-    live = LiveState(underlyings: genesis.underlyings.count)
+    live = LiveState(genesis)
   }
 
   /// Every table, in ascending order of number.
@@ -112,6 +112,7 @@ public struct ClearingHouse: Sendable {
       openAccount(AccountID(key))
     }
     apply(tables.governance.found(validators, version: version))
+    refreshMarginStage()
     for funded in genesis.accounts {
       let number = accountNumber(funded.account) ?? openAccount(funded.account)
       credit(number, funded.amount)

@@ -164,48 +164,24 @@ extension ClearingHouse {
   /// INV-12: risk arrays kept up by increments are those built from nothing, and no cushion is larger than what is left.
   /// INV-9: an account found covered in this round is covered.
   private mutating func checkRiskArrays() -> [Violation] {
-    var found = checkCushions()
-    for number in live.cells.indices where live.cells[number].epoch == live.epoch {
-      let (account, underlying) = (live.cells[number].account, live.cells[number].underlying)
-      let cushion = ensureCushion(account, underlying)
-      let (before, kept) = (riskDigest(number), live.cushions[cushion])
-      live.cells[number].epoch = 0
-      if cell(account, underlying) != number || riskDigest(number) != before {
-        found.append(Violation(invariant: 12, detail: "risk of account \(account) differs from its rebuild"))
+    var found: [Violation] = []
+    for number in live.accounts.indices {
+      let account = Int32(truncatingIfNeeded: number)
+      for underlying in live.index.indices {
+        guard let entry = live.margin.entry(account, underlying),
+          live.margin.isBuilt(entry) || live.margin.cushion(of: entry) != nil
+        else { continue }
+        let lines = marginLines(account, in: underlying)
+        if let fault = live.margin.fault(of: entry, live.accounts[number].holdings, of: live.holdings, lines: lines) {
+          found.append(Violation(invariant: 12, detail: "risk of account \(account) \(fault)"))
+        }
       }
-      // As if nobody had looked.
-      live.cushions[cushion] = kept
     }
     for number in live.accounts.indices where live.accounts[number].coveredEpoch == live.epoch {
-      let excess = requirement(Int32(truncatingIfNeeded: number)).excess
+      let excess = sufficientRequirement(Int32(truncatingIfNeeded: number)).excess
       if excess < 0 { found.append(Violation(invariant: 9, detail: "account \(number) lacks \(-excess)")) }
     }
     return found
-  }
-
-  private mutating func checkCushions() -> [Violation] {
-    var found: [Violation] = []
-    for number in live.cushions.indices where live.cushions[number].epoch == live.epoch {
-      let before = live.cushions[number]
-      let cell = cell(before.account, Int(before.underlying))
-      let margin = charge(cell, nil)
-      if before.left > margin.value - margin.initial - margin.outageAddOn {
-        found.append(Violation(invariant: 12, detail: "account \(before.account) has less left than its cushion"))
-      }
-      if before.cell < 0 { leaveCell(number) }
-      live.cushions[number] = before
-    }
-    return found
-  }
-
-  private func riskDigest(_ number: Int) -> [Int64] {
-    let cell = live.cells[number]
-    let range = number * LiveState.slots..<(number + 1) * LiveState.slots
-    return Array(live.positionRisk[range]) + Array(live.orderRisk[range])
-      + [
-        cell.value, cell.options.short, cell.options.haircut, cell.delta, cell.deltaUp, cell.deltaDown, cell.orderLots,
-      ]
-      + [cell.term.loss, cell.term.lossWithOrders, cell.term.long, cell.term.short, Int64(cell.term.expiries)]
   }
 
   /// INV-17: what is requested is set aside.

@@ -45,6 +45,21 @@ public enum Black76 {
     return kind == .call ? clamped : clamped &- (forward &- strike)
   }
 
+  /// The tangent to the price at one forward, evaluated at two others: x Phi(d1) - K Phi(d2) for a call. It may be negative.
+  /// Forwards and the strike must not be negative.
+  public static func tangent(
+    _ kind: OptionKind, at forward: Price, strike: Price, lnStrike: Int64, volatility: VolatilityState,
+    ends: (Price, Price)
+  ) -> (low: Price, high: Price) {
+    var (phi1, phi2): (Int128, Int128) = forward > strike ? (1 << 67, 1 << 67) : (0, 0)
+    if forward > 0, strike > 0, volatility.total > 0 {
+      let (d1, d2) = volatility.d(clampedDifference(FixedMath.lnQ56(forward), lnStrike))
+      (phi1, phi2) = (FixedMath.cdfQ67(d1), FixedMath.cdfQ67(d2))
+    }
+    func line(_ end: Price) -> Price { roundedCall(end, strike, phi1, phi2) &- (kind == .call ? 0 : end &- strike) }
+    return (line(ends.0), line(ends.1))
+  }
+
   /// max(F - K, 0) or max(K - F, 0), clamped to the type.
   public static func intrinsic(_ kind: OptionKind, forward: Price, strike: Price) -> Price {
     let (high, low) = kind == .call ? (forward, strike) : (strike, forward)

@@ -13,6 +13,7 @@ private let tick: Price = ScriptedMarket.tick
 
 enum ClearingScenario: CaseIterable, Sendable {
   case narrowBand, largeAuction, repricedAuction, firmQuoteOnDegradedSurface, proRataSelfTrade
+  case hiddenBasis, marginNotice
   case addOnAdmission, addOnPace, fastSettlement
 
   /// The first expectation that does not hold.
@@ -20,6 +21,8 @@ enum ClearingScenario: CaseIterable, Sendable {
     do throws(ScenarioFailure) {
       switch self {
       case .narrowBand: try bandIsAtLeastOneTickWide()
+      case .hiddenBasis: try expiriesHideNoLossFromEachOther()
+      case .marginNotice: try anUpgradeAnnouncesItsMargin()
       case .largeAuction: try auctionsBeyondTheOrderLimitWaitOneBlock()
       case .repricedAuction: try auctionIsPricedAtMostEightTimes()
       case .firmQuoteOnDegradedSurface: try firmQuotesNeedExtraEquityOnADegradedSurface()

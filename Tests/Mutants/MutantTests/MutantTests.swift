@@ -74,6 +74,8 @@ enum Arena: Sendable {
   /// Feeders that report smiles with arbitrage.
   case surfaces
   case market
+  /// The optimiser that looks for losses beyond the margin.
+  case margin(MarginSearch.Subject)
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
   case interchain(InterchainScenario)
@@ -90,7 +92,7 @@ enum Arena: Sendable {
     case .upgrade: .upgrade(.none)
     case .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
-    case .resharing, .rekey, .lostShares, .market, .scripted, .statement, .rangeProof, .interchain, .book: self
+    case .resharing, .rekey, .lostShares, .market, .margin, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
   }
 
@@ -126,6 +128,10 @@ enum Arena: Sendable {
     case .surfaces:
       var scenario = SurfaceScenario(seed: seed)
       return scenario.run().violations.first?.description
+    case .margin(let subject):
+      var search = MarginSearch(seed: seed, version: newestProtocolVersion)
+      let finding = search.search(subject, portfolios: 1_000)
+      return finding.ratio > 1 / 0.99 ? finding.description : nil
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
@@ -140,6 +146,11 @@ extension Mutant {
       .marginCallTooEarly, .settlementUnrounded, .medianTooHigh, .lastComeFirstServed, .withdrawalNotSetAside,
       .settlementMeanIgnored, .auctionHeldForFree, .outflowCountedPerAccount:
       .market
+    case .floorIgnoresBasis: .scripted(.hiddenBasis)
+    case .marginNoticeSkipped: .scripted(.marginNotice)
+    case .floorIgnoresDecay, .floorIgnoresOrders: .margin(.initial)
+    case .longOptionsUncapped: .margin(.longOptions)
+    case .sheetIgnoresStrikes: .margin(.seat)
     case .bandNarrowerThanTick: .scripted(.narrowBand)
     case .settlementReachesBack: .scripted(.fastSettlement)
     case .auctionOrdersUncounted: .scripted(.largeAuction)

@@ -45,7 +45,10 @@ final class ScriptedMarket {
   private var nonces: UInt64 = 0
 
   /// A market with fresh prices, in which each trader holds `funds` USD.
-  init(funds: Int64 = 10_000_000, configure: (inout MarketGenesis) -> Void = { _ in }) {
+  init(
+    funds: Int64 = 10_000_000, version: ProtocolVersion = newestProtocolVersion,
+    configure: (inout MarketGenesis) -> Void = { _ in }
+  ) {
     var genesis: MarketGenesis = MarketGenesis(
       network: "test", time: Self.start, clockRate: 1, underlyings: [UnderlyingTerms(symbol: "BTC")],
       listings: [Self.call, Self.otherCall].map { Listing(instrument: $0, tick: Self.tick, lot: 1) },
@@ -53,7 +56,7 @@ final class ScriptedMarket {
       accounts: [Self.alice, Self.bob, Self.carol].map { FundedAccount(account: AccountID($0), amount: usd(funds)) },
       liquidation: .off, trading: TradingRules())
     configure(&genesis)
-    house = ClearingHouse(genesis: genesis, chain: Self.chain)
+    house = ClearingHouse(genesis: genesis, chain: Self.chain, version: version)
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)
     publishPrices(volatility: 600_000)
@@ -63,10 +66,11 @@ final class ScriptedMarket {
   func publishPrices(volatility: Int64, index: Int64 = 100_000) {
     time += Duration64.second
     let smile: [Int64] = [300_000, 180_000, 90_000, 30_000, 0, 20_000, 60_000, 120_000, 200_000]
-    let surface: SurfaceQuote = SurfaceQuote(
-      underlying: 0, expiry: Self.expiry, forward: usd(index), volatilities: smile.map { volatility + $0 })
+    let surfaces = Set(house.genesis.listings.map(\.instrument.expiry)).sorted().map {
+      SurfaceQuote(underlying: 0, expiry: $0, forward: usd(index), volatilities: smile.map { volatility + $0 })
+    }
     let observation: Observation = Observation(
-      round: house.round(at: time), prices: [IndexQuote(underlying: 0, price: usd(index))], surfaces: [surface])
+      round: house.round(at: time), prices: [IndexQuote(underlying: 0, price: usd(index))], surfaces: surfaces)
     applyBlock(Self.validators.map { input($0, [.observe(observation)]) })
   }
 
@@ -78,8 +82,11 @@ final class ScriptedMarket {
   }
 
   /// A quorum sets `outageMostPpm` to zero.
-  func turnAddOnOff() {
-    submit(Self.validators[0], [.proposeChange(.parameter(ParameterValue(.outageMostPpm, 0)))])
+  func turnAddOnOff() { decide(.parameter(ParameterValue(.outageMostPpm, 0))) }
+
+  /// A quorum approves the market's first change.
+  func decide(_ change: ValidatorChange) {
+    submit(Self.validators[0], [.proposeChange(change)])
     for validator in Self.validators[1...2] { submit(validator, [.approveChange(1)]) }
     applyBlock()
   }

@@ -28,6 +28,8 @@ extension Generator {
     if model.state.version < newestProtocolVersion, !awaitsSealing {
       guard chance(regime == .ordinary && sealer == nil ? 20 : 200) else { return [] }
       change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
+    } else if model.isUnderMarginNotice, chance(30) {
+      change = .parameter(ParameterValue(.marginNoticeSeconds, between(0, 60)))
     } else if sealer != nil, chance(model.parameter(.sealing) == 1 ? 80 : 300), let value = sealer?.parameter(on: model)
     {
       change = .parameter(value)

@@ -28,19 +28,28 @@ extension PrivateBooks {
   private mutating func closeIfFailed(_ book: inout BookRecord, in context: InterchainContext, house: HousePort) {
     let prices: TermPrices? = try? house.prices(of: book.series)
     // A member cannot commit without the prices for a sheet. After settlement it can choose any series that has them.
-    if book.payoffs == nil, prices?.isUsable != true {
+    let pool = house.state(ofPool: book.pool)
+    if book.payoffs == nil, prices?.isUsable != true || lacksNewMargin(book, pool, at: prices) {
       book.paused = book.paused.saturatingAdding(min(house.time - house.previousTime, RunningClock.stepMax))
     }
-    guard let reason = failure(of: book, at: prices, in: context, house: house) else { return }
+    guard let reason = failure(of: book, pool, at: prices, in: context, house: house) else { return }
     book.closure = BookClosure(reason: reason, time: context.runningTime)
     discardSheet(of: &book, house: house)
     house.emit(.closed, in: book, number: UInt64(reason.rawValue), account: book.member)
   }
 
-  private func failure(of book: BookRecord, at prices: TermPrices?, in context: InterchainContext, house: HousePort)
+  /// MARGIN-5: whether the new initial margin keeps the member from committing. It has the notice to fund the pool.
+  private func lacksNewMargin(_ book: BookRecord, _ pool: PoolState, at prices: TermPrices?) -> Bool {
+    guard pool.isUnderNotice, let prices else { return false }
+    return MemberShare(of: book, pool: pool).spare(at: prices.series, poolMargin: pool.initialMargin)
+      < book.terms.reserve
+  }
+
+  private func failure(
+    of book: BookRecord, _ pool: PoolState, at prices: TermPrices?, in context: InterchainContext, house: HousePort
+  )
     -> ClosureReason?
   {
-    let pool: PoolState = house.state(ofPool: book.pool)
     if pool.isInLiquidation, !Mutant.has(.bookLiquidationIgnored) { return .liquidation }
     if house.completedRound, MemberShare(of: book, pool: pool).isThin(at: prices, payoffs: book.payoffs),
       !Mutant.has(.bookThinShareIgnored)
@@ -74,7 +83,7 @@ extension MemberShare {
   /// Whether its equity is below half its worst scenario loss. Stale prices decide nothing.
   fileprivate func isThin(at prices: TermPrices?, payoffs: [Amount]?) -> Bool {
     if let payoffs { return equity(at: payoffs) < 0 }
-    guard let prices, prices.isFresh else { return false }
+    guard let prices = prices?.forSheet, prices.isFresh else { return false }
     let present: Int128 = equity(at: prices.series.map(\.mark))
     let worst: Int128 = (0..<SeriesRisk.scenarios).reduce(present) { worst, scenario in
       min(worst, equity(at: prices.series.map { $0.values[scenario] }))

@@ -46,12 +46,12 @@ extension PrivateBooks {
 }
 
 extension HousePort {
-  /// Fresh and undegraded.
+  /// Fresh and undegraded, with the rows of a sheet.
   func usablePrices(of series: [InstrumentID]) throws(Rejection) -> TermPrices {
     let prices: TermPrices = try prices(of: series)
     guard prices.isFresh || Mutant.has(.bookStalePricesAccepted) else { throw Rejection(.stalePrice) }
     guard !prices.isDegraded else { throw Rejection(.degradedSurface) }
-    return prices
+    return prices.forSheet
   }
 
   /// Of the book's series at present. Those of a settled term are worth their payoffs in every scenario.

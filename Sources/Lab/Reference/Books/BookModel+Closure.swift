@@ -31,7 +31,7 @@ extension BookModel {
     let (book, share): (PlainBook, PlainPosition) = (books[number], share(number))
     if market[book.pool].isInLiquidation { return .liquidation }
     if market.completedRound, let payoffs = book.payoffs, share.value(at: payoffs) < 0 { return .thinShare }
-    if market.completedRound, let prices, prices.isFresh {
+    if market.completedRound, let prices = prices?.forSheet, prices.isFresh {
       let equity: Int128 = share.value(at: prices.series.map(\.mark))
       let worst: Int128 = (0..<40).map { k in share.value(at: prices.series.map { $0.values[k] }) }.reduce(equity, min)
       if 2 * equity < equity - worst { return .thinShare }

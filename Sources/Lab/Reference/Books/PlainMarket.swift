@@ -48,7 +48,7 @@ public struct PlainMarket: Sendable {
     guard let term = prices(of: series) else { throw Rejection(.instrumentNotOpen) }
     try require(term.isFresh, .stalePrice)
     try require(!term.isDegraded, .degradedSurface)
-    return term
+    return term.forSheet
   }
 
   /// Rule 28
@@ -80,7 +80,36 @@ public struct PlainMarket: Sendable {
     let short: Int128 = up(shortLots * Int128(index / 1_000) * 5_000)
     let (dollars, full): (Int128, Int128) = (up(abs(delta) * Int128(index / 1_000)), 200_000_000_000_000)
     let charge: Int128 = up(dollars * 10_000) + min((dollars * dollars + full - 1) / full, (dollars + 9) / 10)
-    return (equity, worst + short + charge + haircut, up(worst * 800_000) + up(short * 600_000) + (charge + 1) / 2)
+    var (initial, maintenance) = (worst + short + charge, up(worst * 800_000) + up(short * 600_000) + (charge + 1) / 2)
+    guard series.first?.curve != nil else { return (equity, initial + haircut, maintenance) }
+    let floor = floor(account.lots, series, changes: changes, above: min(initial, maintenance * 5 / 4))
+    (initial, maintenance) = (max(initial, floor), max(maintenance, up(floor * 800_000)))
+    if account.lots.allSatisfy({ $0.key.kind != .future && $0.value > 0 }) {
+      (initial, maintenance) = (min(initial, equity - account.netCash), min(maintenance, equity - account.netCash))
+    }
+    return (equity, initial + haircut, maintenance)
+  }
+
+  /// MARGIN-1, on the engine's bounds. Exact only above `least`.
+  private func floor(_ held: [InstrumentID: Quantity], _ series: [SeriesRisk], changes: [Int128], above least: Int128)
+    -> Int128
+  {
+    let lots = series.map { Int128(held[$0.instrument] ?? 0) }
+    let sag: Int128 = zip(lots, series).reduce(0) { $0 + max(0, $1.0) * Int128($1.1.curve?.sag ?? 0) }
+    var worst: Int128 = 0
+    for interval in PriceInterval.all(hasExpiring: false) {
+      let bound = sag - min(0, changes[interval.slots.low], changes[interval.slots.high])
+      guard bound > least else { continue }
+      var gains = [Int128](repeating: 0, count: 9)
+      for (lots, risk) in zip(lots, series) {
+        guard let band = risk.curve?.band(in: interval) else { continue }
+        for node in gains.indices {
+          gains[node] += lots * Int128((lots > 0 ? band.long[node] : band.short[node]) - risk.mark)
+        }
+      }
+      worst = max(worst, min(bound, -gains.reduce(0, min)))
+    }
+    return worst
   }
 
   /// Rule 3. Members are taken to be rich, and clients to hold no public positions.

@@ -13,8 +13,6 @@ struct LiveCombo: Sendable {
   var legs: [Leg] = []
   /// Contracts in one contract of it.
   var weight: Int64 = 0
-  /// What a lot of it does in each expiry of its legs.
-  var parts: [TermPart] = []
   /// Number of the account that has its place.
   var maker: Int32 = -1
 }
@@ -107,31 +105,16 @@ extension ClearingHouse {
     guard let combo = live.instruments[place].combo else { return }
     var (mark, delta, vega): (Amount?, Int64, Amount) = (0, 0, 0)
     live.instruments[place].isDegraded = combo.legs.contains { live.instruments[Int($0.number)].isDegraded }
-    for slot in 0..<LiveState.slots { live.scenarios[place * LiveState.slots + slot] = 0 }
-    var parts: [TermPart] = []
-    var (bought, sold) = (OptionCharge(), OptionCharge())
     for leg in combo.legs {
       let from = Int(leg.number)
-      let (side, lots) = (leg.ratio > 0 ? Side.buy : .sell, Int64(leg.ratio.magnitude))
-      bought.add(live.instruments[from].charge(side), times: lots)
-      sold.add(live.instruments[from].charge(side.opposite), times: lots)
-      let term = live.instruments[from].term
-      // One of each expiry: the margin is asked with each by itself, and legs are in the order of their kinds first.
-      let part = parts.firstIndex { $0.expiry == term.expiry } ?? parts.count
-      if part == parts.count { parts.append(TermPart(expiry: term.expiry)) }
-      parts[part].add(term, times: leg.ratio)
       mark = mark.flatMap { sum in live.instruments[from].mark.map { sum + leg.ratio * $0 } }
       delta += leg.ratio * live.instruments[from].delta
       vega += leg.ratio * live.instruments[from].vega
-      for slot in 0..<LiveState.slots {
-        live.scenarios[place * LiveState.slots + slot] += leg.ratio * live.scenarios[from * LiveState.slots + slot]
-      }
     }
     live.instruments[place].mark = mark
     live.instruments[place].delta = delta
-    (live.instruments[place].bought, live.instruments[place].sold) = (bought, sold)
     live.instruments[place].vega = vega
-    live.instruments[place].combo?.parts = parts
+    live.margin.lots.mark(combo: place, live.instruments[place].id, combo, at: mark ?? 0)
   }
 
   // MARK: End

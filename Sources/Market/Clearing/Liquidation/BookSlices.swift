@@ -35,13 +35,13 @@ extension ClearingHouse {
   private mutating func worstInstruments(_ account: Int32) -> [Int32] {
     var losses: [(loss: Int64, id: InstrumentID, number: Int32)] = []
     for underlying in genesis.underlyings.indices {
-      guard live.cushionNumbers[Int(account) * genesis.underlyings.count + underlying] >= 0 else { continue }
-      let start = cell(account, underlying) * LiveState.slots
-      let worst = (0..<LiveState.slots).min { live.positionRisk[start + $0] < live.positionRisk[start + $1] } ?? 0
+      guard live.margin.entry(account, underlying) != nil else { continue }
+      let entry = builtEntry(account, underlying)
+      let worst = live.margin.worstSlot(of: entry)
       for place in live.accounts[Int(account)].holdings {
         let (number, lots) = (live.holdings[Int(place)].instrument, live.holdings[Int(place)].quantity)
         guard lots != 0, live.instruments[Int(number)].underlying == underlying, isOpen(number) else { continue }
-        let change = live.scenarios[Int(number) * LiveState.slots + worst]
+        let change = live.margin.lots.change(of: Int(number), in: worst)
         losses.append((lots &* change, live.instruments[Int(number)].id, number))
       }
     }

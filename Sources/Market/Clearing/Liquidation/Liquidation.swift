@@ -118,7 +118,7 @@ extension ClearingHouse {
       }
       if changes[underlying].isEmpty { changes[underlying] = Array(repeating: 0, count: LiveState.slots) }
       for slot in 0..<LiveState.slots {
-        changes[underlying][slot] += Int128(lots) * Int128(live.scenarios[number * LiveState.slots + slot])
+        changes[underlying][slot] += Int128(lots) * Int128(live.margin.lots.change(of: number, in: slot))
       }
     }
     guard isPriced, changes.contains(where: { !$0.isEmpty }) else { return isPriced }
@@ -129,8 +129,7 @@ extension ClearingHouse {
       missing += min(0, worst)
       // Without an index nobody knows what its positions need: what counts is what is missing for the others.
       guard !isFresh[underlying] else { continue }
-      let cell = cell(account, underlying)
-      missing -= charge(cell, nil).maintenance
+      missing -= margin(account, in: underlying).maintenance
     }
     return missing > 0
   }

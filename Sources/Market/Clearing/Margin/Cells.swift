@@ -1,96 +1,144 @@
 // Risk arrays of accounts: built from holdings and orders when prices changed, kept up to date by every fill and order
 // in between (INV-12 says both ways agree). Most accounts can do without between two prices, see
-// `Cushion`: the arrays of a cell that is left are those of the next one that is needed.
+// `PortfolioMargin`: the arrays of a cell that is left are those of the next one that is needed.
 //
 // All of it is exact in 64 bits because of `Limits`: lots of an account x value of a lot stays below 4e18. Wrapping
 // operators are used so that even a defect elsewhere could not stop the network, and for the places in the arrays, which
 // are far below 2^63, because the checks would cost as much as the sums.
 
-import Ledger
 import Primitives
 
-extension ClearingHouse {
-  /// The cell of an account and underlying, up to date.
-  mutating func cell(_ account: Int32, _ underlying: Int) -> Int {
-    let cushion = ensureCushion(account, underlying)
-    let known = Int(live.cushions[cushion].cell)
-    if known >= 0, live.cells[known].epoch == live.epoch { return known }
-    // The cushion was not enough: the cell is not left again before the next prices.
-    if live.cushions[cushion].epoch == live.epoch { live.cushions[cushion].keptEpoch = live.epoch }
-    live.cushions[cushion].epoch = 0
-    let number = known >= 0 ? known : takeCell()
-    live.cushions[cushion].cell = Int32(truncatingIfNeeded: number)
-    rebuildCell(number, account, underlying)
-    return number
+/// An account's position and open orders in one instrument.
+struct HeldLots: Sendable {
+  var quantity: Quantity = 0
+  var buys: Quantity = 0
+  var sells: Quantity = 0
+
+  /// Lots long if every buy order fills, and short if every sell order does.
+  var worstLong: Quantity { max(0, buys &+ quantity) }
+  var worstShort: Quantity { max(0, sells &- quantity) }
+}
+
+/// An order that opens or closes, a position that changes, or both at once.
+struct CellChange: Sendable {
+  let instrument: Int
+  /// Before the change.
+  let held: HeldLots
+  /// Signed lots that the position gains, and the change of its entry value.
+  var filled: Quantity = 0
+  var paid: Amount = 0
+  /// Signed lots of an order at `price` that open (`sign` 1) or close (-1).
+  var ordered: Quantity = 0
+  var price: Price = 0
+  var sign: Int64 = 1
+}
+
+/// The sums of one account in one underlying that do not depend on the scenario.
+struct CellSums: Equatable, Sendable {
+  /// Marked value of the positions, futures less their entry values; and of the options alone.
+  var value: Amount = 0
+  var optionValue: Amount = 0
+  /// At worst: with every order filled that adds to it.
+  var charges: LotCharge = LotCharge()
+  /// Delta of the positions and, by sign, of the open orders: lots times 1e-6.
+  var delta: Int64 = 0
+  var deltaUp: Int64 = 0
+  var deltaDown: Int64 = 0
+  /// Lots in open orders, and what those that pay would pay.
+  var orderLots: Quantity = 0
+  var orderPremium: Amount = 0
+  var term: TermRisk = TermRisk()
+
+  @inline(__always)
+  mutating func hold(_ lots: Quantity, paid: Amount, _ lot: LotRisk) {
+    value &+= lot.value(of: lots, paid: paid)
+    if lot.isOption || lot.isCombo { optionValue &+= lots &* lot.mark }
+    delta &+= lots &* lot.delta
   }
 
-  private mutating func takeCell() -> Int {
-    if let free = live.freeCells.popLast() { return Int(free) }
-    live.cells.append(RiskCell(account: -1, underlying: 0))
-    live.positionRisk.append(contentsOf: repeatElement(0, count: LiveState.slots))
-    live.orderRisk.append(contentsOf: repeatElement(0, count: LiveState.slots))
-    return live.cells.count - 1
+  @inline(__always)
+  mutating func order(_ lots: Quantity, at price: Price, sign: Int64, _ lot: LotRisk) {
+    let change = lots &* lot.delta
+    if change > 0 { deltaUp &+= sign &* change } else { deltaDown &+= sign &* change }
+    orderLots &+= sign &* abs(lots) &* lot.weight
+    orderPremium &+= sign &* max(0, lots &* (price / Limits.pricePerLot))
   }
 
-  /// Nobody keeps the cell up any more; it is built again when it is needed.
-  mutating func leaveCell(_ cushion: Int) {
-    let cell = live.cushions[cushion].cell
-    guard cell >= 0 else { return }
-    live.cushions[cushion].cell = -1
-    live.cells[Int(cell)].epoch = 0
-    live.freeCells.append(cell)
+  /// All but `term`.
+  mutating func apply(_ change: CellChange, _ lot: LotRisk) {
+    hold(change.filled, paid: change.paid, lot)
+    order(change.ordered, at: change.price, sign: change.sign, lot)
+    var after = change.held
+    after.quantity &+= change.filled
+    let opened = change.sign &* abs(change.ordered)
+    if change.ordered > 0 { after.buys &+= opened } else { after.sells &+= opened }
+    charges.add(lot.bought, times: after.worstLong &- change.held.worstLong)
+    charges.add(lot.sold, times: after.worstShort &- change.held.worstShort)
+  }
+}
+
+/// A pool of cells. `LotRisks` is passed `inout` throughout, which spares counting references to its arrays.
+struct RiskCells: Sendable {
+  private var sums: [CellSums] = []
+  private var free: [Int] = []
+  /// `LiveState.slots` for each cell: change of value of the positions, and worst case of the open orders.
+  private var positionRisk: [Amount] = []
+  private var orderRisk: [Amount] = []
+  private var expiries: ExpirySums = ExpirySums()
+  private var nodes: [NodeSums] = []
+  /// Memory for the positions of the cell that is built, with the place of each instrument's first scenario.
+  private var held: [(lots: Quantity, scenarios: Int)] = []
+
+  /// A cell to `build`.
+  mutating func take() -> Int {
+    if let cell = free.popLast() { return cell }
+    sums.append(CellSums())
+    nodes.append(NodeSums())
+    expiries.addCell()
+    positionRisk.append(contentsOf: repeatElement(0, count: LiveState.slots))
+    orderRisk.append(contentsOf: repeatElement(0, count: LiveState.slots))
+    return sums.count - 1
   }
 
-  private mutating func rebuildCell(_ number: Int, _ account: Int32, _ underlying: Int) {
-    let firstExpiry = live.cells[number].firstExpiry
-    live.cells[number] = RiskCell(account: account, underlying: underlying)
-    live.cells[number].epoch = live.epoch
-    live.cells[number].firstExpiry = firstExpiry
-    clearExpiries(number)
-    sumPositions(number)
-    for slot in number * LiveState.slots..<(number + 1) * LiveState.slots { live.orderRisk[slot] = 0 }
-    for place in live.accounts[Int(account)].holdings where !live.holdings[Int(place)].orders.isEmpty {
-      addOrders(number, of: Int(place))
-    }
-  }
+  mutating func release(_ cell: Int) { free.append(cell) }
 
-  /// Positions of the cell, all at once: sums over expiries are made at the end, and the others in registers.
-  private mutating func sumPositions(_ number: Int) {
-    let (account, underlying) = (Int(live.cells[number].account), live.cells[number].underlying)
-    var held: [HeldLots] = []
-    swap(&held, &live.held)
+  // MARK: Summing
+
+  /// Sums the positions and the charges, all at once. The caller then passes each open order to `addOrder`.
+  mutating func build(
+    _ cell: Int, underlying: Int, _ places: HoldingPlaces, of holdings: [Holding], _ lots: inout LotRisks
+  ) {
     held.removeAll(keepingCapacity: true)
-    var (value, delta, options) = (Amount(0), Int64(0), OptionCharge())
+    nodes[cell].removeAll()
+    expiries.clear(cell)
+    var total = CellSums()
     // Neighbours are mostly of one expiry.
-    var (risk, riskPlace) = (ExpiryRisk(expiry: 0), -1)
-    for entry in live.accounts[account].holdings {
-      let place = Int(entry)
-      let (instrument, lots) = (Int(live.holdings[place].instrument), live.holdings[place].quantity)
-      guard live.instruments[instrument].underlying == underlying else { continue }
-      value &+= self.value(instrument, lots: lots, paid: live.holdings[place].entry)
-      options.add(live.instruments[instrument].bought, times: live.holdings[place].worstLong)
-      options.add(live.instruments[instrument].sold, times: live.holdings[place].worstShort)
-      guard lots != 0 else { continue }
-      delta &+= lots &* live.instruments[instrument].delta
-      let term = live.instruments[instrument].term
-      if riskPlace < 0 || risk.expiry != term.expiry {
-        if riskPlace >= 0 { live.expiryRisks[riskPlace] = risk }
-        riskPlace = placeOfExpiry(number, term.expiry)
-        risk = live.expiryRisks[riskPlace]
+    var run = TermPart()
+    for place in places {
+      let (instrument, own) = (Int(holdings[Int(place)].instrument), holdings[Int(place)].lots)
+      let lot = lots[instrument]
+      guard lot.underlying == underlying else { continue }
+      total.hold(own.quantity, paid: holdings[Int(place)].entry, lot)
+      total.charges.add(lot.bought, times: own.worstLong)
+      total.charges.add(lot.sold, times: own.worstShort)
+      guard own.quantity != 0 else { continue }
+      if run.expiry != lot.term.expiry {
+        if run.expiry != 0 { expiries.hold(run, in: cell) }
+        run = TermPart(expiry: lot.term.expiry)
       }
-      risk.hold(lots, term)
-      held.append(HeldLots(lots: lots, scenarios: instrument * LiveState.slots))
+      run.add(lot.term, times: own.quantity)
+      held.append((own.quantity, instrument * LiveState.slots))
     }
-    if riskPlace >= 0 { live.expiryRisks[riskPlace] = risk }
-    (live.cells[number].value, live.cells[number].delta, live.cells[number].options) = (value, delta, options)
-    sumExpiries(number)
-    sumScenarios(number, held)
-    swap(&held, &live.held)
+    if run.expiry != 0 { expiries.hold(run, in: cell) }
+    total.term = expiries.total(of: cell)
+    sums[cell] = total
+    sumScenarios(cell, &lots)
   }
 
-  private mutating func sumScenarios(_ number: Int, _ held: [HeldLots]) {
-    live.positionRisk.withUnsafeMutableBufferPointer { risk in
-      live.scenarios.withUnsafeBufferPointer { changes in
+  private mutating func sumScenarios(_ cell: Int, _ lots: inout LotRisks) {
+    for slot in cell * LiveState.slots..<(cell + 1) * LiveState.slots { orderRisk[slot] = 0 }
+    positionRisk.withUnsafeMutableBufferPointer { [held] risk in
+      lots.withChanges { changes in
         for slot in stride(from: 0, to: LiveState.slots, by: 4) {
           var (a, b, c, d): (Int64, Int64, Int64, Int64) = (0, 0, 0, 0)
           for item in held {
@@ -100,60 +148,148 @@ extension ClearingHouse {
             c &+= item.lots &* changes[from &+ 2]
             d &+= item.lots &* changes[from &+ 3]
           }
-          let to = number &* LiveState.slots &+ slot
+          let to = cell &* LiveState.slots &+ slot
           (risk[to], risk[to &+ 1], risk[to &+ 2], risk[to &+ 3]) = (a, b, c, d)
         }
       }
     }
   }
 
-  private mutating func addOrders(_ number: Int, of place: Int) {
-    let instrument = Int(live.holdings[place].instrument)
-    guard live.instruments[instrument].underlying == live.cells[number].underlying else { return }
-    for index in 0..<live.holdings[place].orders.count {
-      guard let slot = tables.orders.slot(of: OrderKey(live.holdings[place].orders[index])) else { continue }
-      let (lots, price) = tables.orders.read(slot: slot) { ($0.side.sign &* $0.remaining, $0.price) }
-      addOrder(number, instrument: instrument, lots: lots, price: price, sign: 1)
-    }
+  /// An open order of a cell that is being built.
+  mutating func addOrder(_ order: CellChange, to cell: Int, _ lots: inout LotRisks) {
+    sums[cell].order(order.ordered, at: order.price, sign: 1, lots[order.instrument])
+    addToArrays(order, of: cell, &lots)
   }
 
-  /// Adds `lots` (signed) of an instrument to the positions of a cell; `paid` is the change of the entry value.
-  mutating func addPosition(_ cell: Int, instrument: Int, lots: Quantity, paid: Amount) {
-    live.cells[cell].value &+= value(instrument, lots: lots, paid: paid)
-    live.cells[cell].delta &+= lots &* live.instruments[instrument].delta
-    guard lots != 0 else { return }
-    holdInTerm(cell, instrument: instrument, lots: lots)
-    let (to, from) = (cell * LiveState.slots, instrument * LiveState.slots)
-    live.positionRisk.withUnsafeMutableBufferPointer { risk in
-      live.scenarios.withUnsafeBufferPointer { changes in
-        for slot in 0..<LiveState.slots { risk[to &+ slot] &+= lots &* changes[from &+ slot] }
+  mutating func apply(_ change: CellChange, to cell: Int, _ lots: inout LotRisks) {
+    sums[cell].apply(change, lots[change.instrument])
+    addToArrays(change, of: cell, &lots)
+    if !nodes[cell].isEmpty { addToNodes(change, of: cell, times: 1, &lots) }
+  }
+
+  private mutating func addToArrays(_ change: CellChange, of cell: Int, _ lots: inout LotRisks) {
+    expiries.apply(change, to: cell, total: &sums[cell].term, keeping: true, &lots)
+    let (to, from) = (cell * LiveState.slots, change.instrument * LiveState.slots)
+    let edge = lots[change.instrument].edge(over: change.price)
+    if change.filled != 0 {
+      positionRisk.withUnsafeMutableBufferPointer { risk in
+        lots.withChanges { changes in
+          for slot in 0..<LiveState.slots { risk[to &+ slot] &+= change.filled &* changes[from &+ slot] }
+        }
       }
     }
-  }
-
-  /// What lots (signed) are worth at the mark: futures without what they have not paid.
-  func value(_ instrument: Int, lots: Quantity, paid: Amount) -> Amount {
-    let value = lots &* (live.instruments[instrument].mark ?? 0)
-    return live.instruments[instrument].kind.isOption ? value : value &- paid
-  }
-
-  /// Adds (`sign` 1) or takes away (-1) the worst case of an open order of `lots` (signed) at `price` (section 2.6).
-  mutating func addOrder(_ cell: Int, instrument: Int, lots: Quantity, price: Price, sign: Int64) {
-    live.cells[cell].order(
-      lots, delta: live.instruments[instrument].delta, weight: live.instruments[instrument].weight, sign: sign)
-    live.cells[cell].orderNeeds += Int128(sign) * need(instrument, lots: lots, price: price)
-    let edge = (live.instruments[instrument].mark ?? 0) &- price / Limits.pricePerLot
-    orderInTerm(cell, instrument: instrument, lots: lots, edge: edge, sign: sign)
-    let (to, from) = (cell * LiveState.slots, instrument * LiveState.slots)
-    live.orderRisk.withUnsafeMutableBufferPointer { risk in
-      live.scenarios.withUnsafeBufferPointer { changes in
-        func loss(_ slot: Int) -> Int64 { min(0, lots &* (changes[from &+ slot] &+ edge)) }
-        if sign > 0 {
+    guard change.ordered != 0 else { return }
+    orderRisk.withUnsafeMutableBufferPointer { risk in
+      lots.withChanges { changes in
+        // The worst case of an order is linear in its lots.
+        func loss(_ slot: Int) -> Int64 { min(0, change.ordered &* (changes[from &+ slot] &+ edge)) }
+        if change.sign > 0 {
           for slot in 0..<LiveState.slots { risk[to &+ slot] &+= loss(slot) }
         } else {
           for slot in 0..<LiveState.slots { risk[to &+ slot] &-= loss(slot) }
         }
       }
     }
+  }
+
+  /// `times` -1 takes the change back.
+  private mutating func addToNodes(_ change: CellChange, of cell: Int, times: Int64, _ lots: inout LotRisks) {
+    let (instrument, before) = (change.instrument, change.held.quantity)
+    let order = MarginLine(instrument: instrument, lots: change.ordered, price: change.price)
+    nodes[cell].add(order, sign: times * change.sign, &lots)
+    guard change.filled != 0 else { return }
+    nodes[cell].add(MarginLine(instrument: instrument, lots: before), sign: -times, &lots)
+    nodes[cell].add(MarginLine(instrument: instrument, lots: before &+ change.filled), sign: times, &lots)
+  }
+
+  // MARK: Reading, as it is or as it would be after a change
+
+  mutating func sums(of cell: Int, after change: CellChange?, _ lots: inout LotRisks) -> CellSums {
+    var total = sums[cell]
+    guard let change else { return total }
+    total.apply(change, lots[change.instrument])
+    expiries.apply(change, to: cell, total: &total.term, keeping: false, &lots)
+    return total
+  }
+
+  /// Rules 21 and 22. Exact over every subset of the open orders, because the maxima over subsets and scenarios commute.
+  @inline(__always)
+  func worstLoss(of cell: Int, in slots: some Sequence<Int>, after change: CellChange?, _ lots: inout LotRisks)
+    -> WorstLoss
+  {
+    guard let change else { return worstLoss(of: cell, in: slots) { _ in (0, 0) } }
+    let (from, edge) = (change.instrument * LiveState.slots, lots[change.instrument].edge(over: change.price))
+    return lots.withChanges { changes in
+      func order(_ slot: Int) -> Amount { min(0, change.ordered &* (changes[from &+ slot] &+ edge)) }
+      if change.filled == 0, change.sign > 0 { return worstLoss(of: cell, in: slots) { (0, order($0)) } }
+      return worstLoss(of: cell, in: slots) { (change.filled &* changes[from &+ $0], change.sign &* order($0)) }
+    }
+  }
+
+  /// The same with what `more` adds to positions and orders in a slot.
+  @inline(__always)
+  private func worstLoss(
+    of cell: Int, in slots: some Sequence<Int>, _ more: (_ slot: Int) -> (position: Int64, order: Int64)
+  ) -> WorstLoss {
+    let start = cell * LiveState.slots
+    var worst = WorstLoss()
+    positionRisk.withUnsafeBufferPointer { positions in
+      orderRisk.withUnsafeBufferPointer { orders in
+        for slot in slots {
+          let more = more(slot)
+          worst.include(positions[start &+ slot] &+ more.position, orders: orders[start &+ slot] &+ more.order)
+        }
+      }
+    }
+    return worst
+  }
+
+  /// The first scenario in which the positions lose most.
+  func worstSlot(of cell: Int) -> Int {
+    let start = cell * LiveState.slots
+    return (0..<LiveState.slots).min { positionRisk[start + $0] < positionRisk[start + $1] } ?? 0
+  }
+
+  /// MARGIN-1 to MARGIN-3: the worst loss between scenarios, leaving out the intervals whose bound `matters` rejects. `sums` are
+  /// those after the change. Nil if an interval has to be summed first, which needs the cell's `lines`.
+  mutating func floor(
+    of cell: Int, _ sums: CellSums, after change: CellChange?, lines: [MarginLine]?, _ lots: inout LotRisks,
+    where matters: (_ bound: WorstLoss) -> Bool
+  ) -> WorstLoss? {
+    let intervals = PriceInterval.all(hasExpiring: sums.charges.expiring > 0)
+    func scope(_ place: Int) -> NodeSums.Scope { place < intervals.count ? .interval(intervals[place]) : .basis }
+    var bounds = InlineArray<33, WorstLoss?>(repeating: nil)
+    for place in bounds.indices {
+      var ends = sums.term.worst
+      if case .interval(let interval) = scope(place) {
+        if Mutant.has(.floorIgnoresDecay), interval.level == .tomorrow || interval.level == .fromExpiry { continue }
+        let (low, high) = interval.slots
+        ends = worstLoss(of: cell, in: stride(from: low, to: high + 1, by: high - low), after: change, &lots)
+      } else if Mutant.has(.floorIgnoresBasis) {
+        continue
+      }
+      guard matters(ends.adding(sums.charges.sag)) else { continue }
+      bounds[place] = ends.adding(sums.charges.sag)
+      guard !nodes[cell].contains(scope(place)) else { continue }
+      guard let lines else { return nil }
+      nodes[cell].insert(scope(place), of: lines, &lots)
+    }
+    if let change { addToNodes(change, of: cell, times: 1, &lots) }
+    var worst = WorstLoss()
+    for place in bounds.indices {
+      if let bound = bounds[place] { worst = worst.raised(to: nodes[cell].loss(in: scope(place)).limited(to: bound)) }
+    }
+    if let change { addToNodes(change, of: cell, times: -1, &lots) }
+    return worst
+  }
+
+  /// INV-12: whether a cell that was kept up equals one that was just built from the same `lines`.
+  func isEqual(_ cell: Int, toBuilt other: Int, lines: [MarginLine], _ lots: inout LotRisks) -> Bool {
+    func slots(_ cell: Int) -> Range<Int> { cell * LiveState.slots..<(cell + 1) * LiveState.slots }
+    var fresh = NodeSums()
+    for scope in nodes[cell].scopes { fresh.insert(scope, of: lines, &lots) }
+    return sums[cell] == sums[other] && positionRisk[slots(cell)] == positionRisk[slots(other)]
+      && orderRisk[slots(cell)] == orderRisk[slots(other)]
+      && fresh.scopes.allSatisfy { fresh.loss(in: $0) == nodes[cell].loss(in: $0) }
   }
 }

@@ -95,7 +95,8 @@ extension ClearingHouse {
     }
     let initial = max(Int128(scenarios.initial), Int128(scenarios.equity) + missing)
     return Requirement(
-      equity: scenarios.equity, initial: Int64(clamping: initial), maintenance: scenarios.maintenance)
+      equity: scenarios.equity, initial: Int64(clamping: initial), maintenance: scenarios.maintenance,
+      isExact: scenarios.isExact)
   }
 
   /// The most that positions and open orders can lose, with the taker's fees of the orders; nil if that has no limit, or if
@@ -169,7 +170,7 @@ extension ClearingHouse {
     var claim = claim(instrument, lots, paid: Int128(lots) * Int128(price / Limits.pricePerLot))
     claim.isOrder = true
     claim.outlay = max(0, outlay(account, instrument, lots, price))
-    claim.fee = Int128(lots.magnitude) * Int128(live.takerFee[live.instruments[instrument].underlying])
+    claim.fee = Int128(lots.magnitude) * Int128(live.margin.rates[live.instruments[instrument].underlying].takerFee)
     return claim
   }
 }

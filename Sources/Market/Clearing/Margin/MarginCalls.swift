@@ -35,8 +35,14 @@ extension ClearingHouse {
 
   private mutating func checkMargin(_ number: Int32) {
     let called = isCalled(Int(number))
-    let requirement = requirement(number)
+    var requirement = requirement(number, called ? .exact : .bounded)
     let account = live.accounts[Int(number)]
+    // MARGIN-2: nothing happens to an account that covers even the upper bound, unless it is in liquidation.
+    if !requirement.isExact,
+      requirement.equity < requirement.maintenance || tables.liquidations.contains(AccountKey(account.id))
+    {
+      requirement = self.requirement(number)
+    }
     let limit = Mutant.has(.marginCallTooEarly) ? requirement.initial : requirement.maintenance
     if !called, requirement.equity < limit {
       tables.accounts.update(slot: account.slot) { $0.marginCall = true }
@@ -47,9 +53,6 @@ extension ClearingHouse {
     }
     review(number, requirement)
     // Most accounts do nothing before the next prices.
-    let underlyings = genesis.underlyings.count
-    for place in Int(number) * underlyings..<(Int(number) + 1) * underlyings where live.cushionNumbers[place] >= 0 {
-      leaveCell(Int(live.cushionNumbers[place]))
-    }
+    live.margin.leaveCells(of: number, keepingCushions: true)
   }
 }

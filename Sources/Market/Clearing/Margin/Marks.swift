@@ -34,7 +34,7 @@ extension ClearingHouse {
     }
     guard changed else { return }
     valueCombos()
-    live.epoch += 1
+    live.margin.invalidate()
   }
 
   /// MARK-1: derives a group's forecast once for each round of the index, and has its marks made again if it differs.
@@ -68,7 +68,8 @@ extension ClearingHouse {
       guard price != live.index[underlying] else { continue }
       live.index[underlying] = price
       // F3: what open orders reserve is the fee of those without a tier.
-      live.takerFee[underlying] = feePerLot(price, genesis.fees.taker)
+      let fee = feePerLot(price, genesis.fees.taker)
+      live.margin.changeRates(of: underlying) { ($0.index, $0.takerFee) = (price / Limits.pricePerLot, fee) }
       changed = true
     }
     return changed
@@ -103,19 +104,14 @@ extension ClearingHouse {
       live.instruments[place].forecast = market.forecast
       guard !isOption || !market.pillars.isEmpty else {
         live.instruments[place].mark = nil
+        live.margin.lots.dropMark(of: place)
         continue
       }
       if isOption, prices.strike != id.strike { prices.move(to: id.strike, market: market) }
-      let slots = place * LiveState.slots..<(place + 1) * LiveState.slots
-      let valuation = live.scenarios.withUnsafeMutableBufferPointer {
-        Valuation(
-          id, isOption ? prices : nil, market: market, changes: UnsafeMutableBufferPointer(rebasing: $0[slots]))
-      }
+      let valuation = live.margin.lots.mark(place, id, isOption ? prices : nil, market: market)
       live.instruments[place].mark = valuation.mark
       live.instruments[place].delta = valuation.delta
       live.instruments[place].vega = valuation.vega
-      live.instruments[place].term = valuation.term
-      if isOption { live.instruments[place].bought.haircut = market.haircut(of: valuation.mark) }
       live.instruments[place].isDegraded = isOption && market.isDegraded
     }
   }

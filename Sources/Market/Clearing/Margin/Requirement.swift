@@ -1,6 +1,6 @@
-// Initial and maintenance margin of an account (section 2.5): scan or basis, charges for short options, delta and vega, the
-// haircut of long options, and the worst case of open orders with their fees.
+// Connects the engine to `PortfolioMargin`: gives it an account's holdings and orders, and adds up what its underlyings need.
 
+import Ledger
 import Primitives
 
 /// An order or fill that has not happened, to see what the margin would be.
@@ -25,6 +25,9 @@ struct Requirement {
   var outageAddOn: Amount = 0
   /// POOL-5: of a pool that is being sold, with the member's share as its equity. Only `standing` sets it.
   var isOnSale: Bool = false
+  /// As in `CellMargin`.
+  var isOnFloor: Bool = false
+  var isExact: Bool = true
   var excess: Amount { Int64(clamping: Int128(equity) - Int128(initial)) }
   /// DSR-7: what is left for new risk and for withdrawals.
   var free: Amount { Int64(clamping: Int128(equity) - Int128(initial) - Int128(outageAddOn)) }
@@ -36,7 +39,10 @@ struct Requirement {
 
 extension ClearingHouse {
   /// Rule 20: equity is cash and the marked value of positions. With the margins of an account, as it is or as it would be.
-  mutating func requirement(_ account: Int32, with hypothesis: Hypothesis? = nil) -> Requirement {
+  mutating func requirement(
+    _ account: Int32, with hypothesis: Hypothesis? = nil, _ precision: PortfolioMargin.Precision = .exact
+  ) -> Requirement {
+    var (isOnFloor, isExact) = (false, true)
     var equity = Int128(cash(account))
     var initial: Int128 = 0
     var maintenance: Int128 = 0
@@ -45,10 +51,9 @@ extension ClearingHouse {
     let underlyings = genesis.underlyings.count
     for underlying in 0..<underlyings {
       let mine = hypothesis.map { live.instruments[$0.instrument].underlying == underlying } ?? false
-      guard mine || live.cushionNumbers[Int(account) * underlyings + underlying] >= 0 else { continue }
-      let cell = cell(account, underlying)
-      let part = mine ? charge(cell, hypothesis) : charge(cell, nil)
-      if !mine { noteCushion(cell, part) }
+      guard mine || live.margin.entry(account, underlying) != nil else { continue }
+      let part = margin(account, in: underlying, with: mine ? hypothesis : nil, precision)
+      (isOnFloor, isExact) = (isOnFloor || part.isOnFloor, isExact && part.isExact)
       equity += part.value
       initial += part.initial
       maintenance += part.maintenance
@@ -58,8 +63,16 @@ extension ClearingHouse {
     if Mutant.has(.addOnInMaintenance) { maintenance += outageAddOn }
     let result = Requirement(
       equity: Int64(clamping: equity), initial: Int64(clamping: initial), maintenance: Int64(clamping: maintenance),
-      haircut: Int64(clamping: haircut), outageAddOn: Int64(clamping: outageAddOn))
+      haircut: Int64(clamping: haircut), outageAddOn: Int64(clamping: outageAddOn), isOnFloor: isOnFloor,
+      isExact: isExact)
     return isCollateralised(account) ? collateralised(result, account, hypothesis) : result
+  }
+
+  /// MARGIN-2: upper bounds if equity covers even those with the add-on, and otherwise the exact margins.
+  mutating func sufficientRequirement(_ account: Int32, with hypothesis: Hypothesis? = nil) -> Requirement {
+    let bounded = requirement(account, with: hypothesis, .bounded)
+    if bounded.isExact || bounded.free >= 0 { return bounded }
+    return requirement(account, with: hypothesis)
   }
 
   /// Rule 24: whether an account that its equity does not cover may make a fill that only reduces: its excess at the marks gets
@@ -69,157 +82,115 @@ extension ClearingHouse {
     let before = requirement(account)
     let after = requirement(account, with: fill)
     guard after.excessAtMarks >= before.excessAtMarks else { return false }
-    if fill.lots.signum() * edge(fill) >= 0 || after.equity >= after.maintenance { return true }
+    if fill.lots.signum() * live.margin.lots[fill.instrument].edge(over: fill.price) >= 0
+      || after.equity >= after.maintenance
+    {
+      return true
+    }
     let (old, new) = (Int128(before.equity), Int128(after.equity))
     return old >= 0 && new * Int128(before.maintenance) >= old * Int128(after.maintenance)
   }
 
-  struct Charge {
-    var value: Int128
-    var initial: Int128
-    var maintenance: Int128
-    var haircut: Int128
-    var outageAddOn: Int128
+  /// Rules 22 and 23 for one underlying. A supposed fill pays the taker's fee.
+  mutating func margin(
+    _ account: Int32, in underlying: Int, with hypothesis: Hypothesis? = nil,
+    _ precision: PortfolioMargin.Precision = .exact
+  ) -> CellMargin {
+    let entry = builtEntry(account, underlying)
+    var change: CellChange?
+    if let hypothesis { change = self.change(for: hypothesis, of: account) }
+    var lines: [MarginLine]?
+    while true {
+      if var margin = live.margin.margin(of: entry, after: change, precision, lines: lines) {
+        guard let fill = hypothesis, fill.fills else { return margin }
+        margin.value -= Int128(fill.lots) * Int128(fill.price / Limits.pricePerLot)
+        margin.value -= Int128(fill.lots.magnitude) * Int128(live.margin.rates[underlying].takerFee)
+        return margin
+      }
+      lines = marginLines(account, in: underlying)
+    }
   }
 
-  /// Rules 22 and 23: what a cell is worth and needs. `Cushion` relies on this: an order never adds more than `makeNeeds`
-  /// says.
-  func charge(_ number: Int, _ hypothesis: Hypothesis?) -> Charge {
-    let cell = live.cells[number]
-    var value = Int128(cell.value)
-    var options = cell.options
-    var (delta, up, down) = (cell.delta, cell.deltaUp, cell.deltaDown)
-    var orderLots = cell.orderLots
-    var term = cell.term
-    var feeDue: Int128 = 0
-    let fee = Int128(live.takerFee[cell.underlying])
-    if let hypothesis {
-      term = self.term(number, with: hypothesis, edge: edge(hypothesis))
-      let change = hypothesis.lots &* live.instruments[hypothesis.instrument].delta
-      add(hypothesis, of: cell.account, to: &options)
-      if hypothesis.fills {
-        value += Int128(hypothesis.lots) * Int128(edge(hypothesis))
-        delta &+= change
-        feeDue = Int128(hypothesis.lots.magnitude) * fee
-        if hypothesis.wasResting {
-          if change > 0 { up &-= change } else { down &-= change }
-          orderLots &-= abs(hypothesis.lots)
-        }
-      } else {
-        if change > 0 { up &+= change } else { down &+= change }
-        orderLots &+= abs(hypothesis.lots) &* live.instruments[hypothesis.instrument].weight
+  private func change(for hypothesis: Hypothesis, of account: Int32) -> CellChange {
+    var held = HeldLots()
+    // Nobody holds a combo, and its orders do not offset each other (SPREAD-3).
+    if !live.margin.lots[hypothesis.instrument].isCombo,
+      let place = findHolding(account, Int32(truncatingIfNeeded: hypothesis.instrument))
+    {
+      held = live.holdings[place].lots
+    }
+    return CellChange(
+      instrument: hypothesis.instrument, held: held, filled: hypothesis.fills ? hypothesis.lots : 0,
+      ordered: !hypothesis.fills || hypothesis.wasResting ? hypothesis.lots : 0, price: hypothesis.price,
+      sign: hypothesis.fills ? -1 : 1)
+  }
+
+  /// The entry of an account and underlying, with its cell up to date.
+  mutating func builtEntry(_ account: Int32, _ underlying: Int) -> Int {
+    let entry = live.margin.makeEntry(account, underlying)
+    guard !live.margin.isBuilt(entry) else { return entry }
+    let places = live.accounts[Int(account)].holdings
+    live.margin.build(entry, places, of: live.holdings)
+    for place in places where !live.holdings[Int(place)].orders.isEmpty {
+      let instrument = Int(live.holdings[Int(place)].instrument)
+      guard live.instruments[instrument].underlying == underlying else { continue }
+      for id in live.holdings[Int(place)].orders {
+        guard let (lots, price) = openLots(of: id) else { continue }
+        live.margin.addOrder(instrument, lots: lots, price: price, to: entry)
       }
     }
-    var worst = worstLoss(number, hypothesis)
-    worst.positions = max(worst.positions, Int128(term.loss))
-    worst.withOrders = max(worst.withOrders, Int128(term.lossWithOrders))
-    let risk = genesis.risk
-    let index = live.index[cell.underlying] / 1_000
-    let shortCharge = Self.share(Int128(max(0, options.short)) * Int128(index), risk.shortOption)
-    // Rule 22: the value of the largest net delta that the open orders can bring about.
-    let exposure: Int128 = Self.share(Int128(max((delta &+ up).magnitude, (delta &+ down).magnitude)), index)
-    let deltaCharge = self.deltaCharge(exposure)
-    let vegaCharge = Self.share(Int128(term.offsetVega), risk.vega)
-    let maintenance =
-      Self.share(worst.positions, risk.maintenance) + Self.share(shortCharge, risk.maintenanceShortOption)
-      + (deltaCharge + 1) >> 1 + (vegaCharge + 1) >> 1
-    let initial =
-      worst.withOrders + shortCharge + deltaCharge + vegaCharge + Int128(options.haircut) + Int128(orderLots) * fee
-    return Charge(
-      value: value - feeDue, initial: initial, maintenance: maintenance, haircut: Int128(options.haircut),
-      outageAddOn: outageAddOn(on: exposure, of: cell.underlying))
+    return entry
   }
 
-  /// One per cent of the largest net delta that the open orders can bring about, and up to ten per cent more for its
-  /// size: 10 % at 20 million USD. Monotone, so that a fill never raises it.
-  private func deltaCharge(_ dollars: Int128) -> Int128 {
-    let base = Self.share(dollars, genesis.risk.delta)
-    let limit: Int128 = 20_000_000_000_000
-    let slope = dollars >= limit ? dollars / 10 : (dollars * dollars + limit * 10 - 1) / (limit * 10)
-    return base + slope
-  }
-
-  /// DSR-7: the charge on a net delta of this value.
-  @inline(__always)
-  func outageAddOn(on dollars: Int128, of underlying: Int) -> Int128 {
-    live.hasOutageAddOn ? Self.share(dollars, live.outageRates[underlying]) : 0
-  }
-
-  /// So many millionths of a value that is not negative, rounded up. Nearly always 64 bits are enough, and divided ten times as
-  /// fast.
-  @inline(__always)
-  static func share(_ value: Int128, _ parts: Int64) -> Int128 {
-    let product = value * Int128(parts) + 999_999
-    return product >> 64 == 0 ? Int128(UInt64(truncatingIfNeeded: product) / 1_000_000) : product / 1_000_000
-  }
-
-  /// The charge of options as it would be. Of a combo nobody holds anything that could cover its legs.
-  private func add(_ hypothesis: Hypothesis, of account: Int32, to options: inout OptionCharge) {
-    let (instrument, lots) = (hypothesis.instrument, hypothesis.lots)
-    guard live.instruments[instrument].kind.isOption else {
-      return options.add(live.instruments[instrument].charge(lots > 0 ? .buy : .sell), times: abs(lots))
-    }
-    var (quantity, buys, sells) = (Quantity(0), Quantity(0), Quantity(0))
-    if let place = findHolding(account, Int32(truncatingIfNeeded: instrument)) {
-      quantity = live.holdings[place].quantity
-      (buys, sells) = (live.holdings[place].buyLots, live.holdings[place].sellLots)
-    }
-    let (long, short) = (max(0, buys &+ quantity), max(0, sells &- quantity))
-    if hypothesis.fills { quantity &+= lots }
-    if !hypothesis.fills || hypothesis.wasResting {
-      let opened = hypothesis.fills ? 0 &- abs(lots) : abs(lots)
-      if lots > 0 { buys &+= opened } else { sells &+= opened }
-    }
-    options.add(live.instruments[instrument].bought, times: max(0, buys &+ quantity) &- long)
-    options.add(live.instruments[instrument].sold, times: max(0, sells &- quantity) &- short)
-  }
-
-  /// What a lot is worth above the price of the order.
-  private func edge(_ hypothesis: Hypothesis) -> Amount {
-    (live.instruments[hypothesis.instrument].mark ?? 0) &- hypothesis.price / Limits.pricePerLot
-  }
-
-  /// Rules 21 and 22: the largest loss over the scenarios, of the positions alone, and with every subset of the open orders
-  /// filled (exact: the maxima over subsets and scenarios commute).
-  private func worstLoss(_ cell: Int, _ hypothesis: Hypothesis?) -> (positions: Int128, withOrders: Int128) {
-    guard let hypothesis else { return worstLoss(cell) { _ in (0, 0) } }
-    let (lots, edge) = (hypothesis.lots, edge(hypothesis))
-    let from = hypothesis.instrument * LiveState.slots
-    return live.scenarios.withUnsafeBufferPointer { changes in
-      if !hypothesis.fills { return worstLoss(cell) { slot in (0, min(0, lots &* (changes[from &+ slot] &+ edge))) } }
-      let resting = hypothesis.wasResting ? lots : 0
-      return worstLoss(cell) { slot in
-        let change = changes[from &+ slot]
-        return (lots &* change, 0 &- min(0, resting &* (change &+ edge)))
+  @inline(never)
+  func marginLines(_ account: Int32, in underlying: Int, withOrders: Bool = true) -> [MarginLine] {
+    var lines: [MarginLine] = []
+    lines.reserveCapacity(live.accounts[Int(account)].holdings.count)
+    for place in live.accounts[Int(account)].holdings {
+      let (instrument, held) = (Int(live.holdings[Int(place)].instrument), live.holdings[Int(place)].quantity)
+      guard live.instruments[instrument].underlying == underlying else { continue }
+      if held != 0 { lines.append(MarginLine(instrument: instrument, lots: held)) }
+      guard withOrders else { continue }
+      for id in live.holdings[Int(place)].orders {
+        guard let (lots, price) = openLots(of: id) else { continue }
+        lines.append(MarginLine(instrument: instrument, lots: lots, price: price))
       }
     }
+    return lines
   }
 
-  /// The same with what `more` adds to positions and orders in a slot.
   @inline(__always)
-  private func worstLoss(
-    _ cell: Int, _ more: (_ slot: Int) -> (position: Int64, order: Int64)
-  ) -> (positions: Int128, withOrders: Int128) {
-    let start = cell * LiveState.slots
-    var (alone, withOrders) = (Int64(0), Int64(0))
-    live.positionRisk.withUnsafeBufferPointer { positions in
-      live.orderRisk.withUnsafeBufferPointer { orders in
-        for slot in 0..<LiveState.slots {
-          let more = more(slot)
-          let position = positions[start &+ slot] &+ more.position
-          alone = min(alone, position)
-          withOrders = min(withOrders, position &+ orders[start &+ slot] &+ more.order)
-        }
-      }
+  private func openLots(of id: OrderID) -> (lots: Quantity, price: Price)? {
+    guard let slot = tables.orders.slot(of: OrderKey(id)) else { return nil }
+    return tables.orders.read(slot: slot) { ($0.side.sign &* $0.remaining, $0.price) }
+  }
+
+  /// What lots (signed) are worth at the mark: futures without what they have not paid.
+  func value(_ instrument: Int, lots: Quantity, paid: Amount) -> Amount {
+    live.margin.lots[instrument].value(of: lots, paid: paid)
+  }
+
+  /// Whether equity covers the initial margin without a closer look, also with `order` resting.
+  mutating func isClearlyCovered(_ account: Int32, with order: Hypothesis? = nil) -> Bool {
+    let slot = live.accounts[Int(account)].slot
+    let (cash, isCollateralised) = tables.accounts.read(slot: slot) { ($0.cash, $0.isCollateralised) }
+    guard !isCollateralised else { return false }
+    var left = Int128(cash)
+    for underlying in live.index.indices {
+      guard let entry = live.margin.entry(account, underlying) else { continue }
+      if live.margin.cushion(of: entry) == nil { _ = margin(account, in: underlying, .bounded) }
+      guard let cushion = live.margin.cushion(of: entry) else { return false }
+      left += cushion
     }
-    return (-Int128(alone), -Int128(withOrders))
+    if let order { left -= live.margin.need(order.instrument, lots: order.lots, price: order.price) }
+    return left >= 0
   }
 
   /// Whether equity covers the initial margin now; remembered until prices change, because every later command of the
   /// account is checked and no fill of a checked order can break it.
   mutating func isCovered(_ account: Int32) -> Bool {
     if live.accounts[Int(account)].coveredEpoch == live.epoch { return true }
-    guard isClearlyCovered(account) || requirement(account).excess >= 0 else { return false }
+    guard isClearlyCovered(account) || sufficientRequirement(account).excess >= 0 else { return false }
     noteCovered(account)
     return true
   }

@@ -134,6 +134,7 @@ struct StrikePrices {
   private(set) var strike: Price = 0
   /// With one more point of volatility.
   private(set) var moreVolatile: Price = 0
+  private(set) var volatilities: ValueCurve.Volatilities = ValueCurve.Volatilities()
 
   /// Slot of the prices as they are.
   static let now = 13
@@ -157,7 +158,9 @@ struct StrikePrices {
     fill(36, market, lnStrike, tilt.tilted(total, at: -place))
     fill(37, market, lnStrike, tilt.turned(total, shortRise: true))
     fill(38, market, lnStrike, tilt.turned(total, shortRise: false))
-    fill(39, market, lnStrike, market.rootTomorrow.totalVolatility(volatility))
+    let tomorrow = market.rootTomorrow.totalVolatility(volatility)
+    fill(39, market, lnStrike, tomorrow)
+    volatilities = ValueCurve.Volatilities(down: down.total, unchanged: flat.total, up: up.total, tomorrow: tomorrow)
     let more = market.root.totalVolatility(volatility + Black76.volatilityUnit / 100)
     moreVolatile = market.call(Self.now, strike, lnStrike: lnStrike, VolatilityState(total: more))
   }
@@ -202,7 +205,7 @@ struct Valuation {
   static func perLot(_ price: Price) -> Amount { (price + Limits.pricePerLot / 2) / Limits.pricePerLot }
 
   /// Rounded towards the loss.
-  private static func weigh(_ change: Int64, _ weight: Int64) -> Int64 {
+  static func weigh(_ change: Int64, _ weight: Int64) -> Int64 {
     let product = change &* weight
     return (product &- (product < 0 ? 999_999 : 0)) / 1_000_000
   }

@@ -4,7 +4,6 @@
 // Each cell has a chain of its expiries and the sums over them, so that an order or a fill touches one expiry only. As in the
 // scenarios, the worst case over every subset of the open orders is exact for losses: each of them is in one expiry.
 
-import Pricing
 import Primitives
 
 /// What one lot of an instrument does in its expiry, or a combo's legs in one of theirs.
@@ -85,106 +84,81 @@ struct TermRisk: Equatable, Sendable {
     expiries &+= (new.hasVega ? 1 : 0) &- (old.hasVega ? 1 : 0)
   }
 
+  var worst: WorstLoss { WorstLoss(positions: loss, withOrders: lossWithOrders) }
+
   /// Z2: vega of one expiry that another one's covers; none within one expiry.
   var offsetVega: Amount { expiries > 1 ? min(long, short) : 0 }
 }
 
-extension ClearingHouse {
+/// The chains of all cells.
+struct ExpirySums: Sendable {
+  private var risks: [ExpiryRisk] = []
+  /// By cell; -1: none.
+  private var firsts: [Int32] = []
+
+  mutating func addCell() { firsts.append(-1) }
+
   /// Forgets what the cell has in its expiries; their places are used again. Free ones are always the last.
-  mutating func clearExpiries(_ cell: Int) {
-    var place = live.cells[cell].firstExpiry
-    while place >= 0, live.expiryRisks[Int(place)].expiry != 0 {
-      let next = live.expiryRisks[Int(place)].next
-      live.expiryRisks[Int(place)] = ExpiryRisk(expiry: 0, next: next)
-      place = next
-    }
-    live.cells[cell].term = TermRisk()
-  }
-
-  /// The cell's place for an expiry; -1 if there is none.
-  private func expiryPlace(_ cell: Int, _ expiry: Timestamp) -> Int {
-    var place = live.cells[cell].firstExpiry
-    while place >= 0, live.expiryRisks[Int(place)].expiry != expiry { place = live.expiryRisks[Int(place)].next }
-    return Int(place)
-  }
-
-  /// The same, made if absent.
-  mutating func placeOfExpiry(_ cell: Int, _ expiry: Timestamp) -> Int {
-    let known = expiryPlace(cell, expiry)
-    if known >= 0 { return known }
-    let free = expiryPlace(cell, 0)
-    if free >= 0 {
-      live.expiryRisks[free].expiry = expiry
-      return free
-    }
-    live.expiryRisks.append(ExpiryRisk(expiry: expiry, next: live.cells[cell].firstExpiry))
-    live.cells[cell].firstExpiry = Int32(truncatingIfNeeded: live.expiryRisks.count - 1)
-    return live.expiryRisks.count - 1
-  }
-
-  /// Sums over the expiries when all positions are in them.
-  mutating func sumExpiries(_ cell: Int) {
-    var term = TermRisk()
-    var place = Int(live.cells[cell].firstExpiry)
-    while place >= 0, live.expiryRisks[place].expiry != 0 {
-      let risk = live.expiryRisks[place]
-      term.replace(ExpiryRisk(expiry: risk.expiry), by: risk)
-      place = Int(risk.next)
-    }
-    live.cells[cell].term = term
-  }
-
-  mutating func holdInTerm(_ cell: Int, instrument: Int, lots: Quantity) {
-    let part = live.instruments[instrument].term
-    change(cell, placeOfExpiry(cell, part.expiry)) { $0.hold(lots, part) }
-  }
-
-  mutating func orderInTerm(_ cell: Int, instrument: Int, lots: Quantity, edge: Amount, sign: Int64) {
-    if live.instruments[instrument].id.isCombo {
-      live.cells[cell].term.lossWithOrders &-= sign &* min(0, lots &* edge)
-      for part in live.instruments[instrument].combo?.parts ?? [] { order(cell, part, lots, edge: 0, sign) }
-    } else {
-      order(cell, live.instruments[instrument].term, lots, edge: edge, sign)
+  mutating func clear(_ cell: Int) {
+    var place = Int(firsts[cell])
+    while place >= 0, risks[place].expiry != 0 {
+      risks[place] = ExpiryRisk(expiry: 0, next: risks[place].next)
+      place = Int(risks[place].next)
     }
   }
 
-  private mutating func order(_ cell: Int, _ part: TermPart, _ lots: Quantity, edge: Amount, _ sign: Int64) {
-    change(cell, placeOfExpiry(cell, part.expiry)) { $0.order(lots, part, edge: edge, sign: sign) }
+  /// Adds the sum of some positions to a cell that is being built.
+  mutating func hold(_ positions: TermPart, in cell: Int) {
+    let place = makePlace(cell, positions.expiry)
+    risks[place].hold(1, positions)
   }
 
-  @inline(__always)
-  private mutating func change(_ cell: Int, _ place: Int, _ body: (inout ExpiryRisk) -> Void) {
-    let before = live.expiryRisks[place]
-    var after = before
-    body(&after)
-    live.expiryRisks[place] = after
-    live.cells[cell].term.replace(before, by: after)
-  }
-
-  /// The sums as they would be. The price of a combo counts for itself, its legs in each expiry at their marks.
-  func term(_ cell: Int, with hypothesis: Hypothesis, edge: Amount) -> TermRisk {
-    var term = live.cells[cell].term
-    let instrument = hypothesis.instrument
-    guard live.instruments[instrument].id.isCombo else {
-      suppose(hypothesis, live.instruments[instrument].term, edge: edge, cell, &term)
-      return term
+  func total(of cell: Int) -> TermRisk {
+    var (term, place) = (TermRisk(), Int(firsts[cell]))
+    while place >= 0, risks[place].expiry != 0 {
+      term.replace(ExpiryRisk(expiry: risks[place].expiry), by: risks[place])
+      place = Int(risks[place].next)
     }
-    let openings: Int64 = hypothesis.fills ? (hypothesis.wasResting ? -1 : 0) : 1
-    term.lossWithOrders &-= openings &* min(0, hypothesis.lots &* edge)
-    for part in live.instruments[instrument].combo?.parts ?? [] { suppose(hypothesis, part, edge: 0, cell, &term) }
     return term
   }
 
-  private func suppose(
-    _ hypothesis: Hypothesis, _ part: TermPart, edge: Amount, _ cell: Int, _ term: inout TermRisk
-  ) {
-    let place = expiryPlace(cell, part.expiry)
-    let before = place >= 0 ? live.expiryRisks[place] : ExpiryRisk(expiry: part.expiry)
-    var risk = before
-    if hypothesis.fills { risk.hold(hypothesis.lots, part) }
-    if !hypothesis.fills || hypothesis.wasResting {
-      risk.order(hypothesis.lots, part, edge: edge, sign: hypothesis.fills ? -1 : 1)
+  /// Brings `total` up to a change, and with `keeping` the chain too. The price of a combo counts for itself, and its legs in each
+  /// expiry at their marks.
+  mutating func apply(_ change: CellChange, to cell: Int, total: inout TermRisk, keeping: Bool, _ lots: inout LotRisks)
+  {
+    func add(_ part: TermPart, edge: Amount) {
+      let place = keeping ? makePlace(cell, part.expiry) : place(cell, part.expiry)
+      let before = place >= 0 ? risks[place] : ExpiryRisk(expiry: part.expiry)
+      var after = before
+      after.hold(change.filled, part)
+      after.order(change.ordered, part, edge: edge, sign: change.sign)
+      total.replace(before, by: after)
+      if keeping { risks[place] = after }
     }
-    term.replace(before, by: risk)
+    let edge = lots[change.instrument].edge(over: change.price)
+    guard lots[change.instrument].isCombo else { return add(lots[change.instrument].term, edge: edge) }
+    total.lossWithOrders &-= change.sign &* min(0, change.ordered &* edge)
+    for part in lots.parts(ofCombo: change.instrument) { add(part, edge: 0) }
+  }
+
+  /// The cell's place for an expiry; -1 if there is none.
+  private func place(_ cell: Int, _ expiry: Timestamp) -> Int {
+    var place = Int(firsts[cell])
+    while place >= 0, risks[place].expiry != expiry { place = Int(risks[place].next) }
+    return place
+  }
+
+  /// The same, made if absent.
+  private mutating func makePlace(_ cell: Int, _ expiry: Timestamp) -> Int {
+    let known = place(cell, expiry)
+    if known >= 0 { return known }
+    let free = place(cell, 0)
+    if free >= 0 {
+      risks[free].expiry = expiry
+      return free
+    }
+    risks.append(ExpiryRisk(expiry: expiry, next: firsts[cell]))
+    firsts[cell] = Int32(truncatingIfNeeded: risks.count - 1)
+    return risks.count - 1
   }
 }

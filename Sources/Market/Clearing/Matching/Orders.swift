@@ -160,7 +160,9 @@ extension ClearingHouse {
     if !live.instruments[Int(number)].isDegraded, isClearlyCovered(account, with: hypothesis) {
       return noteCovered(account)
     }
-    let requirement = requirement(account, with: hypothesis)
+    let requirement =
+      live.instruments[Int(number)].isDegraded
+      ? requirement(account, with: hypothesis) : sufficientRequirement(account, with: hypothesis)
     if requirement.excess >= 0 {
       guard reducing || hasReserve(requirement, Int(number), account) else { throw Rejection(.degradedSurface) }
       if requirement.free < 0, !reducing, !transaction.repricesRestingOrders, increasesRisk(hypothesis, of: account) {

@@ -37,14 +37,11 @@ extension ClearingHouse {
 
   /// Derives the rates in force from the tables.
   mutating func refreshOutageRates() {
-    for place in live.outageRates.indices {
+    for place in live.index.indices {
       let rate: Int64 = tables.outages.addOn(of: UnderlyingID(truncatingIfNeeded: place))?.schedule.addOnPpm ?? 0
-      guard rate != live.outageRates[place] else { continue }
-      live.outageRates[place] = rate
-      // Cushions and the needs of a lot include the add-on.
-      live.epoch += 1
+      if rate != live.margin.rates[place].outageRate { live.margin.changeRates(of: place) { $0.outageRate = rate } }
     }
-    live.hasOutageAddOn = live.outageRates.contains { $0 > 0 }
+    live.hasOutageAddOn = live.margin.rates.contains { $0.outageRate > 0 }
   }
 
   private mutating func announce(_ schedule: AddOnSchedule, of underlying: UnderlyingID) {

@@ -15,6 +15,8 @@ public struct SeriesRisk: Hashable, Sendable {
   public var longCharge: Amount
   /// The charge for a short option (rule 22), or 1 % of the index for a future.
   public var shortCharge: Amount
+  /// MARGIN-6: its values between the scenarios. Nil until they count for private books.
+  public var curve: ValueCurve?
 
   public init(instrument: InstrumentID, mark: Amount, values: [Amount], longCharge: Amount, shortCharge: Amount) {
     self.instrument = instrument
@@ -74,11 +76,14 @@ extension ClearingHouse {
   private func risk(of number: Int, mark: Amount) -> SeriesRisk {
     let isOption: Bool = live.instruments[number].kind.isOption
     let index: Int128 = Int128(live.index[live.instruments[number].underlying] / Limits.pricePerLot)
-    let charge: Amount = Amount(clamping: Self.share(index, isOption ? genesis.risk.shortOption : Self.futureCharge))
-    let changes: ArraySlice<Int64> = live.scenarios[number * LiveState.slots..<(number + 1) * LiveState.slots]
-    return SeriesRisk(
-      instrument: live.instruments[number].id, mark: mark, values: changes.map { mark &+ $0 },
-      longCharge: isOption ? live.instruments[number].bought.haircut : charge, shortCharge: charge)
+    let charge: Amount = Amount(
+      clamping: MarginRates.share(index, isOption ? genesis.risk.shortOption : Self.futureCharge))
+    var risk = SeriesRisk(
+      instrument: live.instruments[number].id, mark: mark,
+      values: (0..<LiveState.slots).map { [lots = live.margin.lots] in mark &+ lots.change(of: number, in: $0) },
+      longCharge: isOption ? live.margin.lots[number].bought.haircut : charge, shortCharge: charge)
+    if live.margin.stage == .inForce { risk.curve = live.margin.lots.curve(of: number) }
+    return risk
   }
 
   /// Of distinct, unexpired series of one underlying and expiry; never empty.

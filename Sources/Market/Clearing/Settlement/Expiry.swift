@@ -179,7 +179,7 @@ extension ClearingHouse {
       totals.settledInstruments &+= 1
     }
     dropFeed(key)
-    live.epoch += 1
+    live.margin.invalidate()
     emit(
       .expirySettled(
         underlying: key.underlying, expiry: key.expiry, price: mean.price,

@@ -25,7 +25,7 @@ extension ClearingHouse {
       invalidateRisk(number)
     } else {
       live.accounts.append(account)
-      for _ in genesis.underlyings { live.cushionNumbers.append(-1) }
+      live.margin.addAccounts(1)
     }
     emit(.accountOpened(id))
     return number

@@ -40,7 +40,7 @@ extension ClearingHouse {
       place = Int32(truncatingIfNeeded: live.holdings.count)
       live.holdings.append(holding)
     }
-    ensureCushion(account, live.instruments[Int(instrument)].underlying)
+    live.margin.makeEntry(account, live.instruments[Int(instrument)].underlying)
     live.accounts[Int(account)].holdings.insert(place, in: instrument)
     live.accounts[Int(account)].soundAt = .max
     return Int(place)
@@ -165,39 +165,19 @@ extension ClearingHouse {
   ) {
     let (account, instrument) = (live.holdings[place].account, Int(live.holdings[place].instrument))
     let more = to &- from
-    let worse = live.holdings[place].open(more, order.side)
+    let held = live.holdings[place].lots
+    live.holdings[place].open(more, order.side)
     live.accounts[Int(account)].grossLots &+= more &* live.instruments[instrument].weight
     if undoing { return invalidateRisk(account) }
     guard more != 0 else { return }
     let lots = order.side.sign &* abs(more)
-    let need = need(instrument, lots: lots, price: order.price)
-    guard let cell = currentCell(account, instrument, cushion: more > 0 ? -need : need) else { return }
-    live.cells[cell].options.add(live.instruments[instrument].charge(order.side), times: worse)
-    // The worst case of an order is linear in its lots.
-    addOrder(cell, instrument: instrument, lots: lots, price: order.price, sign: more.signum())
-  }
-
-  /// Changes the cushion, if there is one. Returns the cell if it is up to date, and stays so: only then does it take
-  /// changes; another one is rebuilt when it is needed.
-  private mutating func currentCell(_ account: Int32, _ instrument: Int, cushion change: Int128) -> Int? {
-    let place = Int(account) * live.index.count + live.instruments[instrument].underlying
-    let cushion = Int(live.cushionNumbers[place])
-    guard cushion >= 0 else { return nil }
-    if live.cushions[cushion].epoch == live.epoch {
-      live.cushions[cushion].left += change
-      if live.cushions[cushion].cell >= 0, live.cushions[cushion].keptEpoch != live.epoch { leaveCell(cushion) }
-    }
-    let cell = Int(live.cushions[cushion].cell)
-    return cell >= 0 && live.cells[cell].epoch == live.epoch ? cell : nil
+    live.margin.apply(
+      CellChange(instrument: instrument, held: held, ordered: lots, price: order.price, sign: more.signum()),
+      to: account)
   }
 
   mutating func invalidateRisk(_ account: Int32) {
-    let count = genesis.underlyings.count
-    for place in Int(account) * count..<(Int(account) + 1) * count where live.cushionNumbers[place] >= 0 {
-      let cushion = Int(live.cushionNumbers[place])
-      live.cushions[cushion].epoch = 0
-      leaveCell(cushion)
-    }
+    live.margin.leaveCells(of: account, keepingCushions: false)
     live.accounts[Int(account)].coveredEpoch = 0
     live.accounts[Int(account)].freshAt = .max
     live.accounts[Int(account)].soundAt = .max
@@ -216,7 +196,7 @@ extension ClearingHouse {
   mutating func setPosition(at place: Int, quantity: Quantity, entry: Amount, undoing: Bool = false) {
     let (account, instrument) = (live.holdings[place].account, live.holdings[place].instrument)
     let (oldQuantity, oldEntry) = (live.holdings[place].quantity, live.holdings[place].entry)
-    let (oldLong, oldShort) = (live.holdings[place].worstLong, live.holdings[place].worstShort)
+    let held = live.holdings[place].lots
     live.holdings[place].quantity = quantity
     live.holdings[place].entry = entry
     live.accounts[Int(account)].grossLots &+= abs(quantity) &- abs(oldQuantity)
@@ -228,13 +208,7 @@ extension ClearingHouse {
     }
     live.note(.position(account: account, instrument: instrument, quantity: oldQuantity, entry: oldEntry))
     let (lots, paid) = (quantity &- oldQuantity, entry &- oldEntry)
-    let (worth, need) = (value(Int(instrument), lots: lots, paid: paid), need(Int(instrument), held: lots))
-    if let cell = currentCell(account, Int(instrument), cushion: Int128(worth) - need) {
-      addPosition(cell, instrument: Int(instrument), lots: lots, paid: paid)
-      let (long, short) = (live.holdings[place].worstLong &- oldLong, live.holdings[place].worstShort &- oldShort)
-      live.cells[cell].options.add(live.instruments[Int(instrument)].bought, times: long)
-      live.cells[cell].options.add(live.instruments[Int(instrument)].sold, times: short)
-    }
+    live.margin.apply(CellChange(instrument: Int(instrument), held: held, filled: lots, paid: paid), to: account)
     storePosition(place, PositionRecord(quantity: quantity, entry: entry))
     dropIfEmpty(place)
   }

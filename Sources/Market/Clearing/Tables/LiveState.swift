@@ -93,9 +93,7 @@ struct Holding: Sendable {
   var bidQuote: OrderID { bidPlace == 0 ? 0 : orders[Int(bidPlace) - 1] }
   var askQuote: OrderID { askPlace == 0 ? 0 : orders[Int(askPlace) - 1] }
 
-  /// Lots long if every buy order fills, and short if every sell order does.
-  var worstLong: Quantity { max(0, buyLots &+ quantity) }
-  var worstShort: Quantity { max(0, sellLots &- quantity) }
+  var lots: HeldLots { HeldLots(quantity: quantity, buys: buyLots, sells: sellLots) }
   var isEmpty: Bool { quantity == 0 && orders.isEmpty }
   func openLots(_ side: Side) -> Quantity { side == .buy ? buyLots : sellLots }
 
@@ -133,23 +131,8 @@ struct Holding: Sendable {
     if side == .buy { bidPlace = place } else { askPlace = place }
   }
 
-  /// So many more lots are in open orders. Returns the change of `worstLong` or `worstShort`.
-  mutating func open(_ lots: Quantity, _ side: Side) -> Quantity {
-    let before = side == .buy ? worstLong : worstShort
-    if side == .buy { buyLots &+= lots } else { sellLots &+= lots }
-    return (side == .buy ? worstLong : worstShort) &- before
-  }
-}
-
-/// What options cost beside the scenarios: lots that are short, and what those that are long do not count as collateral.
-struct OptionCharge: Sendable {
-  var short: Quantity = 0
-  var haircut: Amount = 0
-
-  mutating func add(_ other: OptionCharge, times lots: Quantity) {
-    short &+= lots &* other.short
-    haircut &+= lots &* other.haircut
-  }
+  /// So many more lots are in open orders.
+  mutating func open(_ lots: Quantity, _ side: Side) { if side == .buy { buyLots &+= lots } else { sellLots &+= lots } }
 }
 
 struct LiveInstrument: Sendable {
@@ -165,12 +148,6 @@ struct LiveInstrument: Sendable {
   var delta: Int64 = 0
   /// Change of value per lot with one more point of volatility.
   var vega: Amount = 0
-  /// Of a contract; a combo has parts.
-  var term = TermPart()
-  /// Of one lot that is bought, and one that is sold.
-  var bought = OptionCharge()
-  var sold = OptionCharge()
-  var needs = LotNeeds()
   var priced = PricedTime()
   /// MARK-1: what its mark stands on; nil for a combo, and outside the settlement window.
   var forecast: SettlementForecast?
@@ -187,11 +164,7 @@ struct LiveInstrument: Sendable {
     self.kind = kind
     self.slot = slot
     underlying = Int(id.underlying)
-    term.expiry = id.expiry
-    sold.short = kind.isOption ? 1 : 0
   }
-
-  func charge(_ side: Side) -> OptionCharge { side == .buy ? bought : sold }
 }
 
 /// All series of one expiry of one underlying.
@@ -206,43 +179,6 @@ struct ExpiryGroup: Sendable {
   /// MARK-1: the forecast that they were computed from, and the index record that it was derived for.
   var forecast: SettlementForecast?
   var forecastIndex: FeedRecord?
-}
-
-/// Risk of one account in one underlying, for as long as somebody needs it; the arrays are beside it in `LiveState`.
-struct RiskCell: Sendable {
-  var account: Int32
-  var underlying: Int
-  /// The risk epoch it was rebuilt in; another one means that nothing in it is valid. 0 for a free one.
-  var epoch: UInt64 = 0
-  /// Marked value of the positions: futures without what they have not paid.
-  var value: Amount = 0
-  /// At worst: with every order filled that adds to it.
-  var options = OptionCharge()
-  /// Delta of the positions and, by sign, of the open orders: lots times 1e-6.
-  var delta: Int64 = 0
-  var deltaUp: Int64 = 0
-  var deltaDown: Int64 = 0
-  /// Lots in open orders, for their fees.
-  var orderLots: Quantity = 0
-  /// Sums over its expiries, and the first of them.
-  var term = TermRisk()
-  var firstExpiry: Int32 = -1
-  /// What the open orders need by themselves.
-  var orderNeeds: Int128 = 0
-
-  /// Adds (`sign` 1) or takes away (-1) an open order, but for what it loses in the scenarios and its expiry.
-  mutating func order(_ lots: Quantity, delta: Int64, weight: Int64, sign: Int64) {
-    let change = sign &* lots &* delta
-    if (lots > 0) == (delta > 0) { deltaUp &+= change } else { deltaDown &+= change }
-    orderLots &+= sign &* abs(lots) &* weight
-  }
-}
-
-/// A position while the scenarios of its cell are summed.
-struct HeldLots: Sendable {
-  var lots: Quantity
-  /// Place of the instrument's first scenario.
-  var scenarios: Int
 }
 
 struct AccountNumberAndLabel: WordHashable, Sendable {
@@ -300,8 +236,6 @@ struct LiveState: Sendable {
   var gaps: Gaps?
   /// Place of the holding that was changed last: mostly the next question is about it.
   var recentHolding = 0
-  /// Scenario changes of value per lot, `slots` for each instrument.
-  var scenarios: [Int64] = []
   /// Instrument numbers that are free, and those of the combos.
   private var freeInstruments: [Int32] = []
   var combos: [Int32] = []
@@ -312,25 +246,12 @@ struct LiveState: Sendable {
   /// Ascending by key.
   var groups: [ExpiryGroup] = []
 
-  var cushions: [Cushion] = []
-  /// By account number x underlyings + underlying; -1 for none.
-  var cushionNumbers: [Int32] = []
-  var cells: [RiskCell] = []
-  var freeCells: [Int32] = []
-  /// `slots` for each cell: change of value of the positions, and worst case of the open orders.
-  var positionRisk: [Int64] = []
-  var orderRisk: [Int64] = []
-  /// Chains of the cells.
-  var expiryRisks: [ExpiryRisk] = []
-  /// Memory for the positions of the cell that is built.
-  var held: [HeldLots] = []
-  /// Grows whenever prices change; see `RiskCell.epoch`.
-  var epoch: UInt64 = 1
-  /// Index, and taker fee per lot, by underlying; 0 before the first round.
+  var margin: PortfolioMargin
+  /// The risk epoch, which grows whenever prices change.
+  var epoch: UInt64 { margin.epoch }
+  /// By underlying; 0 before the first round.
   var index: [Price]
-  var takerFee: [Amount]
-  /// DSR-7: the rate of the outage add-on in force, in ppm, by underlying; and whether any is above zero.
-  var outageRates: [Int64]
+  /// DSR-7: whether any underlying has an outage add-on.
   var hasOutageAddOn: Bool = false
 
   /// Rounds of each index that are kept for settlement, ascending.
@@ -360,10 +281,10 @@ struct LiveState: Sendable {
   /// Over the accounts as the last block left them; empty until a block is sealed or somebody asks.
   var balances = SumTree()
 
-  init(underlyings: Int) {
+  init(_ genesis: MarketGenesis, epoch: UInt64 = 1) {
+    let underlyings = genesis.underlyings.count
     index = Array(repeating: 0, count: underlyings)
-    takerFee = Array(repeating: 0, count: underlyings)
-    outageRates = Array(repeating: 0, count: underlyings)
+    margin = PortfolioMargin(underlyings: underlyings, risk: genesis.risk, epoch: epoch)
     history = Array(repeating: [], count: underlyings)
   }
 
@@ -371,7 +292,7 @@ struct LiveState: Sendable {
   mutating func reserve(instruments: Int, holdings: Int) {
     self.instruments.reserveCapacity(instruments)
     instrumentNumbers.reserveCapacity(instruments)
-    scenarios.reserveCapacity(instruments * Self.slots)
+    margin.lots.reserve(instruments)
     self.holdings.reserveCapacity(holdings)
   }
 
@@ -382,8 +303,8 @@ struct LiveState: Sendable {
       instruments[Int(number)] = instrument
     } else {
       instruments.append(instrument)
-      scenarios.append(contentsOf: repeatElement(0, count: Self.slots))
     }
+    margin.reset(instrument: Int(number), to: instrument.id)
     instrumentNumbers[instrument.id] = number
     return number
   }
@@ -393,7 +314,7 @@ struct LiveState: Sendable {
     let id = instruments[Int(number)].id
     instrumentNumbers[id] = nil
     instruments[Int(number)] = LiveInstrument(id: id, kind: .future, slot: -1)
-    for slot in Int(number) * Self.slots..<(Int(number) + 1) * Self.slots { scenarios[slot] = 0 }
+    margin.reset(instrument: Int(number), to: id)
     freeInstruments.append(number)
   }
 

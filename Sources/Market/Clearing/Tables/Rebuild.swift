@@ -11,13 +11,12 @@ extension ClearingHouse {
   mutating func rebuildIndices(marks: LiveState?) {
     invariant(!block.isOpen, "indices rebuilt inside a block")
     let trades = keptTrades()
-    let epoch = live.epoch
-    live = LiveState(underlyings: genesis.underlyings.count)
-    live.epoch = epoch + 1
+    live = LiveState(genesis, epoch: live.epoch + 1)
     live.reserve(instruments: tables.instruments.count, holdings: tables.positions.count)
     totals = tables.totals[SingletonKey()] ?? TotalsRecord()
     tables.governance.rebuild()
     refreshOutageRates()
+    refreshMarginStage()
     rebuildAccounts()
     indexOwners()
     rebuildInstruments(trades)
@@ -54,12 +53,8 @@ extension ClearingHouse {
         live.instruments[Int(number)].forecast = other.instruments[Int(from)].forecast
         live.instruments[Int(number)].delta = other.instruments[Int(from)].delta
         live.instruments[Int(number)].vega = other.instruments[Int(from)].vega
-        live.instruments[Int(number)].term = other.instruments[Int(from)].term
-        live.instruments[Int(number)].bought = other.instruments[Int(from)].bought
         live.instruments[Int(number)].isDegraded = other.instruments[Int(from)].isDegraded
-        let (to, first) = (Int(number) * LiveState.slots, Int(from) * LiveState.slots)
-        live.scenarios.replaceSubrange(
-          to..<to + LiveState.slots, with: other.scenarios[first..<first + LiveState.slots])
+        live.margin.lots.copy(Int(from), of: other.margin.lots, to: Int(number))
       }
     }
   }
@@ -78,7 +73,7 @@ extension ClearingHouse {
   private mutating func rebuildAccounts() {
     let empty = LiveAccount(id: .zero, slot: -1)
     live.accounts = Array(repeating: empty, count: Int(totals.nextAccount))
-    live.cushionNumbers = Array(repeating: -1, count: Int(totals.nextAccount) * genesis.underlyings.count)
+    live.margin.addAccounts(Int(totals.nextAccount))
     tables.accounts.forEach { key, slot, record in
       // In range in every state that this engine wrote; a stored one may be damaged, and is found out by its root.
       guard Int(record.number) < live.accounts.count else { return }

@@ -43,6 +43,7 @@ public struct ClearingTables: StateTables {
   public var surfaces = Table<FeedKey, SurfaceRecord>(id: TableID(43))
   public var smiles = Table<FeedKey, SmileRecord>(id: TableID(44), since: 2)
   public var poolSales = Table<AccountKey, PoolSaleRecord>(id: TableID(45), limit: AccountID.poolsMax, since: 2)
+  public var marginNotice: Table<SingletonKey, MarginNoticeRecord> = Table(id: TableID(46), limit: 1, since: 3)
   public var attestations = Table<AttestationKey, AttestationsRecord>(id: TableID(50))
   public var sources = Table<SourceKey, SourceRecord>(id: TableID(51))
   public var outflows = Table<AccountKey, OutflowRecord>(id: TableID(52))
@@ -64,9 +65,9 @@ public struct ClearingTables: StateTables {
       visitor.list(&claims), visitor.list(&graces), visitor.list(&protections), visitor.list(&leases),
       visitor.list(&auctions), visitor.list(&combos), visitor.list(&delegations), visitor.list(&governance),
       visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs), visitor.list(&subAccounts),
-      visitor.list(&acceptances), visitor.list(busy: &turnovers), visitor.list(busy: &solvency),
-      visitor.list(&volatilities),
-      visitor.list(&surfaces), visitor.list(&smiles), visitor.list(&poolSales), visitor.list(&attestations),
+      visitor.list(&acceptances), visitor.list(busy: &turnovers), visitor.list(&solvency), visitor.list(&volatilities),
+      visitor.list(&surfaces), visitor.list(&smiles), visitor.list(&poolSales), visitor.list(&marginNotice),
+      visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
       visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals)
     )

@@ -58,6 +58,7 @@ extension ClearingHouse {
     totals.timestamp = block.time
     if let lock, !Mutant.has(.pricesBeforeBatch) { endBatch(lock, input.sealing.verdict, into: &outcomes) }
     beginGovernance(input)
+    advanceMarginNotice()
     beginOutages(ledBy: input.leader)
     forgetCommands()
     invalidateForecasts(madeAt: lock?.height ?? input.height &- 1)

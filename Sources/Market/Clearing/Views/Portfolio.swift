@@ -68,8 +68,7 @@ public struct Portfolio: Sendable {
       house.tables.feeds.put(moved, for: key)
     }
     house.refreshMarks()
-    let cell: Int = house.cell(account, Int(exposure.underlying))
-    let charge: ClearingHouse.Charge = house.charge(cell, nil)
+    let charge = house.margin(account, in: Int(exposure.underlying))
     return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: charge.maintenance))
   }
 

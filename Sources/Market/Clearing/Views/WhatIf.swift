@@ -43,6 +43,9 @@ extension ClearingHouse {
     }
     scratch.tables.totals.load(totals, for: SingletonKey())
     if let version = tables.governance.protocolState.versionRecord { scratch.tables.governance.load(version) }
+    if let notice = tables.marginNotice[SingletonKey()] {
+      scratch.tables.marginNotice.load(notice, for: SingletonKey())
+    }
     let holdings = live.accounts[Int(number)].holdings
     scratch.tables.instruments.reserveCapacity(holdings.count + question.trades.count + question.orders.count)
     scratch.tables.positions.reserveCapacity(holdings.count + question.trades.count)

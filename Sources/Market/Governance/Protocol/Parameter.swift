@@ -17,6 +17,7 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
   case sealingWindowMilliseconds = 21
   case sealingFeeMicros = 22
   case fallback = 30
+  case marginNoticeSeconds = 40
 
   /// What a parameter means and which values it takes.
   public struct Terms: Sendable {
@@ -62,6 +63,10 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
       Terms(
         summary: "Whether validators elect leaders by coin when views keep failing: 1 for yes, 0 for no.", range: 0...1,
         initial: 1, since: 2)
+    case .marginNoticeSeconds:
+      Terms(
+        summary: "Time from the upgrade to version 3 until its maintenance margin applies, in seconds.",
+        range: 1...2_592_000, initial: 86_400, since: 3)
     }
   }
 

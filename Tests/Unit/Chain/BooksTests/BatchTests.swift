@@ -108,7 +108,7 @@ import ZeroKnowledge
     let cash = network.cash(book.member.account)
     #expect(book.takeSheet(nextSeries: [market.put]) == .badTerms)
     #expect(book.takeSheet() == nil)
-    let (sheet, prices) = (try #require(book.sheet), try network.house.prices(of: book.record.series))
+    let (sheet, prices) = (try #require(book.sheet), try network.house.prices(of: book.record.series).forSheet)
     #expect(sheet.deposits == [dollars(50_000), dollars(50_000) + 7])
     #expect(sheet.series == book.record.series && sheet.forward == dollars(100_000))
     #expect(sheet.coefficients.series.map(\.values) == prices.series.map(\.values))

@@ -1,0 +1,79 @@
+// MARGIN-1 and MARGIN-2 for one lot. Exact pricing is slow, so these objects remember their results; a model is used by one thread.
+
+import Clearing
+import Primitives
+
+/// The 65 nodes across an expiry's price range.
+final class Nodes: @unchecked Sendable {
+  let low: Price
+  let high: Price
+  private var logarithms: [Price: Int128] = [:]
+
+  init(low: Price, high: Price) { (self.low, self.high) = (low, high) }
+
+  subscript(node: Int) -> Price { low + (high - low) * Int64(node) / 64 }
+
+  func ln(_ price: Price) -> Int128 {
+    if let known = logarithms[price] { return known }
+    let value = Exact.ln(price)
+    logarithms[price] = value
+    return value
+  }
+}
+
+final class LotCurve: @unchecked Sendable {
+  /// Z1, in parts per million.
+  let basis: Int128
+  private(set) var sag: Int128 = 0
+  private let terms: Terms
+  private let nodes: Nodes
+  /// Total volatilities of the levels: down, unchanged, up and tomorrow. None for a future.
+  private let totals: [Int64]
+  private var known: [Int: [Int64]] = [:]
+
+  var expiresWithinDay: Bool { totals.last == 0 }
+
+  init(_ terms: Terms, nodes: Nodes, totals: [Int64], basis: Int128) {
+    (self.terms, self.nodes, self.totals, self.basis) = (terms, nodes, totals, basis)
+    guard terms.kind != .future else { return }
+    let width = Int128((nodes.high - nodes.low) / 8 + 1)
+    let deviation = (Int128(nodes.low) * Int128(totals[0])) >> 56
+    let bend = deviation > 0 ? min(width / 4, width * width / (20 * deviation)) : width / 4
+    let decay = ((Int128(min(terms.strike, nodes.high)) * Int128(totals[1] - totals[3])) >> 56) * 4 / 10
+    let most = min(price(.call, at: nodes.high, totals[2]), price(.put, at: nodes.low, totals[2]))
+    sag = min(bend + decay, Int128(most)) / 1_000 + 1
+  }
+
+  /// What a lot counts for at the nine nodes of an interval.
+  func values(level: Int, interval: Int, isLong: Bool) -> [Int64] {
+    let key = 16 * level + 2 * interval + (isLong ? 1 : 0)
+    if let values = known[key] { return values }
+    let forwards = (0...8).map { nodes[8 * interval + $0] }
+    var prices = forwards
+    if terms.kind != .future, isLong {
+      let lines = zip(forwards, forwards.dropFirst()).map { left, right in
+        let middle = tangent(at: (left + right) / 2, [left, right], totals[level])
+        guard middle.contains(where: { $0 < -500 }) else { return middle }
+        return tangent(at: terms.kind == .call ? left : right, [left, right], totals[level])
+      }
+      prices = zip(lines.map { $0[0] } + [.max], [.max] + lines.map { $0[1] }).map { max(0, min($0, $1)) }
+    } else if terms.kind != .future {
+      prices = forwards.map { price(terms.kind, at: $0, totals[level]) }
+    }
+    known[key] = prices.map(Outlook.perLot)
+    return prices.map(Outlook.perLot)
+  }
+
+  private func price(_ kind: InstrumentKind, at forward: Price, _ total: Int64) -> Price {
+    Outlook.black(kind, (forward, nodes.ln(forward), 0), terms.strike, lnStrike: nodes.ln(terms.strike), total: total)
+  }
+
+  private func tangent(at forward: Price, _ ends: [Price], _ total: Int64) -> [Price] {
+    var odds: (gain: Int128, cost: Int128) = forward > terms.strike ? (1 << 80, 1 << 80) : (0, 0)
+    if total > 0 { odds = Outlook.odds(moneyness: nodes.ln(forward) - nodes.ln(terms.strike), total: total) }
+    return ends.map { end in
+      let call = Int64((Int128(end) * odds.gain - Int128(terms.strike) * odds.cost + (1 << 79)) >> 80)
+      return terms.kind == .call ? call : call - end + terms.strike
+    }
+  }
+}

@@ -1,0 +1,185 @@
+// What margin knows of one lot of each instrument, by instrument number. It is replaced whenever the instrument is marked.
+
+import Primitives
+
+/// What lots cost beside the scenarios.
+struct LotCharge: Equatable, Sendable {
+  /// Short lots of options.
+  var short: Quantity = 0
+  /// Z3 and MARGIN-2, of long options.
+  var haircut: Amount = 0
+  var sag: Amount = 0
+  /// Lots of futures, and of options that expire within a day, on either side.
+  var futures: Quantity = 0
+  var expiring: Quantity = 0
+
+  mutating func add(_ other: LotCharge, times lots: Quantity) {
+    short &+= lots &* other.short
+    haircut &+= lots &* other.haircut
+    sag &+= lots &* other.sag
+    futures &+= lots &* other.futures
+    expiring &+= lots &* other.expiring
+  }
+}
+
+struct LotRisk: Sendable {
+  let underlying: Int
+  let isOption: Bool
+  let isCombo: Bool
+  /// Contracts in one of it: more than one for a combo.
+  var weight: Int64 = 1
+  /// Zero while it has no mark.
+  var mark: Amount = 0
+  /// In 1e-6.
+  var delta: Int64 = 0
+  /// Of a contract; a combo has parts.
+  var term: TermPart
+  var bought: LotCharge = LotCharge()
+  var sold: LotCharge = LotCharge()
+
+  init(_ id: InstrumentID) {
+    (underlying, isOption, isCombo) = (Int(id.underlying), id.kind?.isOption == true, id.isCombo)
+    term = TermPart(expiry: id.expiry)
+    if isOption { sold.short = 1 } else if !isCombo { (bought.futures, sold.futures) = (1, 1) }
+  }
+
+  func charge(_ side: Side) -> LotCharge { side == .buy ? bought : sold }
+
+  /// What a lot is worth above an order's price.
+  func edge(over price: Price) -> Amount { mark &- price / Limits.pricePerLot }
+
+  /// What signed lots are worth at the mark: futures less their entry value.
+  func value(of lots: Quantity, paid: Amount) -> Amount { isOption ? lots &* mark : lots &* mark &- paid }
+}
+
+struct LotRisks: Sendable {
+  /// What few margin checks read.
+  private struct Details: Sendable {
+    var curve: ValueCurve = ValueCurve()
+    /// Changes from the mark, in the intervals that were needed since it was made.
+    var bands: [(interval: PriceInterval, band: ValueBand)] = []
+    var legs: [LiveCombo.Leg] = []
+    /// What a lot of a combo does in each expiry of its legs.
+    var parts: [TermPart] = []
+  }
+
+  private var risks: [LotRisk] = []
+  private var details: [Details] = []
+  /// Weighted changes of value, `LiveState.slots` for each instrument.
+  private var changes: [Amount] = []
+
+  subscript(instrument: Int) -> LotRisk { risks[instrument] }
+  func curve(of instrument: Int) -> ValueCurve { details[instrument].curve }
+  func parts(ofCombo instrument: Int) -> [TermPart] { details[instrument].parts }
+  func change(of instrument: Int, in slot: Int) -> Amount { changes[instrument * LiveState.slots + slot] }
+
+  @inline(__always)
+  func withChanges<Result>(_ body: (UnsafeBufferPointer<Amount>) -> Result) -> Result {
+    changes.withUnsafeBufferPointer(body)
+  }
+
+  // MARK: Marking
+
+  mutating func reserve(_ count: Int) {
+    risks.reserveCapacity(count)
+    details.reserveCapacity(count)
+    changes.reserveCapacity(count * LiveState.slots)
+  }
+
+  /// Gives a known number, or the next one, to an instrument without prices.
+  mutating func reset(_ instrument: Int, to id: InstrumentID) {
+    if instrument == risks.count {
+      risks.append(LotRisk(id))
+      details.append(Details())
+      changes.append(contentsOf: repeatElement(0, count: LiveState.slots))
+    } else {
+      (risks[instrument], details[instrument]) = (LotRisk(id), Details())
+      for slot in Self.slots(of: instrument) { changes[slot] = 0 }
+    }
+  }
+
+  /// `prices` are at the instrument's strike, and nil for a future.
+  mutating func mark(_ instrument: Int, _ id: InstrumentID, _ prices: StrikePrices?, market: ExpiryMarket) -> Valuation
+  {
+    let valuation = changes.withUnsafeMutableBufferPointer {
+      Valuation(id, prices, market: market, changes: .init(rebasing: $0[Self.slots(of: instrument)]))
+    }
+    let curve = ValueCurve(id, prices, market: market)
+    var risk = LotRisk(id)
+    (risk.mark, risk.delta, risk.term) = (valuation.mark, valuation.delta, valuation.term)
+    if risk.isOption { (risk.bought.haircut, risk.bought.sag) = (market.haircut(of: valuation.mark), curve.sag) }
+    if curve.expiresWithinDay { (risk.bought.expiring, risk.sold.expiring) = (1, 1) }
+    risks[instrument] = risk
+    details[instrument].curve = curve
+    if !details[instrument].bands.isEmpty { details[instrument].bands.removeAll(keepingCapacity: true) }
+    return valuation
+  }
+
+  mutating func dropMark(of instrument: Int) { (risks[instrument].mark, details[instrument].bands) = (0, []) }
+
+  /// SPREAD-3: every scenario and charge of a combo is the sum of its legs'.
+  mutating func mark(combo instrument: Int, _ id: InstrumentID, _ combo: LiveCombo, at mark: Amount) {
+    reset(instrument, to: id)
+    var (risk, parts) = (LotRisk(id), [TermPart]())
+    (risk.mark, risk.weight) = (mark, combo.weight)
+    for leg in combo.legs {
+      let (own, side) = (risks[Int(leg.number)], leg.ratio > 0 ? Side.buy : .sell)
+      risk.bought.add(own.charge(side), times: abs(leg.ratio))
+      risk.sold.add(own.charge(side.opposite), times: abs(leg.ratio))
+      risk.delta += leg.ratio * own.delta
+      // One of each expiry: the margin is asked with each by itself, and legs are in the order of their kinds first.
+      let part = parts.firstIndex { $0.expiry == own.term.expiry } ?? parts.count
+      if part == parts.count { parts.append(TermPart(expiry: own.term.expiry)) }
+      parts[part].add(own.term, times: leg.ratio)
+      for (to, from) in zip(Self.slots(of: instrument), Self.slots(of: Int(leg.number))) {
+        changes[to] += leg.ratio * changes[from]
+      }
+    }
+    (risks[instrument], details[instrument]) = (risk, Details(legs: combo.legs, parts: parts))
+  }
+
+  /// Takes a contract's prices from another engine.
+  mutating func copy(_ from: Int, of other: LotRisks, to instrument: Int) {
+    (risks[instrument], details[instrument]) = (other.risks[from], other.details[from])
+    changes.replaceSubrange(Self.slots(of: instrument), with: other.changes[Self.slots(of: from)])
+  }
+
+  private static func slots(of instrument: Int) -> Range<Int> {
+    instrument * LiveState.slots..<(instrument + 1) * LiveState.slots
+  }
+
+  // MARK: Between scenarios
+
+  /// MARGIN-1: the least that signed lots gain at each node. With an expiry, only the legs in it count, weighted by Z1.
+  mutating func gains(of lots: Quantity, _ instrument: Int, in interval: PriceInterval, expiry: Timestamp?)
+    -> ValueBand.Nodes
+  {
+    var sum = ValueBand.Nodes(repeating: 0)
+    if risks[instrument].isCombo {
+      for leg in details[instrument].legs {
+        let part = gains(of: lots &* leg.ratio, Int(leg.number), in: interval, expiry: expiry)
+        for node in sum.indices { sum[node] &+= part[node] }
+      }
+    } else if expiry == nil || expiry == risks[instrument].term.expiry {
+      let (band, weight) = (band(of: instrument, in: interval), details[instrument].curve.basisWeight)
+      for node in sum.indices {
+        let change = lots > 0 ? band.long[node] : band.short[node]
+        sum[node] = lots &* (expiry == nil ? change : Valuation.weigh(change, weight))
+      }
+    }
+    return sum
+  }
+
+  private mutating func band(of instrument: Int, in interval: PriceInterval) -> ValueBand {
+    for place in details[instrument].bands.indices where details[instrument].bands[place].interval == interval {
+      return details[instrument].bands[place].band
+    }
+    var band = details[instrument].curve.band(in: interval)
+    for node in band.long.indices {
+      band.long[node] &-= risks[instrument].mark
+      band.short[node] &-= risks[instrument].mark
+    }
+    details[instrument].bands.append((interval, band))
+    return band
+  }
+}

@@ -1,0 +1,64 @@
+// MARGIN-5: on a chain that upgrades to version 3, the floor applies to initial margin at once and to maintenance margin after a notice.
+//
+// The stage follows a record, not the version: the activation block may be a waiting block, and a locked batch of sealed orders
+// must execute under the rules of its close.
+
+import Governance
+public import Ledger
+public import Primitives
+public import Wire
+
+enum MarginStage: Sendable {
+  /// Rules 22 and 23 alone.
+  case scenarios
+  case notice
+  case inForce
+}
+
+public struct MarginNoticeRecord: TableRecord, Hashable {
+  /// In real time.
+  public let began: Timestamp
+  public let isOver: Bool
+
+  fileprivate init(began: Timestamp, isOver: Bool) { (self.began, self.isOver) = (began, isOver) }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(began)
+    writer.write(isOver)
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    began = try reader.read()
+    isOver = try reader.readBool()
+  }
+}
+
+extension ClearingHouse {
+  /// The real time from which the floor also applies to maintenance margin. Nil unless the notice is running.
+  public var marginNoticeEnd: Timestamp? {
+    guard let record = tables.marginNotice[SingletonKey()], !record.isOver else { return nil }
+    return record.began.saturatingAdding(parameter(.marginNoticeSeconds).multiplied(by: Duration64.second) ?? 0)
+  }
+
+  /// An account's maintenance margin at present prices if the notice were over. Nil unless the notice is running.
+  public mutating func announcedMaintenance(of id: AccountID) -> Amount? {
+    guard live.margin.stage == .notice, let number = accountNumber(id) else { return nil }
+    return requirement(number, .announced).maintenance
+  }
+
+  /// At the start of a block that is not waiting, after governance.
+  mutating func advanceMarginNotice() {
+    guard live.margin.stage != .inForce, rules.marginsBetweenScenarios else { return }
+    let began = tables.marginNotice[SingletonKey()]?.began ?? totals.timestamp
+    let isOver = marginNoticeEnd.map { $0 <= totals.timestamp } ?? Mutant.has(.marginNoticeSkipped)
+    guard isOver || live.margin.stage == .scenarios else { return }
+    tables.marginNotice.put(MarginNoticeRecord(began: began, isOver: isOver), for: SingletonKey())
+    refreshMarginStage()
+  }
+
+  mutating func refreshMarginStage() {
+    if let record = tables.marginNotice[SingletonKey()] { return live.margin.enter(record.isOver ? .inForce : .notice) }
+    let isFoundedWithFloor = rules.marginsBetweenScenarios && tables.governance.protocolState.versionRecord?.since == 0
+    live.margin.enter(isFoundedWithFloor ? .inForce : .scenarios)
+  }
+}

@@ -1,0 +1,147 @@
+// MARGIN-1 and MARGIN-3: a cell's gains at the nodes between scenarios. Only the intervals that can decide its margin are summed.
+// From then on every order and fill keeps them up to date, so a check never goes through the whole account twice at one price.
+
+import Primitives
+
+/// A position, or an open order.
+struct MarginLine: Sendable {
+  let instrument: Int
+  /// Signed.
+  let lots: Quantity
+  /// Nil for a position.
+  var price: Price?
+}
+
+/// What the positions lose at worst, and what they lose with the worst subset of the open orders filled.
+struct WorstLoss: Equatable, Sendable {
+  var positions: Amount = 0
+  var withOrders: Amount = 0
+
+  /// Takes in one outcome: the gain of the positions, and that of the orders that lose.
+  @inline(__always)
+  mutating func include(_ position: Amount, orders: Amount) {
+    positions = max(positions, 0 &- position)
+    withOrders = max(withOrders, 0 &- position &- orders)
+  }
+
+  func raised(to other: WorstLoss) -> WorstLoss {
+    WorstLoss(positions: max(positions, other.positions), withOrders: max(withOrders, other.withOrders))
+  }
+
+  func limited(to other: WorstLoss) -> WorstLoss {
+    WorstLoss(positions: min(positions, other.positions), withOrders: min(withOrders, other.withOrders))
+  }
+
+  func adding(_ amount: Amount) -> WorstLoss {
+    WorstLoss(positions: positions.saturatingAdding(amount), withOrders: withOrders.saturatingAdding(amount))
+  }
+}
+
+struct NodeSums: Sendable {
+  enum Scope: Equatable, Sendable {
+    /// All forwards move together.
+    case interval(PriceInterval)
+    /// Z1: each moves by itself.
+    case basis
+  }
+
+  private struct Sum: Sendable {
+    let interval: PriceInterval
+    /// Nil for all expiries.
+    var expiry: Timestamp?
+    var positions: ValueBand.Nodes = ValueBand.Nodes(repeating: 0)
+    var orders: ValueBand.Nodes = ValueBand.Nodes(repeating: 0)
+
+    var loss: WorstLoss {
+      var worst = WorstLoss()
+      for node in positions.indices { worst.include(positions[node], orders: orders[node]) }
+      return worst
+    }
+
+    /// `edge`: what an order's lots are worth above its price.
+    mutating func add(_ line: MarginLine, edge: Amount, sign: Int64, _ lots: inout LotRisks) {
+      let gains = lots.gains(of: line.lots, line.instrument, in: interval, expiry: expiry)
+      if line.price == nil {
+        for node in gains.indices { positions[node] &+= sign &* gains[node] }
+      } else if !Mutant.has(.floorIgnoresOrders) {
+        for node in gains.indices { orders[node] &+= sign &* min(0, gains[node] &+ edge) }
+      }
+    }
+  }
+
+  private var joint: [Sum] = []
+  /// Two neighbours for each expiry.
+  private var separate: [Sum] = []
+  private var hasBasis: Bool = false
+  /// Z1: by how much the prices of combo orders are worse than their marks.
+  private var comboLoss: Amount = 0
+
+  var isEmpty: Bool { joint.isEmpty && !hasBasis }
+  var scopes: [Scope] { joint.map { .interval($0.interval) } + (hasBasis ? [.basis] : []) }
+
+  func contains(_ scope: Scope) -> Bool {
+    guard case .interval(let interval) = scope else { return hasBasis }
+    return joint.contains { $0.interval == interval }
+  }
+
+  mutating func removeAll() {
+    guard !isEmpty else { return }
+    joint.removeAll(keepingCapacity: true)
+    separate.removeAll(keepingCapacity: true)
+    (hasBasis, comboLoss) = (false, 0)
+  }
+
+  /// Begins to keep a scope. `lines` are all that the cell has.
+  mutating func insert(_ scope: Scope, of lines: [MarginLine], _ lots: inout LotRisks) {
+    invariant(!contains(scope), "an interval is summed twice")
+    guard case .interval(let interval) = scope else {
+      hasBasis = true
+      for line in lines { addToBasis(line, sign: 1, &lots) }
+      return
+    }
+    var sum = Sum(interval: interval)
+    for line in lines { sum.add(line, edge: Self.edge(of: line, lots[line.instrument]), sign: 1, &lots) }
+    joint.append(sum)
+  }
+
+  /// Adds a line (`sign` 1) or takes it away (-1). A position that changes is taken away and added again, as it may change sides.
+  mutating func add(_ line: MarginLine, sign: Int64, _ lots: inout LotRisks) {
+    guard line.lots != 0 else { return }
+    let edge = Self.edge(of: line, lots[line.instrument])
+    for place in joint.indices { joint[place].add(line, edge: edge, sign: sign, &lots) }
+    if hasBasis { addToBasis(line, sign: sign, &lots) }
+  }
+
+  func loss(in scope: Scope) -> WorstLoss {
+    invariant(contains(scope), "an interval is read before it is summed")
+    if case .interval(let interval) = scope { return joint.first { $0.interval == interval }?.loss ?? WorstLoss() }
+    var total = WorstLoss(withOrders: comboLoss)
+    for place in stride(from: 0, to: separate.count, by: 2) {
+      let own = separate[place].loss.raised(to: separate[place + 1].loss)
+      total.positions &+= own.positions
+      total.withOrders &+= own.withOrders
+    }
+    return total
+  }
+
+  private mutating func addToBasis(_ line: MarginLine, sign: Int64, _ lots: inout LotRisks) {
+    let risk = lots[line.instrument]
+    let edge = Self.edge(of: line, risk)
+    guard risk.isCombo else { return add(line, to: risk.term.expiry, edge: edge, sign: sign, &lots) }
+    comboLoss &-= sign &* min(0, edge)
+    for part in lots.parts(ofCombo: line.instrument) { add(line, to: part.expiry, edge: 0, sign: sign, &lots) }
+  }
+
+  private mutating func add(_ line: MarginLine, to expiry: Timestamp, edge: Amount, sign: Int64, _ lots: inout LotRisks)
+  {
+    let first = separate.firstIndex { $0.expiry == expiry } ?? separate.count
+    if first == separate.count {
+      for interval in PriceInterval.ofBasis { separate.append(Sum(interval: interval, expiry: expiry)) }
+    }
+    for place in first..<first + 2 { separate[place].add(line, edge: edge, sign: sign, &lots) }
+  }
+
+  private static func edge(of line: MarginLine, _ risk: LotRisk) -> Amount {
+    line.price.map { line.lots &* risk.edge(over: $0) } ?? 0
+  }
+}

@@ -1,0 +1,30 @@
+// Scripts for the margin rules that the optimiser reaches seldom or never.
+
+import Clearing
+import Governance
+import Primitives
+
+/// Each expiry loses most at its own strike, one below the index and one above it.
+func expiriesHideNoLossFromEachOther() throws(ScenarioFailure) {
+  var question = WhatIf()
+  let market = ScriptedMarket { genesis in
+    let legs: [(Int64, InstrumentKind, Int64, Quantity)] = [
+      (2, .future, 0, 1), (2, .put, 97_750, 4), (3, .future, 0, -1), (3, .call, 102_250, 4),
+    ]
+    question.trades = legs.compactMap { hours, kind, strike, contracts in
+      InstrumentID(underlying: 0, kind: kind, expiry: genesis.time + hours * Duration64.hour, strike: usd(strike))
+        .map { WhatIf.Trade(instrument: $0, lots: 1_000 * contracts) }
+    }
+    genesis.listings = question.trades.map { Listing(instrument: $0.instrument, tick: ScriptedMarket.tick, lot: 1) }
+  }
+  market.publishPrices(volatility: 200_000)
+  let margin = try? market.house.whatIf(AccountID(ScriptedMarket.alice), question).after.margin
+  try require(margin?.initial ?? 0 > usd(1_000), "the margin covers both losses")
+}
+
+func anUpgradeAnnouncesItsMargin() throws(ScenarioFailure) {
+  let market = ScriptedMarket(version: 2)
+  market.decide(.upgrade(Upgrade(version: 3, from: 12)))
+  for _ in 0..<10 { market.applyBlock() }
+  try require(market.house.protocolVersion == 3 && market.house.marginNoticeEnd != nil, "the notice is running")
+}
