@@ -29,7 +29,7 @@ test-full: ## every suite, with larger seed counts, and the mutants
 test-mutants: ## check that the tests catch every bug that is compiled in on purpose
 	@deploy/dev/mutants.sh
 
-test-upgrade: ## upgrade a network of each release to this checkout, under load; ARGS="--from 0.2.0" chooses one
+test-upgrade: ## upgrade a network of the last release to this checkout, under load
 	@deploy/dev/test-upgrade.sh $(ARGS)
 
 test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, four hosts (root)

@@ -22,14 +22,14 @@ refuse() {
   exit 1
 }
 
-# The releases, oldest first, and their commits.
-releases=(0.1.0 0.2.0)
+# The releases whose nodes can talk to this checkout's, oldest first, and the commits of all releases.
+releases=(0.2.0)
 declare -A release_commits=([0.1.0]=4c00b31 [0.2.0]=4827e534)
 
 # choose_release VERSION sets `release` to its commit, and `release_cache` to where release.sh keeps its executable.
 choose_release() {
   release=${release_commits[${1:-none}]:-}
-  [ -n "$release" ] || refuse "unknown release '$1'; the releases are ${releases[*]}"
+  [ -n "$release" ] || refuse "unknown release '$1'; the releases are ${!release_commits[*]}"
   release_cache=.build/releases/$release
 }
 require_release() {

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Upgrades a running network from each released executable to this one, during a market replay (docs/spec/fixtures.md).
+# Upgrades a running network of a release to this checkout, with leveraged accounts and during a replay (docs/spec/fixtures.md).
 #
 #   deploy/dev/test-upgrade.sh [--from VERSION] [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
 #
-# --from chooses one release. --old is that release's executable, by default 0.1.0's; without it, the release is built from the
+# --from chooses one release. --old is that release's executable, by default 0.2.0's; without it, the release is built from the
 # repository's history, once, and kept in .build/releases. Without --new it builds this checkout. Paths are relative to the
 # repository.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -14,6 +14,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --from)
       choose_release "$2"
+      [[ " ${releases[*]} " == *" $2 "* ]] || refuse "nodes of $2 cannot talk to this checkout's; use --from ${releases[0]}"
       from=$2
       ;;
     --old) old=$2 ;;

@@ -20,6 +20,7 @@ from typing import Any
 
 from clients import Clients
 from journal import append_to_lane
+from leverage import CLOCK_START, LeveragedAccounts
 from network import Failure, Key, Node, Program, Receipt, digest, free_port, require, say, wait
 from tap import Tap
 
@@ -29,6 +30,8 @@ PARAMETER = ("rekeySeconds", 900)
 FIRST_ACTIONS = {
     # proposeChange, parameter, epochSeconds, its value.
     2: struct.pack("<BBHq", 20, 6, 1, 45),
+    # The same for marginNoticeSeconds.
+    3: struct.pack("<BBHq", 20, 6, 40, 3600),
 }
 # Market seconds that the generated tape lasts.
 TAPE_SECONDS = 68 * 3600
@@ -65,6 +68,17 @@ class Upgrade:
 
     # The network and its load
 
+    def found(self, *shape: object) -> Any:
+        say(f"starting four validators and an observer of {self.old.path}")
+        devnet = self.old.ask("devnet", "up", "--dir", self.folder, "--detach", "--observers", 1, *shape)
+        self.chain, self.group_key = bytes.fromhex(devnet["chainId"]), self.nodes[0].status()["groupKey"]
+        self.released = self.nodes[0].status()["protocolVersion"]
+        return devnet
+
+    def start_clients(self) -> Clients:
+        # An account without positions may pay whatever the age of the prices.
+        return Clients(self.nodes, self.chain, Key(self.validators[2].home / "identity.key"), self.key("maker1"))
+
     def start(self) -> subprocess.Popen[bytes]:
         """Starts the released network, and the released executable's replay on it."""
         data, seconds = self.options.data, self.options.seconds
@@ -76,11 +90,7 @@ class Upgrade:
         if clock is None:
             raise Failure(f"the replay does not name the clock that it needs: {advice}")
         rate = clock[2] if data.is_dir() else max(600, TAPE_SECONDS // seconds)
-        say(f"starting four validators and an observer of {self.old.path}")
-        shape = ["--observers", 1, "--clock-start", clock[1], "--clock-rate", rate]
-        devnet = self.old.ask("devnet", "up", "--dir", self.folder, "--detach", *shape)
-        self.chain, self.group_key = bytes.fromhex(devnet["chainId"]), self.nodes[0].status()["groupKey"]
-        self.released = self.nodes[0].status()["protocolVersion"]
+        devnet = self.found("--clock-start", clock[1], "--clock-rate", rate)
         # The replay finds the nodes' sockets in this document.
         tapped.mkdir()
         for node, entry in zip(self.nodes, devnet["nodes"], strict=True):
@@ -350,10 +360,9 @@ class Upgrade:
                 not lost, f"{node.name} has lost {len(lost)} of {len(receipts)} acknowledged transactions{first}"
             )
 
-    def run(self) -> None:
+    def run_replay(self) -> None:
         replay = self.start()
-        # An account without positions may pay whatever the age of the prices.
-        clients = Clients(self.nodes, self.chain, Key(self.validators[2].home / "identity.key"), self.key("maker1"))
+        clients = self.start_clients()
         try:
             heights = {"a block of the release": self.nodes[0].height()}
             self.replace_all()
@@ -368,6 +377,22 @@ class Upgrade:
             clients.stop()
         self.check_chain(clients, replayed)
 
+    def run_leveraged(self) -> None:
+        """A network of its own, because the replay's prices liquidate accounts under any rules."""
+        self.found("--protected", "--no-instruments", "--clock-start", CLOCK_START)
+        accounts = LeveragedAccounts(self.old, self.validators, self.folder / "keys")
+        clients = self.start_clients()
+        try:
+            accounts.open()
+            for node in self.nodes:
+                self.replace(node)
+            self.activate(self.newest)
+            accounts.check_notice(self.check)
+        finally:
+            clients.stop()
+            accounts.stop()
+        self.check_chain(clients, [])
+
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
@@ -380,17 +405,22 @@ def main() -> None:
     if not 60 <= options.seconds <= 400:
         parser.error(f"--seconds is {options.seconds}, but must be from 60 to 400")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
-    scratch = Path(tempfile.mkdtemp(prefix="nvu-"))
-    upgrade = Upgrade(options, scratch)
-    try:
-        upgrade.run()
-    except Failure as failure:
-        upgrade.check(False, str(failure))
-    finally:
-        upgrade.stop()
-    if upgrade.failures:
-        sys.exit(f"The upgrade failed {len(upgrade.failures)} checks. The nodes and their logs are in {scratch}.")
-    shutil.rmtree(scratch)
+    failed = []
+    for run in [Upgrade.run_leveraged, Upgrade.run_replay]:
+        scratch = Path(tempfile.mkdtemp(prefix="nvu-"))
+        upgrade = Upgrade(options, scratch)
+        try:
+            run(upgrade)
+        except Failure as failure:
+            upgrade.check(False, str(failure))
+        finally:
+            upgrade.stop()
+        if upgrade.failures:
+            failed.append(f"An upgrade failed {len(upgrade.failures)} checks. Its nodes and logs are in {scratch}.")
+        else:
+            shutil.rmtree(scratch)
+    if failed:
+        sys.exit("\n".join(failed))
     say("the upgrade passed")
 
 

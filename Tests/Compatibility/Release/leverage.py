@@ -1,0 +1,117 @@
+"""Accounts at the margin limit of protocol version 2, which the activation of version 3 must not liquidate."""
+
+import json
+import threading
+from collections.abc import Callable
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+from network import Node, Program, require, say, wait
+
+# The market clock runs in real time, and starts two hours before the first expiry.
+CLOCK_START = "2026-03-27T06:00:00Z"
+EXPIRIES = ["2026-03-27T08:00:00Z", "2026-04-24T08:00:00Z"]
+FUTURE = "BTC-27MAR26"
+# Contracts by sub-account of Alice. The first two have their largest loss between two scenarios.
+PORTFOLIOS = {
+    1: {"BTC-27MAR26-97750-P": 40, FUTURE: 10},
+    2: {"BTC-27MAR26-102000-C": 1, "BTC-27MAR26-102000-P": 1},
+    3: {"BTC-24APR26": 10},
+    4: {"BTC-24APR26-100000-C": -5, "BTC-24APR26-100000-P": -5},
+}
+
+
+class LeveragedAccounts:
+    """Feeds constant prices, so that only the rules can change a margin, and trades with the released client."""
+
+    def __init__(self, client: Program, validators: list[Node], keys: Path) -> None:
+        self.client, self.validators, self.keys, self.node = client, validators, keys, validators[0]
+        self.over = threading.Event()
+        self.feeder = threading.Thread(target=self.feed, daemon=True)
+        self.feeder.start()
+
+    def stop(self) -> None:
+        self.over.set()
+        self.feeder.join()
+
+    def feed(self) -> None:
+        surface = {"underlying": "BTC", "forward": "100000", "volatilities": ["0.4"] * 9}
+        observation = {
+            "prices": [{"underlying": "BTC", "price": "100000"}],
+            "surfaces": [{**surface, "expiry": expiry} for expiry in EXPIRIES],
+        }
+        while not self.over.wait(0.2):
+            for node in self.validators:
+                node.request("/v1/test/observations", json.dumps(observation).encode(), seconds=1)
+
+    def query(self, *arguments: object) -> Any:
+        return self.client.ask("query", *arguments, "--socket", self.node.socket)
+
+    def attempt(self, signer: str, *arguments: object, text: str = "") -> str:
+        """Gives "accepted", or the output of the refusal. It tries again while the prices are old."""
+        signing = ["--key", self.keys / f"{signer}.key", "--socket", self.node.socket, "--json"]
+
+        def outcome() -> str | None:
+            done = self.client.attempt(*arguments, *signing, text=text)
+            if "stalePrice" in done.stdout:
+                return None
+            return "accepted" if done.returncode == 0 else done.stdout + done.stderr
+
+        return wait("fresh prices", outcome, 30, 0.5)
+
+    def send(self, signer: str, *arguments: object, text: str = "") -> None:
+        outcome = self.attempt(signer, *arguments, text=text)
+        require(outcome == "accepted", f"{signer} was refused {arguments}: {outcome}")
+
+    def order(self, instrument: str, contracts: float) -> list[object]:
+        """The command for a limit order near the mark."""
+        mark = wait(f"a mark of {instrument}", lambda: self.query("instrument", instrument)["markPrice"], 30, 0.5)
+        terms = ["--side", "buy" if contracts > 0 else "sell", "--quantity", abs(contracts)]
+        price = max(1, round(float(mark)) + (5 if contracts > 0 else -5))
+        return ["order", "place", "--instrument", instrument, *terms, "--price", price]
+
+    def open(self) -> None:
+        """Builds each portfolio, and leaves it 25 USD above its initial margin."""
+        listings = [{"instrument": name, "tick": "1", "lot": "0.001"} for held in PORTFOLIOS.values() for name in held]
+        wait("the constant index", lambda: '"100000.000000"' in json.dumps(self.query("oracle")), 30, 0.5)
+        self.send("authority", "submit", "-", text=json.dumps({"actions": [{"type": "list", "instruments": listings}]}))
+        for number, held in PORTFOLIOS.items():
+            self.send("alice", "account", "sub", "open", number)
+            self.send("alice", "transfer", "--to", f"alice/{number}", "--amount", 400_000)
+            for instrument, contracts in held.items():
+                self.send("maker1", *self.order(instrument, -contracts))
+                self.send("alice", *self.order(instrument, contracts), "--subaccount", number)
+            spare = Decimal(self.query("account", f"alice/{number}")["margin"]["excess"]) - 25
+            self.send("alice", "transfer", "--to", "alice", "--amount", spare, "--subaccount", number)
+            margin = self.query("account", f"alice/{number}")["margin"]
+            say(f"alice/{number} holds {held} on {margin['equity']} USD")
+        self.send("alice", *self.withdrawal())
+
+    def withdrawal(self) -> list[object]:
+        return ["withdraw", "--amount", 1, "--destination", "a test", "--subaccount", 1]
+
+    def check_notice(self, check: Callable[[object, str], None]) -> None:
+        """Call it after the activation. It first waits for more rounds than a liquidation needs to begin."""
+
+        def price_round() -> int:
+            return max(int(entry["round"]) for entry in self.query("oracle")["underlyings"])
+
+        first = price_round()
+        say("waiting for ten rounds of prices under the new rules")
+        wait("ten more rounds", lambda: price_round() >= first + 10, 60, 1)
+        status = self.node.status()
+        check(status.get("marginNoticeEnd"), f"the margin notice ends at {status.get('marginNoticeEnd')}")
+        check(status["totals"]["marginCalls"] == 0, f"there were {status['totals']['marginCalls']} margin calls")
+        for number, held in PORTFOLIOS.items():
+            account = self.query("account", f"alice/{number}")
+            kept = {position["instrument"]: float(position["quantity"]) for position in account["positions"]}
+            check(kept == held and account["margin"]["mode"] == "standard", f"alice/{number} is not liquidated")
+        margin = self.query("margin", "alice/1")["before"]
+        equity, announced = Decimal(margin["equity"]), Decimal(margin.get("announcedMaintenance", 0))
+        check(announced > 100 * equity > 0, f"alice/1 has {equity} USD, and is told that it will need {announced}")
+        # Both would fit into the excess that it had under the old rules.
+        purchase = [*self.order(FUTURE, 0.001), "--subaccount", 1]
+        for what, command in [("add risk", purchase), ("withdraw", self.withdrawal())]:
+            outcome = self.attempt("alice", *command)
+            check("insufficient" in outcome, f"alice/1 cannot {what}: {outcome.splitlines()[-1]}")
