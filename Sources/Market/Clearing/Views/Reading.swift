@@ -43,7 +43,12 @@ extension ClearingHouse {
   public mutating func account(_ id: AccountID) -> AccountView? {
     guard let number = accountNumber(id) else { return nil }
     let requirement = requirement(number)
-    return account(id, number, requirement)
+    var view = account(id, number, requirement)
+    if let announced = announcedMaintenance(of: id) {
+      view?.margin.announcedMaintenance = announced
+      view?.margin.noticeEnd = marginNoticeEnd
+    }
+    return view
   }
 
   private func account(_ id: AccountID, _ number: Int32, _ requirement: Requirement) -> AccountView? {

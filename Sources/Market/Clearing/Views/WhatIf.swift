@@ -15,7 +15,7 @@ extension ClearingHouse {
     else { throw .tooManyItems }
     guard let number = accountNumber(id), !id.isReserved || id.isPool else { throw .noAccount }
     var scratch = part(of: number, for: question)
-    guard let before = scratch.account(id), let mine = scratch.accountNumber(id) else { throw .noAccount }
+    guard var before = scratch.account(id), let mine = scratch.accountNumber(id) else { throw .noAccount }
     guard question.cash.magnitude <= Limits.maxTransfer.magnitude, scratch.hasRoom(mine) else { throw .badCash }
     scratch.move(question.cash, from: SystemAccount.external, to: mine)
     var fees: Amount = 0
@@ -23,7 +23,9 @@ extension ClearingHouse {
     for order in question.orders { try scratch.suppose(order, of: id) }
     for move in question.moves { try scratch.suppose(move) }
     scratch.refreshMarks()
-    guard let after = scratch.account(id) else { throw .noAccount }
+    guard var after = scratch.account(id) else { throw .noAccount }
+    // The copy has no parameters.
+    (before.margin.noticeEnd, after.margin.noticeEnd) = (marginNoticeEnd, marginNoticeEnd)
     return WhatIfView(before: before, after: after, fees: fees)
   }
 

@@ -70,6 +70,7 @@ extension APIServer {
         uptimeSeconds: (Clock.monotonic - info.startedAt) / Duration64.second, version: NodeProcess.version,
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
+        marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) },
         shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
         fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain, warnings: warnings,
         consistency: "local")

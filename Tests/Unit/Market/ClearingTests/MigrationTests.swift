@@ -120,6 +120,18 @@ import Wire
     #expect(market.house.parameter(.epochSeconds) == 30)
   }
 
+  @Test func `MARGIN-5: an account and its what-if show the notice until it ends`() throws {
+    let market = Market(Market.genesis(), version: 2)
+    market.upgradeNow()
+    market.decide(.parameter(ParameterValue(.marginNoticeSeconds, 2)))
+    for end in [market.time + 2 * second, nil] {
+      market.price()
+      let margin = try #require(market.account(Market.alice)?.margin)
+      #expect(margin.noticeEnd == end && (margin.announcedMaintenance == nil) == (end == nil))
+      #expect(try market.house.whatIf(AccountID(Market.alice), WhatIf()).after.margin == margin)
+    }
+  }
+
   @Test func `VER-8: of two approvals in one block the later one counts`() {
     let market = Market()
     #expect(propose(.epochSeconds, 10, in: market) == nil && propose(.epochSeconds, 20, in: market) == nil)
