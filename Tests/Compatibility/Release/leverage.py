@@ -66,13 +66,14 @@ class LeveragedAccounts:
 
     def order(self, instrument: str, contracts: float) -> list[object]:
         """The command for a limit order near the mark."""
-        mark = wait(f"a mark of {instrument}", lambda: self.query("instrument", instrument)["markPrice"], 30, 0.5)
+        path = f"/v1/instruments/{instrument}"
+        mark = wait(f"a mark of {instrument}", lambda: self.node.get(path).get("instrument", {}).get("markPrice"))
         terms = ["--side", "buy" if contracts > 0 else "sell", "--quantity", abs(contracts)]
         price = max(1, round(float(mark)) + (5 if contracts > 0 else -5))
         return ["order", "place", "--instrument", instrument, *terms, "--price", price]
 
     def open(self) -> None:
-        """Builds each portfolio, and leaves it 25 USD above its initial margin."""
+        """Builds each portfolio, and takes out all but 25 USD of what the rules allow."""
         listings = [{"instrument": name, "tick": "1", "lot": "0.001"} for held in PORTFOLIOS.values() for name in held]
         wait("the constant index", lambda: '"100000.000000"' in json.dumps(self.query("oracle")), 30, 0.5)
         self.send("authority", "submit", "-", text=json.dumps({"actions": [{"type": "list", "instruments": listings}]}))
@@ -80,9 +81,10 @@ class LeveragedAccounts:
             self.send("alice", "account", "sub", "open", number)
             self.send("alice", "transfer", "--to", f"alice/{number}", "--amount", 400_000)
             for instrument, contracts in held.items():
-                self.send("maker1", *self.order(instrument, -contracts))
                 self.send("alice", *self.order(instrument, contracts), "--subaccount", number)
-            spare = Decimal(self.query("account", f"alice/{number}")["margin"]["excess"]) - 25
+                self.send("maker1", *self.order(instrument, -contracts))
+            account = self.query("account", f"alice/{number}")
+            spare = min(Decimal(account["margin"]["excess"]), Decimal(account["balances"]["USD"])) - 25
             self.send("alice", "transfer", "--to", "alice", "--amount", spare, "--subaccount", number)
             margin = self.query("account", f"alice/{number}")["margin"]
             say(f"alice/{number} holds {held} on {margin['equity']} USD")
