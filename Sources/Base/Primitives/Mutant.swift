@@ -26,6 +26,9 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount, settlementReachesBack
   case bandNarrowerThanTick, auctionOrdersUncounted, auctionPricedOnceMore, firmQuoteReserveUnchecked
   case decrementIgnoresShare
+  // Default management.
+  case budgetIgnoresDebt, wholeBudgetOfferedAtOnce, feeDrainsEquity, tearUpInterruptsSale, tearUpIgnoresHedges
+  case lossSharedByEntryPrice, noTimeToHedge, excusedAccountCharged
   // Surface repair.
   case repairedSurfaceUnchecked, surfaceFrozenInCrash
   // Outage add-on.

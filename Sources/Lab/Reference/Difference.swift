@@ -88,8 +88,19 @@ extension Model {
     engine.tables.claims.forEach { key, _, record in
       claims[key.number] = Claim(account: record.account, amount: record.amount)
     }
+    var closeOuts: [AccountID: CloseOut] = [:]
+    engine.tables.closeOuts.forEach { key, _, record in
+      closeOuts[key.id] = CloseOut(
+        peakMargin: Int128(record.peakMargin), lastMargin: Int128(record.lastMargin),
+        slippage: Int128(record.slippage), rewards: Int128(record.rewards))
+    }
+    var reliefs: [AccountID: Relief] = [:]
+    engine.tables.reliefs.forEach { key, _, record in
+      reliefs[key.id] = Relief(amount: Int128(record.amount), until: record.until)
+    }
     return compare("liquidation", liquidations, state.liquidations) ?? compare("share", shares, state.fundShares)
       ?? compare("backstop", backstops, state.backstops) ?? compare("claim", claims, state.claims)
+      ?? compare("close-out", closeOuts, state.closeOuts) ?? compare("relief", reliefs, state.reliefs)
   }
 
   private func ownerDifference(_ engine: ClearingHouse) -> String? {

@@ -38,7 +38,7 @@ extension Model {
     for (member, part) in zip(others, Self.divide(need, over: free)) { payFor(debtor, part, &need, 6, from: member.id) }
   }
 
-  private mutating func payFor(
+  mutating func payFor(
     _ debtor: AccountID, _ amount: Int128, _ need: inout Int128, _ layer: UInt8, from payer: AccountID
   ) {
     guard amount > 0 else { return }
@@ -80,6 +80,7 @@ extension Model {
       let held = state.position(debtor, id).quantity
       return (id: id, lots: wholeLots((Int128(abs(held)) * share + 999_999) / Self.million, id, held))
     }
+    if boundsDefaults { return deleverage(debtor, torn, debt: max(0, -now.equity)) }
     func index(_ id: InstrumentID) -> Int128 { Int128(self.index(underlying(id)) / 1_000) }
     // Also of what has to wait: the holders on the other side all lose the same.
     let weight = torn.reduce(0) { $0 + Int128($1.lots) * index($1.id) }
@@ -131,11 +132,15 @@ extension Model {
       }
       // What was cut before is no gain any more.
       let claimed = state.claims.values.reduce(Int128(0)) { $1.account == id ? $0 + Int128($1.amount) : $0 }
-      gains.append((id, max(0, min(gain - claimed, requirement(portfolio(id)).equity))))
+      // DEFAULT-6: open orders alone are no position.
+      let basis = boundsDefaults && state.positions[id]?.isEmpty == false ? ownMargin(id) : gain
+      gains.append((id, max(0, min(basis - claimed, requirement(portfolio(id)).equity))))
     }
     var need = -Int128(state.cash(debtor))
     for (winner, part) in zip(gains, Self.divide(need, over: gains.map(\.gain))) where part > 0 {
+      let before = requirement(portfolio(winner.id))
       payFor(debtor, part, &need, 8, from: winner.id)
+      relieve(winner.id, from: before)
       state.claims[state.nextClaim] = Claim(account: winner.id, amount: Int64(part))
       state.nextClaim += 1
     }

@@ -37,6 +37,8 @@ extension Model {
     guard rules.isOn else { return }
     let known = state.liquidations[id]
     guard now.equity < now.maintenance else {
+      let isLate = state.reliefs[id]?.until ?? 0 <= state.timestamp && known?.stage ?? .warned == .warned
+      if now.excess >= 0 || isLate { state.reliefs[id] = nil }
       if known?.stage == .warned { state.liquidations[id] = nil }
       // LIQ-9: in the block of the prices, before its commands.
       if let known, known.covered > 0, isCured(now), isPricedAfresh(portfolio(id)) { end(id, now) }
@@ -44,7 +46,7 @@ extension Model {
     }
     var entry = known ?? Liquidation(found: round, acted: round)
     let isConfirmed = round > entry.found || isBelow(rules.certainBelow, now)
-    if entry.stage == .warned, isConfirmed { entry.stage = .book }
+    if entry.stage == .warned, isConfirmed, !hasTimeToHedge(id, now) { entry.stage = .book }
     state.liquidations[id] = entry
   }
 
@@ -104,15 +106,27 @@ extension Model {
     let now = requirement(portfolio(id))
     // LIQ-1: until the house has acted the maintenance margin is enough.
     let hasActed = entry.turns > 0 || entry.insolventTurns > 0
-    guard !isCured(now), hasActed || now.equity < now.maintenance else { return end(id, now) }
+    guard !isCured(now), hasActed || now.equity < now.maintenance && !hasTimeToHedge(id, now) else {
+      return end(id, now)
+    }
     // STAGE-2.
     let triggers = state.triggers.filter { $0.value.account == id }.keys.sorted()
     for order in state.ordersOf(id) { remove(order, .liquidation) }
     for trigger in triggers { drop(trigger, .liquidation) }
+    // DEFAULT-4.
+    let margin = requirement(portfolio(id)).maintenance
+    let isSelling = state.closeOuts[id].map { 100 * margin < 99 * $0.lastMargin } ?? true
+    let waits = boundsDefaults && entry.stage != .tearUp && isSelling
     entry.stage = stage(id, entry, now)
+    if entry.stage == .tearUp, waits { entry.stage = now.equity < 0 ? .insolvent : .backstop }
     entry.acted = round
     if now.equity < 0 { entry.insolventTurns += 1 } else { entry.turns += 1 }
     state.liquidations[id] = entry
+    if boundsDefaults, closeOutTurns(entry) > 0 {
+      var costs = state.closeOuts[id] ?? CloseOut()
+      (costs.peakMargin, costs.lastMargin) = (max(costs.peakMargin, margin), margin)
+      state.closeOuts[id] = costs
+    }
     state.emit(.liquidation(evidence(id, entry, now)))
     if entry.stage == .tearUp {
       tearUp(id)
@@ -148,7 +162,7 @@ extension Model {
     }
     return LiquidationEvent(
       account: id, stage: entry.stage, equity: Int64(clamping: now.equity),
-      maintenance: Int64(clamping: now.maintenance), reward: Int64(clamping: reward(entry, now)),
+      maintenance: Int64(clamping: now.maintenance), reward: Int64(clamping: reward(id, entry, now)),
       height: state.height - 1, prices: prices)
   }
 
@@ -158,6 +172,7 @@ extension Model {
     let covered = state.liquidations[id]?.covered ?? 0
     pay(min(Int128(covered), spare, Int128(max(0, state.cash(id)))), from: id, to: SystemAccount.insurance.id)
     state.liquidations[id] = nil
+    state.closeOuts[id] = nil
     state.emit(.liquidationEnded(account: id))
   }
 

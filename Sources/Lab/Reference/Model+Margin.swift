@@ -319,15 +319,18 @@ extension Model {
       throw Rejection(.notReducing)
     }
     guard hasRoom(order.account) else { throw Rejection(.tooLarge) }
+    let isHedge = restoresHedge(order, order.quantity, beside: before)
     if !isReducing {
       let more = order.quantity * contracts(order.instrument)
       guard gross(before) + more <= 1_000_000_000 else { throw Rejection(.tooLarge) }
-      if state.accounts[order.account]?.isCalled == true { throw Rejection(.marginCall) }
+      if state.accounts[order.account]?.isCalled == true, !isHedge { throw Rejection(.marginCall) }
     }
     var with = before
     with.orders.append(order)
     if requirement(with).excess >= 0 { return }
-    guard isReducing, mayReduce(before, before, order, order.quantity) else { throw Rejection(.insufficientMargin) }
+    guard isReducing || isHedge, mayReduce(before, before, order, order.quantity) else {
+      throw Rejection(.insufficientMargin)
+    }
   }
 
   /// Rule 24: from `before` to `after` with `lots` of the order filled, is the account no worse? At a price worse than
@@ -336,6 +339,8 @@ extension Model {
     guard let value = state.values[order.instrument] else { return false }
     let (old, new) = (requirement(before), requirement(filled(after, order, lots)))
     guard new.excess + new.haircut >= old.excess + old.haircut else { return false }
+    // DEFAULT-3.
+    if boundsDefaults, genesis.liquidation.isOn, new.equity < min(0, old.equity) { return false }
     let gain = (Int128(value.mark) - Int128(order.price / 1_000)) * Int128(order.side == .buy ? lots : -lots)
     if gain >= 0 || new.equity >= new.maintenance { return true }
     return old.equity >= 0 && new.equity * old.maintenance >= old.equity * new.maintenance

@@ -118,7 +118,6 @@ extension Model {
   /// Rule 24: the owner is covered, or the fill makes the position smaller and the account no worse.
   private func mayFill(_ maker: Order, _ lots: Quantity, at price: Price) -> Bool {
     if isCovered(maker.account) { return true }
-    guard closable(maker) >= lots else { return false }
     let before = portfolio(maker.account)
     var after = before
     after.orders.removeAll { $0.id == maker.id }
@@ -127,6 +126,7 @@ extension Model {
     if rest.remaining > 0 { after.orders.append(rest) }
     var fill = maker
     fill.price = price
+    guard closable(maker) >= lots || restoresHedge(fill, lots, beside: after) else { return false }
     return mayReduce(before, after, fill, lots)
   }
 

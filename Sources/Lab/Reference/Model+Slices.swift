@@ -16,8 +16,12 @@ extension Model {
       let (first, second) = (a.freed * b.cost, b.freed * a.cost)
       return first == second ? a.order.instrument < b.order.instrument : first > second
     }
-    for slice in slices.prefix(4) where !isCured(requirement(portfolio(id))) && freed(slice.order) != nil {
-      trade(slice.order)
+    for slice in slices.prefix(4) where !isCured(requirement(portfolio(id))) {
+      if boundsDefaults {
+        if let again = self.slice(id, slice.order.instrument) { trade(again.order) }
+      } else if freed(slice.order) != nil {
+        trade(slice.order)
+      }
     }
   }
 
@@ -45,19 +49,52 @@ extension Model {
     let part = Int128(abs(held)) * Int128(rules.sliceShare) / Self.million
     let lots = wholeLots(max(1, part, Int128(rules.sliceAmount) / max(1, index / 1_000)), id, held)
     let band = min(Int128(mark) * Int128(rules.bandOfMark), openIndex(id) * Int128(rules.bandOfIndex)) / Self.million
-    for away in [Int64(band), 0] {
+    let now = requirement(portfolio(account))
+    let isFunded = boundsDefaults && now.equity < closeOutTerms(account, now).limit
+    func affordable(_ lots: Quantity) -> (Quantity, Price) {
+      (lots, Int64(self.affordable(closing(lots, of: id, account), band: band, isFunded: isFunded)))
+    }
+    var attempts = [(lots, Int64(band)), (lots, 0)]
+    if boundsDefaults { attempts.insert(affordable(lots), at: 1) }
+    if isExcused(account, now) { attempts.removeFirst() }
+    if isFunded { attempts = [affordable(abs(held)), affordable(lots)] }
+    for (lots, away) in attempts {
       let limit =
         side == .buy
         ? min(Self.maxPrice, mark + away) / tick * tick : max(tick, (mark - away + tick - 1) / tick * tick)
-      let order = Order(
-        id: 0, account: account, instrument: id, side: side, price: limit, quantity: lots, remaining: lots, priority: 0,
-        timeInForce: .ioc, placed: state.timestamp, reduceOnly: false, postOnly: false, slides: false,
-        selfTrade: .cancelMaker, label: 0, isQuote: false)
-      guard side == .buy ? best <= limit : best >= limit, let freed = freed(order) else { continue }
+      var order = closing(lots, of: id, account)
+      order.price = limit
+      guard side == .buy ? best <= limit : best >= limit, let freed = freed(order, isFunded: isFunded) else { continue }
       let loss = max(0, side == .buy ? best - mark : mark - best) / 1_000
       return Slice(order: order, freed: freed, cost: max(1, Int128(loss) * Int128(lots)))
     }
     return nil
+  }
+
+  /// An immediate order at the mark.
+  func closing(_ lots: Quantity, of id: InstrumentID, _ account: AccountID) -> Order {
+    Order(
+      id: 0, account: account, instrument: id, side: state.position(account, id).quantity > 0 ? .sell : .buy,
+      price: (state.values[id]?.mark ?? 0) * 1_000, quantity: lots, remaining: lots, priority: 0,
+      timeInForce: .ioc, placed: state.timestamp, reduceOnly: false, postOnly: false, slides: false,
+      selfTrade: .cancelMaker, label: 0, isQuote: false)
+  }
+
+  /// DEFAULT-2, DEFAULT-3, DEFAULT-8: how far from the mark the order's share of the budget, or of the equity, reaches.
+  private func affordable(_ order: Order, band: Int128, isFunded: Bool) -> Int128 {
+    let (now, freed) = (requirement(portfolio(order.account)), freed(order, isFunded: true) ?? 0)
+    func share(_ amount: Int128) -> Int128 { amount * freed / max(1, now.maintenance) / Int128(order.quantity) }
+    var fee = (Int128(index(underlying(order.instrument))) * Int128(genesis.fees.taker) + 999_999_999) / 1_000_000_000
+    guard isFunded else {
+      let means = isExcused(order.account, now) ? min(now.equity, now.maintenance / 100) : now.equity
+      return min(band, 1_000 * (share(means) - fee))
+    }
+    if Terms(order.instrument)?.kind != .future {
+      let premium = (Int128(order.price) + band) / 1_000
+      fee = min(fee, (premium * Int128(genesis.fees.premiumCap) + 999_999) / Self.million)
+    }
+    let (offer, limit) = closeOutTerms(order.account, now)
+    return min(band, 1_000 * min(share(max(offer, now.equity)), share(limit) - fee))
   }
 
   /// MARK-1: the part of the index that can still move the instrument.
@@ -72,11 +109,11 @@ extension Model {
   }
 
   /// By how much the order lowers the maintenance margin; nil if it does not, or makes the account worse by rule 24.
-  private func freed(_ order: Order) -> Int128? {
+  private func freed(_ order: Order, isFunded: Bool = false) -> Int128? {
     let before = portfolio(order.account)
     let freed =
       requirement(before).maintenance - requirement(filled(before, order, order.remaining)).maintenance
-    return freed > 0 && mayReduce(before, before, order, order.remaining) ? freed : nil
+    return freed > 0 && (isFunded || mayReduce(before, before, order, order.remaining)) ? freed : nil
   }
 
   private mutating func trade(_ slice: Order) {
@@ -84,7 +121,11 @@ extension Model {
     (order.id, order.priority) = (state.nextOrder, state.nextOrder)
     state.nextOrder += 1
     state.outcome.fills = []
+    let old = requirement(portfolio(order.account))
     _ = match(&order)
+    let new = requirement(portfolio(order.account))
+    state.closeOuts[order.account]?.slippage += max(0, min(0, old.equity) - new.equity)
+    if isExcused(order.account, old) { return }
     // LIQ-5.
     let (rules, id) = (genesis.liquidation, order.instrument)
     let lots = Int128(order.quantity - order.remaining)
@@ -93,7 +134,9 @@ extension Model {
       let premium = state.outcome.fills.reduce(Int128(0)) { $0 + Int128($1.price / 1_000) * Int128($1.quantity) }
       fee = min(fee, premium * Int128(rules.feeCap) / Self.million)
     }
-    fee = min(fee, requirement(portfolio(order.account)).equity)
+    // DEFAULT-3.
+    let kept = boundsDefaults ? min(new.maintenance, max(0, old.equity) * new.maintenance / old.maintenance) : 0
+    fee = min(fee, new.equity - kept)
     if hasRoom(SystemAccount.insurance.id) { pay(fee, from: order.account, to: SystemAccount.insurance.id) }
   }
 }

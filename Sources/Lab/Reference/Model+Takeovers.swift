@@ -9,7 +9,9 @@ extension Model {
   // MARK: LIQ-6
 
   /// For everything that the account holds.
-  func reward(_ entry: Liquidation, _ now: Requirement) -> Int128 {
+  func reward(_ id: AccountID, _ entry: Liquidation, _ now: Requirement) -> Int128 {
+    if isExcused(id, now) { return 0 }
+    if boundsDefaults, now.equity < 0 { return closeOutTerms(id, now).offer }
     guard now.equity >= 0 else {
       return now.maintenance * min(Int128(entry.insolventTurns), Int128(rules.lastTurns)) / Int128(rules.lastTurns)
     }
@@ -24,7 +26,10 @@ extension Model {
   }
 
   private mutating func payReward(_ amount: Int128, of debtor: AccountID, isInsolvent: Bool, to taker: AccountID) {
-    if isInsolvent { state.drawn += amount }
+    if isInsolvent {
+      state.drawn += amount
+      state.closeOuts[debtor]?.rewards += amount
+    }
     pay(amount, from: isInsolvent ? SystemAccount.insurance.id : debtor, to: taker)
   }
 
@@ -52,7 +57,7 @@ extension Model {
     }
     let before = requirement(portfolio(debtor))
     guard !isCured(before) else { throw Rejection(.notInLiquidation) }
-    let whole = reward(entry, before)
+    let whole = reward(debtor, entry, before)
     guard whole >= bid.leastReward else { throw Rejection(.badPrice) }
     if state.accounts[bidder]?.isCalled == true { throw Rejection(.marginCall) }
     let share = min(Int128(bid.share), curingShare(before, reward: whole))
@@ -112,7 +117,8 @@ extension Model {
     guard !isCured(before), before.maintenance > 0 else { return }
     let isInsolvent = before.equity < 0
     let most = min(before.equity, before.maintenance * Int128(rules.discountEnd) / Self.million)
-    let reward = isInsolvent ? state.liquidations[debtor].map { self.reward($0, before) } ?? 0 : most
+    let reward = isInsolvent ? state.liquidations[debtor].map { self.reward(debtor, $0, before) } ?? 0 : most
+    if isExcused(debtor, before) || boundsDefaults && isInsolvent && reward == 0 { return }
     var wanted = before.maintenance * curingShare(before, reward: reward) / Self.million
     if isInsolvent { wanted = min(wanted, drawable * before.maintenance / max(1, reward)) }
     var providers = providers(but: debtor)

@@ -194,6 +194,8 @@ package struct State: Sendable {
   /// At the beginning of the block (RFQ-3).
   var delegationsBefore: [AccountID: [PublicKey: Delegation]] = [:]
   package var liquidations: [AccountID: Liquidation] = [:]
+  var closeOuts: [AccountID: CloseOut] = [:]
+  package var reliefs: [AccountID: Relief] = [:]
   /// What the insurance fund paid for positions in this block (LIQ-6).
   var drawn: Int128 = 0
   /// Times that it may still go through all positions, to tear up or to cut gains.

@@ -9,11 +9,17 @@ extension ClearingHouse {
   func checkWaterfall(_ events: [Event]) -> [Violation] {
     var found: [Violation] = []
     var (debtor, missing, last): (AccountID?, Int128, UInt8) = (nil, 0, 0)
+    // DEFAULT-2: the most that the slices of a turn can lose. Events do not give their marks.
+    var slippage: Int128 = 0
     var cuts: [ClaimRecord] = []
     for event in events {
       switch event.kind {
-      case .liquidation(let decision): (debtor, missing, last) = (decision.account, -Int128(decision.equity), 0)
-      case .trade(let trade) where trade.taker == debtor: missing += Int128(trade.takerFee)
+      case .liquidation(let decision):
+        (debtor, missing, last) = (decision.account, -Int128(decision.equity), 0)
+        slippage = Int128(max(0, decision.equity)) + Int128(CloseOutRecord.largestBudget(for: decision.maintenance))
+      case .trade(let trade) where trade.taker == debtor:
+        missing += rules.boundsDefaultCosts ? slippage : Int128(trade.takerFee)
+        slippage = 0
       case .waterfall(let account, let layer, let payer, let amount) where account == debtor:
         missing -= Int128(amount)
         if missing < 0 {
@@ -37,6 +43,21 @@ extension ClearingHouse {
     return found
   }
 
+  /// INV-27: a close-out belongs to a liquidation, and neither spends nor offers more than its largest budget (DEFAULT-1).
+  func checkCloseOuts(_ events: [Event]) -> [Violation] {
+    guard rules.boundsDefaultCosts else { return [] }
+    var faulty: [AccountID] = []
+    tables.closeOuts.forEach { key, _, record in
+      if !isInLiquidation(key) || record.spent > CloseOutRecord.largestBudget(for: record.peakMargin) {
+        faulty.append(key.id)
+      }
+    }
+    for case .liquidation(let turn) in events.lazy.map(\.kind) where turn.equity < 0 {
+      if turn.reward > CloseOutRecord.largestBudget(for: turn.maintenance) { faulty.append(turn.account) }
+    }
+    return faulty.map { Violation(invariant: 27, detail: "the close-out of \($0) has no budget for its costs") }
+  }
+
   /// What the house did at the beginning of the block, by event: whose positions it may only make smaller, and by which
   /// invariant. Those of a debtor (INV-11), and when they are torn up those of the other sides (INV-13).
   func shrinkingMoves(_ events: [Event]) -> [UInt64: [AccountID: Int]] {
@@ -54,8 +75,8 @@ extension ClearingHouse {
     return moves
   }
 
-  /// INV-13: tearing up closes all that an account without equity holds of an instrument, and those who have no gain only where
-  /// nobody with one is left.
+  /// INV-13: tearing up closes all that an account without equity holds of an instrument. Before version 3 it closes those who
+  /// have no gain only where nobody with one is left.
   func checkTearUps(_ events: [Event]) -> [Violation] {
     let torn = shrinkingMoves(events).filter { $0.value.values.contains(13) }
     guard !torn.isEmpty else { return [] }
@@ -83,7 +104,9 @@ extension ClearingHouse {
       }
       let left = (tables.positions[position.key]?.quantity ?? 0) - traded[position.key, default: 0]
       if left != 0, insolvent.contains(position.key.account) { note("\(left) lots are left") }
-      if isOutOfTurn(position, sides, Set(traded.keys)) { note("closed without a gain, and others have one") }
+      if !rules.boundsDefaultCosts, isOutOfTurn(position, sides, Set(traded.keys)) {
+        note("closed without a gain, and others have one")
+      }
     }
     return found
   }

@@ -8,7 +8,7 @@ extension ClearingHouse {
   /// may only reduce, as far as the caller knows them. Mutating because it may bring the risk arrays up to date.
   public mutating func checkEvents(_ events: [Event], reducing: Set<OrderID> = []) -> [Violation] {
     var found = checkMoves(events, reducing: reducing) + checkFills(events) + checkWithdrawn(events)
-    found += checkWaterfall(events) + checkTearUps(events)
+    found += checkWaterfall(events) + checkTearUps(events) + checkCloseOuts(events)
     func note(_ invariant: Int, _ event: Event, _ fault: String?) {
       if let fault { found.append(Violation(invariant: invariant, detail: "event \(event.sequence): \(fault)")) }
     }

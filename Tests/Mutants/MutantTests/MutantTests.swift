@@ -78,6 +78,7 @@ enum Arena: Sendable {
   case margin(MarginSearch.Subject)
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
+  case defaults(DefaultScenario)
   case interchain(InterchainScenario)
   /// A fixed forgery; the seed is not used.
   case rangeProof(RangeForgery)
@@ -90,7 +91,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
+    case .defaults, .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .margin, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
@@ -121,6 +122,7 @@ enum Arena: Sendable {
     case .election(let scenario): return violation(.elections(seed: scenario.seed(run: seed), validators: 4), .none)
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
+    case .defaults(let scenario): return scenario.violation()
     case .rangeProof(let forgery): return forgery.violation()
     case .interchain(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .statement(let scenario): return scenario.violation()
@@ -159,6 +161,14 @@ extension Mutant {
     case .decrementIgnoresShare: .scripted(.proRataSelfTrade)
     case .addOnInMaintenance, .addOnBlocksHedges, .addOnWithdrawable: .scripted(.addOnAdmission)
     case .addOnUnpaced, .addOnRisesUnderStress: .scripted(.addOnPace)
+    case .budgetIgnoresDebt: .defaults(.ownerBids)
+    case .wholeBudgetOfferedAtOnce: .defaults(.cheapestBuyer)
+    case .feeDrainsEquity: .defaults(.barelySolvent)
+    case .tearUpInterruptsSale: .defaults(.thinBook)
+    case .tearUpIgnoresHedges: .defaults(.unhedgedHolder)
+    case .lossSharedByEntryPrice: .defaults(.resetBeforeTearUp)
+    case .noTimeToHedge: .defaults(.hedgeAgain)
+    case .excusedAccountCharged: .defaults(.absentHolder)
     case .repairedSurfaceUnchecked, .surfaceFrozenInCrash: .surfaces
     case .backdatedRoundSplitsGap: .outage(.splitOutage(validators: 4))
     case .voteUnverified, .certificateUnverified, .headerUnverified, .executedRootUnchecked, .timestampUnchecked:

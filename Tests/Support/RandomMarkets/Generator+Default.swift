@@ -62,6 +62,26 @@ extension Generator {
     }
   }
 
+  /// DEFAULT-2, DEFAULT-7: accomplices rest orders just beyond the marks of what debtors hold, and accounts with relief try to
+  /// open positions.
+  mutating func exploitDefaults(on model: Model) -> [Wish] {
+    guard model.protocolRules.boundsDefaultCosts else { return [] }
+    return cast.traders.flatMap { trader -> [Wish] in
+      let account = AccountID(trader)
+      let (held, hasRelief) = (model.state.positions[account] ?? [:], model.state.reliefs[account] != nil)
+      guard hasRelief || model.state.liquidations[account] != nil, !held.isEmpty, chance(300) else { return [] }
+      let id = hasRelief && chance(500) ? instrument(model) : pick(held.keys.sorted())
+      guard let terms = model.state.instruments[id], let mark = model.state.values[id]?.mark else { return [] }
+      let lots = held[id]?.quantity ?? terms.lot * between(-20, 20)
+      let price = mark * (1_000 - lots.signum() * between(0, pick([1, 30]))) / terms.tick * terms.tick
+      func order(_ signer: PublicKey, buys: Bool) -> Wish {
+        let order = PlaceOrder(instrument: id, side: buys ? .buy : .sell, quantity: abs(lots), price: price)
+        return Wish(signer: signer, actions: [.place(order)], mode: .bestEffort)
+      }
+      return [order(pick(cast.traders), buys: lots > 0)] + (hasRelief ? [order(trader, buys: lots < 0)] : [])
+    }
+  }
+
   /// A bid for an account in liquidation, mostly for what can be had.
   mutating func bid(_ model: Model) -> Action {
     let auctioned = model.state.liquidations.filter { $0.value.stage.rawValue >= LiquidationStage.auction.rawValue }

@@ -178,6 +178,7 @@ public struct Generator: Sendable {
     wishes += listings(model)
     for _ in 0..<random.below(isReckless ? 8 : 24) { wishes.append(wish(on: model)) }
     if isReckless || regime == .halts { wishes += gamble(on: model) }
+    wishes += exploitDefaults(on: model)
     wishes += motions(on: model)
     wishes += crossingBeyondBand(on: model)
     wishes += splitWithdrawal(on: model)

@@ -6,11 +6,13 @@ import Primitives
 
 extension ClearingHouse {
   /// LIQ-6: what taking all positions pays now. With equity left a share of the maintenance margin that grows with the
-  /// turns, never more than the equity; without, the insurance fund's offer, from nothing to the margin.
-  func reward(_ record: LiquidationRecord, _ state: Requirement) -> Amount {
+  /// turns, never more than the equity; without, the insurance fund's offer (DEFAULT-2).
+  func reward(_ debtor: Int32, _ record: LiquidationRecord, _ state: Requirement) -> Amount {
     let rules = genesis.liquidation
     let margin = Int128(max(0, state.maintenance))
+    if isExcused(debtor, state) { return 0 }
     if state.equity < 0 {
+      if self.rules.boundsDefaultCosts { return closeOutTerms(debtor, state).offer }
       let turn = min(Int128(record.insolventTurns), Int128(rules.lastTurns))
       return Int64(clamping: margin * turn / Int128(rules.lastTurns))
     }
@@ -40,7 +42,7 @@ extension ClearingHouse {
     guard isCertain(debtor), isFresh(account) else { throw Rejection(.stalePrice) }
     let state = standing(debtor)
     guard !isCured(state) else { throw Rejection(.notInLiquidation) }
-    let whole = reward(record, state)
+    let whole = reward(debtor, record, state)
     guard whole >= bid.leastReward else { throw Rejection(.badPrice) }
     let share = min(bid.share, curingShare(state, reward: whole))
     try checkBidder(account, state, share)
@@ -55,7 +57,7 @@ extension ClearingHouse {
       var paid = Int64(clamping: Int128(whole) * taken / Int128(state.maintenance))
       if state.equity < 0 { paid = min(paid, drawable) }
       guard paid >= bid.leastReward else { throw Rejection(.badPrice) }
-      pay(paid, to: account, from: state.equity < 0 ? nil : debtor)
+      pay(paid, to: account, for: debtor, isInsolvent: state.equity < 0)
       guard requirement(account).excess >= 0 else { throw Rejection(.insufficientMargin) }
     } catch {
       takeBack(to: point, of: account)
@@ -98,10 +100,12 @@ extension ClearingHouse {
   }
 
   /// The account itself pays, or the insurance fund within its limit for one block.
-  private mutating func pay(_ amount: Amount, to taker: Int32, from debtor: Int32?) {
-    let paid = debtor == nil ? min(amount, drawable) : amount
-    if debtor == nil { block.drawn &+= paid }
-    moveInLiquidation(paid, from: debtor ?? number(of: .insurance), to: taker)
+  private mutating func pay(_ amount: Amount, to taker: Int32, for debtor: Int32, isInsolvent: Bool) {
+    guard isInsolvent else { return moveInLiquidation(amount, from: debtor, to: taker) }
+    let (paid, key) = (min(amount, drawable), accountKey(debtor))
+    block.drawn &+= paid
+    tables.closeOuts.update(key) { $0.spend(reward: paid) }
+    moveInLiquidation(paid, from: number(of: .insurance), to: taker)
   }
 
   /// Fees, rewards and what goes back: money that no other event names.
@@ -187,7 +191,7 @@ extension ClearingHouse {
   /// What does not divide into whole lots goes to the first who can take it.
   mutating func callBackstop(_ debtor: Int32, _ work: inout LiquidationWork) {
     let state = standing(debtor)
-    guard !isCured(state), state.maintenance > 0 else { return }
+    guard !isCured(state), state.maintenance > 0, !isExcused(debtor, state) else { return }
     let backstop = work.backstop ?? self.backstop()
     work.backstop = backstop
     var providers = capacities(of: backstop.filter { $0.account != debtor })
@@ -198,7 +202,9 @@ extension ClearingHouse {
     var reward = Int64(clamping: most)
     // Without equity the insurance fund pays, to all the same: who owns both sides of a default would empty it otherwise.
     if state.equity < 0 {
-      reward = tables.liquidations[AccountKey(live.accounts[Int(debtor)].id)].map { self.reward($0, state) } ?? 0
+      reward =
+        tables.liquidations[AccountKey(live.accounts[Int(debtor)].id)].map { self.reward(debtor, $0, state) } ?? 0
+      if reward == 0, self.rules.boundsDefaultCosts { return }
     }
     var wanted = Int128(state.maintenance) * Int128(curingShare(state, reward: reward)) / Self.million
     if state.equity < 0 { wanted = min(wanted, Int128(drawable) * Int128(state.maintenance) / Int128(max(1, reward))) }
@@ -251,7 +257,7 @@ extension ClearingHouse {
       let taken = Int128(now.maintenance) - Int128(requirement(debtor).maintenance)
       let paid = Int64(clamping: reward * taken / margin)
       if taken > 0, taken <= limit ?? taken, now.equity >= 0 || paid <= drawable {
-        pay(paid, to: taker, from: now.equity < 0 ? nil : debtor)
+        pay(paid, to: taker, for: debtor, isInsolvent: now.equity < 0)
         if requirement(taker).excess >= 0 { return taken }
       }
     }

@@ -12,10 +12,12 @@ extension ClearingHouse {
     /// Maintenance margin that it frees, and what it costs against the mark.
     var freed: Int128
     var cost: Int128
+
+    var fill: Hypothesis { Hypothesis(instrument: Int(instrument), lots: lots, price: limit, fills: true) }
   }
 
   /// LIQ-4: a slice lowers the maintenance margin and leaves equity no smaller a part of it than before, so it never
-  /// makes a hedged account riskier nor a solvent one insolvent.
+  /// makes a hedged account riskier nor a solvent one insolvent. Only a close-out budget pays for more (DEFAULT-2).
   mutating func tradeSlices(_ account: Int32) {
     var slices: [Slice] = []
     for instrument in worstInstruments(account) {
@@ -27,7 +29,12 @@ extension ClearingHouse {
     }
     for slice in slices.prefix(Limits.maxSlices) {
       guard !isCured(standing(account)) else { return }
-      trade(slice, account)
+      // Earlier slices have changed what the account can pay.
+      if rules.boundsDefaultCosts {
+        if let renewed = self.slice(account, slice.instrument) { trade(renewed, account) }
+      } else if freed(by: slice.fill, account) > 0, mayClose(account, slice.fill) {
+        trade(slice, account)
+      }
     }
   }
 
@@ -60,23 +67,55 @@ extension ClearingHouse {
   private mutating func slice(_ account: Int32, _ number: Int32) -> Slice? {
     let held = heldLots(account, number)
     let side: Side = held > 0 ? .sell : .buy
-    let lots = side.sign * sliceLots(number, held)
     let best = side == .buy ? live.instruments[Int(number)].asks.best : live.instruments[Int(number)].bids.best
     guard let best else { return nil }
-    for band in [self.band(number), 0] {
-      let limit = self.limit(number, side, band)
-      guard side == .buy ? best <= limit : best >= limit else { continue }
-      let hypothesis = Hypothesis(instrument: Int(number), lots: lots, price: limit, fills: true)
-      let before = requirement(account).maintenance
-      let after = requirement(account, with: hypothesis).maintenance
-      guard after < before, mayClose(account, hypothesis) else { continue }
-      let mark = (live.instruments[Int(number)].mark ?? 0) * Limits.pricePerLot
-      let away = max(0, side == .buy ? best - mark : mark - best)
+    let mark = (live.instruments[Int(number)].mark ?? 0) * Limits.pricePerLot
+    let away = max(0, side == .buy ? best - mark : mark - best)
+    for (lots, band, isFunded) in attempts(account, number, held) {
       let cost = Int128(away / Limits.pricePerLot) * Int128(lots.magnitude)
-      return Slice(
-        instrument: number, lots: lots, limit: limit, freed: Int128(before) - Int128(after), cost: max(1, cost))
+      var slice = Slice(instrument: number, lots: lots, limit: limit(number, side, band), freed: 0, cost: max(1, cost))
+      guard side == .buy ? best <= slice.limit : best >= slice.limit else { continue }
+      slice.freed = freed(by: slice.fill, account)
+      if slice.freed > 0, isFunded || mayClose(account, slice.fill) { return slice }
     }
     return nil
+  }
+
+  private mutating func freed(by fill: Hypothesis, _ account: Int32) -> Int128 {
+    Int128(requirement(account).maintenance) - Int128(requirement(account, with: fill).maintenance)
+  }
+
+  /// The orders to try in turn: signed lots, the distance from the mark, and whether the close-out budget pays.
+  private mutating func attempts(
+    _ account: Int32, _ number: Int32, _ held: Quantity
+  ) -> [(lots: Quantity, band: Price, isFunded: Bool)] {
+    let (lots, band) = (-held.signum() * sliceLots(number, held), band(number))
+    guard rules.boundsDefaultCosts else { return [(lots, band, false), (lots, 0, false)] }
+    let state = standing(account)
+    guard state.maintenance > 0 else { return [] }
+    let mark = live.instruments[Int(number)].mark ?? 0
+    var fee = Int128(live.margin.rates[live.instruments[Int(number)].underlying].takerFee)
+    /// The widest band at which the lots cost no more than their share of the terms.
+    func affordable(_ lots: Quantity, _ terms: CloseOutTerms) -> Price {
+      let fill = Hypothesis(instrument: Int(number), lots: lots, price: mark * Limits.pricePerLot, fills: true)
+      let (freed, whole) = (max(0, freed(by: fill, account)), Int128(state.maintenance) * Int128(lots.magnitude))
+      let perLot = min(Int128(terms.offer) * freed / whole, Int128(terms.limit) * freed / whole - fee)
+      return min(band, Price(clamping: perLot * Int128(Limits.pricePerLot)))
+    }
+    var terms = closeOutTerms(account, state)
+    if state.equity < terms.limit {
+      // DEFAULT-2. Rule 24 does not judge these orders, so they can count on the cap of an option's fee (rule 16).
+      if live.instruments[Int(number)].kind.isOption {
+        fee = min(fee, MarginRates.share(Int128(mark + band / Limits.pricePerLot), genesis.fees.premiumCap))
+      }
+      terms.offer = max(terms.offer, state.equity)
+      return [(-held, affordable(-held, terms), true), (lots, affordable(lots, terms), true)]
+    }
+    // DEFAULT-3, DEFAULT-8.
+    let isExcused = isExcused(account, state)
+    let means = isExcused ? min(state.equity, CloseOutRecord.leastBudget(for: state.maintenance)) : state.equity
+    let narrow = affordable(lots, CloseOutTerms(offer: means, limit: means))
+    return (isExcused ? [narrow, 0] : [band, narrow, 0]).map { (lots, $0, false) }
   }
 
   /// A fifth of the position, or 100,000 USD of the index, or what is there. In whole lots of the instrument.
@@ -121,10 +160,7 @@ extension ClearingHouse {
   }
 
   private mutating func trade(_ slice: Slice, _ account: Int32) {
-    let hypothesis = Hypothesis(instrument: Int(slice.instrument), lots: slice.lots, price: slice.limit, fills: true)
-    guard requirement(account, with: hypothesis).maintenance < requirement(account).maintenance,
-      mayClose(account, hypothesis)
-    else { return }
+    let (before, key) = (standing(account), accountKey(account))
     let order = PlaceOrder(
       instrument: live.instruments[Int(slice.instrument)].id, side: slice.lots > 0 ? .buy : .sell,
       quantity: abs(slice.lots), price: slice.limit, timeInForce: .ioc)
@@ -136,11 +172,16 @@ extension ClearingHouse {
     let premium = transaction.outcome.fills[first...].reduce(Int128(0)) {
       $0 + Int128($1.price / Limits.pricePerLot) * Int128($1.quantity)
     }
-    chargeFee(account, slice.instrument, lots: order.quantity - taker.remaining, premium: premium)
+    let slippage = requirement(account).debt - before.debt
+    tables.closeOuts.update(key) { $0.spend(slippage: slippage) }
+    guard !isExcused(account, before) else { return }
+    chargeFee(account, slice.instrument, lots: order.quantity - taker.remaining, premium: premium, before: before)
   }
 
   /// LIQ-5: for the insurance fund; never more than the equity that there is.
-  private mutating func chargeFee(_ account: Int32, _ number: Int32, lots: Quantity, premium: Int128) {
+  private mutating func chargeFee(
+    _ account: Int32, _ number: Int32, lots: Quantity, premium: Int128, before: Requirement
+  ) {
     let rules = genesis.liquidation
     let index = Int128(openIndex(number))
     var fee = index * Int128(lots) * Int128(rules.fee) / (Self.million * Int128(Limits.lotsPerContract))
@@ -148,6 +189,11 @@ extension ClearingHouse {
     let state: Requirement = standing(account)
     // POOL-5: the fee must not use up the share that margins the rest, and so bring about a tear-up.
     fee = min(fee, Int128(state.equity) - Int128(state.isOnSale ? state.maintenance : 0))
+    if self.rules.boundsDefaultCosts, !Mutant.has(.feeDrainsEquity) {
+      // DEFAULT-3: the remaining positions keep their share of the equity, which pays for selling them.
+      let covered = Int128(max(0, min(before.equity, before.maintenance)))
+      fee = min(fee, Int128(state.equity) - covered * Int128(state.maintenance) / Int128(max(1, before.maintenance)))
+    }
     guard fee > 0, hasRoom(number: .insurance) else { return }
     moveInLiquidation(Int64(clamping: fee), from: account, to: self.number(of: .insurance))
     live.accounts[Int(account)].coveredEpoch = 0

@@ -24,20 +24,22 @@ extension ClearingHouse {
     let key = AccountKey(live.accounts[Int(number)].id)
     let now = round(at: totals.timestamp)
     let record = tables.liquidations[key]
+    reviewRelief(number, state)
     guard state.equity < state.maintenance else {
       if record?.stage == .warned { tables.liquidations.remove(key) }
       // LIQ-9: what others paid for it goes back before anything else can take it from the account.
       if let record, record.covered > 0, isCured(state), isPricedAfresh(number) { end(number, key, state) }
       return
     }
-    let certain = isBelow(state, genesis.liquidation.certainBelow)
+    let waits = hasTimeToHedge(number, state)
+    let certain = !waits && isBelow(state, genesis.liquidation.certainBelow)
     guard let record else {
       var record = LiquidationRecord(found: now)
       if certain { record.stage = .book }
       tables.liquidations.put(record, for: key)
       return
     }
-    guard record.stage == .warned, certain || now > record.found else { return }
+    guard record.stage == .warned, !waits, certain || now > record.found else { return }
     tables.liquidations.update(key) { $0.stage = .book }
   }
 
@@ -154,17 +156,21 @@ extension ClearingHouse {
     let state = requirement(account)
     // LIQ-1: who was below the margin in rounds that were in doubt, and is not, is none to act on.
     let isFirst = record.turns == 0 && record.insolventTurns == 0
-    let isOver = isCured(state) || isFirst && state.equity >= state.maintenance
+    let isOver = isCured(state) || isFirst && (state.equity >= state.maintenance || hasTimeToHedge(account, state))
     guard isOver || strip(account, &work) else { return }
     work.turns -= min(Limits.maxSliceCandidates, 1 + live.accounts[Int(account)].holdings.count)
     guard !isOver else { return end(account, key, state) }
-    let stage = stage(record, state, flat: holdsNothing(account))
+    var stage = stage(record, state, flat: holdsNothing(account))
+    if stage == .tearUp, defersTearUp(account, after: record.stage) {
+      stage = state.equity < 0 ? .insolvent : .backstop
+    }
     tables.liquidations.update(key) {
       $0.stage = stage
       $0.acted = now
       if state.equity < 0 { $0.insolventTurns &+= 1 } else { $0.turns &+= 1 }
     }
     if record.turns == 0, record.insolventTurns == 0 { totals.liquidations &+= 1 }
+    beginCloseOutTurn(account)
     emit(.liquidation(evidence(account, stage, state)))
     act(account, stage, state, &work)
     let after = requirement(account)
@@ -219,7 +225,7 @@ extension ClearingHouse {
       moveInLiquidation(Int64(clamping: back), from: account, to: number(of: .insurance))
     }
     live.accounts[Int(account)].coveredEpoch = 0
-    tables.liquidations.remove(key)
+    forgetLiquidation(key)
     emit(.liquidationEnded(account: key.id))
   }
 
@@ -238,7 +244,7 @@ extension ClearingHouse {
         PriceReference(underlying: key.underlying, expiry: key.expiry, round: $0.round, time: $0.time, price: $0.price)
       }
     }
-    let reward = progress(of: account).map { self.reward($0, state) } ?? 0
+    let reward = progress(of: account).map { self.reward(account, $0, state) } ?? 0
     return LiquidationEvent(
       account: live.accounts[Int(account)].id, stage: stage, equity: state.equity, maintenance: state.maintenance,
       reward: reward, height: block.parent, prices: prices)

@@ -66,7 +66,7 @@ extension ClearingHouse {
       if stage == .backstop { callBackstop(pool, &work) }
     }
     // The pool is safe for the house again, but its sale goes on.
-    if isCured(requirement(pool)) { tables.liquidations.remove(key) }
+    if isCured(requirement(pool)) { forgetLiquidation(key) }
   }
 
   /// POOL-6: the stages of LIQ-3, but a tear-up only if the share is gone, or if the house's own margin needs it.

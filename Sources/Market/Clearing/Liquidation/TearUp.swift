@@ -1,5 +1,5 @@
 // STAGE-8 and STAGE-9: positions that nobody wants are closed against their other sides, and the last of a debt is
-// taken from unrealised gains.
+// taken from other holders. From version 3, Deleveraging.swift chooses who is closed and who pays.
 
 import Ledger
 import Primitives
@@ -20,13 +20,14 @@ extension ClearingHouse {
     for number in closable(debtor) {
       let held = heldLots(debtor, number)
       let torn = wholeLots((Int128(held.magnitude) * Int128(share) + 999_999) / Self.million, number, held)
-      weight += Int128(torn) * indexPerLot(number)
+      weight += Int128(torn) * (rules.boundsDefaultCosts ? stake(number) : indexPerLot(number))
       guard instruments.count < Limits.maxTornInstruments, hasFreshPrice(number) else { continue }
       instruments.append(number)
       lots.append(torn)
     }
     var left = Int128(-min(0, state.equity))
     let debt = left
+    if rules.boundsDefaultCosts { return deleverage(debtor, instruments, lots: lots, debt: debt, stakes: weight) }
     let sides = otherSides(of: debtor, instruments)
     for (place, number) in instruments.enumerated() {
       let worse = weight > 0 ? (debt * indexPerLot(number) + weight - 1) / weight : 0
@@ -36,11 +37,11 @@ extension ClearingHouse {
     }
   }
 
-  private func indexPerLot(_ number: Int32) -> Int128 {
+  func indexPerLot(_ number: Int32) -> Int128 {
     Int128(live.index[live.instruments[Int(number)].underlying] / Limits.pricePerLot)
   }
 
-  private struct OtherSide {
+  struct OtherSide {
     var account: Int32
     var lots: Quantity
     /// What it has gained on one lot, at the mark.
@@ -48,7 +49,7 @@ extension ClearingHouse {
   }
 
   /// Everybody who holds the opposite of the debtor's positions, in order of accounts: one pass over all holdings.
-  private func otherSides(of debtor: Int32, _ instruments: [Int32]) -> [[OtherSide]] {
+  func otherSides(of debtor: Int32, _ instruments: [Int32]) -> [[OtherSide]] {
     var sides: [[OtherSide]] = instruments.map { _ in [] }
     var places = Array(repeating: Int32(-1), count: live.instruments.count)
     for (place, number) in instruments.enumerated() { places[Int(number)] = Int32(truncatingIfNeeded: place) }
@@ -88,26 +89,31 @@ extension ClearingHouse {
   ) {
     guard left > 0, worse > 0 else { return }
     let equity = Int128(max(0, requirement(side.account).equity))
-    let due = min(left, min(worse, side.gain) * Int128(lots), equity)
-    guard due > 0, hasRoom(side.account) else { return }
+    collect(min(left, min(worse, side.gain) * Int128(lots), equity), from: side.account, for: debtor, &left)
+  }
+
+  /// A payment of layer 7.
+  mutating func collect(_ due: Int128, from payer: Int32, for debtor: Int32, _ left: inout Int128) {
+    guard due > 0, hasRoom(payer) else { return }
     let amount = Int64(clamping: due)
-    move(amount, from: side.account, to: debtor)
+    move(amount, from: payer, to: debtor)
     left -= Int128(amount)
     emit(
       .waterfall(
-        debtor: live.accounts[Int(debtor)].id, layer: 7, payer: live.accounts[Int(side.account)].id, amount: amount))
+        debtor: live.accounts[Int(debtor)].id, layer: 7, payer: live.accounts[Int(payer)].id, amount: amount))
   }
 
   // MARK: Gains
 
-  /// LIQ-11, layer 8: unrealised gains are cut in proportion; a claim on the insurance fund's income stands for each
-  /// cut.
+  /// LIQ-11, layer 8: a pro-rata haircut. A claim on the insurance fund's income stands for each cut.
   /// Who holds nothing is not touched (INV-14).
   mutating func cutGains(for debtor: Int32) {
-    let gains = self.gains(but: debtor)
-    let parts = Self.split(-min(0, cash(debtor)), over: gains.map(\.gain))
-    for (entry, part) in zip(gains, parts) where part > 0 {
+    let limits = rules.boundsDefaultCosts ? haircutLimits(but: debtor) : gains(but: debtor)
+    let parts = Self.split(-min(0, cash(debtor)), over: limits.map(\.limit))
+    for (entry, part) in zip(limits, parts) where part > 0 {
+      let before = rules.boundsDefaultCosts ? requirement(entry.account) : nil
       move(part, from: entry.account, to: debtor)
+      if let before { grantRelief(to: entry.account, since: before) }
       live.accounts[Int(entry.account)].coveredEpoch = 0
       let id = live.accounts[Int(entry.account)].id
       tables.claims.put(ClaimRecord(account: id, amount: part), for: ClaimKey(totals.nextClaim))
@@ -118,7 +124,7 @@ extension ClearingHouse {
   }
 
   /// Unrealised gains of each account, without what was cut before, and never more than its equity, in order of accounts.
-  private mutating func gains(but debtor: Int32) -> [(account: Int32, gain: Amount)] {
+  private mutating func gains(but debtor: Int32) -> [(account: Int32, limit: Amount)] {
     var sums: [Int128] = Array(repeating: 0, count: live.accounts.count)
     for holding in live.holdings where holding.quantity != 0 {
       let mark = live.instruments[Int(holding.instrument)].mark ?? 0
@@ -127,7 +133,7 @@ extension ClearingHouse {
     tables.claims.forEach { _, _, claim in
       if let number = accountNumber(claim.account) { sums[Int(number)] -= Int128(claim.amount) }
     }
-    var found: [(account: Int32, gain: Amount)] = []
+    var found: [(account: Int32, limit: Amount)] = []
     for (place, sum) in sums.enumerated() where sum > 0 && place != Int(debtor) {
       let number = Int32(truncatingIfNeeded: place)
       let gain = Int64(clamping: min(sum, Int128(max(0, requirement(number).equity))))

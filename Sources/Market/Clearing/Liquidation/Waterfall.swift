@@ -1,8 +1,8 @@
 // The waterfall: who pays a debt that positions left behind, in which order, to the last unit.
 //
 // Layers: 1 the defaulter's own money (its equity, spent before this begins), 2 its share of the default fund, 3 the
-// house's own capital, 4 the insurance fund, 5 the other members' shares, 6 one assessment of the members, 7 the gains of
-// those whose positions are torn up against the defaulter's, 8 a cut of everybody's unrealised gains.
+// house's own capital, 4 the insurance fund, 5 the other members' shares, 6 one assessment of the members, 7 those
+// whose positions are torn up against the defaulter's, 8 a haircut on all holders.
 
 import Ledger
 import Primitives

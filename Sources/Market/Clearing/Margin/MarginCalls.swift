@@ -37,9 +37,10 @@ extension ClearingHouse {
     let called = isCalled(Int(number))
     var requirement = requirement(number, called ? .exact : .bounded)
     let account = live.accounts[Int(number)]
-    // MARGIN-2: nothing happens to an account that covers even the upper bound, unless it is in liquidation.
+    // MARGIN-2: nothing happens to an account that covers even the upper bound, unless it is in liquidation or has relief.
     if !requirement.isExact,
       requirement.equity < requirement.maintenance || tables.liquidations.contains(AccountKey(account.id))
+        || relief(of: number) != nil
     {
       requirement = self.requirement(number)
     }

@@ -81,7 +81,7 @@ extension ClearingHouse {
   mutating func mayReduce(_ account: Int32, _ fill: Hypothesis) -> Bool {
     let before = requirement(account)
     let after = requirement(account, with: fill)
-    guard after.excessAtMarks >= before.excessAtMarks else { return false }
+    guard after.excessAtMarks >= before.excessAtMarks, !addsDebt(from: before, to: after) else { return false }
     if fill.lots.signum() * live.margin.lots[fill.instrument].edge(over: fill.price) >= 0
       || after.equity >= after.maintenance
     {

@@ -174,13 +174,13 @@ extension ClearingHouse {
     max(0, 0 - record.side.sign * heldLots(account, instrument))
   }
 
-  /// Whether a fill makes the position smaller and the account no worse.
+  /// Whether a fill makes the position smaller, or restores a hedge (DEFAULT-7), and leaves the account no worse.
   private mutating func improves(
     _ account: Int32, _ record: OrderRecord, _ instrument: Int32, _ lots: Quantity, _ price: Price
   ) -> Bool {
-    guard reducible(record, account, instrument) >= lots else { return false }
     let hypothesis = Hypothesis(
       instrument: Int(instrument), lots: record.side.sign * lots, price: price, fills: true, wasResting: true)
+    guard reducible(record, account, instrument) >= lots || restoresHedge(account, hypothesis) else { return false }
     return mayReduce(account, hypothesis)
   }
 

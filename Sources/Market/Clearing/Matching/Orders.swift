@@ -153,7 +153,9 @@ extension ClearingHouse {
         throw Rejection(.tooLarge)
       }
       let slot = live.accounts[Int(account)].slot
-      guard !tables.accounts.read(slot: slot, { $0.marginCall }) else { throw Rejection(.marginCall) }
+      guard !tables.accounts.read(slot: slot, { $0.marginCall }) || restoresHedge(order, account, number) else {
+        throw Rejection(.marginCall)
+      }
     }
     var hypothesis = Hypothesis(
       instrument: Int(number), lots: order.side.sign * order.quantity, price: order.price, fills: false)
@@ -171,11 +173,16 @@ extension ClearingHouse {
       return noteCovered(account)
     }
     if Mutant.has(.marginUnchecked) { return }
-    guard reducing else { throw Rejection(.insufficientMargin) }
+    guard reducing || restoresHedge(order, account, number) else { throw Rejection(.insufficientMargin) }
     // While such an order rests its worst case may be above the equity: every fill is looked at by itself.
     live.accounts[Int(account)].coveredEpoch = 0
     hypothesis.fills = true
     guard mayReduce(account, hypothesis) else { throw Rejection(.insufficientMargin) }
+  }
+
+  private mutating func restoresHedge(_ order: PlaceOrder, _ account: Int32, _ number: Int32) -> Bool {
+    let lots = order.side.sign * order.quantity
+    return restoresHedge(account, Hypothesis(instrument: Int(number), lots: lots, price: order.price, fills: true))
   }
 
   /// Whether the order, with those resting before it, can only make the position smaller.

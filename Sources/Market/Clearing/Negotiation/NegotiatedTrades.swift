@@ -100,7 +100,10 @@ extension ClearingHouse {
 
   private func checkParty(_ account: Int32, adding lots: Quantity, _ package: Package) throws(Rejection) {
     let party = live.accounts[Int(account)]
-    guard !tables.accounts.read(slot: party.slot, { $0.marginCall }) else { throw Rejection(.marginCall) }
+    // DEFAULT-7: the trade must still restore the initial margin.
+    guard !tables.accounts.read(slot: party.slot, { $0.marginCall }) || relief(of: account) != nil else {
+      throw Rejection(.marginCall)
+    }
     guard party.grossLots + lots * package.weight <= Limits.maxAccountLots, hasRoom(account), houseHasRoom() else {
       throw Rejection(.tooLarge)
     }

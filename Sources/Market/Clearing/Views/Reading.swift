@@ -165,7 +165,7 @@ extension ClearingHouse {
       let state = standing(number)
       return LiquidationView(
         account: id, stage: record.stage, found: record.found, equity: state.equity,
-        maintenance: state.maintenance, reward: reward(record, state))
+        maintenance: state.maintenance, reward: reward(number, record, state))
     }
   }
 

@@ -126,14 +126,16 @@ import Testing
   }
 
   /// A debt that gains did not cover took them again in each round, and so the winners' own money.
-  @Test func `LIQ-11: no gain is cut twice`() {
-    let market = tests.expired(tests.rules(), gaining: 50)
+  /// From version 3 the limit is the maintenance margin of both holders (DEFAULT-6).
+  @Test(arguments: [2, newestProtocolVersion]) func `LIQ-11: no gain is cut twice`(version: ProtocolVersion) {
+    let market = tests.expired(tests.rules(), gaining: 50, version: version)
     var cut: Amount = 0
     for _ in 0..<5 {
       market.price(160_000)
       cut += tests.layers(market)[8] ?? 0
     }
-    #expect(cut == usd(3_000) && market.house.funds().claims == cut)
+    let margins = [Market.bob, Market.carol].reduce(0) { $0 + (margin(market, $1)?.maintenance ?? 0) }
+    #expect(cut == (version == 2 ? usd(3_000) : margins) && market.house.funds().claims == cut)
     #expect(tests.record(market)?.stage == .debt)
   }
 

@@ -166,8 +166,8 @@ import Testing
 
   // MARK: Liquidation and default
 
-  func defaulting() -> Market {
-    let market = Market(funds: 30_000, liquidation: LiquidationParameters())
+  func defaulting(version: ProtocolVersion = newestProtocolVersion) -> Market {
+    let market = Market(Market.genesis(funds: 30_000, liquidation: LiquidationParameters()), version: version)
     market.act(Market.carol, .fund(amount: usd(1_000)))
     market.order(Market.alice, .sell, call, 1_000, at: 2_000)
     market.order(Market.bob, .buy, call, 1_000, at: 2_000)
@@ -296,8 +296,10 @@ import Testing
   }
 
   /// The first block in which an account is at this stage of its liquidation.
-  func liquidation(_ stage: LiquidationStage) throws -> (market: Market, events: [Event], decision: LiquidationEvent) {
-    let market = defaulting()
+  func liquidation(_ stage: LiquidationStage, version: ProtocolVersion = newestProtocolVersion) throws -> (
+    market: Market, events: [Event], decision: LiquidationEvent
+  ) {
+    let market = defaulting(version: version)
     for _ in 0..<80 {
       market.price(160_000)
       for event in market.result.events {
@@ -325,6 +327,16 @@ import Testing
     #expect(broken(market, [Event(sequence: 1, kind: .liquidation(decision))]) == [11])
   }
 
+  @Test func `INV-27 an offer beyond the budget, and a budget without a liquidation`() throws {
+    let (market, _, found) = try liquidation(.insolvent)
+    var decision = found
+    decision.reward = decision.maintenance / 9
+    #expect(broken(market, [Event(sequence: 1, kind: .liquidation(decision))]) == [27])
+    _ = broken(market) { (table: inout Table<AccountKey, LiquidationRecord>) in table.remove(AccountKey(found.account))
+    }
+    #expect(broken(market, []) == [27])
+  }
+
   @Test func `INV-13 somebody who is closed beyond flat by tearing up`() throws {
     let (market, events, _) = try liquidation(.tearUp)
     #expect(broken(market, events) == [])
@@ -344,7 +356,7 @@ import Testing
   }
 
   @Test func `INV-13 somebody without a gain who is closed before those with one`() throws {
-    let (market, events, _) = try liquidation(.tearUp)
+    let (market, events, _) = try liquidation(.tearUp, version: 2)
     let found = broken(market) { (table: inout Table<PositionKey, PositionRecord>) in
       let call = Market.option(100_000)
       // What is left of Bob's cost him more than it is worth; Carol's cost nothing.

@@ -16,8 +16,11 @@ import Wire
     return rules
   }
 
-  func short(_ rules: LiquidationParameters, lots: Quantity = 1_000, funds: Int64 = 30_000) -> Market {
-    let market = Market(funds: funds, liquidation: rules)
+  func short(
+    _ rules: LiquidationParameters, lots: Quantity = 1_000, funds: Int64 = 30_000,
+    version: ProtocolVersion = newestProtocolVersion
+  ) -> Market {
+    let market = Market(Market.genesis(funds: funds, liquidation: rules), version: version)
     market.order(Market.alice, .sell, call, lots, at: 2_000)
     market.order(Market.bob, .buy, call, lots, at: 2_000)
     #expect(market.position(Market.alice, call) == -lots)
@@ -236,7 +239,7 @@ import Wire
   }
 
   @Test func `LIQ-6, LIQ-7: a bid is paid what it asks for, or refused, also when the fund is at its block limit`() {
-    let market = short(rules(insurance: 10_000))
+    let market = short(rules(insurance: 10_000), version: 2)
     for bidder in [Market.bob, Market.carol] { enrich(market, bidder, 5_000_000) }
     for _ in 0..<16 { market.price(160_000) }
     #expect(record(market)?.stage == .insolvent)
@@ -379,9 +382,11 @@ import Wire
 
   /// An expiry that settles 60,000 away while nobody could act, because prices were stale: the debt is of a flat account.
   /// Bob has a gain of 60,000 on each contract of another one.
-  func expired(_ rules: LiquidationParameters, gaining lots: Quantity = 1_000) -> Market {
+  func expired(
+    _ rules: LiquidationParameters, gaining lots: Quantity = 1_000, version: ProtocolVersion = newestProtocolVersion
+  ) -> Market {
     let later = Market.future(expiry: Market.friday + 7 * Duration64.day)
-    let market = Market(funds: 30_000, liquidation: rules)
+    let market = Market(Market.genesis(funds: 30_000, liquidation: rules), version: version)
     market.checks = false
     for trader in [Market.bob, Market.carol] { enrich(market, trader, 1_000_000) }
     enrich(market, stranger, 50_000)
@@ -403,7 +408,7 @@ import Wire
   @Test func `LIQ-11: gains are cut last and to the unit, who holds nothing is untouched, claims are paid first`()
     throws
   {
-    let market = expired(rules(insurance: 5_000, capital: 1_000))
+    let market = expired(rules(insurance: 5_000, capital: 1_000), version: 2)
     #expect(market.house.instrument(call)?.state == .settled)
     let debt = -(market.account(Market.alice)?.cash ?? 0)
     #expect(debt > usd(20_000))

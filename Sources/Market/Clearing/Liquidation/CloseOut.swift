@@ -1,0 +1,65 @@
+// DEFAULT-1 to DEFAULT-4: connects the turns of a liquidation to its `CloseOutRecord`.
+
+import Ledger
+import Primitives
+
+/// What the house pays for all of an account's positions.
+struct CloseOutTerms {
+  /// In this turn, as slippage or as a reward.
+  var offer: Amount = 0
+  /// At most, with trading fees.
+  var limit: Amount = 0
+}
+
+extension Requirement {
+  var debt: Amount { Amount(clamping: max(0, -Int128(equity))) }
+}
+
+extension ClearingHouse {
+  func accountKey(_ account: Int32) -> AccountKey { AccountKey(live.accounts[Int(account)].id) }
+
+  /// Turns without equity, or after the auction if those are more.
+  private func closeOutTurns(_ key: AccountKey) -> Int64 {
+    guard let record = tables.liquidations[key] else { return 0 }
+    let rules = genesis.liquidation
+    return max(Int64(record.insolventTurns), Int64(record.turns) - rules.bookTurns - rules.auctionTurns)
+  }
+
+  /// Called after the account's orders are cancelled, because they would inflate its margin.
+  mutating func beginCloseOutTurn(_ account: Int32) {
+    let key = accountKey(account)
+    guard rules.boundsDefaultCosts, closeOutTurns(key) > 0 else { return }
+    var record = tables.closeOuts[key] ?? CloseOutRecord()
+    record.beginTurn(margin: requirement(account).maintenance)
+    tables.closeOuts.put(record, for: key)
+  }
+
+  /// DEFAULT-2: the book, the backstop and bidders get the same rising offer, so the cheapest of them accepts it first.
+  func closeOutTerms(_ account: Int32, _ state: Requirement) -> CloseOutTerms {
+    let key = accountKey(account)
+    guard !state.isOnSale, let record = tables.closeOuts[key] else { return CloseOutTerms() }
+    let funds = cash(.houseCapital).saturatingAdding(cash(.insurance)).saturatingAdding(cash(.defaultFund))
+    let limit = record.limit(debt: state.debt, margin: state.maintenance, funds: max(0, funds))
+    let turns = genesis.liquidation.lastTurns
+    let turn = Mutant.has(.wholeBudgetOfferedAtOnce) ? turns : min(closeOutTurns(key), turns)
+    return CloseOutTerms(offer: Amount(clamping: Int128(limit) * Int128(turn) / Int128(turns)), limit: limit)
+  }
+
+  /// DEFAULT-4: a tear-up does not begin while the positions sell. A liquidation that an upgrade found at its last turn has no
+  /// record yet, and gets one turn with a budget.
+  mutating func defersTearUp(_ account: Int32, after stage: LiquidationStage) -> Bool {
+    guard rules.boundsDefaultCosts, stage != .tearUp, !Mutant.has(.tearUpInterruptsSale) else { return false }
+    let margin = requirement(account).maintenance
+    return tables.closeOuts[accountKey(account)]?.isProgressing(margin: margin) ?? true
+  }
+
+  /// DEFAULT-3: whether a fill that the budget does not pay for would create a debt or add to one.
+  func addsDebt(from before: Requirement, to after: Requirement) -> Bool {
+    after.debt > before.debt && rules.boundsDefaultCosts && genesis.liquidation.isOn
+  }
+
+  mutating func forgetLiquidation(_ key: AccountKey) {
+    tables.liquidations.remove(key)
+    if tables.closeOuts.contains(key) { tables.closeOuts.remove(key) }
+  }
+}

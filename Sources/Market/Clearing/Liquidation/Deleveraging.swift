@@ -1,0 +1,79 @@
+// DEFAULT-5 and DEFAULT-6: whom a tear-up closes, and who pays what the funds cannot. Nothing here reads an entry price,
+// because a holder can reset it.
+
+import Ledger
+import Primitives
+
+extension ClearingHouse {
+  /// A holder before the tear-up, and its share of the debt.
+  private typealias Counterparty = (before: Requirement, due: Int128)
+
+  /// DEFAULT-6: the most that layer 7 takes for one lot. An option counts for no more than its mark, or the debtor could
+  /// pass its debt to whoever sold it worthless ones.
+  func stake(_ number: Int32) -> Int128 {
+    let instrument = live.instruments[Int(number)]
+    let range = indexPerLot(number) * Int128(priceRange(instrument.id.underlying)) / Self.million
+    return instrument.kind.isOption ? min(range, Int128(instrument.mark ?? 0)) : range
+  }
+
+  /// Closes the lots at their marks, and then collects their part of the debt. `stakes` also counts lots that have to wait.
+  mutating func deleverage(_ debtor: Int32, _ instruments: [Int32], lots: [Quantity], debt: Int128, stakes: Int128) {
+    var parties: [Int32: Counterparty] = [:]
+    for (place, sides) in otherSides(of: debtor, instruments).enumerated() {
+      let number = instruments[place]
+      let perLot = stakes > 0 ? min(stake(number), (debt * stake(number) + stakes - 1) / stakes) : 0
+      for (side, part) in zip(sides, allocate(lots[place], of: number, among: sides)) where part > 0 {
+        var party: Counterparty = parties[side.account] ?? (requirement(side.account), 0)
+        guard exchange(number, lots: part, from: debtor, to: side.account) else { continue }
+        party.due += (Mutant.has(.lossSharedByEntryPrice) ? min(perLot, side.gain) : perLot) * Int128(part)
+        parties[side.account] = party
+      }
+    }
+    var left = debt
+    for (account, party) in parties.sorted(by: { $0.key < $1.key }) {
+      let after = requirement(account)
+      var due = min(left, party.due, Int128(after.equity))
+      // A hedged holder has lost on one leg what it gained on the other.
+      if after.maintenance > party.before.maintenance { due = min(due, Int128(ownMargin(account, party.before))) }
+      collect(due, from: account, for: debtor, &left)
+      grantRelief(to: account, since: party.before)
+    }
+  }
+
+  /// DEFAULT-5: unhedged lots first and then the others, both pro-rata. Nobody is closed beyond flat (INV-13).
+  private mutating func allocate(_ lots: Quantity, of number: Int32, among sides: [OtherSide]) -> [Quantity] {
+    let lot = lot(number)
+    let first = Self.split(lots / lot, over: sides.map { unhedgedLots($0.account, number) / lot })
+    let rest = Self.split(lots / lot - first.reduce(0, +), over: zip(sides, first).map { $0.lots / lot - $1 })
+    return zip(first, rest).map { ($0 + $1) * lot }
+  }
+
+  /// The largest of a position, its half, its quarter and its eighth that can be closed without raising the holder's risk.
+  private mutating func unhedgedLots(_ account: Int32, _ number: Int32) -> Quantity {
+    guard !Mutant.has(.tearUpIgnoresHedges) else { return 0 }
+    let (held, before) = (heldLots(account, number), requirement(account))
+    let mark = (live.instruments[Int(number)].mark ?? 0) * Limits.pricePerLot
+    for lots in [held, held / 2, held / 4, held / 8] where lots != 0 {
+      let after = requirement(account, with: Hypothesis(instrument: Int(number), lots: -lots, price: mark, fills: true))
+      // W2: a fully collateralised account has no maintenance margin to show its risk.
+      if after.maintenance <= before.maintenance, !isCollateralised(account) || after.excess >= before.excess {
+        return abs(lots)
+      }
+    }
+    return 0
+  }
+
+  /// DEFAULT-6: the most that layer 8 takes from each account, in order of accounts.
+  mutating func haircutLimits(but debtor: Int32) -> [(account: Int32, limit: Amount)] {
+    var claimed: [AccountID: Int128] = [:]
+    tables.claims.forEach { _, _, claim in claimed[claim.account, default: 0] += Int128(claim.amount) }
+    var found: [(account: Int32, limit: Amount)] = []
+    for account in 0..<Int32(live.accounts.count) where account != debtor && !holdsNothing(account) {
+      let state = requirement(account)
+      let uncut = Int128(ownMargin(account, state)) - claimed[accountKey(account).id, default: 0]
+      let limit = min(Amount(clamping: uncut), state.equity)
+      if limit > 0, hasRoom(account) { found.append((account, limit)) }
+    }
+    return found
+  }
+}

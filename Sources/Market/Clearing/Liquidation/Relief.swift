@@ -1,0 +1,83 @@
+// DEFAULT-7 and DEFAULT-8: relief for an account that another's default has left short of margin.
+//
+// It excuses only the amount that the default took away, so having a single lot torn up protects nobody.
+
+public import Ledger
+public import Primitives
+public import Wire
+
+public struct ReliefRecord: TableRecord {
+  /// Real time.
+  private static let period: Timestamp = 10 * Duration64.minute
+
+  /// By how much defaults have lowered the account's equity less its maintenance margin.
+  public private(set) var amount: Amount = 0
+  /// The end of its time to hedge again.
+  public private(set) var until: Timestamp = 0
+
+  init() {}
+
+  /// The time starts again only if the amount at least doubles, so small tear-ups cannot prolong it.
+  mutating func add(_ more: Amount, at now: Timestamp) {
+    if more >= amount { until = now.saturatingAdding(Self.period) }
+    amount = amount.saturatingAdding(more)
+  }
+
+  /// Whether the account is solvent, and would cover its maintenance margin but for the defaults.
+  func excuses(_ state: Requirement) -> Bool { state.equity >= max(0, state.maintenance - amount) }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(amount)
+    writer.write(until)
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    amount = max(0, try reader.read())
+    until = try reader.read()
+  }
+}
+
+extension ClearingHouse {
+  func relief(of account: Int32) -> ReliefRecord? {
+    tables.reliefs.count > 0 ? tables.reliefs[accountKey(account)] : nil
+  }
+
+  /// Called after a tear-up or a haircut has changed the account.
+  mutating func grantRelief(to account: Int32, since before: Requirement) {
+    let after = requirement(account)
+    let lost = Int128(before.equity) - Int128(before.maintenance) - Int128(after.equity) + Int128(after.maintenance)
+    guard lost > 0, after.excess < 0 else { return }
+    var record = relief(of: account) ?? ReliefRecord()
+    record.add(Amount(clamping: lost), at: totals.timestamp)
+    tables.reliefs.put(record, for: accountKey(account))
+  }
+
+  /// Relief ends once the account covers its initial margin, or its maintenance margin after the time is over.
+  mutating func reviewRelief(_ account: Int32, _ state: Requirement) {
+    guard let record = relief(of: account), state.equity >= state.maintenance else { return }
+    let key = accountKey(account)
+    if state.excess >= 0 || record.until <= totals.timestamp && !isInLiquidation(key) { tables.reliefs.remove(key) }
+  }
+
+  /// DEFAULT-7: its liquidation does not begin.
+  func hasTimeToHedge(_ account: Int32, _ state: Requirement) -> Bool {
+    guard let record = relief(of: account), !Mutant.has(.noTimeToHedge) else { return false }
+    return totals.timestamp < record.until && record.excuses(state)
+  }
+
+  /// DEFAULT-7: whether a fill counts as reducing in rules 24 and 25 although it opens a position.
+  mutating func restoresHedge(_ account: Int32, _ fill: Hypothesis) -> Bool {
+    guard relief(of: account) != nil, !live.instruments[fill.instrument].id.isCombo else { return false }
+    return requirement(account, with: fill).maintenance < requirement(account).maintenance
+  }
+
+  /// DEFAULT-8: its liquidation pays no fee or reward.
+  func isExcused(_ account: Int32, _ state: Requirement) -> Bool {
+    !state.isOnSale && relief(of: account)?.excuses(state) == true && !Mutant.has(.excusedAccountCharged)
+  }
+
+  /// The maintenance margin that the account's own trades have brought about.
+  func ownMargin(_ account: Int32, _ state: Requirement) -> Amount {
+    max(0, state.maintenance - (relief(of: account)?.amount ?? 0))
+  }
+}
