@@ -76,8 +76,9 @@ extension World {
       var unmoved: PlainMarket = before.market
       unmoved[book.pool] = market[book.pool]
       let left: Int128 = unmoved.margin(of: book.pool)?.equity ?? 0
+      // POOL-7: an insolvent pool has nothing left for its clients, and the house pays its slippage.
       require(
-        isDefault || left >= min(equity, reserved), "ZK-13",
+        isDefault || equity < 0 || left >= min(equity, reserved), "ZK-13",
         "the sale of pool \(book.number) took its equity from \(equity) to \(left), but \(reserved) is its clients'")
     }
   }

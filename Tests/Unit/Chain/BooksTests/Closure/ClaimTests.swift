@@ -98,7 +98,7 @@ import ZeroKnowledge
   }
 
   @Test func `ZK-14 A gain that the house cut is shared when the house repays it`() {
-    let book = TestBook.closing()
+    let book = TestBook.closing(version: 2)
     let (network, future) = (book.network, book.network.market.future)
     let (debtor, other) = (SimulatedNetwork.signer("debtor"), network.traders[4])
     network.fund(debtor.account, dollars(25_000))
