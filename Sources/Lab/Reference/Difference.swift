@@ -92,7 +92,7 @@ extension Model {
     engine.tables.closeOuts.forEach { key, _, record in
       closeOuts[key.id] = CloseOut(
         peakMargin: Int128(record.peakMargin), lastMargin: Int128(record.lastMargin),
-        slippage: Int128(record.slippage), rewards: Int128(record.rewards))
+        slippage: Int128(record.slippage), rewards: Int128(record.rewards), isQueued: record.isQueued)
     }
     var reliefs: [AccountID: Relief] = [:]
     engine.tables.reliefs.forEach { key, _, record in

@@ -8,6 +8,7 @@ struct CloseOut: Equatable {
   var lastMargin: Int128 = 0
   var slippage: Int128 = 0
   var rewards: Int128 = 0
+  var isQueued: Bool = false
 }
 
 package struct Relief: Equatable {
@@ -35,6 +36,16 @@ extension Model {
     let unspent = budget - costs.slippage - costs.rewards
     let limit = max(0, min(unspent, budget * now.maintenance / costs.peakMargin, funds - debt))
     return (min(limit, limit * Int128(closeOutTurns(entry)) / Int128(genesis.liquidation.lastTurns)), limit)
+  }
+
+  /// DEFAULT-4.
+  func isQueued(_ id: AccountID, _ entry: Liquidation) -> Bool {
+    let alike = state.sliced.filter {
+      state.position(id, $0.instrument).quantity.signum() == ($0.side == .buy ? -1 : 1)
+    }
+    let sold = alike.map { Int128($0.quantity) * stake($0.instrument) }.reduce(0, +)
+    let held = movable(id).map { Int128(abs(state.position(id, $0).quantity)) * stake($0) }.reduce(0, +)
+    return (1...9).contains(closeOutTurns(entry) / genesis.liquidation.lastTurns) && 100 * sold > held
   }
 
   // MARK: DEFAULT-5, DEFAULT-6
@@ -73,8 +84,9 @@ extension Model {
   private func unhedged(_ holder: AccountID, _ id: InstrumentID) -> Quantity {
     let now = portfolio(holder)
     return [1, 2, 4, 8].map { abs(state.position(holder, id).quantity) / $0 }.first { lots in
-      let (old, new) = (requirement(now), requirement(filled(now, closing(lots, of: id, holder), lots)))
-      return new.maintenance <= old.maintenance && (!now.isCollateralised || new.excess >= old.excess)
+      let after = filled(now, closing(lots, of: id, holder), lots)
+      return requirement(after, underlying(id)).maintenance <= requirement(now, underlying(id)).maintenance
+        && (!now.isCollateralised || requirement(after).maintenance == 0)
     } ?? 0
   }
 

@@ -53,7 +53,7 @@ extension Model {
   // MARK: LIQ-2
 
   mutating func liquidate() {
-    (state.drawn, state.passes, bids) = (0, 4, [:])
+    (state.drawn, state.passes, state.sliced, bids) = (0, 4, [], [:])
     guard rules.isOn else { return }
     payClaims()
     func number(_ id: AccountID) -> UInt32 { state.accounts[id]?.number ?? 0 }
@@ -115,7 +115,7 @@ extension Model {
     for trigger in triggers { drop(trigger, .liquidation) }
     // DEFAULT-4.
     let margin = requirement(portfolio(id)).maintenance
-    let isSelling = state.closeOuts[id].map { 100 * margin < 99 * $0.lastMargin } ?? true
+    let isSelling = state.closeOuts[id].map { $0.isQueued || 100 * margin < 99 * $0.lastMargin } ?? true
     let waits = boundsDefaults && entry.stage != .tearUp && isSelling
     entry.stage = stage(id, entry, now)
     if entry.stage == .tearUp, waits { entry.stage = now.equity < 0 ? .insolvent : .backstop }
@@ -125,6 +125,7 @@ extension Model {
     if boundsDefaults, closeOutTurns(entry) > 0 {
       var costs = state.closeOuts[id] ?? CloseOut()
       (costs.peakMargin, costs.lastMargin) = (max(costs.peakMargin, margin), margin)
+      costs.isQueued = isQueued(id, entry)
       state.closeOuts[id] = costs
     }
     state.emit(.liquidation(evidence(id, entry, now)))

@@ -123,6 +123,7 @@ extension Model {
     state.outcome.fills = []
     let old = requirement(portfolio(order.account))
     _ = match(&order)
+    state.sliced += state.outcome.fills
     let new = requirement(portfolio(order.account))
     state.closeOuts[order.account]?.slippage += max(0, min(0, old.equity) - new.equity)
     if isExcused(order.account, old) { return }

@@ -194,6 +194,8 @@ package struct State: Sendable {
   /// At the beginning of the block (RFQ-3).
   var delegationsBefore: [AccountID: [PublicKey: Delegation]] = [:]
   package var liquidations: [AccountID: Liquidation] = [:]
+  /// The fills of this block's slices.
+  var sliced: [FillOutcome] = []
   var closeOuts: [AccountID: CloseOut] = [:]
   package var reliefs: [AccountID: Relief] = [:]
   /// What the insurance fund paid for positions in this block (LIQ-6).

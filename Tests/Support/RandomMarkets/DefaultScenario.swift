@@ -10,8 +10,8 @@ public enum DefaultScenario: Sendable {
   case hedgeAgain, dustTearUp, lossDuringRelief, absentHolder
 
   /// The first expectation that fails.
-  public func violation(version: ProtocolVersion = newestProtocolVersion, hasModel: Bool = true) -> String? {
-    let market = DefaultMarket(version: self == .upgradeBeforeTearUp ? 2 : version, hasModel: hasModel) {
+  public func violation(version: ProtocolVersion = newestProtocolVersion) -> String? {
+    let market = DefaultMarket(version: self == .upgradeBeforeTearUp ? 2 : version) {
       ($0.auctionTurns, $0.lastTurns) = (4, 10)
       if [.resetBeforeTearUp, .resetBeforeHaircut, .worthlessOptions].contains(self) { $0.insurance = 0 }
     }
@@ -110,13 +110,17 @@ private struct Script {
     expectSale(costing: cost)
   }
 
+  /// A second debtor gets nothing of the maker's bids until the first is sold.
   func thinBook() {
-    gap()
-    for _ in 0..<20 {
+    gap {
+      market.trade(other, 1_000, future, with: DefaultMarket.bank)
+      market.withdraw(other, leaving: usd(19_500))
+    }
+    for _ in 0..<22 {
       market.order(maker, 500, future, above: usd(-10))
       market.run(1)
     }
-    expectSale(costing: usd(1_341)...usd(1_342))
+    market.expect(market.lots(maker, future) == 11_000 && market.cost < usd(1_476), "both debtors to be sold")
   }
 
   func lastTurn(upgrades: Bool) {

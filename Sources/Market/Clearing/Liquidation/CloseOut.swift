@@ -30,8 +30,22 @@ extension ClearingHouse {
     let key = accountKey(account)
     guard rules.boundsDefaultCosts, closeOutTurns(key) > 0 else { return }
     var record = tables.closeOuts[key] ?? CloseOutRecord()
-    record.beginTurn(margin: requirement(account).maintenance)
+    record.beginTurn(margin: requirement(account).maintenance, isQueued: isQueued(account))
     tables.closeOuts.put(record, for: key)
+  }
+
+  /// DEFAULT-4: whether this block's slices have closed, for other accounts, more than 1 % of what this one holds.
+  private func isQueued(_ account: Int32) -> Bool {
+    let (turns, last) = (closeOutTurns(accountKey(account)), genesis.liquidation.lastTurns)
+    guard turns >= last, turns < 10 * last else { return false }
+    var (sold, held) = (Int128(0), Int128(0))
+    for fill in transaction.outcome.fills {
+      guard let number = live.instrumentNumbers[fill.instrument], heldLots(account, number).signum() == -fill.side.sign
+      else { continue }
+      sold += Int128(fill.quantity) * stake(number)
+    }
+    for number in closable(account) { held += Int128(heldLots(account, number).magnitude) * stake(number) }
+    return 100 * sold > held
   }
 
   /// DEFAULT-2: the book, the backstop and bidders get the same rising offer, so the cheapest of them accepts it first.

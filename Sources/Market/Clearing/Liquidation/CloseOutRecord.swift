@@ -16,6 +16,8 @@ public struct CloseOutRecord: TableRecord {
   public private(set) var slippage: Amount = 0
   /// What the insurance fund has paid to bidders and backstop providers.
   public private(set) var rewards: Amount = 0
+  /// Whether the latest turn found that other liquidations had used the book first.
+  public private(set) var isQueued: Bool = false
 
   init() {}
 
@@ -23,7 +25,9 @@ public struct CloseOutRecord: TableRecord {
   static func leastBudget(for margin: Amount) -> Amount { margin / 100 }
   static func largestBudget(for margin: Amount) -> Amount { margin / 10 }
 
-  mutating func beginTurn(margin: Amount) { (peakMargin, lastMargin) = (max(peakMargin, margin), margin) }
+  mutating func beginTurn(margin: Amount, isQueued: Bool) {
+    (peakMargin, lastMargin, self.isQueued) = (max(peakMargin, margin), margin, isQueued)
+  }
 
   mutating func spend(slippage: Amount = 0, reward: Amount = 0) {
     self.slippage = self.slippage.saturatingAdding(max(0, slippage))
@@ -32,8 +36,8 @@ public struct CloseOutRecord: TableRecord {
 
   var spent: Amount { slippage.saturatingAdding(rewards) }
 
-  /// DEFAULT-4: whether the margin has fallen by more than 1 % since the latest turn began.
-  func isProgressing(margin: Amount) -> Bool { margin < lastMargin - lastMargin / 100 }
+  /// DEFAULT-4: whether the account waits behind others, or its margin has fallen by more than 1 % since the latest turn began.
+  func isProgressing(margin: Amount) -> Bool { isQueued || margin < lastMargin - lastMargin / 100 }
 
   /// The most that closing all remaining positions may cost. `funds` have to cover the debt first.
   func limit(debt: Amount, margin: Amount, funds: Amount) -> Amount {
@@ -46,6 +50,7 @@ public struct CloseOutRecord: TableRecord {
 
   public func encode(to writer: inout WireWriter) {
     for amount in [peakMargin, lastMargin, slippage, rewards] { writer.write(amount) }
+    writer.write(isQueued)
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
@@ -53,5 +58,6 @@ public struct CloseOutRecord: TableRecord {
     lastMargin = max(0, try reader.read())
     slippage = max(0, try reader.read())
     rewards = max(0, try reader.read())
+    isQueued = try reader.readBool()
   }
 }

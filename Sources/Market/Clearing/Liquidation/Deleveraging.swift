@@ -51,14 +51,14 @@ extension ClearingHouse {
   /// The largest of a position, its half, its quarter and its eighth that can be closed without raising the holder's risk.
   private mutating func unhedgedLots(_ account: Int32, _ number: Int32) -> Quantity {
     guard !Mutant.has(.tearUpIgnoresHedges) else { return 0 }
-    let (held, before) = (heldLots(account, number), requirement(account))
+    let (held, underlying) = (heldLots(account, number), live.instruments[Int(number)].underlying)
+    let before = margin(account, in: underlying).maintenance
     let mark = (live.instruments[Int(number)].mark ?? 0) * Limits.pricePerLot
     for lots in [held, held / 2, held / 4, held / 8] where lots != 0 {
-      let after = requirement(account, with: Hypothesis(instrument: Int(number), lots: -lots, price: mark, fills: true))
-      // W2: a fully collateralised account has no maintenance margin to show its risk.
-      if after.maintenance <= before.maintenance, !isCollateralised(account) || after.excess >= before.excess {
-        return abs(lots)
-      }
+      let fill = Hypothesis(instrument: Int(number), lots: -lots, price: mark, fills: true)
+      guard margin(account, in: underlying, with: fill).maintenance <= before else { continue }
+      // W4: a fully collateralised account must also stay covered.
+      if !isCollateralised(account) || requirement(account, with: fill).maintenance == 0 { return abs(lots) }
     }
     return 0
   }

@@ -65,7 +65,7 @@ extension NetworkTests {
     }
 
     @Test func `DEFAULT-1, DEFAULT-2 A default costs little more than its debt, and spares a hedged holder`() throws {
-      let waitForFeed = Trap.detached { feed() }
+      let waitForFeed = Thread.detached { feed() }
       defer {
         devnet.folder.write("index", "stop")
         waitForFeed()

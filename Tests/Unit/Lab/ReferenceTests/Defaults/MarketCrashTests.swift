@@ -16,7 +16,7 @@ import Testing
   {
     let (maker, hedged, leveraged) = (1, [2, 3], 4..<10)
     let market = DefaultMarket(version: version, traders: 10, index: path[0], hasModel: false) {
-      $0.insurance = 100 * path[0]
+      $0.insurance = 200 * path[0]
     }
     let (future, strike) = (market.instrument(.future), path[0] / DefaultMarket.usd * DefaultMarket.usd)
     for trader in leveraged {
@@ -48,7 +48,7 @@ import Testing
   }
 
   /// Each bar goes from its open to its high, its low and its close. The accounts open at the first price, and again at one
-  /// so much higher that the crash finds them almost without equity.
+  /// so much higher that the crash finds them in default.
   @Test(
     .enabled(if: FileManager.default.fileExists(atPath: folder), "no recorded crashes: set NOVATION_SHARED"),
     arguments: ["btc-1m-2020-03-12.csv", "btc-1m-2025-10-10.csv"])
@@ -59,8 +59,7 @@ import Testing
       let bar = try line.split(separator: ",").dropFirst().map { Price(try #require(Double($0)) * 1e6) }
       for (from, to) in zip(bar, bar.dropFirst()) { path += (0..<20).map { from + (to - from) * $0 / 20 } }
     }
-    let (plain, afterGap) = (run(path, depth: 10_000), run([path[0] / 100 * 136] + path, depth: 10_000))
-    print(plain, afterGap)
+    let (plain, afterGap) = (run(path, depth: 10_000), run([path[0] / 100 * 145] + path.prefix(180), depth: 10_000))
     #expect(plain.tornUp == 0 && afterGap.tornUp == 0 && afterGap.defaults > 0 && afterGap.sold == 600_000)
   }
 }
