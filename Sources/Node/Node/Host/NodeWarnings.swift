@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Execution
 public import Governance
 import Platform
 public import Primitives
