@@ -48,6 +48,9 @@ enum SegmentWork {
       }
     }
     let held: Int = tables.accounts.count + tables.positions.count + tables.orders.count
-    return result.work + rest + everyBlock + (isRepriced ? 64 * tables.instruments.count + 2 * held : 0)
+    // MARGIN-1 may need every node of every instrument and holding.
+    let (perInstrument, perHeld) = tables.marginNotice.count > 0 ? (128, 8) : (64, 2)
+    return result.work + rest + everyBlock
+      + (isRepriced ? perInstrument * tables.instruments.count + perHeld * held : 0)
   }
 }

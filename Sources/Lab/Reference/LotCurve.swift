@@ -44,24 +44,28 @@ final class LotCurve: @unchecked Sendable {
     sag = min(bend + decay, Int128(most)) / 1_000 + 1
   }
 
-  /// What a lot counts for at the nine nodes of an interval.
+  /// What a lot counts for at the nine nodes of an interval, under the first bound and then the second.
   func values(level: Int, interval: Int, isLong: Bool) -> [Int64] {
     let key = 16 * level + 2 * interval + (isLong ? 1 : 0)
     if let values = known[key] { return values }
     let forwards = (0...8).map { nodes[8 * interval + $0] }
-    var prices = forwards
-    if terms.kind != .future, isLong {
-      let lines = zip(forwards, forwards.dropFirst()).map { left, right in
-        let middle = tangent(at: (left + right) / 2, [left, right], totals[level])
-        guard middle.contains(where: { $0 < -500 }) else { return middle }
-        return tangent(at: terms.kind == .call ? left : right, [left, right], totals[level])
+    var values = (forwards + forwards).map(Outlook.perLot)
+    if terms.kind != .future {
+      let lines = forwards.map { tangent(at: $0, forwards, totals[level]) }
+      let prices = (0...8).map { max(0, lines[$0][$0]) }
+      let own = prices.map(Outlook.perLot)
+      values = own + own
+      for step in 0..<8 where isLong {
+        let left = Int128(max(0, prices[step] - lines[step + 1][step]))
+        let right = Int128(max(0, prices[step + 1] - lines[step][step + 1]))
+        let gap = left + right > 0 ? Outlook.perLot(Int64(left * right / (left + right))) : 0
+        for end in step...step + 1 { values[end] = min(values[end], own[end] - gap) }
+        let (cheap, dear) = terms.kind == .call ? (step, step + 1) : (step + 1, step)
+        values[9 + dear] = Outlook.perLot(lines[cheap][dear])
       }
-      prices = zip(lines.map { $0[0] } + [.max], [.max] + lines.map { $0[1] }).map { max(0, min($0, $1)) }
-    } else if terms.kind != .future {
-      prices = forwards.map { price(terms.kind, at: $0, totals[level]) }
     }
-    known[key] = prices.map(Outlook.perLot)
-    return prices.map(Outlook.perLot)
+    known[key] = values
+    return values
   }
 
   private func price(_ kind: InstrumentKind, at forward: Price, _ total: Int64) -> Price {

@@ -20,14 +20,15 @@ struct Floor {
 
   var lines: [Line]
   var sag: Int128
-  var hasExpiring: Bool
+  /// Expiries of its options within a day.
+  var expiring: Int
 
   /// The worst loss, given the changes in the scenarios and the loss of Z1. Only a loss that `counts` has to be exact.
   func loss(scenarios: [Int128], basis: Int128, counts: (Int128) -> Bool) -> Int128 {
     var worst: Int128 = 0
     for (level, row) in [0, 1, 2, 1].enumerated() {
       for interval in 0..<8 {
-        let bound = sag - min(0, scenarios[3 * interval + row], scenarios[3 * interval + 3 + row])
+        let bound = sag - min(scenarios[3 * interval + row], scenarios[3 * interval + 3 + row])
         if bound > worst, counts(bound) { worst = max(worst, min(bound, loss(level, interval, expiry: nil))) }
       }
     }
@@ -40,22 +41,25 @@ struct Floor {
   }
 
   private func loss(_ level: Int, _ interval: Int, expiry: Timestamp?) -> Int128 {
-    var sums = [Int128](repeating: 0, count: 9)
+    var sums = [Int128](repeating: 0, count: 18)
     for line in lines where expiry == nil || line.legs.contains(where: { $0.expiry == expiry }) {
-      var gains = [Int128](repeating: expiry != nil && line.isCombo ? 0 : line.edge ?? 0, count: 9)
+      var gains = [Int128](repeating: expiry != nil && line.isCombo ? 0 : line.edge ?? 0, count: 18)
       for leg in line.legs where expiry == nil || leg.expiry == expiry {
-        let keepsTime = level == 3 && hasExpiring && leg.lots < 0 && !leg.curve.expiresWithinDay
+        let keepsTime = level == 3 && leg.lots < 0 && expiring > (leg.curve.expiresWithinDay ? 1 : 0)
         let values = leg.curve.values(level: keepsTime ? 1 : level, interval: interval, isLong: leg.lots > 0)
-        for node in 0..<9 {
+        for node in 0..<18 {
           var change = Int128(values[node] - leg.mark)
           if expiry != nil { change = (change * leg.curve.basis - (change < 0 ? 999_999 : 0)) / 1_000_000 }
           gains[node] += leg.lots * change
         }
       }
-      for node in 0..<9 { sums[node] += line.edge == nil ? gains[node] : min(0, gains[node]) }
+      for node in 0..<18 { sums[node] += line.edge == nil ? gains[node] : min(0, gains[node]) }
     }
-    return -sums.reduce(0, min)
+    return Self.loss(of: sums)
   }
+
+  /// Under the better of the two bounds.
+  static func loss(of gains: [Int128]) -> Int128 { -max(gains[..<9].min() ?? 0, gains[9...].min() ?? 0) }
 }
 
 extension Model {

@@ -178,7 +178,7 @@ extension Model {
       + (charge + 1) / 2 + (vegaCharge + 1) / 2
     if state.floor != .absent, options.sag > 0 {
       var floor = Floor(
-        lines: combos.map { floorLine($0.instrument, $0.lots) }, sag: options.sag, hasExpiring: options.hasExpiring)
+        lines: combos.map { floorLine($0.instrument, $0.lots) }, sag: options.sag, expiring: options.expiring)
       for (id, position) in portfolio.positions where id.underlying == underlying {
         floor.lines.append(floorLine(id, position.quantity))
       }
@@ -206,13 +206,13 @@ extension Model {
   /// nothing of a combo (SPREAD-3).
   private func options(
     _ portfolio: Portfolio, _ orders: [Order], _ underlying: UnderlyingID
-  ) -> (short: Int128, haircut: Int128, sag: Int128, hasFutures: Bool, hasExpiring: Bool) {
-    var (short, haircut, sag, hasFutures, hasExpiring) = (Int128(0), Int128(0), Int128(0), false, false)
+  ) -> (short: Int128, haircut: Int128, sag: Int128, hasFutures: Bool, expiring: Int) {
+    var (short, haircut, sag, hasFutures, expiring) = (Int128(0), Int128(0), Int128(0), false, Set<Timestamp>())
     func add(_ id: InstrumentID, bought: Quantity, sold: Quantity) {
       guard let terms = Terms(id), terms.underlying == underlying, max(bought, sold) > 0 else { return }
       hasFutures = hasFutures || terms.kind == .future
       guard terms.kind != .future else { return }
-      hasExpiring = hasExpiring || state.values[id]?.curve?.expiresWithinDay == true
+      if state.values[id]?.curve?.expiresWithinDay == true { expiring.insert(terms.expiry) }
       sag += Int128(max(0, bought)) * (state.values[id]?.curve?.sag ?? 0)
       short += Int128(max(0, sold))
       haircut += Int128(max(0, bought)) * Int128(state.values[id]?.haircut ?? 0)
@@ -230,7 +230,7 @@ extension Model {
         add(leg.instrument, bought: order.lots * leg.ratio, sold: -order.lots * leg.ratio)
       }
     }
-    return (short, haircut, sag, hasFutures, hasExpiring)
+    return (short, haircut, sag, hasFutures, expiring.count)
   }
 
   /// Z1 and Z2: the sum of what each expiry loses by itself, without and with the orders that make it worse, and the vega that

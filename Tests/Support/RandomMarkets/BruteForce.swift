@@ -87,9 +87,9 @@ struct BruteForce {
       sum + loss(of: legs.filter { contracts[$0.contract].id.expiry == expiry }) { own[$0] }
     }
     var worst = max(basis, loss(of: legs) { joint[$0] })
-    // At the day's expiry, the other options have not decayed for a whole day.
+    // At each of the day's expiries, the other options have not decayed for a whole day.
     let soon = Set(legs.map { contracts[$0.contract] }.filter { $0.id.kind != .future && $0.days <= 1 }.map(\.days))
-    if soon.count == 1, let days = soon.first, expiries.count > 1 {
+    for days in soon.sorted() where expiries.count > 1 {
       let atExpiry = loss(of: legs) { number in
         let present = contracts[number].value()
         return moves.map { contracts[number].value(move: $0, after: days) - present }

@@ -38,11 +38,12 @@ extension PrivateBooks {
     house.emit(.closed, in: book, number: UInt64(reason.rawValue), account: book.member)
   }
 
-  /// MARGIN-5: whether the new initial margin keeps the member from committing. It has the notice to fund the pool.
+  /// MARGIN-5: whether only the new initial margin keeps the member from committing, and no client is waiting to leave.
   private func lacksNewMargin(_ book: BookRecord, _ pool: PoolState, at prices: TermPrices?) -> Bool {
-    guard pool.isUnderNotice, let prices else { return false }
-    return MemberShare(of: book, pool: pool).spare(at: prices.series, poolMargin: pool.initialMargin)
-      < book.terms.reserve
+    guard pool.newMargin > 0, book.oldestNotice == nil, let prices else { return false }
+    let (share, reserve) = (MemberShare(of: book, pool: pool), Int128(book.terms.reserve))
+    return share.spare(at: prices.series, poolMargin: pool.initialMargin) < reserve
+      && share.spare(at: prices.series, poolMargin: pool.initialMargin - pool.newMargin) >= reserve
   }
 
   private func failure(
@@ -83,10 +84,11 @@ extension MemberShare {
   /// Whether its equity is below half its worst scenario loss. Stale prices decide nothing.
   fileprivate func isThin(at prices: TermPrices?, payoffs: [Amount]?) -> Bool {
     if let payoffs { return equity(at: payoffs) < 0 }
-    guard let prices = prices?.forSheet, prices.isFresh else { return false }
+    guard let prices, prices.isFresh else { return false }
+    let rows = prices.forSheet.series
     let present: Int128 = equity(at: prices.series.map(\.mark))
     let worst: Int128 = (0..<SeriesRisk.scenarios).reduce(present) { worst, scenario in
-      min(worst, equity(at: prices.series.map { $0.values[scenario] }))
+      min(worst, equity(at: prices.series.map { $0.values[scenario] }), equity(at: rows.map { $0.values[scenario] }))
     }
     return 2 * present < present - worst
   }

@@ -31,9 +31,12 @@ extension BookModel {
     let (book, share): (PlainBook, PlainPosition) = (books[number], share(number))
     if market[book.pool].isInLiquidation { return .liquidation }
     if market.completedRound, let payoffs = book.payoffs, share.value(at: payoffs) < 0 { return .thinShare }
-    if market.completedRound, let prices = prices?.forSheet, prices.isFresh {
+    if market.completedRound, let prices, prices.isFresh {
       let equity: Int128 = share.value(at: prices.series.map(\.mark))
-      let worst: Int128 = (0..<40).map { k in share.value(at: prices.series.map { $0.values[k] }) }.reduce(equity, min)
+      var worst = equity
+      for rows in [prices.series, prices.forSheet.series] {
+        for k in 0..<40 { worst = min(worst, share.value(at: rows.map { $0.values[k] })) }
+      }
       if 2 * equity < equity - worst { return .thinShare }
     }
     guard !queue.contains(where: { $0.book == number && $0.batch != nil }) else { return nil }

@@ -97,17 +97,17 @@ public struct PlainMarket: Sendable {
     let lots = series.map { Int128(held[$0.instrument] ?? 0) }
     let sag: Int128 = zip(lots, series).reduce(0) { $0 + max(0, $1.0) * Int128($1.1.curve?.sag ?? 0) }
     var worst: Int128 = 0
-    for interval in PriceInterval.all(hasExpiring: false) {
-      let bound = sag - min(0, changes[interval.slots.low], changes[interval.slots.high])
+    for interval in PriceInterval.all(expiring: 0) {
+      let bound = sag - min(changes[interval.slots.low], changes[interval.slots.high])
       guard bound > least else { continue }
-      var gains = [Int128](repeating: 0, count: 9)
+      var gains = [Int128](repeating: 0, count: 18)
       for (lots, risk) in zip(lots, series) {
         guard let band = risk.curve?.band(in: interval) else { continue }
         for node in gains.indices {
           gains[node] += lots * Int128((lots > 0 ? band.long[node] : band.short[node]) - risk.mark)
         }
       }
-      worst = max(worst, min(bound, -gains.reduce(0, min)))
+      worst = max(worst, min(bound, Floor.loss(of: gains)))
     }
     return worst
   }

@@ -232,7 +232,7 @@ struct RiskCells: Sendable {
     of cell: Int, in slots: some Sequence<Int>, _ more: (_ slot: Int) -> (position: Int64, order: Int64)
   ) -> WorstLoss {
     let start = cell * LiveState.slots
-    var worst = WorstLoss()
+    var worst = WorstLoss.least
     positionRisk.withUnsafeBufferPointer { positions in
       orderRisk.withUnsafeBufferPointer { orders in
         for slot in slots {
@@ -256,13 +256,13 @@ struct RiskCells: Sendable {
     of cell: Int, _ sums: CellSums, after change: CellChange?, lines: [MarginLine]?, _ lots: inout LotRisks,
     where matters: (_ bound: WorstLoss) -> Bool
   ) -> WorstLoss? {
-    let intervals = PriceInterval.all(hasExpiring: sums.charges.expiring > 0)
+    let intervals = PriceInterval.all(expiring: sums.charges.expiriesWithinDay)
     func scope(_ place: Int) -> NodeSums.Scope { place < intervals.count ? .interval(intervals[place]) : .basis }
     var bounds = InlineArray<33, WorstLoss?>(repeating: nil)
     for place in bounds.indices {
       var ends = sums.term.worst
       if case .interval(let interval) = scope(place) {
-        if Mutant.has(.floorIgnoresDecay), interval.level == .tomorrow || interval.level == .fromExpiry { continue }
+        if Mutant.has(.floorIgnoresDecay), place >= 3 * PriceInterval.count { continue }
         let (low, high) = interval.slots
         ends = worstLoss(of: cell, in: stride(from: low, to: high + 1, by: high - low), after: change, &lots)
       } else if Mutant.has(.floorIgnoresBasis) {

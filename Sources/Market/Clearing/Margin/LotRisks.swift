@@ -11,14 +11,31 @@ struct LotCharge: Equatable, Sendable {
   var sag: Amount = 0
   /// Lots of futures, and of options that expire within a day, on either side.
   var futures: Quantity = 0
-  var expiring: Quantity = 0
+  private var expiring: Quantity = 0
+  /// Sums of those options' hours of expiry and their squares. The variance is zero exactly if all expire together.
+  private var hours: Int64 = 0
+  private var squaredHours: Int64 = 0
+
+  /// 0, 1, or 2 for more.
+  var expiriesWithinDay: Int {
+    expiring == 0 ? 0 : Int128(expiring) * Int128(squaredHours) == Int128(hours) * Int128(hours) ? 1 : 2
+  }
+
+  /// For one lot.
+  mutating func noteExpiry(at expiry: Timestamp) {
+    let hour = expiry / Duration64.hour % 1_024
+    (expiring, hours, squaredHours) = (1, hour, hour * hour)
+  }
 
   mutating func add(_ other: LotCharge, times lots: Quantity) {
+    guard lots != 0 else { return }
     short &+= lots &* other.short
     haircut &+= lots &* other.haircut
     sag &+= lots &* other.sag
     futures &+= lots &* other.futures
     expiring &+= lots &* other.expiring
+    hours &+= lots &* other.hours
+    squaredHours &+= lots &* other.squaredHours
   }
 }
 
@@ -108,7 +125,10 @@ struct LotRisks: Sendable {
     var risk = LotRisk(id)
     (risk.mark, risk.delta, risk.term) = (valuation.mark, valuation.delta, valuation.term)
     if risk.isOption { (risk.bought.haircut, risk.bought.sag) = (market.haircut(of: valuation.mark), curve.sag) }
-    if curve.expiresWithinDay { (risk.bought.expiring, risk.sold.expiring) = (1, 1) }
+    if curve.expiresWithinDay {
+      risk.bought.noteExpiry(at: id.expiry)
+      risk.sold.noteExpiry(at: id.expiry)
+    }
     risks[instrument] = risk
     details[instrument].curve = curve
     if !details[instrument].bands.isEmpty { details[instrument].bands.removeAll(keepingCapacity: true) }

@@ -56,9 +56,14 @@ extension ClearingHouse {
     refreshMarginStage()
   }
 
+  /// A chain that is founded with the floor needs no notice.
+  mutating func foundMarginStage() {
+    guard rules.marginsBetweenScenarios else { return }
+    tables.marginNotice.put(MarginNoticeRecord(began: genesis.time, isOver: true), for: SingletonKey())
+    refreshMarginStage()
+  }
+
   mutating func refreshMarginStage() {
-    if let record = tables.marginNotice[SingletonKey()] { return live.margin.enter(record.isOver ? .inForce : .notice) }
-    let isFoundedWithFloor = rules.marginsBetweenScenarios && tables.governance.protocolState.versionRecord?.since == 0
-    live.margin.enter(isFoundedWithFloor ? .inForce : .scenarios)
+    live.margin.enter(tables.marginNotice[SingletonKey()].map { $0.isOver ? .inForce : .notice } ?? .scenarios)
   }
 }

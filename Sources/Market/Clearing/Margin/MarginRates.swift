@@ -12,8 +12,8 @@ struct CellMargin {
   var fees: Int128
   var maintenance: Int128
   var outageAddOn: Int128
-  /// MARGIN-1: whether a loss between scenarios has raised `risk`.
-  var isOnFloor: Bool = false
+  /// MARGIN-1: what losses between scenarios have added to `risk`.
+  var floorAddition: Int128 = 0
   /// If false, the margins are upper bounds (MARGIN-2).
   var isExact: Bool = true
 
@@ -54,7 +54,7 @@ struct MarginRates: Sendable {
       outageAddOn: outageAddOn(on: exposure))
   }
 
-  func maintenance(for loss: WorstLoss) -> Int128 { Self.share(Int128(loss.positions), risk.maintenance) }
+  func maintenance(for loss: WorstLoss) -> Int128 { Self.share(Int128(max(0, loss.positions)), risk.maintenance) }
 
   /// The most that a lot at the mark adds to the initial margin and the add-on, given its largest loss and its gross vega.
   func need(of lot: LotRisk, _ side: Side, loss: Int128, vega: Int128) -> Int64 {

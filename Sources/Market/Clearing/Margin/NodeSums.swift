@@ -17,6 +17,9 @@ struct WorstLoss: Equatable, Sendable {
   var positions: Amount = 0
   var withOrders: Amount = 0
 
+  /// Before any outcome. A gain must stay negative until the end: cut at zero, it would hide the price of an open order.
+  static var least: WorstLoss { WorstLoss(positions: .min, withOrders: .min) }
+
   /// Takes in one outcome: the gain of the positions, and that of the orders that lose.
   @inline(__always)
   mutating func include(_ position: Amount, orders: Amount) {
@@ -53,9 +56,13 @@ struct NodeSums: Sendable {
     var orders: ValueBand.Nodes = ValueBand.Nodes(repeating: 0)
 
     var loss: WorstLoss {
-      var worst = WorstLoss()
-      for node in positions.indices { worst.include(positions[node], orders: orders[node]) }
-      return worst
+      var (first, second) = (WorstLoss.least, WorstLoss.least)
+      let half = positions.count / 2
+      for node in 0..<half {
+        first.include(positions[node], orders: orders[node])
+        second.include(positions[half + node], orders: orders[half + node])
+      }
+      return first.limited(to: second)
     }
 
     /// `edge`: what an order's lots are worth above its price.

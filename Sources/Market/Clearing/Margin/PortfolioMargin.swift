@@ -197,7 +197,7 @@ struct PortfolioMargin: Sendable {
       if raisesMaintenance { margin.maintenance = max(margin.maintenance, rates.maintenance(for: floor)) }
     }
     margin.limitToPremiums(of: sums)
-    margin.isOnFloor = margin.risk > scanned.risk
+    margin.floorAddition = max(0, margin.risk - scanned.risk)
     return margin
   }
 

@@ -26,7 +26,7 @@ struct Requirement {
   /// POOL-5: of a pool that is being sold, with the member's share as its equity. Only `standing` sets it.
   var isOnSale: Bool = false
   /// As in `CellMargin`.
-  var isOnFloor: Bool = false
+  var floorAddition: Amount = 0
   var isExact: Bool = true
   var excess: Amount { Int64(clamping: Int128(equity) - Int128(initial)) }
   /// DSR-7: what is left for new risk and for withdrawals.
@@ -42,7 +42,7 @@ extension ClearingHouse {
   mutating func requirement(
     _ account: Int32, with hypothesis: Hypothesis? = nil, _ precision: PortfolioMargin.Precision = .exact
   ) -> Requirement {
-    var (isOnFloor, isExact) = (false, true)
+    var (floorAddition, isExact) = (Int128(0), true)
     var equity = Int128(cash(account))
     var initial: Int128 = 0
     var maintenance: Int128 = 0
@@ -53,7 +53,7 @@ extension ClearingHouse {
       let mine = hypothesis.map { live.instruments[$0.instrument].underlying == underlying } ?? false
       guard mine || live.margin.entry(account, underlying) != nil else { continue }
       let part = margin(account, in: underlying, with: mine ? hypothesis : nil, precision)
-      (isOnFloor, isExact) = (isOnFloor || part.isOnFloor, isExact && part.isExact)
+      (floorAddition, isExact) = (floorAddition + part.floorAddition, isExact && part.isExact)
       equity += part.value
       initial += part.initial
       maintenance += part.maintenance
@@ -63,7 +63,8 @@ extension ClearingHouse {
     if Mutant.has(.addOnInMaintenance) { maintenance += outageAddOn }
     let result = Requirement(
       equity: Int64(clamping: equity), initial: Int64(clamping: initial), maintenance: Int64(clamping: maintenance),
-      haircut: Int64(clamping: haircut), outageAddOn: Int64(clamping: outageAddOn), isOnFloor: isOnFloor,
+      haircut: Int64(clamping: haircut), outageAddOn: Int64(clamping: outageAddOn),
+      floorAddition: Int64(clamping: floorAddition),
       isExact: isExact)
     return isCollateralised(account) ? collateralised(result, account, hypothesis) : result
   }

@@ -12,6 +12,8 @@ public struct PriceInterval: Hashable, Sendable {
     case down, unchanged, up, tomorrow
     /// Any time from the next expiry until tomorrow: options that outlive the day may not have decayed yet.
     case fromExpiry
+    /// The same with several expiries within the day: no option need have decayed.
+    case fromNow
   }
 
   /// Intervals in the price range, and steps in an interval.
@@ -27,11 +29,12 @@ public struct PriceInterval: Hashable, Sendable {
     return (low, low + 3)
   }
 
-  /// Those that count for a portfolio, which may have options that expire within a day.
-  public static func all(hasExpiring: Bool) -> [PriceInterval] { hasExpiring ? withExpiry : withoutExpiry }
+  /// Those that count for a portfolio whose options have so many expiries within a day.
+  public static func all(expiring: Int) -> [PriceInterval] { byExpiries[min(expiring, 2)] }
 
-  private static let withExpiry: [PriceInterval] = intervals(of: [.down, .unchanged, .up, .fromExpiry])
-  private static let withoutExpiry: [PriceInterval] = intervals(of: [.down, .unchanged, .up, .tomorrow])
+  private static let byExpiries: [[PriceInterval]] = [Level.tomorrow, .fromExpiry, .fromNow].map {
+    intervals(of: [.down, .unchanged, .up, $0])
+  }
   /// Z1: from a quarter of the range down to a quarter up.
   static let ofBasis: [PriceInterval] = Array(intervals(of: [.unchanged])[3...4])
 
@@ -42,7 +45,9 @@ public struct PriceInterval: Hashable, Sendable {
 
 /// What a long and a short lot count for at the nodes of an interval.
 public struct ValueBand: Sendable {
-  public typealias Nodes = InlineArray<9, Amount>
+  /// The nine nodes twice, for two bounds of which a portfolio takes the better. The first is within a quarter of a step of a long
+  /// option's value. The second is never negative, so that worthless options cost nothing.
+  public typealias Nodes = InlineArray<18, Amount>
 
   public var long: Nodes = Nodes(repeating: 0)
   public var short: Nodes = Nodes(repeating: 0)
@@ -100,14 +105,30 @@ public struct ValueCurve: Hashable, Sendable {
       case .up: (volatilities.up, volatilities.up)
       case .tomorrow: (volatilities.tomorrow, volatilities.tomorrow)
       case .fromExpiry: (volatilities.tomorrow, expiresWithinDay ? 0 : volatilities.unchanged)
+      case .fromNow: (volatilities.tomorrow, volatilities.unchanged)
       }
-    let first = Int(interval.number) * PriceInterval.steps
+    let (steps, below, above) = (PriceInterval.steps, pricer(long), pricer(short))
+    func node(_ place: Int) -> Price { forward(Int(interval.number) * steps + place, of: PriceInterval.count * steps) }
+    let values = InlineArray<9, Price> { below.price(at: node($0)) }
+    // Each node's tangent, at its neighbours.
+    let lines = InlineArray<9, (low: Price, high: Price)> {
+      below.tangent(at: node($0), ends: (node(max(0, $0 - 1)), node(min(steps, $0 + 1))))
+    }
+    // How far below a step's chord the tangents at its ends meet.
+    let gaps = InlineArray<8, Amount> {
+      let (left, right) = (max(0, values[$0] - lines[$0 + 1].low), max(0, values[$0 + 1] - lines[$0].high))
+      return Valuation.perLot(Price(Int128(left) * Int128(right) / Int128(max(1, left + right))))
+    }
     var band = ValueBand()
-    bounds(nodes: PriceInterval.steps + 1, long: long, short: short) {
-      forward(first + $0, of: PriceInterval.count * PriceInterval.steps)
-    } found: { node, long, short in
-      band.long[node] = long
-      band.short[node] = short
+    for place in 0...steps {
+      let value = Valuation.perLot(values[place])
+      var fromCheaper = values[place]
+      if kind == .call, place > 0 { fromCheaper = lines[place - 1].high }
+      if kind == .put, place < steps { fromCheaper = lines[place + 1].low }
+      band.long[place] = value - max(gaps[max(0, place - 1)], gaps[min(steps - 1, place)])
+      band.long[place + steps + 1] = min(value, Valuation.perLot(fromCheaper))
+      band.short[place] = long == short ? value : max(value, Valuation.perLot(above.price(at: node(place))))
+      band.short[place + steps + 1] = band.short[place]
     }
     return band
   }
@@ -115,36 +136,40 @@ public struct ValueCurve: Hashable, Sendable {
   /// The forward after so many of the equal steps that cross the price range.
   func forward(_ step: Int, of steps: Int) -> Price { low + (high - low) * Int64(step) / Int64(steps) }
 
-  /// Reports the bounds per lot at two or more ascending forwards, for the total volatilities of a long and a short position.
-  func bounds(
-    nodes: Int, long: Int64, short: Int64, at forward: (_ node: Int) -> Price,
-    found: (_ node: Int, _ long: Amount, _ short: Amount) -> Void
-  ) {
-    guard let kind else {
-      for node in 0..<nodes { found(node, Valuation.perLot(forward(node)), Valuation.perLot(forward(node))) }
-      return
+  func pricer(_ totalVolatility: Int64) -> Pricer {
+    Pricer(
+      kind: kind, strike: strike, lnStrike: kind == nil ? 0 : FixedMath.lnQ56(strike),
+      volatility: VolatilityState(total: totalVolatility))
+  }
+
+  /// The contract at one total volatility.
+  struct Pricer {
+    fileprivate let kind: OptionKind?
+    fileprivate let strike: Price
+    fileprivate let lnStrike: Int64
+    fileprivate let volatility: VolatilityState
+
+    func price(at forward: Price) -> Price {
+      guard let kind else { return forward }
+      return Black76.price(
+        kind, forward: forward, strike: strike, lnForward: FixedMath.lnQ56(forward), lnStrike: lnStrike,
+        volatility: volatility)
     }
-    let lnStrike = FixedMath.lnQ56(strike)
-    let (long, short) = (VolatilityState(total: long), VolatilityState(total: short))
-    func tangent(at point: Price, _ ends: (Price, Price)) -> (low: Price, high: Price) {
-      Black76.tangent(kind, at: point, strike: strike, lnStrike: lnStrike, volatility: long, ends: ends)
+
+    func tangent(at forward: Price, ends: (Price, Price)) -> (low: Price, high: Price) {
+      guard let kind else { return ends }
+      return Black76.tangent(kind, at: forward, strike: strike, lnStrike: lnStrike, volatility: volatility, ends: ends)
     }
-    var arriving = Price.max
-    for node in 0..<nodes {
-      let here = forward(node)
-      var least = arriving
-      if node + 1 < nodes {
-        let next = forward(node + 1)
-        var line = tangent(at: (here + next) / 2, (here, next))
-        // The tangent at the cheaper end is never negative, so no option is charged more than it is worth.
-        if min(line.low, line.high) < -Limits.pricePerLot / 2 {
-          line = tangent(at: kind == .call ? here : next, (here, next))
-        }
-        (least, arriving) = (min(least, line.low), line.high)
+
+    /// The ends of a line that stays below the price and is not negative: the tangent at the middle, or the first that will do at
+    /// the eighths from there to the cheaper end.
+    func support(from low: Price, to high: Price) -> (low: Price, high: Price) {
+      for eighths: Int64 in [4, 3, 2, 1, 0] {
+        let way = (high - low) * eighths / 8
+        let line = tangent(at: kind == .put ? high - way : low + way, ends: (low, high))
+        if min(line.low, line.high) >= -Limits.pricePerLot / 2 { return line }
       }
-      let price = Black76.price(
-        kind, forward: here, strike: strike, lnForward: FixedMath.lnQ56(here), lnStrike: lnStrike, volatility: short)
-      found(node, Valuation.perLot(max(0, least)), Valuation.perLot(price))
+      return (0, 0)
     }
   }
 }

@@ -13,8 +13,8 @@ public struct PoolState: Hashable, Sendable {
   public var portfolio: NetPortfolio = NetPortfolio(positions: [], netCash: 0)
   /// Its shortfall is confirmed (LIQ-1); a warning is not enough.
   public var isInLiquidation: Bool = false
-  /// MARGIN-5: the notice is running, and the floor raises its initial margin.
-  public var isUnderNotice: Bool = false
+  /// MARGIN-5: while the notice is running, what the floor adds to its initial margin.
+  public var newMargin: Amount = 0
 
   public var isFlat: Bool { portfolio.positions.isEmpty }
 }
@@ -27,7 +27,7 @@ extension ClearingHouse {
     return PoolState(
       cash: cash(account), equity: margin.equity, initialMargin: margin.initial, maintenanceMargin: margin.maintenance,
       portfolio: netPortfolio(of: account), isInLiquidation: isInLiquidation(AccountKey(pool)),
-      isUnderNotice: live.margin.stage == .notice && margin.isOnFloor)
+      newMargin: live.margin.stage == .notice ? margin.floorAddition : 0)
   }
 
   func poolAccount(_ pool: AccountID) -> Int32? { pool.isPool ? accountNumber(pool) : nil }

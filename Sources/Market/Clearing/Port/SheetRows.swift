@@ -1,7 +1,7 @@
 // MARGIN-6: the forty rows of a private book's sheet, chosen so that they also cover every price between them.
 //
-// A seat proves forty linear inequalities. The tails and the skew keep their rows, and the other thirty become nodes of the bounds
-// of MARGIN-1. A row holds the value of a long lot, and the charge for a short lot makes up the distance to the upper bound.
+// A seat proves forty linear inequalities. The tails and the skew keep their rows, and the other thirty become nodes for tangents
+// and chords. A row holds the value of a long lot, and the charge for a short lot makes up the distance to the upper bound.
 
 import Primitives
 
@@ -52,9 +52,11 @@ struct SheetRows {
     var (result, first) = (series, 0)
     for family in families {
       let (long, short) = family.volatilities(curve.volatilities)
-      curve.bounds(nodes: family.nodes.count, long: long, short: short) {
-        family.nodes[$0]
-      } found: { node, long, short in
+      let (below, above) = (curve.pricer(long), curve.pricer(short))
+      let lines = zip(family.nodes, family.nodes.dropFirst()).map { below.support(from: $0, to: $1) }
+      for (node, forward) in family.nodes.enumerated() {
+        let least = min(node > 0 ? lines[node - 1].high : .max, node < lines.count ? lines[node].low : .max)
+        let (long, short) = (Valuation.perLot(least), Valuation.perLot(above.price(at: forward)))
         // The charge for a long lot is subtracted from the row, so it may absorb the width of the band.
         let value = min(long + series.longCharge, short)
         result.values[Self.slots[first + node]] = value

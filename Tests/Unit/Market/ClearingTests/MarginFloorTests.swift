@@ -42,6 +42,16 @@ private struct Venue {
     return try market.house.whatIf(AccountID(Market.alice), question).after.margin
   }
 
+  func seatMargin(_ legs: Legs) throws -> Amount {
+    var losses = [Amount](repeating: 0, count: SeriesRisk.scenarios)
+    for risk in try market.house.prices(of: legs.keys.sorted()).forSheet.series {
+      let lots = legs[risk.instrument] ?? 0
+      let charge = lots > 0 ? risk.longCharge : -risk.shortCharge
+      for row in losses.indices { losses[row] += lots * (risk.mark - risk.values[row] + charge) }
+    }
+    return losses.reduce(0, max)
+  }
+
   /// Alice buys from Bob at the marks, and withdraws all but a dollar of her excess margin.
   func leverage(_ legs: Legs) throws {
     for (id, lots) in legs.sorted(by: { $0.key < $1.key }) {
@@ -81,6 +91,37 @@ struct MarginFloorTests {
     #expect(try venue.margin([future: 1, ticket: 1_000_000]).initial == venue.margin([future: 1]).initial)
   }
 
+  @Test func `MARGIN-1: the floor does not jump when a strike passes a node`() throws {
+    let venue = Venue(hidden.keys)
+    venue.price(100_001)
+    #expect(try (usd(2_251)...usd(2_260)).contains(venue.margin(hidden).initial))
+  }
+
+  @Test func `MARGIN-1: a short option has not decayed when an earlier one of that day expires`() throws {
+    var legs = Legs()
+    for kind in [InstrumentKind.call, .put] {
+      legs[Market.option(100_000, kind, expiry: soon)] = 3_390
+      legs[Market.option(100_000, kind, expiry: start + 23 * Duration64.hour)] = -1_000
+    }
+    #expect(try Venue(legs.keys, volatility: 1_000_000).margin(legs).initial > usd(3_900))
+  }
+
+  @Test func `MARGIN-2: a fill costs no more than its order reserved, although the scenarios around it gain`() throws {
+    let legs: Legs = [
+      Market.option(106_200, expiry: soon): 100_000, Market.option(104_500, expiry: soon): -62_000, future: 2_000,
+    ]
+    let venue = Venue(legs.keys, volatility: 100_000)
+    var resting = WhatIf()
+    resting.trades = legs.map { WhatIf.Trade(instrument: $0, lots: $1) }
+    var filled = resting
+    resting.orders = [WhatIf.Order(instrument: future, side: .sell, lots: 500, price: usd(99_000))]
+    filled.trades.append(WhatIf.Trade(instrument: future, lots: -500, price: usd(99_000)))
+    let excess = try [resting, filled].map {
+      try venue.market.house.whatIf(AccountID(Market.alice), $0).after.margin.excess
+    }
+    #expect(excess[1] >= excess[0])
+  }
+
   @Test func `MARGIN-3: two expiries do not hide each other's losses`() throws {
     let later = soon + Duration64.hour
     let legs = hidden.merging([Market.future(expiry: later): -1_000, Market.option(102_250, expiry: later): 4_000]) {
@@ -98,7 +139,7 @@ struct MarginFloorTests {
   }
 
   @Test func `MARGIN-2: ordinary portfolios of a week or more need little more than the scenarios`() throws {
-    var rises: [Int64] = []
+    var (rises, seats) = ([Int64](), [Int64]())
     for (days, volatility) in [(7, 25), (7, 40), (7, 100), (14, 50), (30, 30), (90, 60)] as [(Int64, Int64)] {
       let (near, far) = (start + days * Duration64.day, start + 2 * days * Duration64.day)
       func call(_ strike: Int64) -> InstrumentID { Market.option(strike, expiry: near) }
@@ -113,10 +154,14 @@ struct MarginFloorTests {
       for legs in portfolios.flatMap({ [$0.mapValues { $0 * 1_000 }, $0.mapValues { $0 * -1_000 }] }) {
         let (old, new) = (try venues[0].margin(legs), try venues[1].margin(legs))
         rises += [new.initial * 10_000 / old.initial - 10_000, new.maintenance * 10_000 / old.maintenance - 10_000]
+        guard legs.keys.allSatisfy({ $0.expiry == near }) else { continue }
+        seats.append(try venues[1].seatMargin(legs) * 10_000 / venues[0].seatMargin(legs) - 10_000)
       }
     }
     let (mean, most) = (rises.reduce(0, +) / Int64(rises.count), rises.max() ?? 0)
     print("margin rises by \(mean) basis points on average, and by \(most) at most")
+    print("for seats, by \(seats.reduce(0, +) / Int64(seats.count)) and \(seats.max() ?? 0)")
+    #expect(seats.reduce(0, +) <= 500 * seats.count)
     #expect(mean <= 500 && most <= 1_500)
   }
 
