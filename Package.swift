@@ -57,6 +57,7 @@ area("Chain") {
 area("Analytics") {
   module("Reliability", uses: ["Consensus", "Governance"])
   module("Survival", uses: ["Clearing"])
+  module("Stress", uses: ["Clearing"])
   module("SmileFit")
   tests("Reliability", "Survival", "SmileFit")
 }
@@ -83,7 +84,7 @@ area("SDK") {
 area("Node") {
   module("Transport", uses: ["Channel", "Consensus", "Gossip", "Governance", "Networking"])
   module("Node", uses: ["APIModel", "Reliability", "Replica", "ServiceKit", "Storage", "Transport"])
-  module("Server", uses: ["History", "Node", "NIOHTTP1", "ServiceLifecycle", "Survival"] + httpServer)
+  module("Server", uses: ["History", "Node", "NIOHTTP1", "ServiceLifecycle", "Stress", "Survival"] + httpServer)
   module("Maintenance", uses: ["Client", "Node"], .unoptimised)
   tests("Node")
 }
@@ -100,7 +101,7 @@ area("Lab") {
   module("Training", uses: ["Simulator"])
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
   let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator", "UnixSignals"]
-  module("DevTools", uses: devnet + ["OptionChains", "SmileFit"], .unoptimised)
+  module("DevTools", uses: devnet + ["OptionChains", "SmileFit", "Stress"], .unoptimised)
   module("Benchmarks", uses: ["BlockSimulator", "CPoll", "DevTools", "Training"])
   tests("Reference", "Training", "OptionChains", "DevTools", uses: ["FuzzTargets", "History", "RandomMarkets"])
 }

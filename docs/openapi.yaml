@@ -1475,6 +1475,39 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/risk/stress:
+    post:
+      operationId: runStressTest
+      tags: [reads]
+      summary: "Stress test of all accounts; changes nothing (Unix socket only)"
+      description: "See docs/risk.md. One test runs at a time and one may wait; further requests get 429."
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/StressRequest"
+      responses:
+        "200":
+          description: "One outcome for each move, in order."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/StressReport"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "413":
+          $ref: "#/components/responses/TooLarge"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/oracle/feeds:
     get:
       operationId: listFeeds
@@ -4235,6 +4268,112 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/SupposedMove"
+    StressRequest:
+      type: object
+      properties:
+        moves:
+          description: "1 to 256 moves; the built-in ones if omitted."
+          type: array
+          items:
+            $ref: "#/components/schemas/StressMove"
+        top:
+          description: "Owners to list for each move, from 1 to 100; 10 if omitted."
+          type: integer
+    StressMove:
+      type: object
+      required: [name, changes]
+      properties:
+        name:
+          description: "At most 80 bytes."
+          type: string
+        changes:
+          description: "At most one for each underlying: spot from -99% to 900%, volatility within 500%, days from 0 to 365."
+          type: array
+          items:
+            $ref: "#/components/schemas/SupposedMove"
+    StressReport:
+      type: object
+      required: [height, stateRoot, consistency, accounts, positions, stalePrices, moves]
+      properties:
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+        accounts:
+          description: "Accounts with positions, a debt or a share of the default fund."
+          type: integer
+        positions:
+          type: integer
+        stalePrices:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressStalePrice"
+        moves:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressOutcome"
+    StressStalePrice:
+      type: object
+      required: [underlying]
+      properties:
+        underlying:
+          type: string
+        ageMilliseconds:
+          description: "Of the oldest price that marks a position; absent if one is missing."
+          type: integer
+    StressOutcome:
+      type: object
+      required: [name, uncovered, accounts, owners, waterfall]
+      properties:
+        name:
+          type: string
+        uncovered:
+          description: "The sum of all negative equity."
+          $ref: "#/components/schemas/Decimal"
+        accounts:
+          description: "Accounts with negative equity."
+          type: integer
+        reaches:
+          description: "The last layer that pays; absent if nothing is uncovered."
+          $ref: "#/components/schemas/StressLayer"
+        owners:
+          description: "Largest loss first."
+          type: array
+          items:
+            $ref: "#/components/schemas/StressOwner"
+        waterfall:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressDraw"
+    StressOwner:
+      type: object
+      required: [owner, uncovered, accounts]
+      properties:
+        owner:
+          $ref: "#/components/schemas/Hash"
+        book:
+          description: "The private book whose pool this is."
+          type: integer
+        uncovered:
+          $ref: "#/components/schemas/Decimal"
+        accounts:
+          type: integer
+    StressDraw:
+      type: object
+      required: [layer, used]
+      properties:
+        layer:
+          $ref: "#/components/schemas/StressLayer"
+        available:
+          description: "Absent for otherTraders, which takes whatever is left."
+          $ref: "#/components/schemas/Decimal"
+        used:
+          $ref: "#/components/schemas/Decimal"
+    StressLayer:
+      type: string
+      enum: [ownShares, houseCapital, insurance, defaultFund, assessment, otherTraders]
     SupposedTrade:
       type: object
       required: [instrument, quantity]

@@ -247,6 +247,18 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "A default loss exceeded the account's margin and the insurance fund"
+      - alert: NovationInsuranceFundFalling
+        expr: novation_insurance_fund_usd < 0.9 * max_over_time(novation_insurance_fund_usd[1d])
+        labels: { severity: ticket }
+        annotations:
+          summary: "The insurance fund is more than 10% below its peak of the last day"
+      - alert: NovationCover2Unfunded
+        expr: novation_default_fund_usd < novation_default_fund_required_usd
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The default fund does not cover the two largest stress losses"
+          description: "`novation risk stress` lists the owners with the largest uncovered losses."
   # Scrape each `novation oracle feed` as the job `novation-oracle`.
   - name: novation-oracle
     rules:

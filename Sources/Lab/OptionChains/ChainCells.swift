@@ -34,6 +34,9 @@ struct ChainCells {
   let reader: CSVReader
   let layout: ChainLayout
   private(set) var units: [ChainColumn: CellUnit] = [:]
+  /// Whether a row took its forward from `ChainLayout.spareForward`.
+  private(set) var usedSpareForward: Bool = false
+  private let sparePlace: Int?
   private var numbers: CSVNumbers
   private var clock: CSVTimes
   /// Looked up once, because `row` runs for every line. Negative if the file lacks the column.
@@ -42,6 +45,7 @@ struct ChainCells {
   init(_ reader: CSVReader, _ layout: ChainLayout, _ format: ChainFormat) {
     self.reader = reader
     self.layout = layout
+    sparePlace = layout.spareForward
     let numeric: [ChainColumn] = [.mark, .bid, .ask, .volatility, .forward, .index, .strike]
     numbers = CSVNumbers(reader, columns: numeric.compactMap { layout[$0] }, mark: format.decimalMark)
     clock = CSVTimes(reader, columns: [.time, .expiry].compactMap { layout[$0] }, order: format.dateOrder)
@@ -71,7 +75,7 @@ struct ChainCells {
   /// Nil if the row has no forward and `mayLackForward`, which happens in the first moments of a new listing.
   mutating func row(file: Int32, instrument: Int32, mayLackForward: Bool) throws(CSVError) -> ChainRow? {
     let time: Timestamp = try timestamp()
-    let forward: Double = try dollars(.forward, at: places.forward) ?? 0
+    let forward: Double = try dollars(.forward, at: places.forward) ?? spareForward() ?? 0
     guard forward > 0 else {
       if mayLackForward { return nil }
       throw error(.forward, "must be above zero")
@@ -90,6 +94,13 @@ struct ChainCells {
       time: time, line: reader.line, file: file, instrument: instrument, bid: bid > 0 ? bid : .nan,
       ask: ask > 0 ? ask : .nan, mark: try value(.mark, at: places.mark),
       volatility: try value(.volatility, at: places.volatility), forward: forward, index: index)
+  }
+
+  /// Nil unless the cell is a price: other files name the underlying there.
+  private mutating func spareForward() -> Double? {
+    guard let sparePlace, let forward = try? dollars(.forward, at: sparePlace) else { return nil }
+    usedSpareForward = true
+    return forward
   }
 
   mutating func dollars(_ column: ChainColumn, at place: Int) throws(CSVError) -> Double? {

@@ -50,6 +50,12 @@ struct ChainLayout {
 
   subscript(column: ChainColumn) -> Int? { found[column]?.first }
 
+  /// Recordings of Deribit in the standard layout repeat the forward in `underlying`, and sometimes have it only there.
+  var spareForward: Int? {
+    self[.forward] == header.columns(named: ChainColumn.forward.rawValue).first
+      ? header.columns(named: "underlying").first : nil
+  }
+
   /// The file's own name for a column, safe to print.
   func name(_ column: ChainColumn) -> String {
     self[column].map { printable(String(header.names[$0].prefix(40))) } ?? column.rawValue

@@ -120,6 +120,7 @@ public struct ChainReader {
     if rows + reader.rowCount > 0 { self.sampler = sampler }
     files[Int(file)].cellUnits = cells.units
     rows += reader.rowCount
+    if cells.usedSpareForward { notes.add("used underlying where \(layout.name(.forward)) is blank", path: path) }
     describe(reader, layout, withoutForward: withoutForward, path: path)
   }
 

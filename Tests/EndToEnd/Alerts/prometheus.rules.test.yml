@@ -582,6 +582,37 @@ tests:
             exp_annotations:
               summary: "A default loss exceeded the account's margin and the insurance fund"
 
+  - name: one insurance fund drains slowly, and another has always been empty
+    interval: 5m
+    input_series:
+      - { series: 'novation_insurance_fund_usd{job="novation",instance="a"}', values: '1000-5x30 850x300' }
+      - { series: 'novation_insurance_fund_usd{job="novation",instance="b"}', values: '0x330' }
+    alert_rule_test:
+      - { eval_time: 95m, alertname: NovationInsuranceFundFalling, exp_alerts: [] }
+      - eval_time: 105m
+        alertname: NovationInsuranceFundFalling
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "The insurance fund is more than 10% below its peak of the last day"
+      - { eval_time: 26h, alertname: NovationInsuranceFundFalling, exp_alerts: [] }
+
+  - name: Cover 2 outgrows the default fund until the members pay in
+    interval: 1m
+    input_series:
+      - { series: 'novation_default_fund_usd{job="novation",instance="a"}', values: '500x24 800x5' }
+      - { series: 'novation_default_fund_required_usd{job="novation",instance="a"}', values: '400x4 800x25' }
+    alert_rule_test:
+      - { eval_time: 19m, alertname: NovationCover2Unfunded, exp_alerts: [] }
+      - eval_time: 21m
+        alertname: NovationCover2Unfunded
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "The default fund does not cover the two largest stress losses"
+              description: "`novation risk stress` lists the owners with the largest uncovered losses."
+      - { eval_time: 26m, alertname: NovationCover2Unfunded, exp_alerts: [] }
+
   - name: a validator loses two minutes of an hour
     interval: 1m
     input_series:

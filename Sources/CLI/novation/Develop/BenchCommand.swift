@@ -73,9 +73,13 @@ struct BenchCommand: AsyncParsableCommand {
   var clients: String?
   @Option(help: "With --private and --dir: batches to submit, from 1 to 32. Each takes 9 s. (default: 16)")
   var batches: Int?
+  @Option(
+    help: ArgumentHelp("Time a stress test of this many accounts instead, without a network.", valueName: "accounts"))
+  var stress: Int?
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
+    if let stress { return try validateStress(stress) }
     if isPrivate || clients != nil || batches != nil { return try validatePrivate() }
     if shard || scale != nil { return try validateShard() }
     if link != nil { try validateLink() }
@@ -143,6 +147,7 @@ struct BenchCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
+    if let stress { return try measureStress(stress) }
     if shard { return try await measureShard() }
     var options = BenchOptions()
     options.directory = dir

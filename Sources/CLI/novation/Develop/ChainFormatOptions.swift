@@ -1,4 +1,4 @@
-// The options of `novation replay` that describe its files.
+// The options of `novation replay` and `novation risk backtest` that describe their files.
 
 import ArgumentParser
 import OptionChains
@@ -28,11 +28,12 @@ struct ChainFormatOptions: ParsableArguments {
   var rows: Rows?
   @Option(
     help: ArgumentHelp(
-      "Market time between sampled snapshots, such as 15m. (default: chosen to fit --duration)", valueName: "time"))
+      "Market time between sampled snapshots, such as 15m. (default: chosen to fit the run)", valueName: "time"))
   var interval: String?
   @Option(
     help: ArgumentHelp(
-      "Read only this underlying, such as BTC or BTC_USDC. Repeatable. (default: the network's)", valueName: "symbol"))
+      "Read only this underlying, such as BTC or BTC_USDC. Repeatable. (default: all that can be cleared)",
+      valueName: "symbol"))
   var underlying: [String] = []
 
   func validate() throws { _ = try resolve() }

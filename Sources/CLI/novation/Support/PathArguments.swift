@@ -6,9 +6,8 @@ enum PathArguments {
   private static let options: Set<String> = [
     "--ca-file", "--campaign", "--config", "--custodian", "--dir", "--former", "--from", "--from-password-file",
     "--genesis",
-    "--home", "--html", "--into", "--key", "--keystore", "--like", "--link", "--model", "--out", "--password-file",
-    "--socket",
-    "--sockets", "--state",
+    "--home", "--html", "--into", "--key", "--keystore", "--like", "--link", "--model", "--moves", "--out",
+    "--password-file", "--portfolios", "--socket", "--sockets", "--state",
     "--successions", "--to", "--to-key", "--topology", "--trust", "--tuning-model", "--wallet", "--what-if",
   ]
 

@@ -23,14 +23,15 @@ final class DashboardCache: Sendable {
 }
 
 extension APIServer {
-  func dashboard(_ cache: DashboardCache) async throws -> Response {
+  func dashboard(_ cache: DashboardCache, stress: StressRoute) async throws -> Response {
     let page = try await cache.page {
       let status = try await status()
       let finality = metrics.finalityCounts
       return DashboardPage(
         try await host.readLocal { [host, info] replica in
           DashboardData(host, &replica, info: info, status: status, finality: finality)
-        }, reliability: try await reliabilityReport(ReliabilityQuery(deadlines: ReliabilityCurve.deadlines)))
+        }, reliability: try await reliabilityReport(ReliabilityQuery(deadlines: ReliabilityCurve.deadlines)),
+        stress: try await stress.recent())
     }
     let nonce = Hex.encode(withUnsafeBytes(of: SecureRandom.uint64()) { Array($0) })
     var response = APIResponse.text(page.render(nonce: nonce), type: "text/html; charset=utf-8")

@@ -17,6 +17,7 @@ final class Listener: Sendable {
   let screen: Screen
   let streamsMax: Int
   let survival: SurvivalRoute
+  let stress: StressRoute
   let dashboard: DashboardCache = DashboardCache()
   private let kind: Kind
 
@@ -26,6 +27,7 @@ final class Listener: Sendable {
     self.screen = screen
     streamsMax = Int(api.limits.streams) / (kind == .socket ? 1 : 2)
     survival = SurvivalRoute(api, restFactor: kind == .socket ? 0 : 3)
+    stress = StressRoute(api)
   }
 
   /// The limits are those of `gate`, or on the trading listener those of `trading`.

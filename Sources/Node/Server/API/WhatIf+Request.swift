@@ -35,7 +35,7 @@ extension WhatIf {
     for entry in document.moves ?? [] { moves.append(try Self.move(entry, underlyings)) }
   }
 
-  private static func move(_ entry: WhatIfDocument.Move, _ underlyings: [UnderlyingTerms]) throws(APIError) -> Move {
+  static func move(_ entry: WhatIfDocument.Move, _ underlyings: [UnderlyingTerms]) throws(APIError) -> Move {
     let days: Int64 = try read("days") { try TypedDecimal.days(entry.days ?? "0") }
     return Move(
       underlying: try read("underlying") {

@@ -32,7 +32,7 @@ enum DashboardAssets {
     .legend i{display:inline-block;width:16px;margin-right:6px;vertical-align:middle}.key-observed{border-top:2px solid var(--s0)}
     .key-predicted{border-top:2px dashed var(--s1)}.key-band{height:10px;background:var(--s0);opacity:.22}
     .key-met{height:10px;background:var(--bar);opacity:.4}.key-failed{height:10px;background:var(--bad)}
-    .key-empty{border-top:3px dotted var(--soft)}
+    .key-empty{border-top:3px dotted var(--soft)}#waterfall svg{height:256px}#waterfall text{font-size:12px;fill:var(--ink)}
     a{color:var(--s0)}code{font-size:12px;overflow-wrap:anywhere}footer{color:var(--soft);font-size:12px}
     .lost #state{display:none}.lost main{filter:grayscale(1)}.lost #live{color:var(--bad);font-weight:600;
     border:1px solid;border-radius:6px;padding:2px 8px;display:inline-block}

@@ -12,11 +12,13 @@ struct DashboardPage {
   /// Drawn once for all who get this page.
   private let reliability: String
   private let markets: String
+  private let waterfall: String
 
-  init(_ data: DashboardData, reliability: ReliabilityDocument) {
+  init(_ data: DashboardData, reliability: ReliabilityDocument, stress: StressReport) {
     self.data = data
     self.reliability = ReliabilitySections.html(reliability)
     markets = Self.markets(data)
+    waterfall = DashboardWaterfall.html(stress)
   }
 
   func render(nonce: String) -> String {
@@ -33,6 +35,7 @@ struct DashboardPage {
       \(HTML.section("validators", "Validators", validators))</div>
       \(markets)
       <div class=two>\(HTML.section("funds", "Margin and funds", funds))\(HTML.section("trades", "Latest trades", trades))</div>
+      \(waterfall)
       \(HTML.section("liquidations", "Liquidations", liquidations))</main>
       <footer id=foot><p>Height \(status.height) of chain <code>\(status.chainId)</code>, state root
       <code>\(status.stateRoot)</code>. All figures come from this final state as reported by one node. Verify them with

@@ -11,7 +11,7 @@ extension NetworkTests {
       let port = try #require(devnet.document["nodes"][0]["listener"].text.split(separator: ":").last)
       let notReadOnly: Set = [
         "/v1/transactions", "/v1/margin/what-if", "/v1/records", "/v1/oracle/feeds", "/v1/oracle/lines",
-        "/v1/test/observations",
+        "/v1/test/observations", "/v1/risk/stress",
       ]
       let paths = try OpenAPI().document["paths"]
       for (listener, absent) in [(devnet.api(0), Set(["/"])), (API(socket: String(port)), notReadOnly)] {

@@ -14,6 +14,19 @@ import Testing
     #expect(reading.summary.notes == [] && reading.summary.rows == 10)
   }
 
+  @Test(arguments: [nil, 3] as [Int?]) func aBlankForwardComesFromTheUnderlyingColumn(row: Int?) throws {
+    let forward = table.rows[0][try #require(table.header.firstIndex(of: "futures_price"))]
+    func text(_ table: Table, underlying: String) -> String {
+      table.lines().enumerated().map { "\($1),\($0 == 0 ? "underlying" : underlying)\n" }.joined()
+    }
+    let blank = table.changing(.forward, row: row) { _ in "" }
+    let reading = try Reading(text(blank, underlying: forward))
+    reading.expectCleanValues()
+    #expect(reading.summary.notes == ["chain.csv: used underlying where futures_price is blank"])
+    #expect(refusal { try Reading(text(blank, underlying: "BTC")) }.contains("must be above zero"))
+    try Reading(text(table, underlying: "60000")).expectCleanValues()
+  }
+
   @Test func spreadsheetFormsGiveTheCleanValues() throws {
     let european = table.changingNumbers { $0.replacing(".", with: ",") }
     try Reading(european.text(";")).expectCleanValues()

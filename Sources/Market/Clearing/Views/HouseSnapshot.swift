@@ -1,0 +1,119 @@
+// Every account's cash and positions, copied out so that they can be revalued on any thread.
+
+import Ledger
+import Pricing
+public import Primitives
+
+/// It shares no large array with the engine, so the next block copies nothing on its account.
+public struct HouseSnapshot: Sendable {
+  /// A trader's account, a sub-account, a pool or a parcel.
+  public struct Account: Sendable {
+    /// The main account, or else the account itself.
+    public let owner: AccountID
+    public let cash: Amount
+    /// Its contribution to the default fund.
+    public let fundShare: Amount
+    /// What its futures cost.
+    fileprivate let entry: Amount
+    fileprivate let positions: Range<Int>
+  }
+
+  /// Those with positions, a debt or a share of the default fund.
+  public private(set) var accounts: [Account] = []
+  /// For each underlying that is held, the real time of the oldest price that marks a position, made older if it is in doubt
+  /// (Y5). Zero if a price is missing.
+  public private(set) var pricedAt: [UnderlyingID: Timestamp] = [:]
+  public let houseCapital: Amount
+  public let insurance: Amount
+  public var positionCount: Int { positions.count }
+
+  private var positions: [(instrument: Int, lots: Quantity)] = []
+  private var expiries: [(underlying: UnderlyingID, market: ExpiryMarket, held: [(number: Int, id: InstrumentID)])] = []
+  private let instrumentCount: Int
+
+  /// One pass over the accounts and their positions, without pricing.
+  public init(_ house: ClearingHouse) {
+    houseCapital = house.cash(.houseCapital)
+    insurance = house.cash(.insurance)
+    instrumentCount = house.live.instruments.count
+    copyAccounts(of: house)
+    copyPrices(of: house)
+  }
+
+  private mutating func copyAccounts(of house: ClearingHouse) {
+    var shares: [Int32: Amount] = [:]
+    for key in house.tables.fundShares.sortedKeys() {
+      if let number = house.accountNumber(key.id) { shares[number] = house.tables.fundShares[key]?.amount }
+    }
+    let isFuture = house.live.instruments.map { $0.kind == .future }
+    positions.reserveCapacity(house.tables.positions.count)
+    // `live.accounts` also keeps places of accounts whose opening was undone.
+    for number in (0..<Int32(clamping: house.totals.nextAccount)).dropFirst(SystemAccount.allCases.count) {
+      let first = positions.count
+      var entry: Amount = 0
+      for place in house.live.accounts[Int(number)].holdings {
+        let lots = house.live.holdings[Int(place)].quantity
+        guard lots != 0 else { continue }
+        let instrument = Int(house.live.holdings[Int(place)].instrument)
+        positions.append((instrument, lots))
+        if isFuture[instrument] { entry &+= house.live.holdings[Int(place)].entry }
+      }
+      let (cash, share) = (house.cash(number), shares[number] ?? 0)
+      guard positions.count > first || cash < 0 || share > 0 else { continue }
+      let owner = house.live.accounts[Int(house.owner(number))].id
+      accounts.append(
+        Account(owner: owner, cash: cash, fundShare: share, entry: entry, positions: first..<positions.count))
+    }
+  }
+
+  private mutating func copyPrices(of house: ClearingHouse) {
+    var isHeld = [Bool](repeating: false, count: instrumentCount)
+    for position in positions { isHeld[position.instrument] = true }
+    for group in house.live.groups {
+      var held: [(number: Int, id: InstrumentID)] = []
+      for number in group.instruments where isHeld[Int(number)] {
+        let id = house.live.instruments[Int(number)].id
+        let time = house.timestamp - (house.priceAge(id) ?? house.timestamp)
+        pricedAt[id.underlying] = min(time, pricedAt[id.underlying] ?? time)
+        if house.live.instruments[Int(number)].mark != nil { held.append((Int(number), id)) }
+      }
+      guard !held.isEmpty, let feed = house.tables.feeds[group.key] ?? house.tables.feeds[FeedKey(group.key.underlying)]
+      else { continue }
+      expiries.append((group.key.underlying, house.market(group.key, feed, forecast: group.forecast), held))
+    }
+  }
+
+  /// The equity of each of `accounts` after at most one move of each underlying, within the limits of `WhatIf`.
+  public func equities(after moves: [WhatIf.Move]) -> [Amount] {
+    var marks = [Amount](repeating: 0, count: instrumentCount)
+    for (underlying, market, held) in expiries {
+      let move = moves.first { $0.underlying == underlying } ?? WhatIf.Move(underlying: underlying)
+      let moved = Int64(clamping: Int128(market.forward) * Int128(1_000_000 + move.spot) / 1_000_000)
+      let forward = market.forecast?.price(afterMove: move.spot) ?? moved
+      let left = max(0, market.remaining - move.time)
+      let root = YearRoot(nanoseconds: market.forecast?.horizon(remaining: left) ?? left)
+      for (number, id) in held {
+        let price = id.kind == .future ? forward : Self.price(id, market, forward, root, shift: move.volatility)
+        marks[number] = (price + Limits.pricePerLot / 2) / Limits.pricePerLot
+      }
+    }
+    return accounts.map { account in
+      var equity = Int128(account.cash) - Int128(account.entry)
+      for place in account.positions {
+        equity &+= Int128(positions[place].lots) &* Int128(marks[positions[place].instrument])
+      }
+      return Amount(clamping: equity)
+    }
+  }
+
+  /// As in the scenarios of rule 21, a strike keeps its volatility when the forward moves. A shift stops at 1 %.
+  private static func price(
+    _ option: InstrumentID, _ market: ExpiryMarket, _ forward: Price, _ root: YearRoot, shift: Int64
+  ) -> Price {
+    let now = market.volatility(lnStrike: FixedMath.lnQ56(option.strike))
+    let volatility = max(min(now, Black76.volatilityUnit / 100), now + shift * 1_000)
+    return Black76.price(
+      option.kind == .call ? .call : .put, forward: forward, strike: option.strike,
+      totalVolatility: root.totalVolatility(volatility))
+  }
+}

@@ -1,0 +1,60 @@
+// The margin backtest on paths with known losses, and the file of portfolios.
+
+import DevTools
+import Primitives
+import Testing
+
+@Suite struct BacktestTests {
+  private let header: String = "portfolio,kind,days,strike,quantity\n"
+
+  private func run(
+    _ path: [(hour: Int64, index: Double)], _ portfolios: [ModelPortfolio] = ModelPortfolio.standard,
+    version: ProtocolVersion = newestProtocolVersion
+  ) throws -> BacktestReport {
+    let recording = Recording(symbols: ["BTC"], snapshots: path.map { FlatMarket.snapshot($0.index, hour: $0.hour) })
+    return try Backtest.run(recording, portfolios: portfolios, version: version)
+  }
+
+  private func portfolios(_ rows: String) throws -> [ModelPortfolio] {
+    let scratch = try ScratchDirectory()
+    return try withExtendedLifetime(scratch) { try ModelPortfolio.read(try scratch.write("f", header + rows)) }
+  }
+
+  @Test func theWorstLossWithinTheDayCounts() throws {
+    let report = try run([(0, 100_000), (12, 70_000), (24, 100_000)], portfolios("a,future,30,,1"))
+    #expect([report.windows, report.trials, report.breaches] == [2, 2, 1])
+    #expect(report.coverage == 0.5)
+    // The margin is 18 % for the price range, 1 % for delta and 50 USD for size.
+    let loss = report.worstLossOverMargin * 19_050
+    #expect(abs(loss - 30_000) < 1)
+    #expect(report.notes.contains { $0.contains("1 of 2 windows short") })
+  }
+
+  @Test func anExpiredLegKeepsItsSettlementValue() throws {
+    let report = try run([(0, 100_000), (24, 88_000)], portfolios("a,future,0,,1"))
+    let loss = report.worstLossOverMargin * (try #require(Double(report.portfolios[0].meanMargin)))
+    #expect(abs(loss - 1_000) < 0.01)
+  }
+
+  @Test(arguments: [(98_000.0, "long future + 4 puts 0d"), (102_000.0, "long 102% straddle 0d")])
+  func onlyVersionTwoMissesLossesBetweenItsScenarios(index: Double, name: String) throws {
+    let old = try run([(0, 100_000), (2, index)], version: 2)
+    #expect(old.portfolios.filter { $0.breaches > 0 }.map(\.portfolio) == [name])
+    let new = try run([(0, 100_000), (2, index)])
+    #expect([new.trials, new.breaches] == [ModelPortfolio.standard.count, 0])
+  }
+
+  @Test func nothingToMeasureIsAnError() throws {
+    #expect(throws: ReplayError.self) { try run([(0, 100_000), (48, 100_000)]) }
+    let unfit = try portfolios("far,future,90,,1\nflat,call,20,1,1\nflat,call,30,1,-1")
+    #expect(throws: ReplayError.self) { try run([(0, 100_000), (24, 100_000)], unfit) }
+  }
+
+  @Test(arguments: [
+    ("a,swap,7,,1", "kind"), ("a,call,,1,1", "days"), ("a,call,7,95000,1", "strike"), ("a,put,7,,1", "strike"),
+    ("a,future,7,90%,1", "strike"), ("a,put,7,1,0.0015", "quantity"), ("a,put,7,1,1e30", "quantity"),
+  ])
+  func aBadLegIsRefusedWithItsLine(row: String, cause: String) throws {
+    #expect(try FlatMarket.refusal(of: header + row, by: ModelPortfolio.read).hasPrefix("f:2: \(cause)"))
+  }
+}
