@@ -14,7 +14,7 @@ public enum WaterfallLayer: String, CaseIterable, Sendable {
     case .insurance: "insurance fund"
     case .defaultFund: "default fund"
     case .assessment: "assessment of members"
-    case .otherTraders: "other traders' gains"
+    case .otherTraders: "other traders"
     }
   }
 }

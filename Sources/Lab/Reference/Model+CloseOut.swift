@@ -34,7 +34,8 @@ extension Model {
     let budget = [costs.peakMargin / 100, debt - costs.slippage, costs.peakMargin / 10].sorted()[1]
     let funds = [SystemAccount.houseCapital, .insurance, .defaultFund].map { Int128(state.cash($0.id)) }.reduce(0, +)
     let unspent = budget - costs.slippage - costs.rewards
-    let limit = max(0, min(unspent, budget * now.maintenance / costs.peakMargin, funds - debt))
+    let limit = max(
+      0, min(unspent, budget * now.maintenance / costs.peakMargin, max(funds - debt, now.maintenance / 100)))
     return (min(limit, limit * Int128(closeOutTurns(entry)) / Int128(genesis.liquidation.lastTurns)), limit)
   }
 
@@ -60,20 +61,40 @@ extension Model {
       let first = Self.divide(Int128(lots / lot), over: holders.map { Int128(unhedged($0, id) / lot) })
       let left = zip(holders, first).map { Int128(abs(state.position($0, id).quantity) / lot) - $1 }
       let second = Self.divide(Int128(lots / lot) - first.reduce(0, +), over: left)
-      let perLot = stakes > debt ? (debt * stake(id) + stakes - 1) / stakes : stake(id)
       for (place, holder) in holders.enumerated() {
         let closed = Int64(first[place] + second[place]) * lot
         guard closed > 0, handOver(id, sign * closed, from: debtor, to: holder) else { continue }
-        dues[holder, default: 0] += perLot * Int128(closed)
+        dues[holder, default: 0] += stake(id) * Int128(closed)
       }
     }
-    var left = debt
+    let (former, present) = (before.haircutLimits(but: debtor), haircutLimits(but: debtor))
+    let open = former.map { old in min(old.gain, present.first { $0.id == old.id }?.gain ?? 0) }.reduce(0, +)
+    let shared = debt - min(open, debt * open / max(1, former.map(\.gain).reduce(0, +)))
+    if stakes > shared { dues = dues.mapValues { ($0 * shared + stakes - 1) / stakes } }
+    var left = shared
     for holder in inOrder(dues.keys) {
       let (old, new) = (requirement(before.portfolio(holder)), requirement(portfolio(holder)))
-      let most = new.maintenance > old.maintenance ? before.ownMargin(holder) : debt
+      let usual = portfolio(holder).isCollateralised ? debt : old.initial
+      let most = new.maintenance > old.maintenance ? before.ownMargin(holder) : usual
       if hasRoom(holder) { payFor(debtor, min(left, dues[holder] ?? 0, new.equity, most), &left, 7, from: holder) }
       relieve(holder, from: old)
     }
+  }
+
+  /// LIQ-11: the most that layer 8 takes from each account.
+  func haircutLimits(but debtor: AccountID) -> [(id: AccountID, gain: Int128)] {
+    var gains: [(id: AccountID, gain: Int128)] = []
+    for id in inOrder(state.positions.keys) where id != debtor && hasRoom(id) {
+      let gain = (state.positions[id] ?? [:]).reduce(Int128(0)) {
+        $0 + Int128($1.value.quantity) * Int128(state.values[$1.key]?.mark ?? 0) - Int128($1.value.entry)
+      }
+      // What was cut before is no gain any more.
+      let claimed = state.claims.values.reduce(Int128(0)) { $1.account == id ? $0 + Int128($1.amount) : $0 }
+      // DEFAULT-6: open orders alone are no position.
+      let basis = boundsDefaults && state.positions[id]?.isEmpty == false ? ownMargin(id) : gain
+      gains.append((id, max(0, min(basis - claimed, requirement(portfolio(id)).equity))))
+    }
+    return gains
   }
 
   private func stake(_ id: InstrumentID) -> Int128 {

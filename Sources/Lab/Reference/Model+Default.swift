@@ -125,17 +125,7 @@ extension Model {
   mutating func cutGains(for debtor: AccountID) {
     guard state.cash(debtor) < 0, state.passes > 0 else { return }
     state.passes -= 1
-    var gains: [(id: AccountID, gain: Int128)] = []
-    for id in inOrder(state.positions.keys) where id != debtor && hasRoom(id) {
-      let gain = (state.positions[id] ?? [:]).reduce(Int128(0)) {
-        $0 + Int128($1.value.quantity) * Int128(state.values[$1.key]?.mark ?? 0) - Int128($1.value.entry)
-      }
-      // What was cut before is no gain any more.
-      let claimed = state.claims.values.reduce(Int128(0)) { $1.account == id ? $0 + Int128($1.amount) : $0 }
-      // DEFAULT-6: open orders alone are no position.
-      let basis = boundsDefaults && state.positions[id]?.isEmpty == false ? ownMargin(id) : gain
-      gains.append((id, max(0, min(basis - claimed, requirement(portfolio(id)).equity))))
-    }
+    let gains = haircutLimits(but: debtor)
     var need = -Int128(state.cash(debtor))
     for (winner, part) in zip(gains, Self.divide(need, over: gains.map(\.gain))) where part > 0 {
       let before = requirement(portfolio(winner.id))

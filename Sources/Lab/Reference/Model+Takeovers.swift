@@ -17,7 +17,8 @@ extension Model {
     }
     let turn = min(max(0, Int64(entry.turns) - rules.bookTurns), rules.auctionTurns)
     let share = rules.discountStart + (rules.discountEnd - rules.discountStart) * turn / rules.auctionTurns
-    return min(now.equity, now.maintenance * Int128(share) / Self.million)
+    return min(
+      now.equity, max(0, now.maintenance - (state.reliefs[id]?.amount ?? 0)) * Int128(share) / Self.million)
   }
 
   /// What the insurance fund still pays in this block.
@@ -116,7 +117,7 @@ extension Model {
     let before = requirement(portfolio(debtor))
     guard !isCured(before), before.maintenance > 0 else { return }
     let isInsolvent = before.equity < 0
-    let most = min(before.equity, before.maintenance * Int128(rules.discountEnd) / Self.million)
+    let most = min(before.equity, ownMargin(debtor) * Int128(rules.discountEnd) / Self.million)
     let reward = isInsolvent ? state.liquidations[debtor].map { self.reward(debtor, $0, before) } ?? 0 : most
     if isExcused(debtor, before) || boundsDefaults && isInsolvent && reward == 0 { return }
     var wanted = before.maintenance * curingShare(before, reward: reward) / Self.million

@@ -135,6 +135,7 @@ public struct Model: Sendable {
   }
 
   private mutating func endPrices(isActivation: Bool) {
+    state.reliefs = state.reliefs.filter { requirement(portfolio($0.key)).excess < 0 }
     let (rounds, settled) = (state.rounds, state.settledInstruments)
     settleExpiries()
     completeRounds()

@@ -8,12 +8,15 @@ public enum DefaultScenario: Sendable {
   case ownerBids, partialBids, cheapestBuyer, barelySolvent, noEquityToSell, thinBook, upgradeBeforeTearUp
   case unhedgedHolder, collateralisedHolder, resetBeforeTearUp, resetBeforeHaircut, worthlessOptions
   case hedgeAgain, dustTearUp, lossDuringRelief, absentHolder
+  case hedgeWithSecondKey, emptyFunds, riskAfterRelief
 
   /// The first expectation that fails.
   public func violation(version: ProtocolVersion = newestProtocolVersion) -> String? {
     let market = DefaultMarket(version: self == .upgradeBeforeTearUp ? 2 : version) {
       ($0.auctionTurns, $0.lastTurns) = (4, 10)
-      if [.resetBeforeTearUp, .resetBeforeHaircut, .worthlessOptions].contains(self) { $0.insurance = 0 }
+      if [.resetBeforeTearUp, .resetBeforeHaircut, .worthlessOptions, .hedgeWithSecondKey, .emptyFunds].contains(self) {
+        $0.insurance = 0
+      }
     }
     let script = Script(market: market, future: market.instrument(.future))
     switch self {
@@ -26,6 +29,9 @@ public enum DefaultScenario: Sendable {
     case .unhedgedHolder, .collateralisedHolder: script.twoHolders(isCollateralised: self == .collateralisedHolder)
     case .resetBeforeTearUp, .resetBeforeHaircut: script.resetEntry(isTornUp: self == .resetBeforeTearUp)
     case .worthlessOptions: script.worthlessOptions()
+    case .hedgeWithSecondKey: script.hedgeWithSecondKey()
+    case .emptyFunds: script.emptyFunds()
+    case .riskAfterRelief: script.riskAfterRelief()
     case .hedgeAgain: script.hedgeAgain()
     case .dustTearUp: script.dustTearUp()
     case .lossDuringRelief: script.lossDuringRelief()
@@ -150,6 +156,32 @@ private struct Script {
     market.run(11)
     market.expect(paid(by: holder) > 0 && abs(paid(by: holder) - paid(by: other)) <= 1, "equal shares of the loss")
     market.expect(market.equity(debtor) == 0 && paid(by: DefaultMarket.bank) == 0, "the holders to pay the debt")
+  }
+
+  /// The holder passes its exposure to the bank, its second key, so that only the other short position is torn up.
+  func hedgeWithSecondKey() {
+    gap(equity: -18_000) { market.trade(other, -10_000, future, with: maker) }
+    hedge()
+    market.run(13)
+    market.expect(
+      market.equity(debtor) == 0 && paid(by: DefaultMarket.bank) >= paid(by: other), "the second key to pay")
+  }
+
+  func emptyFunds() {
+    gap(before: hedge)
+    market.order(maker, 10_000, future, above: usd(-10))
+    market.run(12)
+    market.expect(market.lots(holder, future) == -10_000 && market.equity(debtor) == 0, "a sale, not a tear-up")
+  }
+
+  /// Between two rounds, the holder hedges again and opens a new position at its initial margin.
+  func riskAfterRelief() {
+    tearUpHedge()
+    market.trade(holder, -10_000, future, with: maker)
+    market.trade(holder, 1_000, future, with: maker)
+    market.withdraw(holder)
+    market.run(3, at: market.index - usd(9_000))
+    market.expect(market.lots(maker, future) == 9_000 && isLiquidated(holder), "no relief for the new position")
   }
 
   func worthlessOptions() {

@@ -18,7 +18,8 @@ extension ClearingHouse {
     }
     let turn = min(max(0, Int128(record.turns) - Int128(rules.bookTurns)), Int128(rules.auctionTurns))
     let rise = Int128(rules.discountEnd - rules.discountStart) * turn / Int128(rules.auctionTurns)
-    return Int64(clamping: min(Int128(state.equity), margin * (Int128(rules.discountStart) + rise) / Self.million))
+    let own = Int128(ownMargin(debtor, state))
+    return Int64(clamping: min(Int128(state.equity), own * (Int128(rules.discountStart) + rise) / Self.million))
   }
 
   /// The share of the positions, in parts per million, whose sale cures the account: all of them if it has no equity.
@@ -198,7 +199,7 @@ extension ClearingHouse {
     let offered = providers.reduce(Int128(0)) { $0 + Int128($1.capacity) }
     guard offered > 0 else { return }
     let rules = genesis.liquidation
-    let most = min(Int128(state.equity), Int128(state.maintenance) * Int128(rules.discountEnd) / Self.million)
+    let most = min(Int128(state.equity), Int128(ownMargin(debtor, state)) * Int128(rules.discountEnd) / Self.million)
     var reward = Int64(clamping: most)
     // Without equity the insurance fund pays, to all the same: who owns both sides of a default would empty it otherwise.
     if state.equity < 0 {

@@ -39,13 +39,13 @@ public struct CloseOutRecord: TableRecord {
   /// DEFAULT-4: whether the account waits behind others, or its margin has fallen by more than 1 % since the latest turn began.
   func isProgressing(margin: Amount) -> Bool { isQueued || margin < lastMargin - lastMargin / 100 }
 
-  /// The most that closing all remaining positions may cost. `funds` have to cover the debt first.
+  /// The most that closing all remaining positions may cost. Beyond the least budget, `funds` have to cover the debt first.
   func limit(debt: Amount, margin: Amount, funds: Amount) -> Amount {
     guard peakMargin > 0 else { return 0 }
     let wanted = Mutant.has(.budgetIgnoresDebt) ? peakMargin : debt - slippage
     let budget = min(max(wanted, Self.leastBudget(for: peakMargin)), Self.largestBudget(for: peakMargin))
     let share = Amount(clamping: Int128(budget) * Int128(margin) / Int128(peakMargin))
-    return max(0, min(share, budget - spent, funds - debt))
+    return max(0, min(share, budget - spent, max(funds - debt, Self.leastBudget(for: margin))))
   }
 
   public func encode(to writer: inout WireWriter) {

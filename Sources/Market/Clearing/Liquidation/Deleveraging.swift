@@ -5,8 +5,10 @@ import Ledger
 import Primitives
 
 extension ClearingHouse {
-  /// A holder before the tear-up, and its share of the debt.
-  private typealias Counterparty = (before: Requirement, due: Int128)
+  /// A holder before the tear-up, and the stakes of its closed lots.
+  private typealias Counterparty = (before: Requirement, staked: Int128)
+  /// Holders that one tear-up examines before it leaves further instruments to the next turn.
+  private static let holdersMax: Int = 16_384
 
   /// DEFAULT-6: the most that layer 7 takes for one lot. An option counts for no more than its mark, or the debtor could
   /// pass its debt to whoever sold it worthless ones.
@@ -19,25 +21,44 @@ extension ClearingHouse {
   /// Closes the lots at their marks, and then collects their part of the debt. `stakes` also counts lots that have to wait.
   mutating func deleverage(_ debtor: Int32, _ instruments: [Int32], lots: [Quantity], debt: Int128, stakes: Int128) {
     var parties: [Int32: Counterparty] = [:]
-    for (place, sides) in otherSides(of: debtor, instruments).enumerated() {
+    let limits = debt > 0 ? haircutLimits(but: debtor) : []
+    var examined = 0
+    for (place, sides) in otherSides(of: debtor, instruments).enumerated() where examined < Self.holdersMax {
+      examined += sides.count
       let number = instruments[place]
-      let perLot = stakes > 0 ? min(stake(number), (debt * stake(number) + stakes - 1) / stakes) : 0
+      let perLot = stake(number)
       for (side, part) in zip(sides, allocate(lots[place], of: number, among: sides)) where part > 0 {
         var party: Counterparty = parties[side.account] ?? (requirement(side.account), 0)
         guard exchange(number, lots: part, from: debtor, to: side.account) else { continue }
-        party.due += (Mutant.has(.lossSharedByEntryPrice) ? min(perLot, side.gain) : perLot) * Int128(part)
+        party.staked += (Mutant.has(.lossSharedByEntryPrice) ? min(perLot, side.gain) : perLot) * Int128(part)
         parties[side.account] = party
       }
     }
-    var left = debt
+    let shared = debt - shareOfOpenPositions(in: debt, limitsBefore: limits, but: debtor)
+    var left = shared
     for (account, party) in parties.sorted(by: { $0.key < $1.key }) {
       let after = requirement(account)
-      var due = min(left, party.due, Int128(after.equity))
+      var due = min(left, (party.staked * min(shared, stakes) + stakes - 1) / max(1, stakes), Int128(after.equity))
       // A hedged holder has lost on one leg what it gained on the other.
-      if after.maintenance > party.before.maintenance { due = min(due, Int128(ownMargin(account, party.before))) }
+      if after.maintenance > party.before.maintenance {
+        due = min(due, Int128(ownMargin(account, party.before)))
+      } else if !isCollateralised(account) {
+        due = min(due, Int128(party.before.initial))
+      }
       collect(due, from: account, for: debtor, &left)
       grantRelief(to: account, since: party.before)
     }
+  }
+
+  /// DEFAULT-6: what a tear-up leaves to layer 8, so that moving a position out of its reach saves nothing.
+  private mutating func shareOfOpenPositions(
+    in debt: Int128, limitsBefore: [(account: Int32, limit: Amount)], but debtor: Int32
+  ) -> Int128 {
+    let total: Int128 = limitsBefore.reduce(0) { $0 + Int128($1.limit) }
+    guard total > 0 else { return 0 }
+    let now = Dictionary(haircutLimits(but: debtor).map { ($0.account, $0.limit) }) { first, _ in first }
+    let open = Int128(limitsBefore.reduce(Amount(0)) { $0.saturatingAdding(min($1.limit, now[$1.account] ?? 0)) })
+    return min(debt, total) * open / total
   }
 
   /// DEFAULT-5: unhedged lots first and then the others, both pro-rata. Nobody is closed beyond flat (INV-13).

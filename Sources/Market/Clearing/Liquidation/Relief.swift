@@ -59,6 +59,13 @@ extension ClearingHouse {
     if state.excess >= 0 || record.until <= totals.timestamp && !isInLiquidation(key) { tables.reliefs.remove(key) }
   }
 
+  /// Before new prices, so that relief cannot outlast a new hedge and excuse risk that was taken afterwards.
+  mutating func endReliefOfCovered() {
+    for key in tables.reliefs.sortedKeys() {
+      if let account = accountNumber(key.id), requirement(account).excess >= 0 { tables.reliefs.remove(key) }
+    }
+  }
+
   /// DEFAULT-7: its liquidation does not begin.
   func hasTimeToHedge(_ account: Int32, _ state: Requirement) -> Bool {
     guard let record = relief(of: account), !Mutant.has(.noTimeToHedge) else { return false }

@@ -68,7 +68,7 @@ public struct ClearingTables: StateTables {
       visitor.list(&auctions), visitor.list(&combos), visitor.list(&delegations), visitor.list(&governance),
       visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs), visitor.list(&subAccounts),
       visitor.list(&acceptances), visitor.list(&closeOuts), visitor.list(&reliefs), visitor.list(busy: &turnovers),
-      visitor.list(&solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
+      visitor.list(busy: &solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
       visitor.list(&poolSales), visitor.list(&marginNotice), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
       visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals)

@@ -103,6 +103,7 @@ extension ClearingHouse {
   }
 
   private mutating func endOfPrices() {
+    endReliefOfCovered()
     // Told by what is in the tables: a restarted node must look at the margins in the same blocks.
     let (rounds, settled) = (totals.rounds, totals.settledInstruments)
     // Rule 27: an expiry that a minute without prices has settled is not settled on later ones.

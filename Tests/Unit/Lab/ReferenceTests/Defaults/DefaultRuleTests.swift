@@ -13,7 +13,9 @@ import Testing
 
   @Test func `DEFAULT-1: a small debt pays its owner little, however it bids`() { check(.ownerBids, .partialBids) }
 
-  @Test func `DEFAULT-2: the fund pays the cheapest buyer's slippage`() { check(.cheapestBuyer, .noEquityToSell) }
+  @Test func `DEFAULT-2: the fund pays the cheapest buyer's slippage`() {
+    check(.cheapestBuyer, .noEquityToSell, .emptyFunds)
+  }
 
   @Test func `DEFAULT-3: a barely solvent account pays for its own sale`() { check(.barelySolvent) }
 
@@ -22,11 +24,11 @@ import Testing
   @Test func `DEFAULT-5: unhedged holders are closed first`() { check(.unhedgedHolder, .collateralisedHolder) }
 
   @Test func `DEFAULT-6: losses are shared by position`() {
-    check(.resetBeforeTearUp, .resetBeforeHaircut, .worthlessOptions)
+    check(.resetBeforeTearUp, .resetBeforeHaircut, .worthlessOptions, .hedgeWithSecondKey)
   }
 
   @Test func `DEFAULT-7: a holder has time to replace what it lost, and no more`() {
-    check(.hedgeAgain, .dustTearUp, .lossDuringRelief)
+    check(.hedgeAgain, .dustTearUp, .lossDuringRelief, .riskAfterRelief)
   }
 
   @Test func `DEFAULT-8: a holder that does not react keeps its equity`() { check(.absentHolder) }
