@@ -115,7 +115,7 @@ private struct Book {
   /// Slices with their fee, a bid with its reward, an insolvency that the fund pays bidders for, and tearing up.
   @Test func `Every payment of a liquidation is an event`() {
     var rules = LiquidationParameters()
-    rules.insurance = usd(20_000)
+    rules.insurance = usd(200_000)
     let market = Market(funds: 60_000, liquidation: rules)
     var book = Book()
     book.cash = balances(market)
