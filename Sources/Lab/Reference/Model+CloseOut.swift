@@ -69,7 +69,8 @@ extension Model {
     }
     let (former, present) = (before.haircutLimits(but: debtor), haircutLimits(but: debtor))
     let open = former.map { old in min(old.gain, present.first { $0.id == old.id }?.gain ?? 0) }.reduce(0, +)
-    let shared = debt - min(open, debt * open / max(1, former.map(\.gain).reduce(0, +)))
+    let ofClosed = debt - min(open, debt * open / max(1, former.map(\.gain).reduce(0, +)))
+    let shared = min(debt, ofClosed * stakes / max(1, dues.values.reduce(0, +)))
     if stakes > shared { dues = dues.mapValues { ($0 * shared + stakes - 1) / stakes } }
     var left = shared
     for holder in inOrder(dues.keys) {

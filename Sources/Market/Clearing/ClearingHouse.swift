@@ -112,7 +112,7 @@ public struct ClearingHouse: Sendable {
       openAccount(AccountID(key))
     }
     apply(tables.governance.found(validators, version: version))
-    foundMarginStage()
+    refreshMarginStage()
     for funded in genesis.accounts {
       let number = accountNumber(funded.account) ?? openAccount(funded.account)
       credit(number, funded.amount)

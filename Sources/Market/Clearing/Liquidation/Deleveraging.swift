@@ -34,7 +34,10 @@ extension ClearingHouse {
         parties[side.account] = party
       }
     }
-    let shared = debt - shareOfOpenPositions(in: debt, limitsBefore: limits, but: debtor)
+    // The holders of lots that have to wait pay in a later turn.
+    let closed: Int128 = parties.values.reduce(0) { $0 + $1.staked }
+    let ofClosed = debt - shareOfOpenPositions(in: debt, limitsBefore: limits, but: debtor)
+    let shared = min(debt, ofClosed * stakes / max(1, closed))
     var left = shared
     for (account, party) in parties.sorted(by: { $0.key < $1.key }) {
       let after = requirement(account)

@@ -109,7 +109,7 @@ struct RiskCells: Sendable {
     _ cell: Int, underlying: Int, _ places: HoldingPlaces, of holdings: [Holding], _ lots: inout LotRisks
   ) {
     held.removeAll(keepingCapacity: true)
-    nodes[cell].removeAll()
+    if !nodes[cell].isEmpty { nodes[cell].removeAll() }
     expiries.clear(cell)
     var total = CellSums()
     // Neighbours are mostly of one expiry.
@@ -119,8 +119,8 @@ struct RiskCells: Sendable {
       let lot = lots[instrument]
       guard lot.underlying == underlying else { continue }
       total.hold(own.quantity, paid: holdings[Int(place)].entry, lot)
-      total.charges.add(lot.bought, times: own.worstLong)
-      total.charges.add(lot.sold, times: own.worstShort)
+      if own.worstLong > 0 { total.charges.add(lot.bought, times: own.worstLong) }
+      if own.worstShort > 0 { total.charges.add(lot.sold, times: own.worstShort) }
       guard own.quantity != 0 else { continue }
       if run.expiry != lot.term.expiry {
         if run.expiry != 0 { expiries.hold(run, in: cell) }
@@ -136,20 +136,17 @@ struct RiskCells: Sendable {
   }
 
   private mutating func sumScenarios(_ cell: Int, _ lots: inout LotRisks) {
-    for slot in cell * LiveState.slots..<(cell + 1) * LiveState.slots { orderRisk[slot] = 0 }
+    let start = cell * LiveState.slots
+    orderRisk.withUnsafeMutableBufferPointer { for slot in 0..<LiveState.slots { $0[start &+ slot] = 0 } }
     positionRisk.withUnsafeMutableBufferPointer { [held] risk in
       lots.withChanges { changes in
-        for slot in stride(from: 0, to: LiveState.slots, by: 4) {
-          var (a, b, c, d): (Int64, Int64, Int64, Int64) = (0, 0, 0, 0)
+        // Eight sums at a time stay in registers.
+        for slot in stride(from: 0, to: LiveState.slots, by: 8) {
+          var sums = InlineArray<8, Amount>(repeating: 0)
           for item in held {
-            let from = item.scenarios &+ slot
-            a &+= item.lots &* changes[from]
-            b &+= item.lots &* changes[from &+ 1]
-            c &+= item.lots &* changes[from &+ 2]
-            d &+= item.lots &* changes[from &+ 3]
+            for lane in 0..<8 { sums[lane] &+= item.lots &* changes[item.scenarios &+ slot &+ lane] }
           }
-          let to = cell &* LiveState.slots &+ slot
-          (risk[to], risk[to &+ 1], risk[to &+ 2], risk[to &+ 3]) = (a, b, c, d)
+          for lane in 0..<8 { risk[start &+ slot &+ lane] = sums[lane] }
         }
       }
     }
@@ -213,35 +210,29 @@ struct RiskCells: Sendable {
   }
 
   /// Rules 21 and 22. Exact over every subset of the open orders, because the maxima over subsets and scenarios commute.
-  @inline(__always)
-  func worstLoss(of cell: Int, in slots: some Sequence<Int>, after change: CellChange?, _ lots: inout LotRisks)
-    -> WorstLoss
-  {
-    guard let change else { return worstLoss(of: cell, in: slots) { _ in (0, 0) } }
-    let (from, edge) = (change.instrument * LiveState.slots, lots[change.instrument].edge(over: change.price))
-    return lots.withChanges { changes in
-      func order(_ slot: Int) -> Amount { min(0, change.ordered &* (changes[from &+ slot] &+ edge)) }
-      if change.filled == 0, change.sign > 0 { return worstLoss(of: cell, in: slots) { (0, order($0)) } }
-      return worstLoss(of: cell, in: slots) { (change.filled &* changes[from &+ $0], change.sign &* order($0)) }
-    }
+  mutating func worstLoss(of cell: Int, after change: CellChange?, _ lots: inout LotRisks) -> WorstLoss {
+    var worst = WorstLoss.least
+    forEachOutcome(of: cell, slots: LiveState.slots, after: change, &lots) { worst.include($1, orders: $2) }
+    return worst
   }
 
-  /// The same with what `more` adds to positions and orders in a slot.
+  /// Passes on what the positions gain in each of the first scenarios, and what the orders that lose there do.
   @inline(__always)
-  private func worstLoss(
-    of cell: Int, in slots: some Sequence<Int>, _ more: (_ slot: Int) -> (position: Int64, order: Int64)
-  ) -> WorstLoss {
+  private mutating func forEachOutcome(
+    of cell: Int, slots: Int, after change: CellChange?, _ lots: inout LotRisks,
+    _ body: (_ slot: Int, _ position: Amount, _ orders: Amount) -> Void
+  ) {
     let start = cell * LiveState.slots
-    var worst = WorstLoss.least
-    positionRisk.withUnsafeBufferPointer { positions in
-      orderRisk.withUnsafeBufferPointer { orders in
-        for slot in slots {
-          let more = more(slot)
-          worst.include(positions[start &+ slot] &+ more.position, orders: orders[start &+ slot] &+ more.order)
-        }
-      }
+    guard let change else {
+      for slot in 0..<slots { body(slot, positionRisk[start &+ slot], orderRisk[start &+ slot]) }
+      return
     }
-    return worst
+    let edge = lots[change.instrument].edge(over: change.price)
+    for slot in 0..<slots {
+      let gain = lots.change(of: change.instrument, in: slot)
+      let order = change.sign &* min(0, change.ordered &* (gain &+ edge))
+      body(slot, positionRisk[start &+ slot] &+ change.filled &* gain, orderRisk[start &+ slot] &+ order)
+    }
   }
 
   /// The first scenario in which the positions lose most.
@@ -258,33 +249,33 @@ struct RiskCells: Sendable {
   ) -> WorstLoss? {
     let intervals = PriceInterval.all(expiring: sums.charges.expiriesWithinDay)
     func scope(_ place: Int) -> NodeSums.Scope { place < intervals.count ? .interval(intervals[place]) : .basis }
-    var bounds = InlineArray<33, WorstLoss?>(repeating: nil)
-    for place in bounds.indices {
-      var ends = sums.term.worst
-      if case .interval(let interval) = scope(place) {
-        if Mutant.has(.floorIgnoresDecay), place >= 3 * PriceInterval.count { continue }
-        let (low, high) = interval.slots
-        ends = worstLoss(of: cell, in: stride(from: low, to: high + 1, by: high - low), after: change, &lots)
-      } else if Mutant.has(.floorIgnoresBasis) {
-        continue
-      }
-      guard matters(ends.adding(sums.charges.sag)) else { continue }
-      bounds[place] = ends.adding(sums.charges.sag)
+    var grid = InlineArray<27, WorstLoss>(repeating: .least)
+    forEachOutcome(of: cell, slots: ExpiryMarket.firstTail, after: change, &lots) { grid[$0].include($1, orders: $2) }
+    func bound(_ place: Int) -> WorstLoss {
+      guard place < intervals.count else { return sums.term.worst.adding(sums.charges.sag) }
+      return grid[intervals[place].slots.low].raised(to: grid[intervals[place].slots.high]).adding(sums.charges.sag)
+    }
+    var needed: UInt64 = 0
+    for place in 0..<intervals.count + 1 where matters(bound(place)) {
+      if Mutant.has(.floorIgnoresDecay), place / PriceInterval.count == 3 { continue }
+      if Mutant.has(.floorIgnoresBasis), scope(place) == .basis { continue }
+      needed |= 1 << place
       guard !nodes[cell].contains(scope(place)) else { continue }
       guard let lines else { return nil }
       nodes[cell].insert(scope(place), of: lines, &lots)
     }
-    if let change { addToNodes(change, of: cell, times: 1, &lots) }
     var worst = WorstLoss()
-    for place in bounds.indices {
-      if let bound = bounds[place] { worst = worst.raised(to: nodes[cell].loss(in: scope(place)).limited(to: bound)) }
+    guard needed != 0 else { return worst }
+    if let change { addToNodes(change, of: cell, times: 1, &lots) }
+    for place in 0..<intervals.count + 1 where needed & 1 << place != 0 {
+      worst = worst.raised(to: nodes[cell].loss(in: scope(place)).limited(to: bound(place)))
     }
     if let change { addToNodes(change, of: cell, times: -1, &lots) }
     return worst
   }
 
   /// INV-12: whether a cell that was kept up equals one that was just built from the same `lines`.
-  func isEqual(_ cell: Int, toBuilt other: Int, lines: [MarginLine], _ lots: inout LotRisks) -> Bool {
+  mutating func isEqual(_ cell: Int, toBuilt other: Int, lines: [MarginLine], _ lots: inout LotRisks) -> Bool {
     func slots(_ cell: Int) -> Range<Int> { cell * LiveState.slots..<(cell + 1) * LiveState.slots }
     var fresh = NodeSums()
     for scope in nodes[cell].scopes { fresh.insert(scope, of: lines, &lots) }

@@ -27,12 +27,13 @@ struct LotCharge: Equatable, Sendable {
     (expiring, hours, squaredHours) = (1, hour, hour * hour)
   }
 
+  @inline(__always)
   mutating func add(_ other: LotCharge, times lots: Quantity) {
-    guard lots != 0 else { return }
     short &+= lots &* other.short
     haircut &+= lots &* other.haircut
     sag &+= lots &* other.sag
     futures &+= lots &* other.futures
+    guard other.expiring != 0 else { return }
     expiring &+= lots &* other.expiring
     hours &+= lots &* other.hours
     squaredHours &+= lots &* other.squaredHours
@@ -74,10 +75,18 @@ struct LotRisks: Sendable {
   private struct Details: Sendable {
     var curve: ValueCurve = ValueCurve()
     /// Changes from the mark, in the intervals that were needed since it was made.
-    var bands: [(interval: PriceInterval, band: ValueBand)] = []
+    var bands: [Amount] = []
+    /// For each interval, the end of its long and short nodes in `bands`; 0 if it has none.
+    var bandEnds: InlineArray<48, UInt16> = InlineArray(repeating: 0)
     var legs: [LiveCombo.Leg] = []
     /// What a lot of a combo does in each expiry of its legs.
     var parts: [TermPart] = []
+
+    mutating func forgetBands() {
+      guard !bands.isEmpty else { return }
+      bands.removeAll(keepingCapacity: true)
+      bandEnds = InlineArray(repeating: 0)
+    }
   }
 
   private var risks: [LotRisk] = []
@@ -88,10 +97,12 @@ struct LotRisks: Sendable {
   subscript(instrument: Int) -> LotRisk { risks[instrument] }
   func curve(of instrument: Int) -> ValueCurve { details[instrument].curve }
   func parts(ofCombo instrument: Int) -> [TermPart] { details[instrument].parts }
-  func change(of instrument: Int, in slot: Int) -> Amount { changes[instrument * LiveState.slots + slot] }
+  @inline(__always) func change(of instrument: Int, in slot: Int) -> Amount {
+    changes[instrument * LiveState.slots + slot]
+  }
 
   @inline(__always)
-  func withChanges<Result>(_ body: (UnsafeBufferPointer<Amount>) -> Result) -> Result {
+  mutating func withChanges<Result>(_ body: (UnsafeBufferPointer<Amount>) -> Result) -> Result {
     changes.withUnsafeBufferPointer(body)
   }
 
@@ -131,11 +142,14 @@ struct LotRisks: Sendable {
     }
     risks[instrument] = risk
     details[instrument].curve = curve
-    if !details[instrument].bands.isEmpty { details[instrument].bands.removeAll(keepingCapacity: true) }
+    details[instrument].forgetBands()
     return valuation
   }
 
-  mutating func dropMark(of instrument: Int) { (risks[instrument].mark, details[instrument].bands) = (0, []) }
+  mutating func dropMark(of instrument: Int) {
+    risks[instrument].mark = 0
+    details[instrument].forgetBands()
+  }
 
   /// SPREAD-3: every scenario and charge of a combo is the sum of its legs'.
   mutating func mark(combo instrument: Int, _ id: InstrumentID, _ combo: LiveCombo, at mark: Amount) {
@@ -170,36 +184,32 @@ struct LotRisks: Sendable {
 
   // MARK: Between scenarios
 
-  /// MARGIN-1: the least that signed lots gain at each node. With an expiry, only the legs in it count, weighted by Z1.
-  mutating func gains(of lots: Quantity, _ instrument: Int, in interval: PriceInterval, expiry: Timestamp?)
-    -> ValueBand.Nodes
-  {
-    var sum = ValueBand.Nodes(repeating: 0)
-    if risks[instrument].isCombo {
+  /// MARGIN-1: adds the least that signed lots gain at each node. With an expiry, only the legs in it count, weighted by Z1.
+  mutating func addGains(
+    of lots: Quantity, _ instrument: Int, in interval: PriceInterval, expiry: Timestamp?, to sum: inout ValueBand.Nodes
+  ) {
+    guard !risks[instrument].isCombo else {
       for leg in details[instrument].legs {
-        let part = gains(of: lots &* leg.ratio, Int(leg.number), in: interval, expiry: expiry)
-        for node in sum.indices { sum[node] &+= part[node] }
+        addGains(of: lots &* leg.ratio, Int(leg.number), in: interval, expiry: expiry, to: &sum)
       }
-    } else if expiry == nil || expiry == risks[instrument].term.expiry {
-      let (band, weight) = (band(of: instrument, in: interval), details[instrument].curve.basisWeight)
-      for node in sum.indices {
-        let change = lots > 0 ? band.long[node] : band.short[node]
-        sum[node] = lots &* (expiry == nil ? change : Valuation.weigh(change, weight))
+      return
+    }
+    guard expiry == nil || expiry == risks[instrument].term.expiry else { return }
+    if details[instrument].bandEnds[interval.index] == 0 { price(instrument, in: interval) }
+    let first = Int(details[instrument].bandEnds[interval.index]) - ValueBand.count * (lots > 0 ? 2 : 1)
+    let weight = details[instrument].curve.basisWeight
+    details[instrument].bands.withUnsafeBufferPointer { changes in
+      for node in 0..<ValueBand.count {
+        sum[node] &+= lots &* (expiry == nil ? changes[first &+ node] : Valuation.weigh(changes[first &+ node], weight))
       }
     }
-    return sum
   }
 
-  private mutating func band(of instrument: Int, in interval: PriceInterval) -> ValueBand {
-    for place in details[instrument].bands.indices where details[instrument].bands[place].interval == interval {
-      return details[instrument].bands[place].band
-    }
-    var band = details[instrument].curve.band(in: interval)
-    for node in band.long.indices {
-      band.long[node] &-= risks[instrument].mark
-      band.short[node] &-= risks[instrument].mark
-    }
-    details[instrument].bands.append((interval, band))
-    return band
+  @inline(never)
+  private mutating func price(_ instrument: Int, in interval: PriceInterval) {
+    let (band, mark) = (details[instrument].curve.band(in: interval), risks[instrument].mark)
+    details[instrument].bands += (0..<ValueBand.count).lazy.map { band.long[$0] &- mark }
+    details[instrument].bands += (0..<ValueBand.count).lazy.map { band.short[$0] &- mark }
+    details[instrument].bandEnds[interval.index] = UInt16(details[instrument].bands.count)
   }
 }

@@ -48,22 +48,20 @@ extension ClearingHouse {
 
   /// At the start of a block that is not waiting, after governance.
   mutating func advanceMarginNotice() {
-    guard live.margin.stage != .inForce, rules.marginsBetweenScenarios else { return }
-    let began = tables.marginNotice[SingletonKey()]?.began ?? totals.timestamp
-    let isOver = marginNoticeEnd.map { $0 <= totals.timestamp } ?? Mutant.has(.marginNoticeSkipped)
-    guard isOver || live.margin.stage == .scenarios else { return }
-    tables.marginNotice.put(MarginNoticeRecord(began: began, isOver: isOver), for: SingletonKey())
+    let known = tables.marginNotice[SingletonKey()]
+    guard known?.isOver != true, rules.marginsBetweenScenarios else { return }
+    var isOver = live.margin.stage == .inForce || Mutant.has(.marginNoticeSkipped)
+    if let end = marginNoticeEnd { isOver = end <= totals.timestamp }
+    guard isOver || known == nil else { return }
+    let record = MarginNoticeRecord(began: known?.began ?? totals.timestamp, isOver: isOver)
+    tables.marginNotice.put(record, for: SingletonKey())
     refreshMarginStage()
   }
 
-  /// A chain that is founded with the floor needs no notice.
-  mutating func foundMarginStage() {
-    guard rules.marginsBetweenScenarios else { return }
-    tables.marginNotice.put(MarginNoticeRecord(began: genesis.time, isOver: true), for: SingletonKey())
-    refreshMarginStage()
-  }
-
+  /// A chain that is founded with the floor needs no notice. It gets its record in block 1 (VER-7).
   mutating func refreshMarginStage() {
-    live.margin.enter(tables.marginNotice[SingletonKey()].map { $0.isOver ? .inForce : .notice } ?? .scenarios)
+    if let record = tables.marginNotice[SingletonKey()] { return live.margin.enter(record.isOver ? .inForce : .notice) }
+    let isFounded = rules.marginsBetweenScenarios && tables.governance.protocolState.versionRecord?.since == 0
+    live.margin.enter(isFounded ? .inForce : .scenarios)
   }
 }

@@ -55,9 +55,10 @@ struct NodeSums: Sendable {
     var positions: ValueBand.Nodes = ValueBand.Nodes(repeating: 0)
     var orders: ValueBand.Nodes = ValueBand.Nodes(repeating: 0)
 
-    var loss: WorstLoss {
+    /// Mutating, so that the sum is read in place.
+    mutating func loss() -> WorstLoss {
       var (first, second) = (WorstLoss.least, WorstLoss.least)
-      let half = positions.count / 2
+      let half = ValueBand.count / 2
       for node in 0..<half {
         first.include(positions[node], orders: orders[node])
         second.include(positions[half + node], orders: orders[half + node])
@@ -67,11 +68,12 @@ struct NodeSums: Sendable {
 
     /// `edge`: what an order's lots are worth above its price.
     mutating func add(_ line: MarginLine, edge: Amount, sign: Int64, _ lots: inout LotRisks) {
-      let gains = lots.gains(of: line.lots, line.instrument, in: interval, expiry: expiry)
+      var gains = ValueBand.Nodes(repeating: 0)
+      lots.addGains(of: line.lots, line.instrument, in: interval, expiry: expiry, to: &gains)
       if line.price == nil {
-        for node in gains.indices { positions[node] &+= sign &* gains[node] }
+        for node in 0..<ValueBand.count { positions[node] &+= sign &* gains[node] }
       } else if !Mutant.has(.floorIgnoresOrders) {
-        for node in gains.indices { orders[node] &+= sign &* min(0, gains[node] &+ edge) }
+        for node in 0..<ValueBand.count { orders[node] &+= sign &* min(0, gains[node] &+ edge) }
       }
     }
   }
@@ -88,11 +90,12 @@ struct NodeSums: Sendable {
 
   func contains(_ scope: Scope) -> Bool {
     guard case .interval(let interval) = scope else { return hasBasis }
-    return joint.contains { $0.interval == interval }
+    return place(of: interval) != nil
   }
 
+  private func place(of interval: PriceInterval) -> Int? { joint.indices.first { joint[$0].interval == interval } }
+
   mutating func removeAll() {
-    guard !isEmpty else { return }
     joint.removeAll(keepingCapacity: true)
     separate.removeAll(keepingCapacity: true)
     (hasBasis, comboLoss) = (false, 0)
@@ -119,12 +122,13 @@ struct NodeSums: Sendable {
     if hasBasis { addToBasis(line, sign: sign, &lots) }
   }
 
-  func loss(in scope: Scope) -> WorstLoss {
-    invariant(contains(scope), "an interval is read before it is summed")
-    if case .interval(let interval) = scope { return joint.first { $0.interval == interval }?.loss ?? WorstLoss() }
+  mutating func loss(in scope: Scope) -> WorstLoss {
+    let isSummed = contains(scope)
+    invariant(isSummed, "an interval is read before it is summed")
+    if case .interval(let interval) = scope { return place(of: interval).map { joint[$0].loss() } ?? WorstLoss() }
     var total = WorstLoss(withOrders: comboLoss)
     for place in stride(from: 0, to: separate.count, by: 2) {
-      let own = separate[place].loss.raised(to: separate[place + 1].loss)
+      let own = separate[place].loss().raised(to: separate[place + 1].loss())
       total.positions &+= own.positions
       total.withOrders &+= own.withOrders
     }
@@ -141,7 +145,7 @@ struct NodeSums: Sendable {
 
   private mutating func add(_ line: MarginLine, to expiry: Timestamp, edge: Amount, sign: Int64, _ lots: inout LotRisks)
   {
-    let first = separate.firstIndex { $0.expiry == expiry } ?? separate.count
+    let first = separate.indices.first { separate[$0].expiry == expiry } ?? separate.count
     if first == separate.count {
       for interval in PriceInterval.ofBasis { separate.append(Sum(interval: interval, expiry: expiry)) }
     }

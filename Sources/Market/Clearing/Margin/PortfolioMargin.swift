@@ -173,7 +173,7 @@ struct PortfolioMargin: Sendable {
     invariant(isBuilt(entry), "the margin of an outdated cell is read")
     let (cell, rates) = (Int(entries[entry].cell), rates[Int(entries[entry].underlying)])
     let sums = cells.sums(of: cell, after: change, &lots)
-    let worst = cells.worstLoss(of: cell, in: 0..<LiveState.slots, after: change, &lots).raised(to: sums.term.worst)
+    let worst = cells.worstLoss(of: cell, after: change, &lots).raised(to: sums.term.worst)
     var margin = rates.margin(of: sums, losing: worst)
     if change == nil, entries[entry].epoch != epoch {
       entries[entry].epoch = epoch
@@ -209,7 +209,7 @@ struct PortfolioMargin: Sendable {
     defer { cells.release(cell) }
     cells.build(cell, underlying: underlying, places, of: holdings, &lots)
     let sums = cells.sums(of: cell, after: nil, &lots)
-    let worst = max(cells.worstLoss(of: cell, in: 0..<LiveState.slots, after: nil, &lots).positions, sums.term.loss)
+    let worst = max(cells.worstLoss(of: cell, after: nil, &lots).positions, sums.term.loss)
     let floor = cells.floor(of: cell, sums, after: nil, lines: lines, &lots) { $0.positions > worst }
     return max(worst, floor?.positions ?? 0)
   }

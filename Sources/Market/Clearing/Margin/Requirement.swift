@@ -69,10 +69,10 @@ extension ClearingHouse {
     return isCollateralised(account) ? collateralised(result, account, hypothesis) : result
   }
 
-  /// MARGIN-2: upper bounds if equity covers even those with the add-on, and otherwise the exact margins.
+  /// MARGIN-2: exact in the signs of `excess` and `free`. The margins are upper bounds where those signs do not depend on the floor.
   mutating func sufficientRequirement(_ account: Int32, with hypothesis: Hypothesis? = nil) -> Requirement {
     let bounded = requirement(account, with: hypothesis, .bounded)
-    if bounded.isExact || bounded.free >= 0 { return bounded }
+    if bounded.isExact || bounded.free >= 0 || bounded.excess < -bounded.floorAddition { return bounded }
     return requirement(account, with: hypothesis)
   }
 

@@ -17,11 +17,15 @@ public struct PriceInterval: Hashable, Sendable {
   }
 
   /// Intervals in the price range, and steps in an interval.
-  static let (count, steps): (Int, Int) = (8, 8)
+  static var count: Int { 8 }
+  static var steps: Int { 8 }
 
   let level: Level
   /// From 0 at the lowest prices.
   let number: UInt8
+
+  /// Among the 48 of all levels.
+  var index: Int { Int(level.rawValue) * Self.count + Int(number) }
 
   /// The scenarios at its ends. Those of unchanged volatility stand for tomorrow.
   public var slots: (low: Int, high: Int) {
@@ -48,6 +52,7 @@ public struct ValueBand: Sendable {
   /// The nine nodes twice, for two bounds of which a portfolio takes the better. The first is within a quarter of a step of a long
   /// option's value. The second is never negative, so that worthless options cost nothing.
   public typealias Nodes = InlineArray<18, Amount>
+  static var count: Int { 18 }
 
   public var long: Nodes = Nodes(repeating: 0)
   public var short: Nodes = Nodes(repeating: 0)

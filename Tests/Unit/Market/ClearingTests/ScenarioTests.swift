@@ -17,7 +17,8 @@ import Testing
     genesis.listings += positions.filter { !known.contains($0.key) }.map {
       Listing(instrument: $0.key, tick: 10_000, lot: 100)
     }
-    let market = Market(genesis, priced: false)
+    // Without the floor of MARGIN-1, the margin is the worst scenario.
+    let market = Market(genesis, priced: false, version: 2)
     var observation = market.observation(100_000, 4_000)
     for expiry in [Self.month, Self.twoMonths] { observation.surfaces.append(Market.surface(0, expiry, 100_000)) }
     market.block(Market.validators.map { market.input(market.transaction($0, [.observe(observation)])) })

@@ -87,6 +87,8 @@ private struct Coalition {
   }
 
   private func offer(_ trader: Int, _ leg: Leg, discount: Int64) {
+    // The lowest bid for a worthless option would be a gift.
+    guard trader != maker || leg.lots < 0 || market.mark(leg.id) > 0 else { return }
     market.order(trader, leg.lots, leg.id, above: -leg.lots.signum() * discount * Self.usd)
   }
 
