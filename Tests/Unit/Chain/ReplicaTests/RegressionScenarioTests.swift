@@ -18,7 +18,8 @@ import Testing
   /// Node 0 forgets a batch that is still on its way to the others, and seals two more from the same position. The
   /// forgotten batch is ordered. With `inOneCommit` the second new batch is ordered too, before the ledger commits either.
   @Test(arguments: [false, true]) func d1TransactionsOnALosingBranchAreAnswered(inOneCommit: Bool) throws {
-    let cluster = Cluster(seed: 51)
+    // The script needs this order of leaders, which follows from the genesis.
+    let cluster = Cluster(seed: 51, version: 2)
     let owner = cluster.nodes[0]
     cluster.run(for: 2 * Self.second)
     cluster.heldBack = { message, from, _ in
