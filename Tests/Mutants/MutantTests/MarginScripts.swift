@@ -17,7 +17,7 @@ func expiriesHideNoLossFromEachOther() throws(ScenarioFailure) {
     }
     genesis.listings = question.trades.map { Listing(instrument: $0.instrument, tick: ScriptedMarket.tick, lot: 1) }
   }
-  market.publishPrices(volatility: 200_000)
+  market.publishPrices(volatility: 400_000, isFlat: true)
   let margin = try? market.house.whatIf(AccountID(ScriptedMarket.alice), question).after.margin
   try require(margin?.initial ?? 0 > usd(1_000), "the margin covers both losses")
 }
