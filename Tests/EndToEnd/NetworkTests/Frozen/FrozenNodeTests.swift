@@ -208,6 +208,10 @@ extension NetworkTests {
       let (api, answers) = (network.api("node0"), network.frozen.json("answers/\(name).json").list)
       #expect(!answers.isEmpty)
       for answer in answers {
+        // A node that has just started has no prediction yet.
+        if !answer["document"]["predicted"].list.isEmpty {
+          _ = Moment.wait(30) { !api.get("/v1/reliability").json["predicted"].list.isEmpty }
+        }
         let command: [String] = answer["command"].list.map(\.text)
         let today: JSON =
           command.isEmpty
