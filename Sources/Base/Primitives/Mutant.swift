@@ -92,6 +92,10 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   // Closure of a private book.
   case bookSilenceIgnored, bookNoticeIgnored, bookThinShareIgnored, bookLiquidationIgnored
   case claimPaidTwice, unopenedSeatsUnreserved, poolTornUpEarly, poolSaleUnbounded
+  // Where systems meet.
+  case withdrawalIgnoresHeaderTime, dutyNeedsPrices, doubtCountsAsAge, outageGraceIgnored, shardKeepsOwnHistory
+  case missedCommitteeRefused, clockJumpFollowed, expiryInGapSettlesAtOnce, periodCountsBlocksOnly
+  case portWorkUncharged, blockedBookClockRuns
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

@@ -102,4 +102,25 @@ public let newestProtocolVersion: ProtocolVersion = 3
   @inlinable public var settlesWithinWindow: Bool { includes(3) }
   /// EXIT-1: at a shard's exit, default fund contributions absorb a shortfall before customers do.
   @inlinable public var subordinatesFundAtExit: Bool { includes(3) }
+
+  // MARK: Where systems meet
+
+  /// CUSTODY-1: a withdrawal that verifies as authorised at a header's time can no longer be deferred or cancelled.
+  @inlinable public var withdrawalsFollowHeaderTime: Bool { includes(3) }
+  /// DOUBT-1 and the rules after it: doubt about a price is a state of its own, in which nothing irreversible happens.
+  @inlinable public var separatesDoubtFromAge: Bool { includes(3) }
+  /// DUTY-1: the stake or fee of a timed duty can be paid without fresh prices.
+  @inlinable public var paysDutiesWithoutPrices: Bool { includes(3) }
+  /// SHARD-12: a shard takes what depends on the history of prices from its anchor.
+  @inlinable public var shardsTakeAnchorHistory: Bool { includes(3) }
+  /// LINK-12: a pin can follow committees that it missed.
+  @inlinable public var provesMissedCommittees: Bool { includes(3) }
+  /// CLOCK-2: an expiry that falls into a gap between two blocks waits out a grace period.
+  @inlinable public var expiriesAwaitGrace: Bool { includes(3) }
+  /// PERIOD-1: a safety period that is counted in blocks also has a minimum in time.
+  @inlinable public var safetyPeriodsHaveMinimumTime: Bool { includes(3) }
+  /// WORK-1: what a request makes the house do through its port is charged or bounded.
+  @inlinable public var chargesPortWork: Bool { includes(3) }
+  /// ZK-15: a book's deadlines run only while its member can meet them.
+  @inlinable public var pausesBlockedBooks: Bool { includes(3) }
 }
