@@ -15,11 +15,10 @@ struct BookScenario: Sendable {
 
   /// With a mutant, only a violation with the symptom counts.
   func violation(seed: UInt64, isMutated: Bool) -> String? {
-    var options = BookOptions(
-      seed: seed, members: conduct == .floods ? [.floods, .honest] : [conduct], gap: gap.map { (12, $0) },
-      hasBuyer: hasBuyer)
-    (options.cheat, options.expiring) = (cheat, expires ? 100 : 0)
-    return BookSimulation.run(options).violations.map(\.description).first { !isMutated || $0.contains(symptom) }
+    var books = BookOptions(members: conduct == .floods ? [.floods, .honest] : [conduct], hasBuyer: hasBuyer)
+    (books.cheat, books.expiring) = (cheat, expires ? 100 : 0)
+    let report = WorldSimulation.run(WorldOptions(seed: seed, books: books, gap: gap.map { (16, $0) }))
+    return report.violations.map(\.description).first { !isMutated || $0.contains(symptom) }
   }
 
   /// The chain accepts what the model refuses with this code.

@@ -11,9 +11,9 @@ struct InterchainScenario: Sendable {
 
   /// With a mutant, only a violation of `rule` counts.
   func violation(seed: UInt64, isMutated: Bool) -> String? {
-    let options = InterchainOptions(
+    let options = WorldOptions(
       seed: seed, networks: networks, shards: shard.map { [$0] } ?? [], incidents: incident.map { [(22, $0)] } ?? [])
-    return InterchainSimulation.run(options).violations.first { !isMutated || $0.rule == rule }?.description
+    return WorldSimulation.run(options).violations.first { !isMutated || $0.rule == rule }?.description
   }
 
   private static func link(_ rule: String, _ incident: Incident? = nil) -> Self {

@@ -7,19 +7,19 @@ import Testing
 @Suite struct BookSimulationTests {
   /// Fails unless the runs keep every rule, and together reach every one of `marks`. Given `least`, the quick suite stops
   /// when that many have run and the marks are reached.
-  private func check(_ runs: [BookOptions], least: Int = .max, reach marks: [String]) {
-    func missing(in reports: [BookReport]) -> [String] {
+  private func check(_ runs: [WorldOptions], least: Int = .max, reach marks: [String]) {
+    func missing(in reports: [WorldReport]) -> [String] {
       marks.filter { mark in reports.allSatisfy { $0.counts[mark] == nil } }
     }
-    let reports = TestVolume.runs(least, of: runs, until: { missing(in: $0).isEmpty }, BookSimulation.run)
+    let reports = TestVolume.runs(least, of: runs, until: { missing(in: $0).isEmpty }, WorldSimulation.run)
     for report in reports { #expect(report.violations == [], "seed \(report.seed)") }
     #expect(missing(in: reports) == [])
   }
 
-  private func withoutExpiry(_ options: BookOptions) -> BookOptions {
-    var options = options
-    options.expiring = 0
-    return options
+  private func withoutExpiry(_ members: [MemberConduct], gap: Int64? = nil, hasBuyer: Bool = true) -> WorldOptions {
+    var books = BookOptions(members: members, hasBuyer: hasBuyer)
+    books.expiring = 0
+    return WorldOptions(seed: 1, books: books, gap: gap.map { (16, $0) })
   }
 
   @Test("ZK-1 to ZK-12: drawn histories agree with the model, and every cheat is caught") func drawnHistories() {
@@ -28,20 +28,19 @@ import Testing
       "seatsWithNothingToSpare", "sharesWithNothingToSpare", "depositsWhilePending", "restartsWhilePending",
       "deadlinesPassedInQueue", "closedForSilence", "lateClaims", "clientsPaidInFull", "remaindersPaid",
     ]
-    let cheats = BookReport.marks.filter { $0.hasPrefix("caught") }
-    let refusals = BookReport.marks.filter { $0.hasPrefix("refusedAs") }
+    let cheats = BookMark.names.filter { $0.hasPrefix("caught") }
+    let refusals = BookMark.names.filter { $0.hasPrefix("refusedAs") }
     check(
-      (1...40).map(BookOptions.init(seed:)), least: 1,
+      (1...40).map(WorldOptions.privateBooks(seed:)), least: 1,
       reach: cheats + TestVolume.choose(quick: [], full: marks + refusals))
   }
 
   @Test("ZK-13, ZK-14: after a gap the books close, and their clients share what is left") func gap() {
     check(
       [
-        BookOptions(seed: 1, members: [.leveraged, .offsetting], gap: (12, -40)),
-        BookOptions(seed: 1, members: [.gambles], gap: (12, -30)),
-        BookOptions(seed: 1, members: [.gambles, .ignoresNotices], gap: (12, -15)),
-      ].map(withoutExpiry),
+        withoutExpiry([.leveraged, .offsetting], gap: -40), withoutExpiry([.gambles], gap: -30),
+        withoutExpiry([.gambles, .ignoresNotices], gap: -15),
+      ],
       reach: [
         "closedForThinShare", "closedForLiquidation", "closedForNotice", "poolsTornUp", "clientsPaidInPart",
         "lateClaims",
@@ -51,22 +50,22 @@ import Testing
   @Test("ZK-13: a silent member's clients are paid in full", arguments: [true, false])
   func silence(hasBuyer: Bool) {
     check(
-      [withoutExpiry(BookOptions(seed: 1, members: [.silent], hasBuyer: hasBuyer))],
+      [withoutExpiry([.silent], hasBuyer: hasBuyer)],
       reach: ["closedForSilence", hasBuyer ? "poolsSold" : "poolsRunToExpiry", "clientsPaidInFull", "remaindersPaid"])
   }
 
   @Test("ZK-6, ZK-7: real proofs get the model's verdicts") func realProofs() {
-    var options = BookOptions(seed: 1, members: [.silent])
+    var options = BookOptions(members: [.silent])
     (options.provenBatches, options.cheat) = (TestVolume.choose(quick: 2, full: 8), .oneUnitShort)
-    check([options], reach: ["realProofsAccepted", "realProofsRefused"])
+    check([WorldOptions(seed: 1, books: options)], reach: ["realProofsAccepted", "realProofsRefused"])
   }
 
   @Test func aNodeThatRestartsEndsWithTheSameRoot() {
-    var options = BookOptions(seed: 2, members: [.floods])
-    let restarted = BookSimulation.run(options)
+    var options = WorldOptions(seed: 2, books: BookOptions(members: [.floods]))
+    let restarted = WorldSimulation.run(options)
     options.restarts = false
     #expect(restarted.violations == [])
     #expect(restarted.counts["restartsWhilePending"] != nil)
-    #expect(BookSimulation.run(options).root == restarted.root)
+    #expect(WorldSimulation.run(options).roots == restarted.roots)
   }
 }

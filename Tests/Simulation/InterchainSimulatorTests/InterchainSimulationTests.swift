@@ -7,32 +7,32 @@ import Testing
 @Suite struct InterchainSimulationTests {
   @Test(arguments: 1...TestVolume.choose(quick: 1, full: 12) as ClosedRange<UInt64>)
   func aDrawnRunKeepsEveryRule(seed: UInt64) {
-    let report = InterchainSimulation.run(InterchainOptions(seed: seed))
+    let report = WorldSimulation.run(.interchain(seed: seed))
     #expect(report.violations == [])
     for mark in [InterchainMark.cashPacketsAccepted, .positionPacketsAccepted, .attacksRefused, .checkpointsAccepted] {
-      #expect(report.counts[mark] != nil, "no \(mark.words)")
+      #expect(report[mark] > 0, "no \(mark)")
     }
   }
 
   @Test func aMintingShardIsRevertedAndPaidOutTheSameWayEveryTime() {
-    let options = InterchainOptions(seed: 1, networks: 1, shards: [ShardOptions(.mints)], incidents: [(22, .priceGap)])
-    let report = InterchainSimulation.run(options)
+    let options = WorldOptions(seed: 1, networks: 1, shards: [ShardOptions(.mints)], incidents: [(22, .priceGap)])
+    let report = WorldSimulation.run(options)
     #expect(report.violations == [])
-    #expect(report.counts[.mintingReverted] == 1)
-    #expect(report.counts[.exitsPaid, default: 0] >= 4)
-    #expect(InterchainSimulation.run(options) == report)
+    #expect(report[.mintingReverted] == 1)
+    #expect(report[.exitsPaid] >= 4)
+    #expect(WorldSimulation.run(options) == report)
   }
 
   @Test func `VER-3: links and a shard carry on while their ends upgrade one after the other`() {
     let upgrades: [(Int, Incident)] = [(15, .upgrade(network: 0)), (35, .upgrade(network: 1))]
-    let report = InterchainSimulation.run(
-      InterchainOptions(seed: 1, networks: 2, shards: [ShardOptions(.honest)], incidents: upgrades))
-    #expect(report.violations == [] && report.counts[.upgrades] == 3)
+    let report = WorldSimulation.run(
+      WorldOptions(seed: 1, networks: 2, shards: [ShardOptions(.honest)], incidents: upgrades))
+    #expect(report.violations == [] && report[.upgrades] == 3)
   }
 
   @Test func `EXIT-1: a gap after a shard has halted reaches its default fund`() {
-    let options = InterchainOptions(seed: 1, networks: 1, shards: [ShardOptions(.halts)], incidents: [(22, .priceGap)])
-    let report = InterchainSimulation.run(options)
-    #expect(report.violations == [] && report.counts[.exitsWithFundLosses] == 1)
+    let options = WorldOptions(seed: 1, networks: 1, shards: [ShardOptions(.halts)], incidents: [(22, .priceGap)])
+    let report = WorldSimulation.run(options)
+    #expect(report.violations == [] && report[.exitsWithFundLosses] == 1)
   }
 }

@@ -55,6 +55,10 @@ struct SimulateCommand: AsyncParsableCommand {
   var interchain: Bool = false
   @Flag(name: .customLong("private"), help: "Simulate private books instead, against their plain-text model.")
   var privateBooks: Bool = false
+  @Flag(help: "Simulate a random subset of all systems together instead, and check the promises to users.")
+  var combined: Bool = false
+  @Option(name: .customLong("protocol"), help: "With --combined: run this protocol version throughout, 2 or later.")
+  var protocolVersion: ProtocolVersion?
   @Option(help: "Parallel runs. (default: one per processor)") var jobs: Int?
   @Option(help: "Forecast finality instead, for the validators and latencies in this file.", completion: .file())
   var topology: String?
@@ -94,11 +98,15 @@ struct SimulateCommand: AsyncParsableCommand {
       throw ValidationError("--front-running takes only --seed, --seeds, --validators, --jobs and --json.")
     }
     let shapesNetwork: Bool = family != nil || validators != nil || asynchronous || fallback != nil || duration != nil
-    if let flag: String = interchain ? "--interchain" : privateBooks ? "--private" : nil {
-      guard !(isOtherKind || shapesNetwork || frontRunning || campaign != nil || hours != nil),
-        interchain != privateBooks
-      else { throw ValidationError("\(flag) takes only --seed, --seeds, --jobs and --json.") }
+    let worlds = [("--interchain", interchain), ("--private", privateBooks), ("--combined", combined)].filter(\.1)
+    if let flag = worlds.first?.0 {
+      guard !(isOtherKind || shapesNetwork || frontRunning || campaign != nil || hours != nil), worlds.count == 1
+      else { throw ValidationError("\(flag) takes only --seed, --seeds,\(combined ? " --protocol," : "") --jobs and --json.") }
       guard seeds ?? 1 <= 100_000 else { throw ValidationError("\(flag) runs at most 100000 seeds.") }
+    }
+    guard protocolVersion == nil || combined else { throw ValidationError("--protocol needs --combined") }
+    guard (2...newestProtocolVersion).contains(protocolVersion ?? 2) else {
+      throw ValidationError("--protocol is \(protocolVersion ?? 0), but must be from 2 to \(newestProtocolVersion).")
     }
     guard seeds == nil || hours == nil else { throw ValidationError("Give either --seeds or --hours.") }
   }
@@ -127,6 +135,7 @@ struct SimulateCommand: AsyncParsableCommand {
   func run() async throws {
     if interchain { return try simulateInterchain() }
     if privateBooks { return try simulatePrivateBooks() }
+    if combined { return try simulateCombined() }
     if frontRunning { return try measureFrontRunning() }
     if let topology { return try forecast(topology) }
     if let operations { return try judge(operations) }

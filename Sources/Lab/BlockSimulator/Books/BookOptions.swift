@@ -1,9 +1,9 @@
-// What one simulated history of private books contains. A seed draws all of it; tests narrow it down.
+// The private books of one run.
 
-import Primitives
-
-/// How a member runs its book. Every member also tries a `Cheat` now and then.
+/// How a member runs its book. All but a diligent one also try a `Cheat` now and then.
 public enum MemberConduct: Sendable, CaseIterable {
+  /// It does every duty at once, so its book must stay open until it has paid every client out.
+  case diligent
   /// It pays every client out before it stops.
   case honest
   /// It disappears half-way.
@@ -22,14 +22,8 @@ public enum MemberConduct: Sendable, CaseIterable {
 }
 
 public struct BookOptions: Sendable {
-  /// Steps of about a second with trading and faults. Afterwards every book closes and is paid out.
-  public static let busySteps: Int = 70
-
-  public var seed: UInt64
-  /// One book for each.
+  /// One book for each, and at most three.
   public var members: [MemberConduct]
-  /// A move of the index, in per cent, beyond what margin may cover.
-  public var gap: (step: Int, percent: Int64)?
   /// Whether an accomplice buys from pools that are on sale, as cheaply as it can.
   public var hasBuyer: Bool
   /// So many batches carry real range proofs, in books of at most two seats. The others carry their openings instead.
@@ -38,17 +32,6 @@ public struct BookOptions: Sendable {
   public var cheat: Cheat?
   /// The chance, in per cent, that a book begins with series that expire while it is busy.
   public var expiring: Int = 60
-  /// Whether the node is rebuilt from its records now and then. It must make no difference.
-  public var restarts: Bool = true
 
-  public init(seed: UInt64, members: [MemberConduct], gap: (step: Int, percent: Int64)? = nil, hasBuyer: Bool = true) {
-    (self.seed, self.members, self.gap, self.hasBuyer) = (seed, members, gap, hasBuyer)
-  }
-
-  public init(seed: UInt64) {
-    var dice: Dice = Dice(SeededRandom(seed: seed).stream(1))
-    self.init(seed: seed, members: (0..<3).map { _ in dice.pick(MemberConduct.allCases) }, hasBuyer: dice.chance(60))
-    if dice.chance(70) { gap = (dice.number(in: 20...60), dice.pick([-15, -30, -30, -40, 40])) }
-    if seed.isMultiple(of: 20) { provenBatches = 4 }
-  }
+  public init(members: [MemberConduct], hasBuyer: Bool = true) { (self.members, self.hasBuyer) = (members, hasBuyer) }
 }

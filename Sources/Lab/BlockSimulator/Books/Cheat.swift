@@ -44,7 +44,7 @@ extension Desk {
   func falsifyState(in draft: inout Draft, prices: [SeriesRisk]) -> Bool {
     let victims: [PlainSeat] = book.active.filter { $0.withdrawn > 0 || draft.cheat != .withdrawalTakenBack }
     guard !victims.isEmpty else { return false }
-    let seat: PlainSeat = world.dice.pick(victims)
+    let seat: PlainSeat = venue.dice.pick(victims)
     var position: PlainPosition = seat.position
     let spare: Amount = Amount(position.worstValue(prices) + seat.funds)
     func unchanged() -> Offer { sign(seat, position, withdrawn: seat.withdrawn) }
@@ -59,7 +59,7 @@ extension Desk {
       offer = earlier
     case .expiredState, .otherChain, .otherBook, .otherTerm:
       offer = unchanged()
-      if draft.cheat == .expiredState { offer.state.deadline = world.now }
+      if draft.cheat == .expiredState { offer.state.deadline = venue.now }
       if draft.cheat == .otherChain { offer.state.chain = .zero }
       if draft.cheat == .otherBook { offer.state.book += 1 }
       if draft.cheat == .otherTerm { offer.state.term ^= 1 }
@@ -71,7 +71,7 @@ extension Desk {
       (position.long[0], position.short[0]) = (position.long[0] - lots, position.short[0] - lots)
       offer = unchanged()
     // No cheat, but the edge next to one.
-    case nil where spare > 0 && !world.isCalm && chance(8):
+    case nil where spare > 0 && !venue.isCalm && chance(8):
       offer = sign(seat, position, withdrawn: seat.withdrawn + spare)
     default: return false
     }
@@ -86,7 +86,7 @@ extension Desk {
     case .foreignSeries: draft.transfer.positions = [foreignPosition]
     case .oneUnitTooMuch: draft.transfer.cash -= 1
     case .emptiedPool:
-      let pool: PlainAccount = world.model.market[book.pool]
+      let pool: PlainAccount = venue.model.market[book.pool]
       draft.transfer = PoolTransfer(positions: [], cash: -Amount(max(0, pool.netCash + pool.entries)))
     default: return false
     }
@@ -97,7 +97,7 @@ extension Desk {
   {
     switch cheat {
     case .falseCash: batch.totals.cash -= 1
-    case .falseLots: batch.totals.lots[world.dice.number(in: 0...2)] += 1
+    case .falseLots: batch.totals.lots[venue.dice.number(in: 0...2)] += 1
     case .omittedSeat:
       guard let last = seats.last, last.commitments.cash != .zero,
         let totals = BookTotals(of: seats.dropLast().map(\.openings), series: batch.totals.lots.count)
@@ -117,28 +117,28 @@ extension Desk {
 
   /// Of the other expiry than the sheet's, or than the term's.
   private var foreignPosition: MovedPosition {
-    let isNear: Bool = book.sheet?.series ?? book.series == world.terms.near
-    return MovedPosition(instrument: (isNear ? world.terms.far : world.terms.near)[1], quantity: 10)
+    let isNear: Bool = book.sheet?.series ?? book.series == venue.terms.near
+    return MovedPosition(instrument: (isNear ? venue.terms.far : venue.terms.near)[1], quantity: 10)
   }
 
   /// A request from the wrong sender, at the wrong time, or beyond a limit.
   func tryStrayRequest() {
     let (stranger, seat): (Signer, SeatNumber) = (
-      world.dice.pick(world.clients), world.dice.number(in: 0...book.nextSeat)
+      venue.dice.pick(venue.clients), venue.dice.number(in: 0...book.nextSeat)
     )
     let opening: PublishedOpening = (held[seat]?.openings ?? .identity(series: book.series.count)).published()
     let sheet: UInt64 = book.sheets - (book.sheets > 0 && chance(30) ? 1 : 0)
-    switch world.dice.number(in: 0...8) {
-    case 0: world.send(.admit(number, client: stranger.publicKey), by: stranger)
-    case 1: world.send(.sheet(number, nextSeries: []), by: stranger)
-    case 2: world.send(.hedge(number, .none), by: stranger)
-    case 3: world.send(.open(number, seat: seat, opening, .none), by: stranger)
-    case 4: world.send(.notice(number, seat: seat), by: member)
-    case 5: world.send(.deposit(number, seat: seat, amount: dollars(1)), by: stranger)
-    case 6 where book.closure == nil: world.send(.claim(number, seat: seat, opening), by: stranger)
+    switch venue.dice.number(in: 0...8) {
+    case 0: venue.send(.admit(number, client: stranger.publicKey), by: stranger)
+    case 1: venue.send(.sheet(number, nextSeries: []), by: stranger)
+    case 2: venue.send(.hedge(number, .none), by: stranger)
+    case 3: venue.send(.open(number, seat: seat, opening, .none), by: stranger)
+    case 4: venue.send(.notice(number, seat: seat), by: member)
+    case 5: venue.send(.deposit(number, seat: seat, amount: dollars(1)), by: stranger)
+    case 6 where book.closure == nil: venue.send(.claim(number, seat: seat, opening), by: stranger)
     case 7 where book.sheet?.series ?? book.series == book.series:
-      world.send(.hedge(number, PoolTransfer(positions: [foreignPosition], cash: dollars(1_000))), by: member)
-    default: world.send(.submit(number, BatchPart(sheet: sheet, index: 0, count: 11, bytes: [0])), by: member)
+      venue.send(.hedge(number, PoolTransfer(positions: [foreignPosition], cash: dollars(1_000))), by: member)
+    default: venue.send(.submit(number, BatchPart(sheet: sheet, index: 0, count: 11, bytes: [0])), by: member)
     }
   }
 }

@@ -9,8 +9,8 @@ import ZeroKnowledge
 
 extension Desk {
   func admit() {
-    let (client, seat): (Signer, SeatNumber) = (world.dice.pick(world.clients), book.nextSeat)
-    guard world.send(.admit(number, client: client.publicKey), by: member) == nil else { return }
+    let (client, seat): (Signer, SeatNumber) = (venue.dice.pick(venue.clients), book.nextSeat)
+    guard venue.send(.admit(number, client: client.publicKey), by: member) == nil else { return }
     clients[seat] = client
     held[seat] = Secret(.identity(series: book.series.count))
     deposit(into: seat)
@@ -19,19 +19,19 @@ extension Desk {
   func deposit(into seat: SeatNumber) {
     guard let client = clients[seat] else { return }
     let (amount, isPending): (Amount, Bool) = (
-      world.dice.number(in: dollars(5_000)...dollars(40_000)), world.model.isPending(Int(number))
+      venue.dice.number(in: dollars(5_000)...dollars(40_000)), venue.model.isPending(Int(number))
     )
-    if world.send(.deposit(number, seat: seat, amount: amount), by: client) == nil, isPending {
-      world.count(.depositsWhilePending)
+    if venue.send(.deposit(number, seat: seat, amount: amount), by: client) == nil, isPending {
+      venue.count(.depositsWhilePending)
     }
   }
 
   func actAsClient(_ seat: PlainSeat) {
     guard let client = clients[seat.number], let prices else { return }
-    if world.isCalm { return leave(seat, at: prices) }
+    if venue.isCalm { return leave(seat, at: prices) }
     if chance(4) { deposit(into: seat.number) }
-    if world.step > 15, chance(conduct == .ignoresNotices ? 2 : 1) {
-      world.send(.notice(number, seat: seat.number), by: client)
+    if venue.step > 15, chance(conduct == .ignoresNotices ? 2 : 1) {
+      venue.send(.notice(number, seat: seat.number), by: client)
     }
     if book.payoffs == nil, chance(50) { trade(seat, at: prices) }
     guard chance(8) else { return }
@@ -50,9 +50,9 @@ extension Desk {
     let secret: Secret = Secret(
       SeatOpenings(SeatPosition(cash: position.cash, long: position.long, short: position.short), seed: seed()))
     let state: SeatState = SeatState(
-      chain: world.network.chain, book: number, seat: seat.number, term: book.term, series: book.series.map(\.raw),
+      chain: venue.network.chain, book: number, seat: seat.number, term: book.term, series: book.series.map(\.raw),
       sequence: max(seat.sequence, offers[seat.number]?.state.sequence ?? 0) + 1,
-      deadline: world.now + world.dice.pick([2, 30]) * Duration64.second, withdrawn: withdrawn,
+      deadline: venue.now + venue.dice.pick([2, 30]) * Duration64.second, withdrawn: withdrawn,
       commitments: secret.commitments)
     return Offer(state: state, secret: secret, signer: clients[seat.number] ?? member)
   }
@@ -60,7 +60,7 @@ extension Desk {
   /// Halves the order until the seat's margin covers it.
   private func trade(_ seat: PlainSeat, at prices: [SeriesRisk]) {
     let (position, withdrawn): (PlainPosition, Amount) = latest(seat)
-    var (place, lots): (Int, Quantity) = (world.dice.number(in: 0...2), world.dice.number(in: -1_500...1_500))
+    var (place, lots): (Int, Quantity) = (venue.dice.number(in: 0...2), venue.dice.number(in: -1_500...1_500))
     if conduct == .leveraged || conduct == .offsetting {
       (place, lots) = (0, conduct == .offsetting && seat.number % 2 == 1 ? -2_000 : 2_000)
     }
@@ -71,7 +71,7 @@ extension Desk {
       (next.long[place], next.short[place]) = (max(0, net), max(0, -net))
       if next.worstValue(prices) + Int128(seat.deposited - withdrawn) >= dollars(200) {
         offers[seat.number] = sign(seat, next, withdrawn: withdrawn)
-        return world.count(.trades)
+        return venue.count(.trades)
       }
       lots /= 2
     }
@@ -90,18 +90,18 @@ extension Desk {
   /// ZK-14. Every third seat is claimed only after the claim period, and some are claimed again.
   func claim() {
     guard let fixed = book.fixed else { return }
-    let isLate: Bool = world.model.runningTime - fixed.time > 2 * book.terms.claimPeriod
+    let isLate: Bool = venue.model.runningTime - fixed.time > 2 * book.terms.claimPeriod
     for (seat, secret) in held.sorted(by: { $0.key < $1.key }) {
-      let sender: Signer = (chance(70) ? clients[seat] : nil) ?? world.dice.pick(world.clients)
+      let sender: Signer = (chance(70) ? clients[seat] : nil) ?? venue.dice.pick(venue.clients)
       let action: BookAction = .claim(number, seat: seat, secret.openings.published())
       guard let active = book.active.first(where: { $0.number == seat }) else {
-        if !isFinished, chance(5) { world.send(action, by: sender) }
+        if !isFinished, chance(5) { venue.send(action, by: sender) }
         continue
       }
       guard isLate || seat % 3 != 2 && chance(40) else { continue }
-      if chance(20) { world.send(.claim(number, seat: seat, inflated(secret)), by: sender) }
-      settle(active, at: fixed.marks) { world.send(action, by: sender) == nil }
-      world.count(isLate ? .lateClaims : .claims)
+      if chance(20) { venue.send(.claim(number, seat: seat, inflated(secret)), by: sender) }
+      settle(active, at: fixed.marks) { venue.send(action, by: sender) == nil }
+      venue.count(isLate ? .lateClaims : .claims)
     }
   }
 }

@@ -26,7 +26,7 @@ struct Offer {
 }
 
 final class Desk {
-  let world: World
+  let venue: BookVenue
   let number: BookID
   let conduct: MemberConduct
   let member: Signer
@@ -39,65 +39,79 @@ final class Desk {
   /// A batch that is not yet sent, and one that is.
   var delayed: Submission?
   var submitted: Submission?
-  /// The pool meets more than margin covers: a gap in prices, or a month of time decay in one block.
-  var mayFallShort: Bool
+  /// A month of time decay in one block has hit its pool.
+  var hasDecayed: Bool = false
   /// What each seat that has left the totals was worth then, less what it has been paid since.
   private var due: [SeatNumber: Int128] = [:]
   private var hasPaidRemainder: Bool = false
+  /// Its last commit, or its creation, was under rules that do not protect an honest member.
+  private var isUnprotected: Bool
 
-  init(_ number: BookID, _ conduct: MemberConduct, in world: World) {
-    (self.world, self.number, self.conduct) = (world, number, conduct)
-    member = world.network.traders[6 + Int(number)]
-    mayFallShort = world.options.gap != nil
+  init(_ number: BookID, _ conduct: MemberConduct, in venue: BookVenue) {
+    (self.venue, self.number, self.conduct) = (venue, number, conduct)
+    member = venue.members[Int(number)]
+    isUnprotected = !venue.site.keepsPromises
     let second: Timestamp = Duration64.second
     let terms: BookTerms = BookTerms(
-      sheetAge: 2 * second, silence: 20 * second, notice: 8 * second, claimPeriod: 6 * second,
-      spacing: conduct == .floods ? 3 * second : world.dice.pick([second / 10, second / 10, second]),
-      reserve: dollars(world.dice.pick([0, 1_000])))
-    let series: [InstrumentID] = world.dice.chance(world.options.expiring) ? world.terms.near : world.terms.far
-    for signer in [member, world.network.authority] {
-      world.send(.create(number, member: member.account, series: series, terms: terms), by: signer)
+      sheetAge: 2 * second, silence: 20 * second, notice: (conduct == .diligent ? 12 : 8) * second,
+      claimPeriod: 6 * second, spacing: conduct == .floods ? 3 * second : venue.dice.pick([second / 10, second / 10, second]),
+      reserve: dollars(venue.dice.pick([0, 1_000])))
+    let series: [InstrumentID] = venue.dice.chance(venue.options.expiring) ? venue.terms.near : venue.terms.far
+    for signer in [member, venue.network.authority] {
+      venue.send(.create(number, member: member.account, series: series, terms: terms), by: signer)
     }
   }
 
-  var book: PlainBook { world.model.books[Int(number)] }
-  var prices: [SeriesRisk]? { try? world.model.prices(Int(number)) }
-  var isFinished: Bool { book.closure != nil && book.seats.isEmpty && world.model.market[book.pool].lots.isEmpty }
+  var book: PlainBook { venue.model.books[Int(number)] }
+  var prices: [SeriesRisk]? { try? venue.model.prices(Int(number)) }
+  var holdsPositions: Bool { !venue.model.market[book.pool].lots.isEmpty }
+  var isFinished: Bool { book.closure != nil && book.seats.isEmpty && !holdsPositions }
 
   private var isGone: Bool {
     switch conduct {
-    case .silent: world.step > BookOptions.busySteps / 2
-    case .gambles, .leveraged, .offsetting: world.step >= world.options.gap?.step ?? .max
-    case .honest, .ignoresNotices, .floods: false
+    case .silent: venue.step > venue.run.options.faultySteps / 2
+    case .gambles, .leveraged, .offsetting: venue.hasGapped
+    case .diligent, .honest, .ignoresNotices, .floods: false
     }
   }
 
-  func chance(_ percent: Int) -> Bool { world.dice.chance(percent) }
+  func chance(_ percent: Int) -> Bool { venue.dice.chance(percent) }
 
-  func seed() -> SecretBytes { SecretBytes(copying: (0..<32).map { _ in world.dice.number(in: 0...255) }) }
+  func seed() -> SecretBytes { SecretBytes(copying: (0..<32).map { _ in venue.dice.number(in: 0...255) }) }
 
   func act() {
-    if !world.isCalm, chance(20) { tryStrayRequest() }
+    if !venue.isCalm, chance(20) { tryStrayRequest() }
     guard book.closure == nil else { return claim() }
-    guard !isGone, !world.isCalm || conduct == .honest && !book.seats.isEmpty else { return }
-    if !world.isCalm, book.active.count < (world.options.provenBatches > 0 ? 2 : 4), chance(40) { admit() }
+    guard !isGone, !venue.isCalm || [.diligent, .honest].contains(conduct) && !book.seats.isEmpty else { return }
+    if !venue.isCalm, book.active.count < (venue.options.provenBatches > 0 ? 2 : 4), chance(40) { admit() }
     for seat in book.active { actAsClient(seat) }
-    actAsMember()
+    if conduct == .diligent { actDiligently() } else { actAsMember() }
   }
 
   // MARK: What the chain reports
 
   func observe(_ event: PrivateBookEvent) {
     switch event.kind {
-    case .batchCommitted: finishBatch(refusal: nil)
+    case .batchCommitted:
+      finishBatch(refusal: nil)
+      isUnprotected = !venue.site.keepsPromises
+      if conduct == .diligent, venue.site.lacksPrices(member) { venue.run.count(.commitsWithoutMemberPrices) }
     case .batchRefused: finishBatch(refusal: event.reason)
     case .paid: due[event.seat]? -= Int128(event.amount)
     case .remainderPaid:
       hasPaidRemainder = true
-      world.count(.remaindersPaid)
-    case .closed: if let reason = book.closure { world.count("closedFor", reason) }
+      venue.count(.remaindersPaid)
+    case .closed: if let reason = book.closure { close(for: reason) }
     default: break
     }
+  }
+
+  private func close(for reason: PlainClosure) {
+    venue.count("closedFor", reason)
+    let isExcused = reason == .silence || reason == .notice ? venue.isCalm && book.seats.isEmpty : venue.hasGapped
+    venue.run.require(
+      conduct != .diligent || isExcused || isUnprotected, .honestParty, on: venue.site,
+      "a diligent member lost book \(number) for \(reason); its last batch: \(book.lastRefusal.map { "\($0)" } ?? "committed")")
   }
 
   /// Before the request that opens or claims the seat. `send` makes it, and returns whether it was executed.
@@ -109,10 +123,10 @@ final class Desk {
 
   /// ZK-11: each client can open what the chain holds for it.
   func checkInclusion() {
-    guard world.violations.isEmpty else { return }
+    guard venue.run.violations.isEmpty else { return }
     for seat in book.active {
-      let stored: SeatCommitments? = world.network.books.seat(seat.number, of: number)?.commitments
-      world.require(
+      let stored: SeatCommitments? = venue.network.books.seat(seat.number, of: number)?.commitments
+      venue.require(
         stored == held[seat.number]?.commitments && seat.position == held[seat.number]?.position, "ZK-11",
         "the client of seat \(seat.number) in book \(number) cannot open its record")
     }
@@ -120,14 +134,14 @@ final class Desk {
 
   /// ZK-14: in the end the pool is empty, and every client has its equity unless the member's share is gone.
   func checkOutcome() {
-    let pool: PlainAccount = world.model.market[book.pool]
-    world.require(
+    let pool: PlainAccount = venue.model.market[book.pool]
+    venue.require(
       book.closure != nil && book.active.isEmpty && pool.lots.isEmpty && pool.netCash <= 0, "ZK-14",
       "book \(number) ends with \(book.active.count) active seats, and \(pool.netCash) and \(pool.lots) in its pool")
     for (seat, missing) in due.sorted(by: { $0.key < $1.key }) {
-      world.count(missing == 0 ? .clientsPaidInFull : .clientsPaidInPart)
-      world.require(
-        missing == 0 || missing > 0 && mayFallShort && !hasPaidRemainder, "ZK-14",
+      venue.count(missing == 0 ? .clientsPaidInFull : .clientsPaidInPart)
+      venue.require(
+        missing == 0 || missing > 0 && (venue.hasGapped || hasDecayed) && !hasPaidRemainder, "ZK-14",
         "seat \(seat) of book \(number) is still owed \(missing)")
     }
   }

@@ -2,10 +2,19 @@
 
 import Books
 import Clearing
+import Consensus
+import Execution
+import Interchain
 import Ledger
 import Primitives
 import Reference
+import SealQueue
+import Shards
+import Sodium
+import Threshold
 import ZeroKnowledge
+
+typealias SentRequest = (request: PlainRequest, book: UInt8, sender: AccountID)
 
 extension PlainPosition {
   init(_ position: SeatPosition) { self.init(cash: position.cash, long: position.long, short: position.short) }
@@ -47,6 +56,46 @@ extension PlainMarket {
       prices[expiry] = try? house.prices(of: series)
     }
     accounts = Self.accounts(of: house)
+    guard house.marginNoticeEnd != nil else { return }
+    announcedInitial = { [accounts] pool, lots in
+      var question = WhatIf()
+      question.trades = lots.merging((accounts[pool]?.lots ?? [:]).mapValues(-), uniquingKeysWith: +)
+        .filter { $0.value != 0 }.map { WhatIf.Trade(instrument: $0.key, lots: $0.value) }
+      return (try? house.whatIf(pool, question)).map { Int128($0.after.margin.initial) }
+    }
+  }
+
+  /// Runs the block again on a copy of the engine whose port leads to every system but the books. So the model gets prices,
+  /// settlements, liquidations and what rule 3 allows the `parties` from the engine, but none of the books' own work.
+  init(
+    withoutBooksIn block: SimulatedBlock, after executor: BlockExecutor, of venue: BookVenue, asking parties: [AccountID],
+    about sent: SentRequest?
+  ) {
+    var (house, others) = (executor.clearing, executor.system.tables.interchain)
+    let (groupKey, scheme) = (venue.network.groupKey, venue.network.scheme)
+    let input = BlockInput(
+      height: block.header.height, timestamp: block.header.timestamp,
+      transactions: executor.system.tables.barrier.heldTransactions + block.inputs,
+      leader: executor.system.keys.holders.keys[Int(block.header.leader)], sealing: block.executed.sealing)
+    var limits: [AccountID: PlainLimits] = [:]
+    var result = BlockResult()
+    house.apply(input, into: &result) { step, port throws(Rejection) in
+      switch step {
+      case .request(let request, _) where request.system == .book: break
+      case .begin, .request: try others.perform(step, port, groupKey: groupKey, scheme: scheme, judge: .immediate)
+      case .end:
+        let context = InterchainContext(groupKey: groupKey, scheme: scheme, runningTime: others.runningTime(at: port.time))
+        var (links, shards) = (others.links, others.shards)
+        links.endBlock(in: context, house: port)
+        shards.endBlock(in: context, house: port)
+        for party in parties {
+          let amount = party == sent?.sender ? sent?.request.payment : nil
+          limits[party] = PlainLimits(of: party, paying: amount ?? 1, idle: venue.network.authority.account, in: port)
+        }
+      }
+    }
+    self.init(house, listed: venue.terms.near + venue.terms.far)
+    for (party, found) in limits { accounts[party]?.limits = found }
   }
 
   static func accounts(of house: ClearingHouse) -> [AccountID: PlainAccount] {
@@ -64,5 +113,35 @@ extension PlainMarket {
       all[key.account]?.entries += Int128(record.entry)
     }
     return all
+  }
+}
+
+extension PlainRequest {
+  fileprivate var payment: Amount? {
+    switch self {
+    case .deposit(_, let amount), .fund(let amount): amount
+    default: nil
+    }
+  }
+}
+
+extension PlainLimits {
+  /// Tries each step and takes it back. `idle` is an account without positions.
+  fileprivate init(of party: AccountID, paying amount: Amount, idle: AccountID, in port: HousePort) {
+    func refusal(_ step: () throws(Rejection) -> Void) -> RejectionCode? {
+      var isDone = false
+      let code = port.attempt { () throws(Rejection) in
+        try step()
+        isDone = true
+        throw Rejection(.allOrNothing)
+      }
+      return isDone ? nil : code
+    }
+    self.init()
+    payment = refusal { () throws(Rejection) in try port.pay(amount, from: party, toPool: .pool(0)) }
+    fee = refusal { () throws(Rejection) in try port.payFee(BookLimits.fee, from: party) }
+    trade = refusal { () throws(Rejection) in
+      try port.transfer(NetPortfolio(positions: [], netCash: 0), from: party, to: idle)
+    }
   }
 }

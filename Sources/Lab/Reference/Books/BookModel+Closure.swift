@@ -12,7 +12,7 @@ extension BookModel {
   mutating func watch(_ number: Int, elapsed: Timestamp) {
     let prices: TermPrices? = market.prices(of: books[number].series)
     if books[number].closure == nil {
-      if books[number].payoffs == nil, prices?.isUsable != true { books[number].clock -= elapsed }
+      if books[number].payoffs == nil, prices?.isUsable != true || lacksNewMargin(number) { books[number].clock -= elapsed }
       guard let reason = reasonToClose(number, prices) else { return }
       books[number].closure = reason
       discardSheet(number)
@@ -24,6 +24,15 @@ extension BookModel {
       books[number].fixed = (marks, runningTime)
     }
     distribute(number)
+  }
+
+  /// MARGIN-5: whether only the announced margin leaves the share short of its reserve, while no client waits to leave.
+  private func lacksNewMargin(_ number: Int) -> Bool {
+    guard market.announcedInitial != nil, books[number].seats.allSatisfy({ $0.notice == nil }) else { return false }
+    var before = self
+    before.market.announcedInitial = nil
+    guard let new = try? cover(number), let old = try? before.cover(number) else { return false }
+    return new < books[number].terms.reserve && old >= books[number].terms.reserve
   }
 
   /// ZK-13

@@ -44,6 +44,9 @@ public struct BookModel: Sendable {
     return refusal
   }
 
+  /// RESUME-3: before the first block of a new chain.
+  public mutating func resume() { for number in books.indices { discardSheet(number) } }
+
   public func isPending(_ number: Int) -> Bool { queue.contains { $0.book == number } }
 
   mutating func attempt(_ body: (inout BookModel) throws(Rejection) -> Void) -> RejectionCode? {
@@ -174,6 +177,7 @@ public struct BookModel: Sendable {
   ) -> Int128? {
     var model: BookModel = self
     let (book, plenty): (PlainBook, Amount) = (books[number], 100_000_000_000_000)
+    (model.market[book.member].netCash, model.market[book.member].limits) = (2 * Int128(plenty), PlainLimits())
     do {
       if let batch { try model.adopt(batch.states, number) }
       if let seat { _ = try model.open(seat.number, as: seat.position, number, at: try prices(number).map(\.mark)) }
@@ -218,6 +222,7 @@ public struct BookModel: Sendable {
   }
 
   mutating func payFee(from payer: AccountID) throws(Rejection) {
-    try market.pay(Self.fee, from: payer, to: SystemAccount.fees.id)
+    try require(not: market[payer].limits.fee)
+    market.move(Self.fee, from: payer, to: SystemAccount.fees.id)
   }
 }

@@ -3,6 +3,15 @@
 public import Clearing
 public import Primitives
 
+/// Why the engine would refuse a step of a member or client, whose other positions are no business of this model.
+public struct PlainLimits: Sendable {
+  public var payment: RejectionCode?
+  public var fee: RejectionCode?
+  public var trade: RejectionCode?
+
+  public init() {}
+}
+
 public struct PlainAccount: Sendable {
   /// Cash less the entry values of futures.
   public var netCash: Int128 = 0
@@ -11,6 +20,7 @@ public struct PlainAccount: Sendable {
   public var entries: Int128 = 0
   public var isInMarginCall: Bool = false
   public var isInLiquidation: Bool = false
+  public var limits: PlainLimits = PlainLimits()
 
   public init() {}
 
@@ -29,6 +39,8 @@ public struct PlainMarket: Sendable {
   /// By expiry.
   public var settlementPrices: [Timestamp: Price] = [:]
   public var accounts: [AccountID: PlainAccount] = [:]
+  /// MARGIN-5: while the notice runs, the engine's initial margin for a pool with these lots.
+  public var announcedInitial: (@Sendable (_ pool: AccountID, _ lots: [InstrumentID: Quantity]) -> Int128?)?
 
   public init() {}
 
@@ -81,7 +93,9 @@ public struct PlainMarket: Sendable {
     let (dollars, full): (Int128, Int128) = (up(abs(delta) * Int128(index / 1_000)), 200_000_000_000_000)
     let charge: Int128 = up(dollars * 10_000) + min((dollars * dollars + full - 1) / full, (dollars + 9) / 10)
     var (initial, maintenance) = (worst + short + charge, up(worst * 800_000) + up(short * 600_000) + (charge + 1) / 2)
-    guard series.first?.curve != nil else { return (equity, initial + haircut, maintenance) }
+    guard series.first?.curve != nil else {
+      return (equity, announcedInitial?(id, account.lots) ?? initial + haircut, maintenance)
+    }
     let floor = floor(account.lots, series, changes: changes, above: min(initial, maintenance * 5 / 4))
     (initial, maintenance) = (max(initial, floor), max(maintenance, up(floor * 800_000)))
     if account.lots.allSatisfy({ $0.key.kind != .future && $0.value > 0 }) {
@@ -112,10 +126,11 @@ public struct PlainMarket: Sendable {
     return worst
   }
 
-  /// Rule 3. Members are taken to be rich, and clients to hold no public positions.
+  /// Rule 3
   func requireFree(_ amount: Int128, of id: AccountID) throws(Rejection) {
+    guard id.isPool else { return try require(not: self[id].limits.payment) }
     try require(isFresh(id), .stalePrice)
-    guard id.isPool, let margin = margin(of: id) else { return }
+    guard let margin = margin(of: id) else { return }
     try require(margin.equity - amount >= margin.initial, .insufficientMargin)
   }
 
@@ -138,7 +153,8 @@ public struct PlainMarket: Sendable {
       return
     }
     guard let term = prices(of: transfer.positions.map(\.instrument)) else { throw Rejection(.instrumentNotOpen) }
-    try require(term.isFresh && isFresh(member), .stalePrice)
+    try require(term.isFresh, .stalePrice)
+    try require(not: self[member].limits.trade)
     try require(!self[pool].isInMarginCall && !self[pool].isInLiquidation, .marginCall)
     if let margin = margin(of: pool) { try require(margin.equity >= margin.maintenance, .marginCall) }
     let cashBefore: Int128 = self[pool].cash
@@ -166,4 +182,8 @@ public struct PlainMarket: Sendable {
 
 func require(_ condition: Bool, _ code: RejectionCode) throws(Rejection) {
   if !condition { throw Rejection(code) }
+}
+
+func require(not refusal: RejectionCode?) throws(Rejection) {
+  if let refusal { throw Rejection(refusal) }
 }

@@ -19,13 +19,13 @@ final class ShardCommittee {
   private var checkpoints: [ShardCheckpoint]
   private var claimed: ShardRecords
   private var hasForged: Bool = false
-  private var members: [Signer]
-  private var relayerDownUntil: Int = 0
+  private(set) var members: [Signer]
+  var relayerDownUntil: Int = 0
 
   private var site: Site { checker.site }
   private var shard: SimulatedNetwork { checker.site.network }
   private var anchor: Site { checker.anchor }
-  private var conduct: ShardConduct { checker.hasTurned ? checker.options.conduct : .honest }
+  private var conduct: ShardConduct { checker.isRetired ? .halts : checker.hasTurned ? checker.options.conduct : .honest }
 
   /// Registers the shard and posts the bonds.
   init(_ checker: ShardChecker, run: Run) throws(SegmentFault) {
@@ -46,6 +46,7 @@ final class ShardCommittee {
 
   private func bond(_ member: Signer) {
     anchor.network.fund(member.account, 2 * checker.terms.bond)
+    anchor.network.drainEnvelopes()
     anchor.network.send(ShardAction.bond(shard: checker.id).request, by: member)
   }
 

@@ -7,16 +7,21 @@ public import Gossip
 import Ledger
 public import Primitives
 import Sodium
+import Threshold
 import Wire
 
 public struct SimulatedBlock: Sendable {
   public let proposal: Proposal
   public let hash: Digest
   public let batches: [LaneBatch]
+  /// The transactions among them, as the executor got them.
+  let inputs: [TransactionInput]
   public let executed: ExecutedBlock
 
   public var header: Header { proposal.header }
   public var events: [Event] { executed.result.events }
+  /// SEAL-8: the engine's clock stood still.
+  public var isWaiting: Bool { executed.barrier?.decision == .wait }
 
   public var interchainEvents: [InterchainEvent] {
     events.compactMap { if case .interchain(let event) = $0.kind { event } else { nil } }
@@ -50,16 +55,23 @@ struct ChainTip {
     history.append(chain)
   }
 
-  /// Moves on to a new block. `root` is that of the state after the present tip.
+  /// Moves on to a new block. `root` is that of the state after the present tip. `own` has, by seat, what counts only in
+  /// its sender's lane.
   mutating func propose(
-    _ entries: [[UInt8]], at time: Timestamp, root: Digest, committee: Committee, signers: [Signer]
+    _ entries: [[UInt8]], own: [[[UInt8]]] = [], at time: Timestamp, root: Digest, committee: Committee, signers: [Signer]
   ) -> (proposal: Proposal, block: OrderedBlock, batches: [HeldBatch]) {
     // RECONF-2: a new committee starts with empty lanes.
     let (parentView, parentCut): (View, LaneCut) = (header.view, header.epoch == committee.epoch ? cut : LaneCut())
     let leader: ValidatorIndex = committee.leader(of: parentView + 1)
     let signer: Signer = signers[Int(leader)]
     cut = parentCut
-    let batches: [HeldBatch] = Self.split(entries).map { append($0, lane: leader, committee: committee, by: signer) }
+    var batches: [HeldBatch] = []
+    // D6
+    for lane in (0..<committee.n).map({ (Int((parentView + 1) % View(committee.n)) + $0) % committee.n }) {
+      for batch in Self.split((own.isEmpty ? [] : own[lane]) + (lane == leader ? entries : [])) {
+        batches.append(append(batch, lane: ValidatorIndex(lane), committee: committee, by: signers[lane]))
+      }
+    }
     let cutBytes: [UInt8] = cut.wireBytes
     header = Header(
       epoch: committee.epoch, view: parentView + 1, height: header.height + 1, parentHash: hash, parentView: parentView,

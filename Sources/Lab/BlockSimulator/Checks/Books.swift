@@ -8,6 +8,7 @@ import Clearing
 import Execution
 import Ledger
 import Primitives
+import SealQueue
 
 struct Holdings: Equatable {
   /// Less the entry values of futures.
@@ -36,6 +37,7 @@ struct Holdings: Equatable {
 
 final class Books {
   static let insurance: AccountID = SystemAccount.insurance.id
+  static let withdrawals: AccountID = SystemAccount.withdrawals.id
 
   /// All that has entered the network from outside, less what has left it.
   var funds: Amount
@@ -83,6 +85,13 @@ final class Books {
       case .waterfall(let debtor, _, let payer, _): disturbed.formUnion([debtor, payer])
       case .positionMoved(let from, let to, _, _, _, _):
         if liquidated.contains(from) || liquidated.contains(to) { disturbed.formUnion([from, to]) }
+      case .sealQueued(_, let account, let fee): move(fee, from: account, to: .sealFees)
+      case .sealResolved(_, let account, let state, let fee, let refund):
+        move(fee, from: state == .refused ? account : .sealFees, to: Self.insurance)
+        move(refund, from: .sealFees, to: account)
+      case .withdrawalRequested(_, let account, let amount): move(amount, from: account, to: Self.withdrawals)
+      case .withdrawalClosed(_, _, let amount, paid: true): receive(-amount, for: Self.withdrawals)
+      case .withdrawalClosed(_, let account, let amount, paid: false): move(amount, from: Self.withdrawals, to: account)
       default: break
       }
     }

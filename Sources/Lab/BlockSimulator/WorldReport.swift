@@ -1,9 +1,10 @@
-// What a multi-network run found, and how much it covered.
+// What a run found, and how much it covered.
 
 public import Primitives
 
-public struct InterchainViolation: Hashable, Sendable, CustomStringConvertible {
-  /// The number of a rule in docs/spec, or "conservation" or "engine".
+public struct WorldViolation: Hashable, Sendable, CustomStringConvertible {
+  /// The number of a rule in docs/spec, or "conservation", "engine", or "model" for a difference from the model of private
+  /// books.
   public let rule: String
   public let step: Int
   public let detail: String
@@ -25,16 +26,26 @@ public enum InterchainMark: String, Sendable, CaseIterable {
   case mintingReverted, skippedOrdersReverted, forgedSignaturesReverted, forgedPricesReverted, skippedDepositsReverted
   case doubleSignersSlashed, closedUndecided, closedWithholding, closedCensoring, closedHalted, closedByResumption
   case exitsPaid, exitsWithPositions, exitsWithShortfall, exitsWithFundLosses
-
-  /// "cash packets accepted"
-  public var words: String { rawValue.map { $0.isUppercase ? " " + $0.lowercased() : String($0) }.joined() }
 }
 
-public struct InterchainReport: Hashable, Sendable {
+/// The same for what only a run with all systems has.
+public enum WorldMark: String, Sendable, CaseIterable {
+  case batchesOpened, batchesAbandoned, waitingBlocks, upgradesWhileWaiting, resumptionsWhileLocked
+  case withdrawalsPaid, withdrawalsCancelled, withdrawalsLapsed, withdrawalsDueWhileWaiting
+  case feedOutages, priceDisputes, forcedActionsInDoubt, challengesWithoutPrices, commitsWithoutMemberPrices
+  case shardMarksInSettlementWindow, committeesMissed, defaults, parameterChanges, worldsEmptied
+}
+
+public struct WorldReport: Hashable, Sendable {
   public let seed: UInt64
   /// Those of the first step that had any. The run ends there.
-  public let violations: [InterchainViolation]
-  public let counts: [InterchainMark: Int]
+  public let violations: [WorldViolation]
+  /// By the names of `InterchainMark`, `WorldMark` and `BookMark.names`, and by those of a book's other refusals.
+  public let counts: [String: Int]
+  /// For each system, the others that were at work on the same network at the same time.
+  public let meetings: [WorldSystem: Set<WorldSystem>]
   /// The final state root of every network and shard.
   public let roots: [Digest]
+
+  public subscript(mark: InterchainMark) -> Int { counts[mark.rawValue] ?? 0 }
 }

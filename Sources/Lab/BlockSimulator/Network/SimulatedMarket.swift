@@ -5,7 +5,7 @@ public import Primitives
 
 public func dollars(_ count: Int64) -> Amount { count * 1_000_000 }
 
-/// All are on BTC, which starts at 100,000 USD.
+/// All but one are on BTC, which starts at 100,000 USD.
 public struct SimulatedMarket: Sendable {
   public static let tick: Price = 10_000
 
@@ -17,13 +17,16 @@ public struct SimulatedMarket: Sendable {
   /// These two expire after two hours.
   public let nearCall: InstrumentID
   public let nearFuture: InstrumentID
+  /// Listed only where a run asks for them: a put with the near expiry, and a future on the other underlying.
+  let nearPut: InstrumentID
+  let otherFuture: InstrumentID
 
   /// `start` is the market time at genesis, and `underlying` the number of BTC on this network.
   init(start: Timestamp, underlying: UnderlyingID) {
     let hour: Timestamp = start - start % Duration64.hour
     let (near, far): (Timestamp, Timestamp) = (hour + 2 * Duration64.hour, hour + 30 * Duration64.day)
-    func series(_ kind: InstrumentKind, _ expiry: Timestamp, _ strike: Int64) -> InstrumentID {
-      guard let id = InstrumentID(underlying: underlying, kind: kind, expiry: expiry, strike: dollars(strike)) else {
+    func series(_ kind: InstrumentKind, _ expiry: Timestamp, _ strike: Int64, on: UnderlyingID? = nil) -> InstrumentID {
+      guard let id = InstrumentID(underlying: on ?? underlying, kind: kind, expiry: expiry, strike: dollars(strike)) else {
         preconditionFailure("the market clock starts outside the range of expiries")
       }
       return id
@@ -34,6 +37,8 @@ public struct SimulatedMarket: Sendable {
     future = series(.future, far, 0)
     nearCall = series(.call, near, 100_000)
     nearFuture = series(.future, near, 0)
+    nearPut = series(.put, near, 90_000)
+    otherFuture = series(.future, far, 0, on: underlying == 0 ? 1 : 0)
   }
 
   public var instruments: [InstrumentID] { [call, higherCall, put, future, nearCall, nearFuture] }

@@ -30,7 +30,7 @@ final class ShardTraffic {
   init(_ name: String, _ options: ShardOptions, under anchor: Site, losingSide: Side, run: Run) throws(SegmentFault) {
     (self.run, self.losingSide) = (run, losingSide)
     let shard: SimulatedNetwork = SimulatedNetwork(name, shardOf: anchor.network) { genesis in
-      genesis.market.liquidation = InterchainSimulation.liquidation
+      genesis.market.liquidation = WorldSimulation.liquidation
       if options.changesCommittee { SimulatedNetwork.shortEpochs(&genesis) }
     }
     let terms: ShardTerms = ShardTerms(
@@ -38,6 +38,7 @@ final class ShardTraffic {
       periods: Self.periods, bond: dollars(run.dice.pick([1_000, 5_000])), stake: dollars(1_000),
       dailyAllowance: dollars(run.dice.chance(20) ? 10_000 : 1_000_000))
     checker = ShardChecker(anchor: anchor, site: Site(shard, run: run), terms: terms, options: options, run: run)
+    ShardValues(of: checker.site, under: anchor, run: run).start()
     committee = try ShardCommittee(checker, run: run)
     guards = try ShardGuards(checker, run: run)
     for (place, user) in anchor.users.enumerated() { deposit(dollars(place == 4 ? 23_000 : 150_000), by: user) }
@@ -49,7 +50,7 @@ final class ShardTraffic {
       let isBehind = shard.house.protocolVersion < anchor.network.house.protocolVersion
       if isBehind, !site.isHalted, !checker.hasTurned, run.sometimes(25) { site.upgrade() }
       if run.sometimes(8) { deposit(run.dice.number(in: 1...dollars(9_000)), by: run.dice.pick(traders)) }
-      if run.sometimes(10) { force() }
+      if run.sometimes(anchor.network.feeds.allSatisfy { $0 == .live } ? 10 : 50) { force() }
       if run.sometimes(30) { attack(beside: other) }
     }
     committee.act()
@@ -95,6 +96,14 @@ final class ShardTraffic {
       .reduce(put, quantity: 5, price: dollars(50_000)),
     ])
     anchor.send(ShardAction.force(shard: checker.id, subAccount: 0, action).request, by: user)
+  }
+
+  /// PROMISE-4: once no positions are left, everybody sends all its cash home. Returns who still has some.
+  func evacuate() -> InterchainFault? {
+    guard checker.record?.status == .open else { return nil }
+    let holders = site.users.filter { shard.cash($0.account) > 0 }
+    for user in holders { site.send(ShardAction.sendHome(shard.cash(user.account)).request, by: user) }
+    return holders.isEmpty ? nil : (Promise.exit.rawValue, "cash cannot be sent home from \(shard.name)")
   }
 
   // MARK: Outsiders

@@ -4,6 +4,7 @@
 
 public import Books
 public import Clearing
+import CommitteeKey
 import Consensus
 public import Execution
 import Gossip
@@ -42,6 +43,10 @@ public final class SimulatedNetwork {
   public var indexPrices: [Price]
   public var publishesPrices: Bool
 
+  var feeders: SimulatedFeeders
+  var sealers: SealingHolders = SealingHolders()
+  /// Sees each block as soon as it is made, with the state before it.
+  var witness: ((SimulatedBlock, _ before: BlockExecutor) -> Void)?
   private(set) var history: RecordHistory
   private(set) var committee: Committee
   /// One for the genesis and one for each block.
@@ -51,7 +56,6 @@ public final class SimulatedNetwork {
   /// Queued transactions whose signatures a corrupt committee takes as valid.
   private var unchecked: Set<Digest> = []
   private var nonces: UInt64 = 0
-  private var observedRound: Round?
   private var auditFailures: [String] = []
   private let ceremonies: KeyCeremonies = KeyCeremonies()
 
@@ -107,6 +111,7 @@ public final class SimulatedNetwork {
     groupSigners = [Self.key("\(name) group 0")]
     indexPrices = genesis.market.underlyings.map { SimulatedMarket.firstPrice(of: $0.symbol) }
     publishesPrices = genesis.market.anchor == nil
+    feeders = SimulatedFeeders(underlyings: genesis.market.underlyings.count)
     (executor, genesisRecords) = Self.open(InMemoryStore(), genesis: genesis, scheme: scheme, judge: judge)
     genesisRoot = executor.tree.root
     history = RecordHistory(genesisRecords)
@@ -152,7 +157,7 @@ public final class SimulatedNetwork {
       keys: KeyScheduleSettings(epochBlocks: 0), parameters: [ParameterValue(.fallback, 0)])
   }
 
-  private static func market(of genesis: Genesis) -> SimulatedMarket {
+  static func market(of genesis: Genesis) -> SimulatedMarket {
     let bitcoin: Int = genesis.market.underlyings.firstIndex { $0.symbol == "BTC" } ?? 0
     return SimulatedMarket(start: genesis.market.clockStart, underlying: UnderlyingID(bitcoin))
   }
@@ -206,14 +211,19 @@ public final class SimulatedNetwork {
     return transaction
   }
 
-  /// Orders and executes what is queued. The first block of each round also has the validators' prices.
-  @discardableResult public func makeBlock() -> SimulatedBlock {
+  /// Orders and executes what is queued. The first block of each round also has the validators' prices. On a locked state,
+  /// at most `bundles` validators release their shares, so fewer than two make it a waiting block (SEAL-8).
+  @discardableResult public func makeBlock(bundles: Int = .max) -> SimulatedBlock {
     clock.now += Self.blockTime
     observe()
     let entries: [[UInt8]] = ceremonies.entries(for: executor.system.keys, signers: signers) + queue
+    let own = sealers.entries(
+      for: executor.system.sealingKeys, batch: executor.sealing?.batch, bundles: bundles, members: validators,
+      at: ChainMoment(height: height, time: clock.now))
+    let before = witness == nil ? nil : executor
     var next: ChainTip = tip
     var (proposal, ordered, batches): (Proposal, OrderedBlock, [HeldBatch]) = next.propose(
-      entries, at: clock.now, root: blocks.last?.executed.stateRoot ?? genesisRoot, committee: committee,
+      entries, own: own, at: clock.now, root: blocks.last?.executed.stateRoot ?? genesisRoot, committee: committee,
       signers: validators)
     for held in batches { ordered.append(held, checked: check(held.batch), validators: committee.n) }
     if executor.undoableBlocks == Self.undoableBlocksMax { executor.release() }
@@ -221,10 +231,13 @@ public final class SimulatedNetwork {
     history.append(block: executed.result.changes)
     tips.append(next)
     blocks.append(
-      SimulatedBlock(proposal: proposal, hash: next.hash, batches: batches.map(\.batch), executed: executed))
+      SimulatedBlock(
+        proposal: proposal, hash: next.hash, batches: batches.map(\.batch), inputs: ordered.transactions,
+        executed: executed))
     (queue, unchecked) = ([], [])
     if executed.endsCommittee { committee = Committee(of: executor.clearing) }
     audit(executed.result.events)
+    if let before { witness?(lastBlock, before) }
     return lastBlock
   }
 
@@ -236,13 +249,12 @@ public final class SimulatedNetwork {
   }
 
   private func observe() {
-    let round: Round = executor.clearing.round(at: clock.now)
-    guard publishesPrices, round != observedRound else { return }
-    observedRound = round
-    let observation: Observation = SimulatedMarket.observation(
-      round: round, prices: indexPrices,
-      expiries: executor.clearing.openExpiries(at: executor.clearing.marketTime(at: clock.now)))
-    for validator in validators.prefix(committee.quorum) { submit([.observe(observation)], by: validator) }
+    guard publishesPrices else { return }
+    let observations = feeders.observations(
+      of: indexPrices, round: executor.clearing.round(at: clock.now),
+      expiries: executor.clearing.openExpiries(at: executor.clearing.marketTime(at: clock.now)), seats: committee.n,
+      quorum: committee.quorum)
+    for (observation, validator) in zip(observations, validators) { submit([.observe(observation)], by: validator) }
   }
 
   /// The audit needs a copy of the house, so blocks that only bring prices skip it.
@@ -271,7 +283,7 @@ public final class SimulatedNetwork {
     executor.rollBack()
     blocks.removeLast()
     tips.removeLast()
-    observedRound = nil
+    feeders.repeatRound()
     history.removeLastBlock()
     committee = Committee(of: executor.clearing)
   }
@@ -327,12 +339,11 @@ public final class SimulatedNetwork {
   /// Gives a seat to a new identity key and makes a block. On a shard the validators only approve the change here, and it takes
   /// effect once an epoch's resharing has completed.
   @discardableResult public func replaceValidator(at seat: Int) -> Signer {
+    drainEnvelopes()
     let newcomer: Signer = Self.validator("\(name) validator \(signers.count)", scheme: scheme)
     signers[newcomer.publicKey] = newcomer
     if genesis.market.anchor != nil {
-      let change: ChangeID = executor.clearing.statistics.nextChange
-      submit([.proposeChange(.replaceKey(committee.keys[seat], by: newcomer.publicKey))], by: validators[0])
-      for validator in validators[1..<committee.quorum] { submit([.approveChange(change)], by: validator) }
+      approve(.replaceKey(committee.keys[seat], by: newcomer.publicKey))
     } else {
       var house: ClearingHouse = executor.clearing
       var members: [Validator] = house.validators
@@ -347,14 +358,21 @@ public final class SimulatedNetwork {
     return newcomer
   }
 
-  /// Makes a block that approves the next protocol version, and its activation block. Returns whether it is active.
-  public func upgrade() -> Bool {
-    let (change, next) = (house.statistics.nextChange, house.protocolVersion + 1)
-    submit([.proposeChange(.upgrade(Upgrade(version: next, from: height + 2)))], by: validators[0])
-    for validator in validators[1..<committee.quorum] { submit([.approveChange(change)], by: validator) }
+  /// Makes a block that approves the next protocol version, and its activation block, which may be a waiting block. Returns
+  /// whether it is active.
+  public func upgrade(bundles: Int = .max) -> Bool {
+    let next = house.protocolVersion + 1
+    approve(.upgrade(Upgrade(version: next, from: height + 2)))
     makeBlock()
-    makeBlock()
+    makeBlock(bundles: bundles)
     return house.protocolVersion == next
+  }
+
+  /// Queues a proposal and a quorum's approvals. No other proposal may be queued or held.
+  func approve(_ proposal: ValidatorChange) {
+    let change = house.statistics.nextChange
+    submit([.proposeChange(proposal)], by: validators[0])
+    for validator in validators[1..<committee.quorum] { submit([.approveChange(change)], by: validator) }
   }
 
   /// RESUME-3: goes on under a new genesis, chain id and group key, and makes the first block.
@@ -373,7 +391,9 @@ public final class SimulatedNetwork {
     (executor, genesisRecords) = Self.open(store, genesis: genesis, scheme: scheme, judge: judge)
     genesisRoot = root
     history = RecordHistory(genesisRecords)
-    (blocks, tips, queue, observedRound) = ([], [ChainTip(genesis: genesis, chain: chain)], [], nil)
+    (blocks, tips, queue) = ([], [ChainTip(genesis: genesis, chain: chain)], [])
+    feeders.repeatRound()
+    sealers.forgetShares()
     groupSigners.append(Self.key("\(name) group \(groupSigners.count)"))
     installGroupKey(validators: genesis.market.validators)
     makeBlock()

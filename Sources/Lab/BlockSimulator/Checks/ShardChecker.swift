@@ -33,6 +33,8 @@ final class ShardChecker {
   var offenders: Set<PublicKey> = []
   /// Whether the shard's own state has left the rules.
   var isCorrupt: Bool = false
+  /// Its users have left, and its committee has stopped, which is the only way to end a shard.
+  var isRetired: Bool = false
   private(set) var accepted: ShardCheckpoint
 
   private let run: Run
@@ -46,6 +48,8 @@ final class ShardChecker {
   private var postedAt: [UInt64: Timestamp] = [:]
   private var challengers: [UInt64: AccountID] = [:]
   private var allowance: AllowanceBound
+  /// Why the watcher could not stake against these checkpoints.
+  private var refusedStakes: [UInt64: RejectionCode] = [:]
   private var doubleSigners: [PublicKey] = []
   private var anchorPrices: Set<EventKind> = []
   private var settlements: [FeedKey: Price] = [:]
@@ -62,7 +66,7 @@ final class ShardChecker {
   var id: Digest { terms.chain }
   var registry: ShardRegistry { anchor.network.executor.system.tables.interchain.shards }
   var record: ShardRecord? { registry.shard(id) }
-  var hasTurned: Bool { options.conduct != .honest && run.step >= options.turningStep }
+  var hasTurned: Bool { isRetired || options.conduct != .honest && run.step >= options.turningStep }
 
   /// Sends a vote to the anchor, and remembers it whether or not it arrives.
   func cast(_ vote: Vote, on checkpoint: ShardCheckpoint, by signer: Signer) {
@@ -81,7 +85,10 @@ final class ShardChecker {
   // MARK: Blocks
 
   func observe(_ block: SimulatedBlock, on origin: Site) {
-    if origin === anchor { findDoubleSigners(in: block) }
+    if origin === anchor {
+      findDoubleSigners(in: block)
+      findRefusedStakes(in: block)
+    }
     for event in block.events {
       switch (event.kind, origin === anchor) {
       case (.price, true): anchorPrices.insert(event.kind)
@@ -108,6 +115,16 @@ final class ShardChecker {
     }
   }
 
+  private func findRefusedStakes(in block: SimulatedBlock) {
+    for outcome in block.executed.result.outcomes where outcome.rejection != .alreadyExists {
+      guard let code = outcome.rejection, let (request, key) = anchor.requests[outcome.hash],
+        key == anchor.watcher.publicKey, case .challenge(let checkpoint)? = try? request.decode(ShardAction.self),
+        checkpoint.shard == id
+      else { continue }
+      refusedStakes[checkpoint.number] = refusedStakes[checkpoint.number] ?? code
+    }
+  }
+
   // MARK: Events
 
   func observe(_ event: InterchainEvent, in header: Header, on origin: Site) {
@@ -131,6 +148,9 @@ final class ShardChecker {
       run.require(isStored, "SHARD-6", "checkpoint \(event.number) was posted, but no quorum has its segment")
     case .checkpointChallenged:
       challengers[event.number] = event.account
+      if event.account == anchor.watcher.account, anchor.lacksPrices(anchor.watcher) {
+        run.count(.challengesWithoutPrices)
+      }
       anchor.books.move(terms.stake, from: event.account, to: .escrow)
     case .checkpointAccepted: accept(event)
     case .checkpointReverted: revert(event)
@@ -165,7 +185,7 @@ final class ShardChecker {
 
   private func slash(_ event: InterchainEvent) {
     let isOffender: Bool = offenders.contains { AccountID($0) == event.account }
-    run.require(isOffender || hasTurned || isCutOff, "SHARD-9", "an honest validator was slashed")
+    run.require(isOffender || hasTurned || isCutOff, Promise.honestParty.rawValue, "an honest validator was slashed")
     bonds[event.account, default: 0] -= event.amount
     slashed += event.amount
     if isOffender, bonds[event.account] == 0 { run.count(.doubleSignersSlashed) }
@@ -189,6 +209,9 @@ final class ShardChecker {
       run.count(.falseChallenges)
     }
     guard let publication = publications[event.detail], publication.isValid, event.number == accepted.number + 1 else {
+      if let code = refusedStakes[event.number] {
+        run.require(false, .honestParty, on: anchor, "the watcher's stake was refused as \(code), and it lost the dispute")
+      }
       return run.violate("SHARD-8", "the invalid checkpoint \(event.number) was accepted")
     }
     if publication.checkpoint.committee != accepted.committee { run.count(.shardCommitteeChanges) }
@@ -221,7 +244,7 @@ final class ShardChecker {
 
   private func close() {
     guard anchor.network.genesis.resume == nil else { return run.count(.closedByResumption) }
-    run.require(hasTurned || isCutOff, "SHARD-10", "an honest shard was closed")
+    run.require(hasTurned || isCutOff, Promise.honestParty.rawValue, "an honest shard was closed")
     switch options.conduct {
     case .withholdsData: run.count(.closedWithholding)
     case .censors: run.count(.closedCensoring)
@@ -310,7 +333,7 @@ final class ShardChecker {
       guard isPaid, record.vault.balance == 0 else { return ("SHARD-11", "an owner has not been paid") }
       return registry.bonds(of: id).isEmpty ? nil : ("SHARD-1", "a bond is still locked")
     case .open:
-      guard options.conduct == .honest else { return ("SHARD-10", "a shard that \(options.conduct) is still open") }
+      guard !hasTurned else { return ("SHARD-10", "a shard that \(options.conduct) is still open") }
       guard messages[Int(accepted.messagesExecuted)...].allSatisfy({ $0.account == .zero }) else {
         return ("SHARD-3", "a user's message is in no accepted checkpoint")
       }

@@ -2,6 +2,7 @@
 
 public import Books
 public import Clearing
+import Consensus
 public import Execution
 import Ledger
 public import Primitives
@@ -45,12 +46,37 @@ extension SimulatedNetwork {
 
   public func advance(by span: Timestamp) { clock.advance(by: span, [self]) }
 
-  /// The custodian deposits money, which opens the account if need be.
+  /// By underlying.
+  public var feeds: [FeedCondition] {
+    get { feeders.conditions }
+    set { feeders.conditions = newValue }
+  }
+
+  /// SEAL-8
+  public var isLocked: Bool { executor.sealing?.batch != nil }
+
+  /// Makes blocks until no envelope is queued or locked, and so no transaction is held. A batch without shares takes ten
+  /// seconds to be abandoned, which pass for all networks.
+  public func drainEnvelopes() {
+    for _ in 0..<100 where executor.sealing != nil {
+      let block = makeBlock()
+      if executor.sealing != nil { clock.now += (block.isWaiting ? 1_000 : 50) * Duration64.millisecond }
+    }
+  }
+
+  /// The custodian deposits money, or a quorum attests it (CUSTODY-2). That opens the account if need be.
   public func fund(_ id: AccountID, _ amount: Amount) {
-    let reference: Digest = Digest(words: (0xf00d, height, 0, 0))
-    let refusal: RejectionCode? = send(
-      .deposit(Deposit(account: id, amount: amount, reference: reference)), by: custodian)
-    precondition(refusal == nil, "a deposit was refused")
+    drainEnvelopes()
+    let sent: [Digest]
+    if genesis.market.custody == nil {
+      let reference = Digest(words: (0xf00d, height, 0, 0))
+      sent = [submit(.deposit(Deposit(account: id, amount: amount, reference: reference)), by: custodian)]
+    } else {
+      let word = Attestation.deposit(source: 0, number: house.source(0).next, account: id, amount: amount)
+      sent = validators.prefix(committee.quorum).map { submit(.attest(word), by: $0) }
+    }
+    let block = makeBlock()
+    precondition(sent.allSatisfy { block.rejection(of: $0) == nil }, "a deposit was refused")
   }
 
   /// The mark, rounded to the tick; nil without prices.

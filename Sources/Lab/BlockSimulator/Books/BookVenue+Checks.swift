@@ -7,7 +7,7 @@ import Primitives
 import Reference
 import ZeroKnowledge
 
-extension World {
+extension BookVenue {
   func compare() {
     let books: PrivateBooks = network.books
     same(books.numbers, model.books.map(\.number), "the list of books")

@@ -1,0 +1,91 @@
+// PROMISE-3 for one network or shard. It knows which prices were lies, and asks the engine nothing about them.
+
+import Books
+import Clearing
+import Execution
+import Ledger
+import Primitives
+import Shards
+
+final class DoubtChecker {
+  private let site: Site
+  /// Whose validators observe the prices: the network itself, or a shard's anchor.
+  private let source: SimulatedNetwork
+  private let run: Run
+  /// The underlyings whose latest index is a lie.
+  private var doubted: Set<UnderlyingID> = []
+  private var lowestTruePrices: [UnderlyingID: Price] = [:]
+  /// A lie was recorded under rules that make no promise.
+  private var isTainted: Bool = false
+
+  init(of site: Site, pricedBy source: SimulatedNetwork, run: Run) {
+    (self.site, self.source, self.run) = (site, source, run)
+    for (underlying, price) in source.indexPrices.enumerated() { lowestTruePrices[UnderlyingID(underlying)] = price }
+  }
+
+  func start() { site.watch(witness) }
+
+  private func witness(_ block: SimulatedBlock, before: BlockExecutor) {
+    for event in block.events {
+      switch event.kind {
+      case .price(let underlying, 0, _, let price): follow(price, of: underlying)
+      case .expirySettled(let underlying, _, let price, _, _) where source === site.network && !isTainted:
+        require(price >= lowestTruePrices[underlying] ?? 0, "an expiry settled at \(price), below every true price")
+      default: if !doubted.isEmpty { check(event.kind, before: before.clearing.tables) }
+      }
+    }
+  }
+
+  private func follow(_ price: Price, of underlying: UnderlyingID) {
+    if source.feeders.falsePrices.contains(price) {
+      doubted.insert(underlying)
+      isTainted = isTainted || !site.keepsPromises
+    } else {
+      doubted.remove(underlying)
+      lowestTruePrices[underlying] = min(price, lowestTruePrices[underlying] ?? price)
+    }
+  }
+
+  private func check(_ event: EventKind, before: ClearingTables) {
+    /// What the account held both before and after the block.
+    func held(by account: AccountID) -> [InstrumentID] {
+      (Holdings.read(before)[account]?.lots ?? [:]).keys.filter { site.network.lots(account, $0) != 0 }
+    }
+    func forbid(_ step: String, of account: AccountID) {
+      require(!held(by: account).contains { doubted.contains($0.underlying) }, "\(step) was allowed")
+    }
+    switch event {
+    case .withdrawalRequested(_, let account, _): forbid("a withdrawal", of: account)
+    case .positionMoved(_, _, let instrument, _, _, _):
+      require(!doubted.contains(instrument.underlying), "a position changed hands at its mark")
+    case .liquidation(let turn):
+      let held = held(by: turn.account)
+      require(held.isEmpty || !held.allSatisfy { doubted.contains($0.underlying) }, "an account was liquidated")
+    case .interchain(let event):
+      switch event.kind {
+      case .sentHome: forbid("sending cash home", of: event.account)
+      case .swapLocked: forbid("a swap", of: event.account)
+      case .packetSent: forbid("a packet", of: event.account)
+      case .shardMessageSent where event.amount > 0 && isDeposit(event): forbid("a shard deposit", of: event.account)
+      case .shardMessageExecuted where event.reason != nil: run.count(.forcedActionsInDoubt)
+      default: break
+      }
+    case .privateBook(let event):
+      guard let book = site.network.books.book(event.book), doubted.contains(book.series[0].underlying),
+        book.payoffs == nil
+      else { return }
+      require(![.batchCommitted, .seatOpened, .seatsFixed].contains(event.kind), "a book reached \(event.kind)")
+      let reason = event.kind == .closed ? book.closure?.reason : nil
+      require(reason != .thinShare && reason != .liquidation, "a book was closed for its margin")
+    default: break
+    }
+  }
+
+  private func isDeposit(_ event: InterchainEvent) -> Bool {
+    if case .deposit = site.network.interchain.shards.message(event.subject, number: event.number)?.body { true } else { false }
+  }
+
+  private func require(_ condition: Bool, _ detail: @autoclosure () -> String) {
+    run.require(condition, .doubt, on: site, detail() + " on a price in doubt")
+  }
+}
