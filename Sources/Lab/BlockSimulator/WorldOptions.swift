@@ -6,6 +6,16 @@ public import Primitives
 public enum WorldSystem: String, Sendable, CaseIterable {
   case sealing, waitingBlocks, custody, swaps, links, shards, books, expiries, defaults, stalePrices, disputedPrices
   case parameterChanges, validatorChanges, upgrade, resume
+
+  /// The costly ones are rarer, and so are those that end a shard or suspend the promises.
+  fileprivate var percentOfSeeds: Int {
+    switch self {
+    case .upgrade, .resume: 30
+    case .sealing, .links, .shards, .books: 40
+    case .waitingBlocks: 85
+    default: 50
+    }
+  }
 }
 
 /// How a shard's committee behaves from `ShardOptions.turningStep` on.
@@ -128,7 +138,7 @@ public struct WorldOptions: Sendable {
   public static func privateBooks(seed: UInt64) -> WorldOptions {
     var dice = Dice(SeededRandom(seed: seed).stream(1))
     var books = BookOptions(members: (0..<3).map { _ in dice.pick(MemberConduct.allCases) }, hasBuyer: dice.chance(60))
-    if seed.isMultiple(of: 20) { books.provenBatches = 4 }
+    if seed.isMultiple(of: 20) { (books.provenBatches, books.seats) = (4, 2) }
     let gap = dice.chance(70) ? (dice.number(in: 20...70), dice.pick([-15, -30, -30, -40, 40] as [Int64])) : nil
     return WorldOptions(seed: seed, books: books, gap: gap)
   }
@@ -136,14 +146,16 @@ public struct WorldOptions: Sendable {
   /// A random subset of all systems. `version` replaces the upgrade.
   public static func combined(seed: UInt64, version: ProtocolVersion? = nil) -> WorldOptions {
     var dice = Dice(SeededRandom(seed: seed).stream(1))
-    var on = Set(WorldSystem.allCases.filter { dice.chance([.upgrade, .resume].contains($0) ? 30 : 50) })
-    if on.contains(.waitingBlocks) { on.insert(.sealing) }
+    var on = Set(WorldSystem.allCases.filter { dice.chance($0.percentOfSeeds) })
+    if !on.contains(.sealing) { on.remove(.waitingBlocks) }
     var options = WorldOptions(seed: seed, networks: on.contains(.links) ? 2 : 1)
     (options.systems, options.faultySteps, options.windsDown, options.version) = (on, 70, true, version)
     if on.contains(.shards) { options.shards = [ShardOptions(drawnBy: &dice, turning: 15...55)] }
     if on.contains(.books) {
-      let others = dice.chance(50) ? [dice.pick(MemberConduct.allCases)] : []
-      options.books = BookOptions(members: [.diligent] + others, hasBuyer: dice.chance(60))
+      let others = dice.chance(40) ? [dice.pick(MemberConduct.allCases)] : []
+      var books = BookOptions(members: [.diligent] + others, hasBuyer: dice.chance(60))
+      (books.seats, books.eagerness) = (2, 25)
+      options.books = books
     }
     let anyNetwork = 0...(options.networks - 1)
     func plan(_ incident: Incident, percent: Int, steps: ClosedRange<Int> = 15...65) {

@@ -56,7 +56,7 @@ import Testing
 
   @Test("ZK-6, ZK-7: real proofs get the model's verdicts") func realProofs() {
     var options = BookOptions(members: [.silent])
-    (options.provenBatches, options.cheat) = (TestVolume.choose(quick: 2, full: 8), .oneUnitShort)
+    (options.provenBatches, options.cheat, options.seats) = (TestVolume.choose(quick: 2, full: 8), .oneUnitShort, 2)
     check([WorldOptions(seed: 1, books: options)], reach: ["realProofsAccepted", "realProofsRefused"])
   }
 

@@ -28,7 +28,7 @@ final class MarketTraffic {
 
   func act() {
     let market = site.network.market
-    if run.sometimes(site.network.house.isSealingOn ? 50 : 15) {
+    if run.sometimes(run.has(.sealing) ? 30 : 15) {
       site.trade(
         run.dice.pick(market.instruments), lots: run.dice.number(in: 1...500), buyer: run.dice.pick(site.users),
         seller: run.dice.pick(site.users))

@@ -26,7 +26,11 @@ public struct BookOptions: Sendable {
   public var members: [MemberConduct]
   /// Whether an accomplice buys from pools that are on sale, as cheaply as it can.
   public var hasBuyer: Bool
-  /// So many batches carry real range proofs, in books of at most two seats. The others carry their openings instead.
+  /// The most active seats in a book.
+  public var seats: Int = 4
+  /// The chance, in per cent, that a member without a waiting batch makes one in a step.
+  public var eagerness: Int = 60
+  /// So many batches carry real range proofs, which take a second for each seat. The others carry their openings instead.
   public var provenBatches: Int = 0
   /// If set, members try only this cheat.
   public var cheat: Cheat?

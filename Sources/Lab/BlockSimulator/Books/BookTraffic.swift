@@ -61,7 +61,7 @@ final class BookTraffic {
   func expectDecay() { for desk in desks where desk.holdsPositions { desk.hasDecayed = true } }
 
   var unsettled: InterchainFault? {
-    desks.first { !$0.isFinished && !($0.book.closure != nil && $0.book.active.isEmpty && $0.holdsPositions) }
+    desks.first { !$0.isAtRest }
       .map { ("ZK-14", "book \($0.number) is not paid out") }
   }
 

@@ -47,13 +47,12 @@ extension Desk {
   }
 
   func sign(_ seat: PlainSeat, _ position: PlainPosition, withdrawn: Amount) -> Offer {
-    let secret: Secret = Secret(
-      SeatOpenings(SeatPosition(cash: position.cash, long: position.long, short: position.short), seed: seed()))
+    let secret = Secret(position, seed: seed())
     let state: SeatState = SeatState(
       chain: venue.network.chain, book: number, seat: seat.number, term: book.term, series: book.series.map(\.raw),
       sequence: max(seat.sequence, offers[seat.number]?.state.sequence ?? 0) + 1,
       deadline: venue.now + venue.dice.pick([2, 30]) * Duration64.second, withdrawn: withdrawn,
-      commitments: secret.commitments)
+      commitments: .flat(cash: .zero, series: book.series.count))
     return Offer(state: state, secret: secret, signer: clients[seat.number] ?? member)
   }
 

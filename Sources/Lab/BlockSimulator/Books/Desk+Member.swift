@@ -52,7 +52,7 @@ extension Desk {
     }
     if let delayed {
       if chance(30) { submit(delayed) }
-    } else if !venue.model.isPending(Int(number)) || chance(10), conduct == .floods || chance(70) {
+    } else if !venue.model.isPending(Int(number)) || chance(10), conduct == .floods || chance(venue.options.eagerness) {
       prove()
     }
   }
@@ -68,7 +68,13 @@ extension Desk {
     }
     // A seat with nothing in it has nothing to withdraw.
     for seat in book.active where venue.isCalm && offers[seat.number] == nil { open(seat, at: prices) }
-    if book.closure == nil, !venue.model.isPending(Int(number)), venue.run.isPrompt() { prove() }
+    let isUrgent = venue.isCalm || book.lastRefusal != nil || book.seats.contains { $0.owed != nil }
+    if book.closure == nil, !venue.model.isPending(Int(number)), isUrgent || chance(15) || isHalfSilent { prove() }
+  }
+
+  private var isHalfSilent: Bool {
+    let left = venue.network.books.book(number)?.deadline(at: venue.network.runningTime)?.left ?? 0
+    return 2 * left < book.terms.silence
   }
 
   /// What the pool must buy to hold the clients' net lots, and whatever the member keeps for itself.
@@ -160,10 +166,7 @@ extension Desk {
         before.compactMap { $0.openings.rolled(payoffs: payoffs, series: sheet.series.count).map(Secret.init) }
       } ?? before
     guard let totals = BookTotals(of: after.map(\.openings), series: sheet.series.count) else { return nil }
-    let states: [SignedSeatState] = draft.offers.map {
-      SignedSeatState(state: $0.state, signature: $0.signer.sign($0.state.message(for: .client)))
-    }
-    var batch: BookBatch = BookBatch(states: states, totals: totals, transfer: draft.transfer, proof: [])
+    var batch: BookBatch = BookBatch(states: draft.offers.map(\.signed), totals: totals, transfer: draft.transfer, proof: [])
     var plain: PlainBatch = PlainBatch(states: draft.offers.map(plainState))
     var isCheating: Bool = falsifyTotals(&batch, &plain, by: draft.cheat, of: after) || isFalsified
     let proof: [UInt8]? = realProof(of: batch, before.map(\.openings), cheat: isCheating ? draft.cheat : nil)
@@ -197,7 +200,7 @@ extension Desk {
       let statement = try? BatchCase(
         chain: venue.network.chain, book: record, sheet: sheet, seats: books.seats(of: number), batch: batch.wireBytes
       ).statement(),
-      let prover = try? BookProver(unchecked: statement, openings: openings, seed: seed())
+      let prover = try? BookProver(unchecked: statement, openings: openings, seed: SecretBytes(copying: seed()))
     else { return nil }
     venue.proofsLeft -= 1
     return prover.proveAll()

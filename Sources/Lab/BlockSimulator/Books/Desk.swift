@@ -8,21 +8,36 @@ import Reference
 import Sodium
 import ZeroKnowledge
 
-/// A seat's openings, with the commitments that they open.
-struct Secret {
-  let openings: SeatOpenings
-  let commitments: SeatCommitments
+/// A seat's openings, with the commitments that they open. Both are costly, and most states never reach a batch.
+final class Secret {
+  let position: PlainPosition
+  private let open: () -> SeatOpenings
+  private(set) lazy var openings: SeatOpenings = open()
+  private(set) lazy var commitments: SeatCommitments = openings.commitments()
 
-  init(_ openings: SeatOpenings) { (self.openings, commitments) = (openings, openings.commitments()) }
+  init(_ openings: SeatOpenings) { (position, open) = (PlainPosition(openings.position), { openings }) }
 
-  var position: PlainPosition { PlainPosition(openings.position) }
+  init(_ position: PlainPosition, seed: [UInt8]) {
+    self.position = position
+    open = {
+      SeatOpenings(
+        SeatPosition(cash: position.cash, long: position.long, short: position.short), seed: SecretBytes(copying: seed))
+    }
+  }
 }
 
 /// ZK-3: a signed state.
 struct Offer {
+  /// Without its commitments.
   var state: SeatState
   let secret: Secret
   var signer: Signer
+
+  var signed: SignedSeatState {
+    var whole = state
+    whole.commitments = secret.commitments
+    return SignedSeatState(state: whole, signature: signer.sign(whole.message(for: .client)))
+  }
 }
 
 final class Desk {
@@ -65,6 +80,10 @@ final class Desk {
   var book: PlainBook { venue.model.books[Int(number)] }
   var prices: [SeriesRisk]? { try? venue.model.prices(Int(number)) }
   var holdsPositions: Bool { !venue.model.market[book.pool].lots.isEmpty }
+  /// Only an expiry or later income can change anything.
+  var isAtRest: Bool {
+    book.closure != nil && book.active.isEmpty && (holdsPositions || venue.model.market[book.pool].netCash <= 0)
+  }
   var isFinished: Bool { book.closure != nil && book.seats.isEmpty && !holdsPositions }
 
   private var isGone: Bool {
@@ -77,13 +96,13 @@ final class Desk {
 
   func chance(_ percent: Int) -> Bool { venue.dice.chance(percent) }
 
-  func seed() -> SecretBytes { SecretBytes(copying: (0..<32).map { _ in venue.dice.number(in: 0...255) }) }
+  func seed() -> [UInt8] { (0..<32).map { _ in venue.dice.number(in: 0...255) } }
 
   func act() {
     if !venue.isCalm, chance(20) { tryStrayRequest() }
     guard book.closure == nil else { return claim() }
     guard !isGone, !venue.isCalm || [.diligent, .honest].contains(conduct) && !book.seats.isEmpty else { return }
-    if !venue.isCalm, book.active.count < (venue.options.provenBatches > 0 ? 2 : 4), chance(40) { admit() }
+    if !venue.isCalm, book.active.count < venue.options.seats, chance(40) { admit() }
     for seat in book.active { actAsClient(seat) }
     if conduct == .diligent { actDiligently() } else { actAsMember() }
   }

@@ -25,7 +25,7 @@ final class Meetings {
     site.watch { [self] block, before in
       guard !run.isCalm else { return }
       let house = site.network.house
-      var systems = Self.systems(in: block) + Self.systems(in: site.network, after: before.clearing)
+      var systems = Self.systems(in: block) + Self.systems(in: site.network, house, after: before.clearing)
       if links.contains(where: { $0.settled < $0.sent.count }) { systems.append(.links) }
       if swaps?.unsettled != nil { systems.append(.swaps) }
       if chain != house.chain { systems.append(.resume) }
@@ -53,8 +53,8 @@ final class Meetings {
       }
   }
 
-  private static func systems(in network: SimulatedNetwork, after before: ClearingHouse) -> [WorldSystem] {
-    let (house, books) = (network.house, network.books)
+  private static func systems(in network: SimulatedNetwork, _ house: ClearingHouse, after before: ClearingHouse) -> [WorldSystem] {
+    let books = network.books
     var systems: [WorldSystem] = []
     if house.tables.withdrawals.count > 0 { systems.append(.custody) }
     if !network.interchain.shards.directory.active.isEmpty { systems.append(.shards) }

@@ -105,15 +105,14 @@ final class Site {
     send(.port(request), by: signer, after: run.dice.number(in: 0...8))
   }
 
-  /// Two users meet at the mark, often with sealed orders if the network has a key for them.
+  /// Two users meet at the mark, the buyer mostly with a sealed order if the network has a key for them.
   func trade(_ instrument: InstrumentID, lots: Quantity, buyer: Signer, seller: Signer) {
     guard let price = network.mark(instrument) else { return }
     let isSealed = sealingKey != nil && run.dice.chance(70)
     let offer = PlaceOrder(instrument: instrument, side: .sell, quantity: lots, price: price)
     let bid = PlaceOrder(instrument: instrument, side: .buy, quantity: lots, price: price, timeInForce: .ioc)
-    for (order, signer) in [(offer, seller), (bid, buyer)] {
-      mail.append(Letter(due: run.step, action: .place(order), signer: signer, isSealed: isSealed))
-    }
+    send(.place(offer), by: seller)
+    mail.append(Letter(due: run.step, action: .place(bid), signer: buyer, isSealed: isSealed))
   }
 
   private var sealingKey: PublicKey? { network.executor.system.sealingKeys.active?.publicKey }
