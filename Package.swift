@@ -122,8 +122,9 @@ testFolder("Support") {
 }
 testFolder("Fuzz") {
   module("FuzzTargets", uses: ["BlockSimulator", "Channel", "Reliability", "Replica", "Storage"], .unoptimised)
-  module("TextFuzzTargets", uses: ["DevTools", "FuzzTargets", "Maintenance", "ProofFixtures", "Server"], .unoptimised)
-  module("Fuzz", uses: [Variant.fuzzing == "texts" ? "TextFuzzTargets" : "FuzzTargets"], as: .executable)
+  let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server"]
+  module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures"], .unoptimised)
+  module("Fuzz", uses: ["TextFuzzTargets"], as: .executable)
   tests("Fuzz", uses: ["TextFuzzTargets"])
 }
 testFolder("Models") { tests("BarrierModel", "ElectionModel", uses: ["Consensus", "Threshold"], code: .optimised) }
@@ -152,13 +153,13 @@ let fetched: [(repository: String, version: Version, products: [String])] = [
 enum Variant {
   /// The bugs of `Mutant` are compiled in, for MutantTests alone, so that no executable can have them.
   static let hasMutants: Bool = Context.environment["NOVATION_MUTANTS"] != nil
-  /// The fuzzer, with coverage and AddressSanitizer. The value `texts` adds the parsers of the server and the client.
-  static let fuzzing: String? = Context.environment["NOVATION_FUZZ"]
+  /// The fuzzer: a debug build with coverage and AddressSanitizer.
+  static let isFuzzing: Bool = Context.environment["NOVATION_FUZZ"] != nil
   /// Only the unit tests of this area, for `make check`.
   static let area: String? = Context.environment["NOVATION_AREA"]
 
   static func wants(_ module: Module) -> Bool {
-    if hasMutants || fuzzing != nil { return module.name == (hasMutants ? "MutantTests" : "Fuzz") }
+    if hasMutants || isFuzzing { return module.name == (hasMutants ? "MutantTests" : "Fuzz") }
     return area.map { module.path.hasPrefix("Tests/Unit/\($0)/") } ?? !["MutantTests", "Fuzz"].contains(module.name)
   }
 }
@@ -176,19 +177,25 @@ struct Module {
   var swift: [SwiftSetting] {
     // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
     var release = ["-Xfrontend", "-gline-tables-only"]
-    if code == .unoptimised, Variant.fuzzing == nil { release.append("-Onone") }
+    if code == .unoptimised { release.append("-Onone") }
     // The generic code of the cores, such as codecs and lists of tables, is specialised in the modules that use it.
     if path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) { release.append("-cross-module-optimization") }
     if code == .uncheckedExclusivity { release.append("-enforce-exclusivity=unchecked") }
     // The arithmetic below the engines seldom changes, and is too slow to test them without optimisation.
     let debug = Variant.area != nil && path.contains(/^Sources.(Base|Crypto|Market.Pricing)/) ? ["-O"] : []
-    let sanitizers = ["-sanitize=address", "-sanitize-coverage=edge,trace-cmp,inline-8bit-counters,pc-table"]
     return ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
       + [.treatAllWarnings(as: .error), .unsafeFlags(release, .when(configuration: .release))]
       + [.unsafeFlags(debug, .when(configuration: .debug))]
-      + (Variant.fuzzing == nil ? [] : [.unsafeFlags(sanitizers)])
-      + (Variant.fuzzing == "texts" ? [.define("TEXTS")] : [])
+      + (Variant.isFuzzing ? [.unsafeFlags(fuzzing)] : [])
       + (Variant.hasMutants ? [.define("MUTANTS")] : [])
+  }
+
+  /// Instrumented code is slow to compile, so only the engine is optimised, and what merely makes seeds is left plain.
+  private var fuzzing: [String] {
+    if ["BlockSimulator", "ProofFixtures", "Reference", "Simulator"].contains(name) { return [] }
+    return ["-sanitize=address", "-sanitize-coverage=edge,trace-cmp,inline-8bit-counters,pc-table"]
+      + ["-Xfrontend", "-gline-tables-only"]
+      + (path.contains(/^Sources.(Base|Crypto|Market)/) ? ["-O", "-whole-module-optimization"] : [])
   }
 
   @MainActor var target: Target {
@@ -196,7 +203,7 @@ struct Module {
       guard let owner = fetched.first(where: { $0.products.contains(name) }) else { return .target(name: name) }
       return .product(name: name, package: String(owner.repository.split(separator: "/")[1]))
     }
-    let c: [CSetting] = Variant.fuzzing == nil ? [] : [.unsafeFlags(["-fsanitize=address"])]
+    let c: [CSetting] = Variant.isFuzzing ? [.unsafeFlags(["-O2", "-g1", "-fsanitize=address,fuzzer-no-link"])] : []
     // A static FoundationEssentials needs two more archives. Only the toolchain's own linker knows its sanitizers.
     let linking = [
       "novation": ["-static-executable", "-l_FoundationCShims", "-l_FoundationCollections"],

@@ -7,10 +7,12 @@
 #   deploy/dev/campaign.sh books [SEEDS] [FIRST]       private books against their model (default 2000 seeds)
 #   deploy/dev/campaign.sh mutants [SEEDS] [FIRST]     kills every mutant with fresh seeds, at most SEEDS each (default 300)
 #   deploy/dev/campaign.sh crash [FACTOR]              disk images of crashes: FACTOR x 1,600 images, and rot (default 13)
-#   deploy/dev/campaign.sh fuzz [SECONDS] [TARGET...]  libFuzzer with AddressSanitizer, SECONDS for each target (default 600)
-#   deploy/dev/campaign.sh texts [SECONDS] [TARGET...] the same for JSON, TOML, CSV and requests; needs the fetched packages
+#   deploy/dev/campaign.sh fuzz [SECONDS] [TARGET...]  libFuzzer with AddressSanitizer, SECONDS of processor time each (default 600)
+#   deploy/dev/campaign.sh texts [SECONDS] [TARGET...] the same for only JSON, TOML, CSV, requests and replies
+#   deploy/dev/campaign.sh budget [SECONDS] [TARGET...]  the same until SECONDS are spent in all (default 10800), most of them
+#                                                  where coverage still grows; goes on where it stopped
 # What the fuzzer learns is kept in .build/fuzz/corpus, so that the next run goes on from there; what breaks a target
-# lies in .build/fuzz as crash-TARGET-...
+# lies in .build/fuzz as crash-TARGET-..., and progress.json there has the totals of each target.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 simulate() {
@@ -57,42 +59,35 @@ crash() {
   NOVATION_CAMPAIGN="${1:-13}" deploy/dev/test.sh --filter CrashImageTests
 }
 
-fuzz() { run_fuzzer 1 .build/fuzz-build "$@"; }
+fuzzer=.build/fuzz-build/novation/.build/debug/Fuzz
 
-texts() { run_fuzzer texts .build/fuzz-texts-build "$@"; }
-
-# In a shell of its own, for it changes the directory.
-run_fuzzer() (
-  local kind="$1" build="$2"
-  shift 2
-  local seconds="${1:-600}" failed=0 target
-  [ $# -eq 0 ] || shift
+build_fuzzer() {
   say "building the fuzz targets"
-  NOVATION_FUZZ="$kind" swift build --scratch-path "$build" "${swift_flags[@]}" --product Fuzz
-  local fuzz="$PWD/$build/release/Fuzz"
-  # Swift's metadata, and the tagged pointers of its indirect enumerations, look like leaks at exit.
-  export SWIFT_BACKTRACE=enable=no ASAN_OPTIONS=detect_leaks=0
-  [ $# -gt 0 ] || mapfile -t targets < <("$fuzz" list)
-  [ $# -eq 0 ] || targets=("$@")
-  mkdir -p .build/fuzz
-  cd .build/fuzz
-  for target in "${targets[@]}"; do
-    mkdir -p "corpus/$target" "seeds"
-    "$fuzz" seeds "$target" "seeds/$target"
-    if nice -n 10 "$fuzz" "$target" \
-      -max_total_time="$seconds" -timeout=10 -rss_limit_mb=3000 -max_len=6000 -print_final_stats=1 \
-      -artifact_prefix="crash-$target-" "corpus/$target" "seeds/$target" >"$target.log" 2>&1; then
-      say "$target: $(grep -c . <(ls "corpus/$target")) inputs, $(grep number_of_executed_units "$target.log" | tail -n 1 | grep -oE '[0-9]+$') executions"
-    else
-      say "$target: ${red}broken${plain}, see .build/fuzz/$target.log"
-      failed=1
-    fi
-  done
-  return "$failed"
-)
+  deploy/dev/dependencies.sh
+  NOVATION_FUZZ=1 deploy/dev/compile.sh --package-path "$(side_package fuzz-build)" --product Fuzz
+}
+
+run_fuzzer() { nice -n 10 deploy/dev/fuzz.py "$1" "$2" "$fuzzer" .build/fuzz "${@:3}"; }
+
+fuzz() {
+  build_fuzzer
+  run_fuzzer --each "${1:-600}" "${@:2}"
+}
+
+texts() {
+  local targets=("${@:2}")
+  build_fuzzer
+  [ $# -gt 1 ] || mapfile -t targets < <(ASAN_OPTIONS=detect_leaks=0 "$fuzzer" list texts)
+  run_fuzzer --each "${1:-600}" "${targets[@]}"
+}
+
+budget() {
+  build_fuzzer
+  run_fuzzer --budget "${1:-10800}" "${@:2}"
+}
 
 case "${1:-}" in
-simulate | succession | interchain | books | mutants | crash | fuzz | texts) "$@" ;;
+simulate | succession | interchain | books | mutants | crash | fuzz | texts | budget) "$@" ;;
 "")
   simulate
   succession
@@ -101,7 +96,6 @@ simulate | succession | interchain | books | mutants | crash | fuzz | texts) "$@
   mutants
   crash
   fuzz
-  texts
   ;;
-*) refuse "usage: deploy/dev/campaign.sh [simulate [HOURS] | succession [SEEDS] | interchain [SEEDS] [FIRST] | books [SEEDS] [FIRST] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...]]" ;;
+*) refuse "usage: deploy/dev/campaign.sh [simulate [HOURS] | succession [SEEDS] | interchain [SEEDS] [FIRST] | books [SEEDS] [FIRST] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...] | budget [SECONDS] [TARGET...]]" ;;
 esac

@@ -1,6 +1,6 @@
 // What the validator wants priced: its `FeedListDocument` in numbers.
 
-import APIModel
+package import APIModel
 import Platform
 package import Primitives
 
@@ -29,7 +29,7 @@ package struct FeedList: Sendable {
 }
 
 extension FeedList {
-  init?(_ document: FeedListDocument) {
+  package init?(_ document: FeedListDocument) {
     guard let marketTime = ISO8601.parse(document.marketTime), marketTime > 0 else { return nil }
     self.init(marketTime: marketTime, rules: ProtocolRules(version: document.protocolVersion), underlyings: [:])
     for entry in document.underlyings {

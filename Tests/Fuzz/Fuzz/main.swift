@@ -1,19 +1,15 @@
-// Runs one target under libFuzzer; built only with NOVATION_FUZZ=1 (the cores) or NOVATION_FUZZ=texts.
+// Runs one target under libFuzzer; built only with NOVATION_FUZZ=1.
 //
-//   Fuzz list                      the names of the targets
+//   Fuzz list [texts]              the names of the targets, or of those in TextFuzzTargets
 //   Fuzz seeds NAME DIRECTORY      writes the seeds there
 //   Fuzz NAME [libFuzzer options]
 
 import FuzzTargets
 import Glibc
+import TextFuzzTargets
 
-#if TEXTS
-  import TextFuzzTargets
-
-  let targets = FuzzTarget.readers + [.request]
-#else
-  let targets = FuzzTarget.all
-#endif
+let texts = FuzzTarget.readers + FuzzTarget.replies + [.request]
+let targets = FuzzTarget.all + texts
 
 /// libFuzzer's entry, for programs with a `main` of their own.
 @_silgen_name("LLVMFuzzerRunDriver")
@@ -37,14 +33,14 @@ func write(seeds: [[UInt8]], to directory: String) {
 
 let words = CommandLine.arguments.dropFirst()
 switch words.first {
-case "list": for target in targets { print(target.name) }
+case "list": for target in words.last == "texts" ? texts : targets { print(target.name) }
 case "seeds" where words.count == 3:
   guard let target = targets.first(where: { $0.name == CommandLine.arguments[2] }) else { exit(64) }
   write(seeds: target.seeds(), to: CommandLine.arguments[3])
 default:
   chosen = targets.first { $0.name == words.first }
   guard chosen != nil else {
-    print("usage: Fuzz list | seeds NAME DIRECTORY | NAME [options of libFuzzer]")
+    print("usage: Fuzz list [texts] | seeds NAME DIRECTORY | NAME [options of libFuzzer]")
     exit(64)
   }
   // The driver sees its own options only.

@@ -13,6 +13,16 @@ import TextFuzzTargets
     target.replay(rounds: TestVolume.choose(quick: 150, full: 400), mutation: FuzzTarget.mutatedText)
   }
 
+  @Test(arguments: FuzzTarget.replies.map(\.name)) func repliesAndTheirMutationsAreRead(name: String) async throws {
+    let target = try #require(FuzzTarget.replies.first { $0.name == name })
+    await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
+      Thread.detachNewThread {
+        target.replay(rounds: TestVolume.choose(quick: 150, full: 400), mutation: FuzzTarget.mutatedText)
+        done.resume()
+      }
+    }
+  }
+
   /// In a process of its own, which ends the node.
   @Test func requestsAndTheirMutationsAreAnswered() async {
     await #expect(processExitsWith: .success) {

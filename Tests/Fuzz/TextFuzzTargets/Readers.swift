@@ -9,8 +9,10 @@ import Consensus
 import DevTools
 import Execution
 public import FuzzTargets
+import Ledger
 import Maintenance
 import Node
+import NovationVerifier
 import Platform
 import Primitives
 import ServiceKit
@@ -25,10 +27,10 @@ func sure<Value>(_ make: () throws -> Value) -> Value {
 }
 
 extension FuzzTarget {
-  public static let readers: [FuzzTarget] = words + tables + csv + documents + recordMessages
+  public static let readers: [FuzzTarget] = words + tables + csv + documents + recordMessages + venues
 
   /// `read` throws where it refuses. It must take every seed, or a change of a format would leave its target blind.
-  private static func reader(
+  static func reader(
     _ name: String, _ seeds: @autoclosure @escaping @Sendable () throws -> [String],
     _ read: @escaping @Sendable ([UInt8]) throws -> Void
   ) -> FuzzTarget {
@@ -74,6 +76,9 @@ extension FuzzTarget {
     roundTrip(
       "peer-address", ["2@10.0.0.3:7470", "1@[fd00::1]:1", "\(Sample.account)@validator.example:7470"],
       read: { Peer($0) }, write: { $0.description }),
+    roundTrip(
+      "url", ["https://Node.example:8443/a/b/", "http://[fd00::1]"], read: { try Endpoint(url: $0) },
+      write: { $0.description }),
     roundTrip("key-file", sure(Sample.keyFiles), read: { try KeyFile.parse($0, path: "a.key").text() }, write: { $0 }),
     reader("header-list", [#"Text/Event-Stream;q=0.9, a/b; x="1,\"2""#]) { bytes in
       let names: [String] = HeaderList.names(in: String(decoding: bytes, as: UTF8.self))
@@ -176,6 +181,20 @@ extension FuzzTarget {
       let report = try ProofVerifier(chain: genesis.chain, groupKey: group, genesis: genesis).verify(bytes)
       precondition(Sample.fixture.headers.contains { $0.height == report.height }, "a block that never was")
       _ = report.render(style: Style(isOn: false))
+    },
+    // The first byte chooses what the document should prove.
+    reader("library-proof", try zip("crhoi", Sample.libraryProofs()).map { "\($0)\($1)" }) { bytes in
+      let (fixture, document) = (Sample.fixture, bytes.dropFirst())
+      let verifier = try OfflineVerifier(chainID: fixture.genesis.chain.hex, groupKey: fixture.group.publicKey.hex)
+      let block: CertifiedBlock =
+        switch bytes.first.map({ Unicode.Scalar($0) }) {
+        case "r": try verifier.receipt(of: Digest(words: (2, 0, 0, 9)).hex, in: document).block
+        case "h": try verifier.holdings(of: fixture.account.hex, in: document).block
+        case "o": try verifier.order(of: fixture.account.hex, in: document).block
+        case "i": try verifier.contract(named: ProofFixture.settled, in: document).block
+        default: try verifier.certificate(in: document)
+        }
+      precondition(block.stateRoot == fixture.tree.root.hex, "a state that never was")
     },
   ]
 }

@@ -164,6 +164,13 @@ enum Sample {
     "history":[{"file":"a","firstHeight":1,"lastHeight":4,"bytes":900,"digest":"\(account)"}]}
     """
 
+  static func libraryProofs() throws -> [String] {
+    try [
+      fixture.certificate(), fixture.receipt(at: 2), fixture.accountDocument(), fixture.orderDocument(),
+      fixture.instrumentDocument(ProofFixture.settled),
+    ].map { JSONText.render($0, pretty: false) }
+  }
+
   static func proofs() throws -> [String] {
     try [
       fixture.certificate(voters: [0, 1, 2]), fixture.receipt(at: 2), fixture.withdrawalDocument(),
