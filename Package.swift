@@ -193,9 +193,11 @@ struct Module {
   /// Instrumented code is slow to compile, so only the engine is optimised, and what merely makes seeds is left plain.
   private var fuzzing: [String] {
     if ["BlockSimulator", "ProofFixtures", "Reference", "Simulator"].contains(name) { return [] }
+    // With threads the compiler writes an object for each file, as SwiftPM expects of a debug build.
+    let optimised = ["-O", "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2"]
     return ["-sanitize=address", "-sanitize-coverage=edge,trace-cmp,inline-8bit-counters,pc-table"]
       + ["-Xfrontend", "-gline-tables-only"]
-      + (path.contains(/^Sources.(Base|Crypto|Market)/) ? ["-O", "-whole-module-optimization"] : [])
+      + (path.contains(/^Sources.(Base|Crypto|Market)/) ? optimised : [])
   }
 
   @MainActor var target: Target {
