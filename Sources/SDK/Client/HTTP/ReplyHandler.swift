@@ -28,6 +28,10 @@ final class ReplyHandler: ChannelInboundHandler {
         fail(.malformed("the server switched to another protocol"))
         return context.close(promise: nil)
       }
+      guard head.status.code >= 100 else {
+        fail(.malformed("not HTTP: the status is \(head.status.code)"))
+        return context.close(promise: nil)
+      }
       // 1xx says that the answer is still to come.
       guard head.status.code >= 200 else { return }
       keepAlive = head.isKeepAlive

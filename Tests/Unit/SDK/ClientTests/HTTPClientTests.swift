@@ -24,6 +24,15 @@ import Testing
     }
   }
 
+  /// Such a head once counted as an interim one, so that a request for events waited beyond its timeout, for ever.
+  @Test func aStatusBelow100IsMalformed() async throws {
+    let server = try await TestServer { _ in .raw("HTTP/1.1 099 Odd\r\nContent-Length: 0\r\n\r\n") }
+    let client = HTTPClient(socket: server.socket)
+    let expected = ClientError.malformed("not HTTP: the status is 99")
+    try #require(await error { _ = try await client.send(.get("/")) } == expected)
+    #expect(await error { _ = try await client.events("/") } == expected)
+  }
+
   @Test func bodyArrivesAsSent() async throws {
     let server = try await TestServer { request in
       .reply(status: 202, body: "\(request.method) \(request.contentType ?? "-") \(request.body)")

@@ -11,6 +11,8 @@ enum TestAnswer: Sendable {
   case bytes([UInt8])
   /// Pieces of a body that end with the connection still open.
   case stream([String], ends: Bool)
+  /// Bytes that go out without the HTTP encoder.
+  case raw(String)
   case silence
   case hangUp
   case garbage
@@ -91,6 +93,9 @@ private final class TestHandler: ChannelInboundHandler {
       for piece in pieces { write(piece, context) }
       context.flush()
       if ends { context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil) }
+    case .raw(let text):
+      let encoder = try? context.pipeline.syncOperations.context(handlerType: HTTPResponseEncoder.self)
+      encoder?.writeAndFlush(NIOAny(ByteBuffer(string: text)), promise: nil)
     case .silence: break
     case .hangUp: context.close(promise: nil)
     case .garbage:
