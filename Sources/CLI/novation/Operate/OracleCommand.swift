@@ -5,6 +5,7 @@ import Client
 import Glibc
 import Node
 import Platform
+import Primitives
 
 struct OracleCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -60,7 +61,7 @@ struct OracleCommand: AsyncParsableCommand {
 
     private func report(_ refused: [JSONValue], of lines: [LineInput.Line]) {
       for refusal in refused {
-        let place = Int(refusal["line"]?.integer ?? 0) - 1
+        let place = Int(max(0, refusal["line"]?.integer ?? 0)) - 1
         let number = lines.indices.contains(place) ? lines[place].number : 0
         Terminal.error.line(
           "line \(number): \(printable(refusal.text("reason"))): \(printable(refusal.text("message")))")
@@ -74,7 +75,7 @@ struct OracleCommand: AsyncParsableCommand {
     var refused: [String: Int64] = [:]
 
     mutating func add(_ answer: JSONValue) {
-      accepted += answer["accepted"]?.integer ?? 0
+      accepted = accepted.saturatingAdding(answer["accepted"]?.integer ?? 0)
       for refusal in answer["refused"]?.array ?? [] { refused[refusal.text("reason"), default: 0] += 1 }
     }
 

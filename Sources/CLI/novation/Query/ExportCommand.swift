@@ -122,7 +122,8 @@ struct ExportCommand: AsyncParsableCommand {
       for place in rows.indices.reversed() {
         rows[place].balance = balance
         let event = rows[place].event
-        balance = balance.saturatingAdding((Self.money(event["fee"]) ?? 0) - (Self.money(event["amount"]) ?? 0))
+        let moved = Int128(Self.money(event["amount"]) ?? 0) - Int128(Self.money(event["fee"]) ?? 0)
+        balance = Amount(clamping: Int128(balance) - moved)
       }
       let sheet = ExportSheet("statement", columns, isJSON: options.json.json)
       for (event, balance) in rows where (event["height"]?.integer).map({ UInt64(clamping: $0) <= last }) ?? false {

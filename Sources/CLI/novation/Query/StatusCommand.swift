@@ -140,7 +140,7 @@ enum StatusView {
     guard let validators = status["validators"]?.integer, let quorum = status["quorum"]?.integer else {
       return TextTable.Cell("\(connected)")
     }
-    let enough = connected + 1 >= quorum
+    let enough = connected.saturatingAdding(1) >= quorum
     return TextTable.Cell(
       "\(connected) connected; \(validators) validator\(validators == 1 ? "" : "s"), quorum \(quorum)",
       enough ? nil : .red)

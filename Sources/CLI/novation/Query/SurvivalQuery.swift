@@ -127,7 +127,7 @@ enum SurvivalScreen {
 
   /// Rounded down to two significant digits of what is missing from 100 %, so that only certainty reads 100 %.
   private static func percent(_ text: String) -> String {
-    var value: Int64 = Decimal.parse(text, scale: SurvivalFigure.scale) ?? 0
+    var value: Int64 = max(0, Decimal.parse(text, scale: SurvivalFigure.scale) ?? 0)
     var (missing, scale): (Int64, Int) = (1_000_000_000_000 - value, SurvivalFigure.scale - 2)
     while missing >= 100, scale > 1 { (value, missing, scale) = (value / 10, missing / 10, scale - 1) }
     return HumanText.decimal(Decimal.format(value, scale: scale)) + " %"

@@ -143,7 +143,7 @@ struct TopView {
   /// Growth a second between neighbouring looks.
   private func rates(_ path: [String]) -> [Double] {
     zip(looks, looks.dropFirst()).map { before, after in
-      let grown = (value(path, in: after)?.integer ?? 0) - (value(path, in: before)?.integer ?? 0)
+      let grown = Int128(value(path, in: after)?.integer ?? 0) - Int128(value(path, in: before)?.integer ?? 0)
       return Double(max(0, grown)) * 1e9 / Double(max(1, after.at - before.at))
     }
   }
@@ -151,7 +151,7 @@ struct TopView {
   private func number(_ value: JSONValue?) -> Double? { value?.double }
 
   private func tenths(_ value: Double) -> String {
-    let tenths = Int64((value * 10).rounded())
+    guard let tenths = Int64(exactly: (value * 10).rounded()), tenths >= 0 else { return "-" }
     return "\(HumanText.count(tenths / 10)).\(tenths % 10)"
   }
 
@@ -162,6 +162,6 @@ struct TopView {
   /// A line of bars, the highest one full.
   private static func spark(_ values: [Double]) -> String {
     guard let highest = values.max(), highest > 0 else { return String(repeating: "▁", count: values.count) }
-    return String(values.map { levels[min(levels.count - 1, Int($0 / highest * 7.999))] })
+    return String(values.map { levels[min(levels.count - 1, Int(max(0, $0) / highest * 7.999))] })
   }
 }

@@ -29,7 +29,7 @@ struct TradesCommand: AsyncParsableCommand {
     // A screen begins with the latest trades.
     let ledger = try await options.read(RequestPath("events").with("to", "0"))
     let head = ledger["head"]?.integer ?? 0
-    let first = max(ledger["first"]?.integer ?? 1, head - Self.blocksBefore)
+    let first = max(ledger["first"]?.integer ?? 1, head.saturatingAdding(-Self.blocksBefore))
     let reader = Task { [self] in try await read(into: tape, from: String(first)) }
     defer { reader.cancel() }
     try await options.run({
