@@ -131,7 +131,8 @@ class Campaign:
                 # libFuzzer then saves the input that it is stuck on.
                 os.kill(child.pid, signal.SIGABRT)
             elif end is not None and used >= end:
-                stop.touch()
+                # libFuzzer ignores an empty file.
+                stop.write_text("stop")
             time.sleep(0.5)
         child.returncode = os.waitstatus_to_exitcode(ended[1])
         stop.unlink(missing_ok=True)

@@ -22,6 +22,13 @@ func runDriver(
 /// Set once, before the driver runs.
 nonisolated(unsafe) var chosen: FuzzTarget?
 
+/// A debug build also links libFuzzer's own `main`, which needs this name.
+@_cdecl("LLVMFuzzerTestOneInput")
+public func runChosen(_ bytes: UnsafePointer<UInt8>?, _ length: Int) -> Int32 {
+  chosen?.run(Array(UnsafeBufferPointer(start: bytes, count: length)))
+  return 0
+}
+
 func write(seeds: [[UInt8]], to directory: String) {
   mkdir(directory, 0o755)
   for (number, seed) in seeds.enumerated() {
@@ -46,9 +53,5 @@ default:
   // The driver sees its own options only.
   var arguments = CommandLine.unsafeArgv + 1
   var count = CommandLine.argc - 1
-  exit(
-    runDriver(&count, &arguments) { bytes, length in
-      chosen?.run(Array(UnsafeBufferPointer(start: bytes, count: length)))
-      return 0
-    })
+  exit(runDriver(&count, &arguments, runChosen))
 }
