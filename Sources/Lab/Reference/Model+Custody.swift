@@ -132,6 +132,16 @@ extension Model {
     }
   }
 
+  /// CUSTODY-9.
+  mutating func postponeWithdrawals(past headerTime: Timestamp) {
+    guard let custody = genesis.custody, protocolRules.withdrawalsFollowHeaderTime else { return }
+    let time = min(headerTime, .max - 90 * Self.day - 1)
+    for (number, pending) in state.withdrawals where state.requests[number]?.authorised == nil && pending.from <= time {
+      state.withdrawals[number]?.from = time + 1
+      state.withdrawals[number]?.until = time + 1 + custody.lifetime
+    }
+  }
+
   mutating func cancelWithdrawal(_ number: UInt64, _ account: AccountID) throws(Rejection) {
     guard let pending = state.withdrawals[number], pending.account == account else {
       throw Rejection(.unknownWithdrawal)

@@ -60,6 +60,7 @@ public struct Model: Sendable {
   /// Rule 8. The outcomes are in order of execution; the block's events are in `events`.
   public mutating func apply(_ block: BlockInput) -> [TransactionOutcome] {
     state.events = []
+    defer { postponeWithdrawals(past: block.timestamp) }
     guard let lock = state.seals.lock else { return advance(block) }
     guard block.sealing.verdict == .waiting else { return unlock(lock, in: block) + advance(block) }
     // SEAL-8

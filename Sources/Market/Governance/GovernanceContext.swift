@@ -5,6 +5,8 @@ public import Primitives
 /// What governance needs to know about the open block and the network.
 public struct GovernanceContext: Sendable {
   let height: Height
+  /// The block's own time, which also advances in a waiting block (SEAL-8).
+  let time: Timestamp
   /// V8: false on a network without a group key.
   let canChangeValidators: Bool
   private let custodian: PublicKey
@@ -13,9 +15,11 @@ public struct GovernanceContext: Sendable {
   public private(set) var nextChange: ChangeID
 
   public init(
-    height: Height, canChangeValidators: Bool, custodian: PublicKey, listingAuthority: PublicKey, nextChange: ChangeID
+    height: Height, time: Timestamp, canChangeValidators: Bool, custodian: PublicKey, listingAuthority: PublicKey,
+    nextChange: ChangeID
   ) {
     self.height = height
+    self.time = time
     self.canChangeValidators = canChangeValidators
     self.custodian = custodian
     self.listingAuthority = listingAuthority

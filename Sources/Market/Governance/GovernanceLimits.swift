@@ -15,6 +15,8 @@ public enum GovernanceLimits {
   public static let minValidators: Int = 4
   /// Blocks after a committee was replaced in which evidence about it counts, and bonds of its keys are locked (J4, G3).
   public static let evidenceWindow: Height = 200_000
+  /// PERIOD-1: the least time that the evidence window lasts.
+  public static let evidenceTime: Timestamp = Duration64.day
   /// Offences of one kind, of one key in one committee, that are punished (J4).
   public static let maxOffences: Int = 16
   /// J7: parts per million of the median, rounds in a row, and blocks out of the validators.
@@ -22,4 +24,6 @@ public enum GovernanceLimits {
   static let nearPrice: Int64 = 20_000
   static let farRounds: UInt32 = 300
   static let farJail: Height = 100_000
+  /// PERIOD-1: the least time that such a term lasts.
+  public static let farJailTime: Timestamp = 12 * Duration64.hour
 }

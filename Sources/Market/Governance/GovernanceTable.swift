@@ -10,6 +10,8 @@ public enum GovernanceTable {
   @inlinable public static var offenders: TableID { TableID(27) }
   @inlinable public static var health: TableID { TableID(28) }
   @inlinable public static var standbys: TableID { TableID(29) }
+  @inlinable public static var evidencePeriods: TableID { TableID(47) }
+  @inlinable public static var jailPeriods: TableID { TableID(49) }
   @inlinable public static var versions: TableID { TableID(48) }
   @inlinable public static var activations: TableID { TableID(55) }
   @inlinable public static var parameters: TableID { TableID(56) }

@@ -6,7 +6,7 @@ public struct StandingView: Hashable, Sendable {
   /// G3
   public var isBondLocked: Bool
   public var isJailed: Bool
-  /// The last block in which it is barred; nil: not at all, or for ever.
+  /// The last block of its term, which also has a minimum in time (PERIOD-1); nil: not at all, or for ever.
   public var jailedThrough: Height?
   /// Remembered ones, with lane forks.
   public var offences: Int

@@ -88,6 +88,11 @@ public struct ValidatorGovernance: StateTables {
     return validatorSet.isAccountable(key, at: height)
   }
 
+  /// PERIOD-1
+  private var hasMinimumPeriods: Bool {
+    protocolState.rules.safetyPeriodsHaveMinimumTime && !Mutant.has(.periodCountsBlocksOnly)
+  }
+
   private var constraints: ChangeConstraints {
     ChangeConstraints(committee: committee, version: protocolState.rules.version, offences: offences)
   }
@@ -108,12 +113,13 @@ public struct ValidatorGovernance: StateTables {
   }
 
   /// V9: installs the committee of a resumed chain. Pending changes, standbys and health records are deleted.
-  public mutating func resume(with validators: [Validator], at height: Height) -> [GovernanceEffect] {
+  public mutating func resume(with validators: [Validator], at height: Height, time: Timestamp) -> [GovernanceEffect] {
     changes.removeAll()
     // Else whoever held the former keys could send somebody after the new validators (H8).
     standbys.removeAll()
     health.removeAll()
     validatorSet.install(validators, number: committee.number &+ 1, at: height)
+    if hasMinimumPeriods { validatorSet.startEvidencePeriod(at: time) }
     return [.discardObservations] + memberAccounts
   }
 
@@ -135,8 +141,21 @@ public struct ValidatorGovernance: StateTables {
     }
     protocolState.stepParameters(&changes, at: height)
     validatorSet.noteSeats()
+    if hasMinimumPeriods { stepPeriods(isActivation: isActivation, in: context) }
     if validatorSet.isInstalled(at: height) { offences.forgetOffences(of: validatorSet, at: height) }
     return effects
+  }
+
+  /// PERIOD-1
+  private mutating func stepPeriods(isActivation: Bool, in context: GovernanceContext) {
+    validatorSet.expireEvidencePeriods(at: context.time)
+    offences.expireJailPeriods(at: context.time)
+    if isActivation {
+      validatorSet.restartEvidencePeriods(at: context.height, time: context.time)
+      offences.restartJailPeriods(at: context.height, time: context.time)
+    } else if validatorSet.isInstalled(at: context.height) {
+      validatorSet.startEvidencePeriod(at: context.time)
+    }
   }
 
   /// H6, J7: scores the observations of a completed round. Pass each returned offence to `punish`.
@@ -295,9 +314,11 @@ public struct ValidatorGovernance: StateTables {
   ///
   /// - Parameter canSlash: the bond account exists, and the insurance fund can receive money.
   public mutating func punish(
-    _ offence: OffenceKey, canSlash: Bool, at height: Height
+    _ offence: OffenceKey, canSlash: Bool, in context: GovernanceContext
   ) throws(GovernanceError) -> [GovernanceEffect] {
-    try offences.punish(offence, bonds: &bonds, canSlash: canSlash, at: height)
+    let effects = try offences.punish(offence, bonds: &bonds, canSlash: canSlash, at: context.height)
+    if hasMinimumPeriods { offences.startJailPeriod(for: offence, at: context.time) }
+    return effects
   }
 }
 

@@ -1,5 +1,5 @@
 // Money out: set aside at once, authorised by its record under the certified state root, closed once (rules CUSTODY-5
-// to CUSTODY-8).
+// to CUSTODY-9).
 //
 // CUSTODY-5  An owner has at most 16 open withdrawals. Where the genesis names sources, none is for less than a certain
 //            amount, and an owner and all together withdraw at most so much in a day (UTC); what comes back on the same
@@ -12,6 +12,8 @@
 //            which and one until which it may be paid. Its inclusion under a root that the group of validators signed,
 //            at or after the first of these times, is the authorisation: whoever keeps the money needs nothing else,
 //            and pays each number once.
+// CUSTODY-9  The payer reads that time in the header. So no block leaves a waiting withdrawal whose time its header has
+//            reached.
 
 import Ledger
 import Primitives
@@ -78,6 +80,24 @@ extension ClearingHouse {
     guard live.withdrawals.heap.count > 2 * tables.withdrawals.count + 1_024 else { return }
     live.withdrawals = TimedOrders()
     indexWithdrawals()
+  }
+
+  /// CUSTODY-9: last of every block. The header's time is ahead of the engine's in a waiting block (SEAL-8). What has fallen due
+  /// between the two moves just past the header's, so that the next ordinary block decides on it before any transaction.
+  mutating func postponeWithdrawals(past headerTime: Timestamp) {
+    guard headerTime > totals.timestamp, rules.withdrawalsFollowHeaderTime, !Mutant.has(.withdrawalIgnoresHeaderTime),
+      let custody = genesis.custody
+    else { return }
+    let from = min(headerTime, .max - CustodyTerms.maxSpan - 1) + 1
+    while let entry = live.withdrawals.next(until: from - 1) {
+      guard var record = tables.withdrawals[WithdrawalKey(entry.order)], record.payableFrom == entry.time else {
+        continue
+      }
+      invariant(!record.isAuthorised(at: totals.timestamp), "an authorised withdrawal was still queued")
+      (record.payableFrom, record.payableUntil) = (from, from + custody.lifetime)
+      tables.withdrawals.put(record, for: WithdrawalKey(entry.order))
+      live.withdrawals.insert(entry.order, at: from)
+    }
   }
 
   /// Those that wait, from the table.

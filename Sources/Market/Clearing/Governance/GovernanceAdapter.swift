@@ -42,7 +42,7 @@ extension ClearingHouse {
   /// `height`: of the block that stands for the new genesis.
   public mutating func resume(with validators: [Validator], at height: Height, into changes: inout [RecordChange]) {
     let nextEvent: UInt64 = totals.nextEvent
-    apply(tables.governance.resume(with: validators, at: height))
+    apply(tables.governance.resume(with: validators, at: height, time: totals.timestamp))
     refundSealQueue()
     block.events.removeAll()
     totals.nextEvent = nextEvent
@@ -116,7 +116,8 @@ extension ClearingHouse {
 
   private mutating func punish(_ offence: OffenceKey) throws(GovernanceError) {
     let canSlash: Bool = accountNumber(.bonds) != nil && hasRoom(number(of: .insurance))
-    apply(try tables.governance.punish(offence, canSlash: canSlash, at: totals.height))
+    let context = governanceContext
+    apply(try tables.governance.punish(offence, canSlash: canSlash, in: context))
   }
 
   /// A validator that speaks for itself.
@@ -128,7 +129,7 @@ extension ClearingHouse {
 
   private var governanceContext: GovernanceContext {
     GovernanceContext(
-      height: totals.height, canChangeValidators: canChangeValidators, custodian: genesis.custodian,
+      height: totals.height, time: block.time, canChangeValidators: canChangeValidators, custodian: genesis.custodian,
       listingAuthority: genesis.listingAuthority, nextChange: totals.nextChange)
   }
 

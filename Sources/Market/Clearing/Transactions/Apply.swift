@@ -28,6 +28,7 @@ extension ClearingHouse {
     } else {
       advance(input, ending: lock, interchain, into: &result.outcomes)
     }
+    postponeWithdrawals(past: input.timestamp)
     storeCommands()
     invariant(!transaction.isOpen && !live.hasSavepoint, "a transaction is still open at the end of the block")
     seal(into: &result.changes)

@@ -5,7 +5,7 @@
 // J3  What is an offence, what it costs and how long it bars: `OffenceKind`.
 // J4  An offence is punished once: by committee, key, kind and view (or place, or round); at most `GovernanceLimits.maxOffences` of
 //     one kind, key and committee; and while the committee decides or was replaced at most `GovernanceLimits.evidenceWindow` blocks
-//     ago.
+//     ago, or its minimum in time has not passed (PERIOD-1).
 // J5  Who is jailed leaves the validators by rule, as soon as that fits the set (V3), and no change brings its key in.
 // J6  A lane fork is recorded, and costs nothing: an honest validator whose disk was lost can be brought to one (D1).
 // J7  Prices: FarPrices.swift.
@@ -17,9 +17,11 @@ public import Primitives
 public struct OffenceRegister: StateTables {
   private var offences: Table<OffenceKey, OffenceRecord> = Table(id: GovernanceTable.offences)
   private var offenders: Table<AccountKey, OffenderRecord> = Table(id: GovernanceTable.offenders)
+  private var jailPeriods: MinimumPeriods<AccountKey> = MinimumPeriods(
+    table: GovernanceTable.jailPeriods, length: GovernanceLimits.farJailTime)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
-    let listed = (visitor.list(&offences), visitor.list(&offenders))
+    let listed = (visitor.list(&offences), visitor.list(&offenders), visitor.list(&jailPeriods))
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
 
@@ -103,8 +105,22 @@ public struct OffenceRegister: StateTables {
   /// J5: no change may bring this key among the validators.
   public func isJailed(_ key: PublicKey, at height: Height) -> Bool {
     guard let record = offenders[AccountKey(AccountID(key))], record.jailedAt != nil else { return false }
-    return record.jailedThrough.map { height <= $0 } ?? true
+    return record.jailedThrough.map { height <= $0 || jailPeriods.isRunning(AccountKey(AccountID(key))) } ?? true
   }
+
+  /// PERIOD-1: for the offender's term, if the offence carries one that ends.
+  mutating func startJailPeriod(for offence: OffenceKey, at time: Timestamp) {
+    if case .blocks = offence.kind.jail { jailPeriods.start(AccountKey(AccountID(offence.offender)), at: time) }
+  }
+
+  /// PERIOD-1, at an upgrade: for the terms that are being served.
+  mutating func restartJailPeriods(at height: Height, time: Timestamp) {
+    for id in offenders.sortedKeys() where offenders[id]?.jailedThrough.map({ height <= $0 }) == true {
+      jailPeriods.start(id, at: time)
+    }
+  }
+
+  mutating func expireJailPeriods(at time: Timestamp) { jailPeriods.expire(at: time) }
 
   func jailedThrough(_ key: PublicKey) -> Height? { offenders[AccountKey(AccountID(key))]?.jailedThrough }
 
@@ -177,5 +193,6 @@ public struct OffenceRegister: StateTables {
     guard !isJailed(next, at: height), var record = offenders[AccountKey(AccountID(key))] else { return }
     record.farRounds = []
     offenders.put(record, for: AccountKey(AccountID(next)))
+    jailPeriods.copy(AccountKey(AccountID(key)), to: AccountKey(AccountID(next)))
   }
 }

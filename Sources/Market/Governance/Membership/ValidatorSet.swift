@@ -44,9 +44,11 @@ public struct ValidatorSet: StateTables {
   private struct Tables: StateTables {
     var members: Table<MemberKey, Validator> = Table(id: GovernanceTable.members)
     var history: Table<CommitteeKey, CommitteeRecord> = Table(id: GovernanceTable.committees)
+    var evidencePeriods: MinimumPeriods<CommitteeKey> = MinimumPeriods(
+      table: GovernanceTable.evidencePeriods, length: GovernanceLimits.evidenceTime)
 
     mutating func list(_ visitor: inout some TableVisitor) {
-      let listed = (visitor.list(&members), visitor.list(&history))
+      let listed = (visitor.list(&members), visitor.list(&history), visitor.list(&evidencePeriods))
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }
   }
@@ -76,7 +78,24 @@ public struct ValidatorSet: StateTables {
     if number >= committee.number { return number == committee.number }
     guard let next = tables.history[CommitteeKey(number + 1)] else { return false }
     return height <= next.since.saturatingAdding(GovernanceLimits.evidenceWindow)
+      || tables.evidencePeriods.isRunning(CommitteeKey(number))
   }
+
+  /// PERIOD-1, in the block that installed the present committee.
+  mutating func startEvidencePeriod(at time: Timestamp) {
+    if let former = committee.number.subtracting(1) { tables.evidencePeriods.start(CommitteeKey(former), at: time) }
+  }
+
+  /// PERIOD-1, at an upgrade: the state does not say when earlier committees ended, so their minimum begins now. A window that
+  /// has closed stays closed, because its bonds may be gone and its offences forgotten.
+  mutating func restartEvidencePeriods(at height: Height, time: Timestamp) {
+    for number in (0..<committee.number).reversed() {
+      guard isAccountable(number, at: height) else { return }
+      tables.evidencePeriods.start(CommitteeKey(number), at: time)
+    }
+  }
+
+  mutating func expireEvidencePeriods(at time: Timestamp) { tables.evidencePeriods.expire(at: time) }
 
   /// G3: whether evidence about the last committee that included this key still counts.
   func isAccountable(_ key: PublicKey, at height: Height) -> Bool {

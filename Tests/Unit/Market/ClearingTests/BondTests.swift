@@ -25,8 +25,9 @@ extension Chamber {
   func cash(_ id: AccountID) -> Amount { market.house.account(id)?.cash ?? 0 }
   func bond(_ signer: PublicKey) -> Amount { house.standing(of: signer).bond }
 
-  /// Goes on at this height: blocks in between say nothing.
-  func skip(to height: Height) {
+  /// Goes on at this height, `span` later: blocks in between say nothing.
+  func skip(to height: Height, after span: Timestamp = GovernanceLimits.evidenceTime) {
+    market.time += span
     market.height = height - 1
     block([])
   }

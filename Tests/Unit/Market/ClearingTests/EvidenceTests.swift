@@ -188,6 +188,20 @@ extension Chamber {
     #expect(chamber.propose(.add(back)) == nil)
   }
 
+  @Test(arguments: [2, 3] as [ProtocolVersion], [false, true])
+  func `PERIOD-1: fast blocks do not shorten a jail term`(version: ProtocolVersion, upgrades: Bool) {
+    let chamber = Chamber(5, version: upgrades ? 2 : version)
+    let rogue = chamber.bonded(4)
+    prices(chamber, [100_000, 100_000, 100_000, 100_000, 125_000], rounds: 300)
+    chamber.block([.schedule])
+    chamber.block([.adopt])
+    if upgrades, version == 3 { chamber.market.upgradeNow() }
+    chamber.skip(to: chamber.market.height + 100_001, after: GovernanceLimits.farJailTime - Duration64.minute)
+    #expect(chamber.house.isJailed(rogue) == (version == 3))
+    chamber.skip(to: chamber.market.height + 1, after: Duration64.minute)
+    #expect(chamber.propose(.add(Validator(name: "back", key: rogue, host: "back", port: 1))) == nil)
+  }
+
   @Test func `J7: one good price ends the row; silence, a torn market and what is near do not count`() {
     let chamber = Chamber(5)
     let some = chamber.bonded(4)

@@ -14,14 +14,14 @@ struct Chamber {
   let validators: [PublicKey]
   var house: ClearingHouse { market.house }
 
-  init(_ count: Int = 4) {
+  init(_ count: Int = 4, version: ProtocolVersion = newestProtocolVersion) {
     validators = (0..<count).map { $0 < 4 ? Market.validators[$0] : key(1_000 + UInt64($0)) }
     var genesis = Market.genesis()
     genesis.validators = validators
     let members = validators.enumerated().map {
       Validator(name: "v\($0)", key: $1, host: "10.0.0.\($0)", port: 7000)
     }
-    market.house = ClearingHouse(genesis: genesis, chain: Market.chain, validators: members)
+    market.house = ClearingHouse(genesis: genesis, chain: Market.chain, validators: members, version: version)
     market.genesisChanges.removeAll()
     market.house.sealGenesis(into: &market.genesisChanges)
   }
