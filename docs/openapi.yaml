@@ -4122,7 +4122,7 @@ components:
           description: "Whether its key is barred from the validator set."
         jailedThrough:
           type: [integer, "null"]
-          description: "The last block of the ban; null if it is not jailed, or is barred permanently."
+          description: "The last block of the ban, which from version 3 also lasts at least 12 hours; null if it is not jailed, or is barred permanently."
         offences:
           type: integer
           description: "Offences that the state records for its key, including lane forks."
@@ -5350,6 +5350,9 @@ components:
           oneOf:
             - $ref: "#/components/schemas/ReceiptInclusion"
             - type: "null"
+        earlierReceipt:
+          description: "In place of receipt, if the receipt's block has no certificate of its own."
+          $ref: "#/components/schemas/ReceiptInclusion"
         consistency:
           type: string
           description: "Present only in the response to a read, and not in a proof."
@@ -5369,8 +5372,24 @@ components:
           items:
             $ref: "#/components/schemas/Hash"
         signed:
-          description: "The transaction's canonical bytes, which prove the sides of its orders; absent if it is sealed."
+          description: "The transaction's canonical bytes, which prove the sides of its orders; absent if it is sealed, pruned or out of reach."
           $ref: "#/components/schemas/Hex"
+        headers:
+          type: array
+          description: "Only in earlierReceipt: the headers that lead up to the certified one."
+          items:
+            $ref: "#/components/schemas/Hex"
+        roots:
+          type: object
+          description: "Only if no header names the root after the receipt's block: the record of recent roots in the state at height."
+          required: [height, value, path]
+          properties:
+            height:
+              type: integer
+            value:
+              $ref: "#/components/schemas/Hex"
+            path:
+              $ref: "#/components/schemas/Hex"
     Vote:
       type: object
       required: [validator, publicKey, message, signature]
@@ -5388,6 +5407,9 @@ components:
       type: object
       required: [records, stateRoot, certificate]
       properties:
+        totals:
+          description: "Only for a delayed withdrawal: the record with the engine's time."
+          $ref: "#/components/schemas/ProvenRecord"
         solvency:
           type: object
           description: "Proves that the account's balance is included in the house's total liabilities; omitted if the account does not exist."

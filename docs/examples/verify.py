@@ -58,15 +58,18 @@ def record(root, table, key, value, path):
         at = node(0x11, sibling, at) if right else node(0x11, at, sibling)
     need(at == root, "the record is not under the certified state root")
 
-def block(document, chain, key):
-    """Each header on the way to the certificate names the one before."""
-    proof = document["proof"]
-    height, root = certificate(proof["certificate"], chain, key)
-    header, roots = bytes.fromhex(proof["certificate"]["header"]), {height: root}
-    for parent in map(bytes.fromhex, reversed(proof["headers"])):
-        need(tagged(b"novation/header/v1", chain, parent) == header[24:56], "a header that is not the next one's parent")
-        roots[struct.unpack("<Q", header[96:104])[0]] = header[104:136]
+def ancestry(c, headers, chain, key):
+    """(the lowest header, the state roots that are named by height). Each header on the way to the certificate names the one before."""
+    height, root = certificate(c, chain, key)
+    header, roots = None, {height: root}
+    for parent in map(bytes.fromhex, reversed(headers + [c["header"]])):
+        need(not header or tagged(b"novation/header/v1", chain, parent) == header[24:56], "a header that is not the next one's parent")
         header = parent
+        roots[struct.unpack("<Q", header[96:104])[0]] = header[104:136]
+    return header, roots
+
+def block(document, chain, key):
+    header, roots = ancestry(document["proof"]["certificate"], document["proof"]["headers"], chain, key)
     height, name = struct.unpack("<Q", header[16:24])[0], tagged(b"novation/header/v1", chain, header).hex()
     need((height, name) == (document["height"], document["hash"]), "another block")
     need(height not in roots or roots[height].hex() == document["stateRoot"], "another state")
@@ -105,8 +108,15 @@ def envelope(outcome):
     return None if not state else {"state": ["opened", "dropped", "abandoned", "refused"][state[0]],
         "queuedHeight": optional(8), "closedHeight": optional(8), "openedHeight": optional(8), "fee": usd(number(8))}
 
-def receipt(document, height, root):
-    proof, index = document["proof"]["receipt"], document["index"]
+def receipt(document, chain, key):
+    proof = document["proof"]["receipt"] or document["proof"].get("earlierReceipt")
+    need(proof, "the certificate of a later block alone does not prove the outcome")
+    _, roots = ancestry(document["proof"], proof.get("headers", []), chain, key)
+    if "roots" in proof:
+        listed = bytes.fromhex(proof["roots"]["value"])
+        record(roots.get(proof["roots"]["height"]), 73, b"\0", listed, bytes.fromhex(proof["roots"]["path"]))
+        roots = dict(struct.iter_unpack("<Q32s", listed[4:]))
+    height, index, root = document["height"], document["index"], roots.get(document["height"])
     value, outcome = bytes.fromhex(proof["record"]), bytes.fromhex(proof["outcome"])
     record(root, 64, b"\0", value, bytes.fromhex(proof["recordPath"]))
     of, width = struct.unpack("<QI", value[:12])
@@ -116,7 +126,7 @@ def receipt(document, height, root):
         if place ^ 1 < width:
             at = node(1, path.pop(0), at) if place & 1 else node(1, at, path.pop(0))
         place, width = place // 2, (width + 1) // 2
-    need(of == height == document["height"] and not path and at == value[12:44], "not the receipt of its place")
+    need(of == height and not path and at == value[12:44], "not the receipt of its place")
     status = "rejected" if outcome[36] else "final"
     need(outcome[:32].hex() == document["transaction"] and status == document["status"], "another transaction")
     sealed = envelope(outcome)
@@ -150,8 +160,15 @@ def withdrawal(document, chain, key):
     record(root, 8, number, value, path)
     account, amount, size = struct.unpack("<32sqI", value[:44])
     destination, rest = value[44 : 44 + size], value[44 + size :]
-    _, source, _, since, until = struct.unpack("<QBqqq", rest)
-    signed = struct.unpack("<q", bytes.fromhex(proof["certificate"]["header"])[136:144])[0]
+    _, source, requested, since, until = struct.unpack("<QBqqq", rest)
+    header = bytes.fromhex(proof["certificate"]["header"])
+    signed = struct.unpack("<q", header[136:144])[0]
+    if "totals" in proof:
+        totals = bytes.fromhex(proof["totals"]["value"])
+        record(root, 1, b"\0", totals, bytes.fromhex(proof["totals"]["path"]))
+        signed = min(signed, struct.unpack_from("<q", totals, 8)[0])
+    elif since != requested and header[208]:
+        need(struct.unpack_from("<I", header, 209)[0] >= 3, "under version 2 a delayed withdrawal needs proof.totals")
     need(signed >= since, "the withdrawal was not authorised yet")
     need(time.time_ns() <= until, "the time in which the withdrawal could be paid is over")
     return (f"withdrawal {struct.unpack('<Q', number)[0]} at height {height}: source {source} pays "
@@ -222,7 +239,7 @@ def sealing(document, chain, key):
 def main(chain, key):
     chain, key, document = bytes.fromhex(chain), bytes.fromhex(key), json.load(sys.stdin)
     if "transaction" in document:
-        return receipt(document, *certificate(document["proof"], chain, key))
+        return receipt(document, chain, key)
     if "withdrawal" in document:
         return withdrawal(document, chain, key)
     if "underlying" in document:

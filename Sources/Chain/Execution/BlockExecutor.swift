@@ -59,6 +59,7 @@ public struct BlockExecutor: Sendable {
     var result: BlockResult = BlockResult()
     clearing.apply(input, into: &result) { step, house throws(Rejection) in try system.perform(step, house) }
     let receipts: [[UInt8]] = result.outcomes.map { $0.wireBytes }
+    system.keepRecentRoots(above: block.header.executedHeight, parentRoot: tree.root, under: clearing.rules)
     let events: [UInt8] = system.seal(
       height: height, timestamp: timestamp, receipts: receipts, events: result.events, into: &result.changes)
     tree.update(result.changes)
@@ -69,8 +70,16 @@ public struct BlockExecutor: Sendable {
     return ExecutedBlock(
       endsCommittee: clearing.committeeNumber > committee.epoch, changesMembers: steps.contains(.adopt),
       stateRoot: tree.root, result: result, receipts: receipts, events: events,
-      receiptsProof: tree.proof(table: system.tables.blocks.id, key: SystemKey().wireBytes).wireBytes,
+      receiptsProof: receiptsProof(),
       sealing: input.sealing, barrier: wasSealing || sealing != nil ? BarrierReport(passage, status: sealing) : nil)
+  }
+
+  /// Mutating, so that the executor is not copied.
+  private mutating func receiptsProof() -> [UInt8] {
+    let key = SystemKey().wireBytes
+    let recordPath = tree.proof(table: BlockRecord.table, key: key).wireBytes
+    guard let roots = system.tables.recentRoots[SystemKey()] else { return recordPath }
+    return recordPath + roots.wireBytes + tree.proof(table: RecentRootsRecord.table, key: key).wireBytes
   }
 
   /// Whether the rules and parameters ask for a key of this purpose. Inlined into `apply`, it would copy the executor.

@@ -17,7 +17,8 @@ public struct ExecutedBlock: Sendable {
   public var receipts: [[UInt8]]
   /// Canonical bytes of its `BlockEvents`.
   public var events: [UInt8]
-  /// Path in the state tree of the record that holds the root over them.
+  /// Path in the state tree of the record that holds the root over them. If the state has a `RecentRootsRecord`, that
+  /// record and its path follow.
   public var receiptsProof: [UInt8]
   /// What the engine was told about sealed orders.
   public var sealing: SealingInput = SealingInput()

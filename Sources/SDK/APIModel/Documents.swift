@@ -706,6 +706,17 @@ public struct ReceiptInclusionDocument: Codable, Sendable {
   public var path: [String]
   /// The transaction's canonical bytes, which prove the sides of its orders. Left out if it has none, or is sealed.
   public var signed: String?
+  /// Only under a later certificate: the headers up to the certified one, which is left out.
+  public var headers: [String]?
+  /// Only where no header names the root after the receipt's block.
+  public var roots: Roots?
+
+  /// The record of recent state roots in the state at `height`, and its path.
+  public struct Roots: Codable, Sendable {
+    public var height: UInt64
+    public var value: String
+    public var path: String
+  }
 
   public init(outcome: String, record: String, recordPath: String, path: [String], signed: String? = nil) {
     self.signed = signed
@@ -743,6 +754,8 @@ public struct CertificateDocument: Codable, Sendable {
   @Nullable public var certificate: String?
   /// Only in the proof of a receipt.
   @Nullable public var receipt: ReceiptInclusionDocument?
+  /// In place of `receipt` if the receipt's block is below the certified one.
+  public var earlierReceipt: ReceiptInclusionDocument?
   /// Only where it is what was read.
   public var consistency: String?
 }
@@ -777,6 +790,8 @@ public struct ProofDocument: Codable, Sendable {
   public var records: [Record]
   /// Left out where there is no such account.
   public var solvency: Solvency?
+  /// Only for a delayed withdrawal: the record with the engine's time. Released verifiers refuse it among `records`.
+  public var totals: Record?
   public var stateRoot: String
   public var certificate: CertificateDocument
 

@@ -1,5 +1,6 @@
-// Builds the documents of certificates and solvency proofs.
+// Builds the documents of certificates, and of the proofs of receipts and solvency.
 
+public import ChainModel
 public import ClearingModel
 public import Consensus
 public import Ledger
@@ -21,6 +22,21 @@ extension CertificateDocument {
       stateRoot: certificate.stateRoot.hex, message: Hex.encode(certificate.statement(chain: chain).message),
       signature: certificate.signature.hex, groupKey: groupKey.hex, chainId: chain.hex, epoch: certificate.epoch,
       view: certificate.view, votes: [], certificate: nil, receipt: nil)
+  }
+
+  /// Makes it the proof of a receipt.
+  public mutating func add(_ inclusion: ReceiptInclusion) {
+    var document = ReceiptInclusionDocument(
+      outcome: Hex.encode(inclusion.outcome), record: Hex.encode(inclusion.record.wireBytes),
+      recordPath: Hex.encode(inclusion.recordPath.wireBytes), path: inclusion.path.map(\.hex),
+      signed: inclusion.signed.map { Hex.encode($0) })
+    guard inclusion.record.height != height else { return receipt = document }
+    document.headers = inclusion.headers.map { Hex.encode($0.wireBytes) }
+    document.roots = inclusion.roots.map {
+      ReceiptInclusionDocument.Roots(
+        height: $0.height, value: Hex.encode($0.record.wireBytes), path: Hex.encode($0.path.wireBytes))
+    }
+    earlierReceipt = document
   }
 
   /// Each vote with the bytes that its validator signed.

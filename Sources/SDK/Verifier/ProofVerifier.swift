@@ -138,8 +138,7 @@ public struct ProofVerifier: Sendable {
       throw ProofFault("the receipt has no proof; request it with --proof once its height is certified")
     }
     let certified = try CertifiedState(proof, verifier: self)
-    if let inclusion = proof["receipt"], inclusion != .null {
-      let expected = try ProvenReceipt.expected(document, inclusion: inclusion, certified: certified)
+    if let expected = try ProvenReceipt.expected(document, proof: proof, certified: certified, chain: chain) {
       return try report(.receipt, certified, document, expected: expected, reasons: [:])
     }
     guard let height = document["height"]?.integer else {
@@ -201,12 +200,13 @@ public struct ProofVerifier: Sendable {
   /// Of a document whose proof are records; `expected` is what they say of it.
   func report(
     _ kind: ProofReport.Kind, _ certified: CertifiedState, _ records: ProvenRecords, _ document: JSONValue,
-    expected: [String: JSONValue], solvency: JSONValue? = nil, reasons: [String: String],
+    expected: [String: JSONValue], solvency: JSONValue? = nil, totals: JSONValue? = nil, reasons: [String: String],
     also: [ProofReport.Unproven] = []
   ) throws(ProofFault) -> ProofReport {
     let root = JSONValue.string(certified.stateRoot.hex)
     var proof = ["certificate": certified.expected, "stateRoot": root, "records": records.document]
     proof["solvency"] = solvency
+    proof["totals"] = totals
     var expected = expected
     expected["height"] = JSONValue(ordinal: certified.header.height)
     expected["stateRoot"] = root
@@ -244,7 +244,9 @@ extension ProofReport {
   /// One screen: what is proven, and what is not and why.
   public func render(style: Style) -> String {
     var facts = Facts()
-    facts.add("proven", .init("\(kind.rawValue) at height \(height)", .green))
+    let own = values["height"]?.integer.flatMap { UInt64(exactly: $0) } ?? height
+    facts.add("proven", .init("\(kind.rawValue) at height \(own)", .green))
+    if own != height { facts.add("certified", "at height \(height)") }
     batch?.add(to: &facts)
     facts.add("state root", stateRoot)
     facts.add("time", timestamp)

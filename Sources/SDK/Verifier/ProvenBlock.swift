@@ -16,17 +16,7 @@ extension ProofVerifier {
       headers.count <= BlockProofDocument.headersMax
     else { throw ProofFault("proof.certificate is missing, or proof.headers is not a list of headers") }
     let certified = try CertifiedState(certificate, verifier: self)
-    var header = certified.header
-    var roots = [header.height: certified.stateRoot]
-    for place in headers.indices.reversed() {
-      // CONS-15: a final block names the state after an earlier one.
-      roots[header.executedHeight] = header.executedRoot
-      let parent: Header = try CertifiedState.decode(["header": headers[place]], "header", "header")
-      guard parent.hash(chain: chain) == header.parentHash else {
-        throw ProofFault("proof.headers.\(place) is not the parent of the block after it")
-      }
-      header = parent
-    }
+    let (header, roots) = try certified.ancestry(headers, at: "proof.headers", chain: chain)
     let root = roots[header.height]
     var expected: [String: JSONValue] = [
       "height": JSONValue(ordinal: header.height), "hash": .string(header.hash(chain: chain).hex),

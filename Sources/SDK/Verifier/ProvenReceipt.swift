@@ -10,54 +10,81 @@ import Primitives
 import Wire
 
 enum ProvenReceipt {
-  /// What the receipt must say by its proof: every field of it. Refuses an outcome that is not under the root.
+  /// What the receipt must say by its proof: every field of it. Refuses an outcome that is not under the root. Nil if the proof
+  /// is a certificate alone.
   static func expected(
-    _ document: JSONValue, inclusion: JSONValue, certified: CertifiedState
-  ) throws(ProofFault) -> JSONValue {
+    _ document: JSONValue, proof: JSONValue, certified: CertifiedState, chain: Digest
+  ) throws(ProofFault) -> JSONValue? {
+    guard let member = ["receipt", "earlierReceipt"].first(where: { proof[$0] ?? .null != .null }),
+      let inclusion = proof[member]
+    else { return nil }
+    let field = "proof.\(member)"
     let outcome: TransactionOutcome = try CertifiedState.decode(inclusion, "outcome", "transaction outcome")
     let record: BlockRecord = try CertifiedState.decode(inclusion, "record", "block record")
     let recordPath: StateProof = try CertifiedState.decode(inclusion, "recordPath", "state tree path")
+    let isEarlier = member != "receipt"
+    let stateRoot =
+      isEarlier ? try root(at: record.height, by: inclusion, below: certified, chain: chain) : certified.stateRoot
     guard
-      recordPath.verify(
-        root: certified.stateRoot, table: BlockRecord.table, key: SystemKey().wireBytes,
-        value: record.wireBytes)
-    else { throw ProofFault("proof.receipt.record is not under the certified state root") }
-    guard record.height == certified.header.height else {
+      recordPath.verify(root: stateRoot, table: BlockRecord.table, key: SystemKey().wireBytes, value: record.wireBytes)
+    else { throw ProofFault("\(field).record is not under the certified state root") }
+    guard isEarlier || record.height == certified.header.height else {
       throw ProofFault(
-        "proof.receipt.record is for height \(record.height), but the certificate is for \(certified.header.height)")
+        "\(field).record is for height \(record.height), but the certificate is for \(certified.header.height)")
     }
     guard let index = document["index"]?.integer, let path = inclusion["path"]?.array, path.count <= 64 else {
-      throw ProofFault("the receipt has no index, or proof.receipt.path is not a list")
+      throw ProofFault("the receipt has no index, or \(field).path is not a list")
     }
     var siblings: [Digest] = []
     for sibling in path {
       guard let digest = sibling.string.flatMap({ Digest(hex: $0) }) else {
-        throw ProofFault("proof.receipt.path is not a list of digests")
+        throw ProofFault("\(field).path is not a list of digests")
       }
       siblings.append(digest)
     }
-    let root = Int(exactly: index).flatMap {
+    let receiptsRoot = Int(exactly: index).flatMap {
       ReceiptTree.root(of: outcome.wireBytes, at: $0, count: Int(record.receipts), path: siblings)
     }
-    guard root == record.receiptsRoot else {
-      throw ProofFault("proof.receipt.outcome is not the receipt at index \(index) of its block")
+    guard receiptsRoot == record.receiptsRoot else {
+      throw ProofFault("\(field).outcome is not the receipt at index \(index) of its block")
     }
     let receipt = Receipt(
       transaction: outcome.hash, height: record.height, index: UInt32(truncatingIfNeeded: index),
-      stateRoot: certified.stateRoot, outcome: outcome)
-    let signed: Transaction? = try transaction(in: inclusion, hash: outcome.hash)
+      stateRoot: stateRoot, outcome: outcome)
+    let signed: Transaction? = try transaction(in: inclusion, at: field, hash: outcome.hash)
     var members = JSONValue.members(of: ReceiptDocument(receipt, of: signed, underlyings: record.underlyings))
-    var proof = certified.expected.object ?? [:]
-    proof["receipt"] = inclusion
-    members["proof"] = .object(proof)
+    members["proof"] = .object((certified.expected.object ?? [:]).merging([member: inclusion]) { $1 })
     return .object(members)
   }
 
+  /// PROOF-1: the state root after a block below the certified one.
+  private static func root(
+    at height: Height, by inclusion: JSONValue, below certified: CertifiedState, chain: Digest
+  ) throws(ProofFault) -> Digest {
+    guard let headers = inclusion["headers"]?.array, headers.count <= ReceiptInclusion.headersMax else {
+      throw ProofFault("proof.earlierReceipt.headers is not a list of headers")
+    }
+    let named = try certified.ancestry(headers, at: "proof.earlierReceipt.headers", chain: chain).roots
+    var found = named[height]
+    if let printed = inclusion["roots"] {
+      let record: RecentRootsRecord = try CertifiedState.decode(printed, "value", "record of recent roots")
+      let path: StateProof = try CertifiedState.decode(printed, "path", "state tree path")
+      guard let holder = printed["height"]?.integer.flatMap({ Height(exactly: $0) }), let root = named[holder],
+        path.verify(root: root, table: RecentRootsRecord.table, key: SystemKey().wireBytes, value: record.wireBytes)
+      else { throw ProofFault("proof.earlierReceipt.roots is not under a state root that the proof names") }
+      found = record.root(at: height)
+    }
+    guard let found else { throw ProofFault("proof.earlierReceipt does not name the state root at height \(height)") }
+    return found
+  }
+
   /// Nil if the proof does not carry the transaction. The side of an order without fills is then not proven.
-  private static func transaction(in inclusion: JSONValue, hash: Digest) throws(ProofFault) -> Transaction? {
+  private static func transaction(in inclusion: JSONValue, at field: String, hash: Digest) throws(ProofFault)
+    -> Transaction?
+  {
     guard let text = inclusion["signed"] else { return nil }
     guard let bytes = text.string.flatMap({ Hex.decode($0) }), TransactionCheck.hash(of: bytes) == hash else {
-      throw ProofFault("proof.receipt.signed is not the transaction of this receipt")
+      throw ProofFault("\(field).signed is not the transaction of this receipt")
     }
     return try? WireReader.decode(Transaction.self, from: bytes)
   }

@@ -19,6 +19,7 @@ public struct SystemTables: StateTables {
   public var keySupplement = Table<SystemKey, KeySchedule.Supplement>(id: TableID(67), limit: 1, since: 2)
   public var successions = Table<GenerationKey, ActivatedSuccession>(id: TableID(68), since: 2)
   public var committeeKeys: CommitteeKeyTables = CommitteeKeyTables()
+  var recentRoots = Table<SystemKey, RecentRootsRecord>(id: RecentRootsRecord.table, limit: 1, since: 3)
   /// Tables 75 to 77.
   public var barrier: SealBarrier = SealBarrier()
   /// Tables 80 to 126.
@@ -27,7 +28,8 @@ public struct SystemTables: StateTables {
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
-      visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&barrier), visitor.list(&interchain)
+      visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&recentRoots), visitor.list(&barrier),
+      visitor.list(&interchain)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -139,6 +141,17 @@ public struct SystemState: Sendable {
   /// Called by the engine during a block.
   mutating func perform(_ step: PortStep, _ house: HousePort) throws(Rejection) {
     try tables.interchain.perform(step, house, groupKey: keys.active?.groupKey, scheme: scheme, judge: judge)
+  }
+
+  /// PROOF-1, before `seal`. `named` is the height whose root the block's header names.
+  mutating func keepRecentRoots(above named: Height, parentRoot: Digest, under rules: ProtocolRules) {
+    guard rules.includes(tables.recentRoots.since), let parent = tables.blocks[SystemKey()] else { return }
+    let earlier = tables.recentRoots[SystemKey()]
+    if let record = RecentRootsRecord(after: earlier, parent: parent, parentRoot: parentRoot, named: named) {
+      tables.recentRoots.put(record, for: SystemKey())
+    } else {
+      tables.recentRoots.remove(SystemKey())
+    }
   }
 
   /// Last of a block: keeps the root of its receipts, and binds its events to those before. Gives the link's bytes.

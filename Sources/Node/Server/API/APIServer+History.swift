@@ -4,7 +4,6 @@ import APIModel
 import Clearing
 import Consensus
 import Execution
-import Gossip
 import Hummingbird
 import Ledger
 import Node
@@ -17,6 +16,8 @@ import Wire
 
 extension APIServer {
   private var storedHeight: Height { (try? host.store.head())?.height ?? 0 }
+
+  private var receipts: ReceiptReader { ReceiptReader(store: host.store, underlyings: info.genesis.market.underlyings) }
 
   /// Waits until the ledger has everything that a read of this consistency has to see. What is past does not change, so what
   /// is found there already may be told at once; that something is not there may not.
@@ -123,36 +124,18 @@ extension APIServer {
     else { return nil }
     let receipt = Receipt(
       transaction: hash, height: place.height, index: place.index, stateRoot: block.stateRoot, outcome: outcome)
-    let transaction: Transaction? = try signedBytes(of: outcome, in: block).flatMap {
+    let transaction: Transaction? = try receipts.signedBytes(of: outcome, in: block).flatMap {
       try? WireReader.decode(Transaction.self, from: $0)
     }
     return ReceiptDocument(receipt, of: transaction, underlyings: info.genesis.market.underlyings)
   }
 
-  /// Nil if its block is not in the ledger.
+  /// Nil if its bytes are pruned or out of reach (PROOF-2). Only `storedReceipt` says whether it executed.
   func storedTransaction(_ hash: Digest) throws -> Transaction? {
     guard let place = try host.store.place(of: hash), let block = try host.store.block(at: place.height) else {
       return nil
     }
-    return try bytes(of: hash, in: block).flatMap { try? WireReader.decode(Transaction.self, from: $0) }
-  }
-
-  /// The transaction behind a receipt. It tells the sides of the orders, and what a repeated client ID stood for.
-  private func signedBytes(of outcome: TransactionOutcome, in block: StoredBlock) throws -> [UInt8]? {
-    outcome.sealed != nil ? nil : try bytes(of: outcome.hash, in: block)
-  }
-
-  /// A transaction, from the batches of its receipt's block or, if it was held (SEAL-8), of an earlier one.
-  private func bytes(of hash: Digest, in last: StoredBlock) throws -> [UInt8]? {
-    var next: StoredBlock? = last
-    while let block = next {
-      for batch in block.batches {
-        let transactions = (try? WireReader.decode(LaneBatch.self, from: batch))?.transactions ?? []
-        if let found = transactions.first(where: { TransactionCheck.hash(of: $0) == hash }) { return found }
-      }
-      next = try block.height.subtracting(1).flatMap { try host.store.block(at: $0) }
-    }
-    return nil
+    return try receipts.bytes(of: hash, in: block).flatMap { try? WireReader.decode(Transaction.self, from: $0) }
   }
 
   func certificate(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
@@ -206,25 +189,21 @@ extension APIServer {
     StoreError(.damaged, "Certificate \(height) in the ledger is damaged.", advice: "Run `novation doctor`.")
   }
 
-  /// The receipt's way to the certificate of exactly its height; without one the certificate of a later height, which
-  /// proves the block but not what it did. Nil while neither is there.
+  /// The receipt's way to the certificate of its height or a later one (PROOF-1). Without a way, the later certificate alone,
+  /// which proves the block but not what it did. Nil while there is no certificate.
   func receiptProof(_ height: Height, _ index: Int) async throws -> CertificateDocument? {
-    guard var document = try await proof(of: height) else { return nil }
-    guard document.height == height, let block = try host.store.block(at: height),
-      let events = try host.store.events(at: height)
-    else { return document }
-    let outcome: TransactionOutcome? = try? WireReader.decode(TransactionOutcome.self, from: block.receipts[index])
-    let signed: [UInt8]? = try outcome.flatMap { try signedBytes(of: $0, in: block) }
-    document.receipt = ReceiptInclusionDocument(
-      outcome: Hex.encode(block.receipts[index]),
-      record: Hex.encode(
-        BlockRecord(
-          height: height, receipts: UInt32(truncatingIfNeeded: block.receipts.count),
-          receiptsRoot: ReceiptTree.root(block.receipts), events: BlockEvents.hash(of: events),
-          underlyings: info.genesis.market.underlyings
-        ).wireBytes),
-      recordPath: Hex.encode(block.receiptsProof),
-      path: ReceiptTree.path(to: index, of: block.receipts).map(\.hex), signed: signed.map { Hex.encode($0) })
+    guard let covering = try await proof(of: height) else { return nil }
+    let place = TransactionPlace(height: height, index: UInt32(truncatingIfNeeded: index))
+    guard covering.height > height else { return try await prove(place, covering: covering) }
+    return try await offLoop { try await prove(place, covering: covering) }
+  }
+
+  private func prove(_ place: TransactionPlace, covering: CertificateDocument) async throws -> CertificateDocument {
+    guard let route = try receipts.route(to: place.height, certified: covering.height),
+      var document = route.height <= covering.height ? covering : try await proof(of: route.height),
+      let inclusion = try receipts.inclusion(of: place, by: route, certified: document.height)
+    else { return covering }
+    document.add(inclusion)
     return document
   }
 

@@ -3,6 +3,7 @@
 import APIModel
 import Clearing
 import CommitteeKey
+import Consensus
 import Execution
 import Governance
 import HTTPTypes
@@ -22,12 +23,21 @@ struct RecordProofs: Sendable {
     var key: [UInt8]
     var value: [UInt8]?
     var proof: StateProof
+
+    var document: ProofDocument.Record {
+      ProofDocument.Record(
+        table: Int(table.rawValue), key: Hex.encode(key), value: value.map { Hex.encode($0) },
+        path: Hex.encode(proof.wireBytes))
+    }
   }
 
   var height: Height
   var stateRoot: Digest
   var items: [Item]
   var solvency: ProofDocument.Solvency?
+  var totals: Item?
+  /// They must not be served: see `isPremature(_:in:)`.
+  var isPremature: Bool = false
 
   init(of replica: Replica) {
     (height, stateRoot, items) = (replica.finalHeight, replica.finalRoot, [])
@@ -68,7 +78,19 @@ struct RecordProofs: Sendable {
   static func withdrawal(_ number: UInt64, in replica: Replica) -> RecordProofs {
     var proofs = RecordProofs(of: replica)
     proofs.add(replica.clearing.tables.withdrawals, WithdrawalKey(number), replica)
+    guard let record = replica.clearing.withdrawal(number), record.payableFrom != record.requested else {
+      return proofs
+    }
+    proofs.isPremature = isPremature(record, in: replica)
+    proofs.add(replica.clearing.tables.totals, SingletonKey(), replica)
+    proofs.totals = proofs.items.popLast()
     return proofs
+  }
+
+  /// CUSTODY-9: whether released verifiers would accept a withdrawal that can still be deferred and cancelled. That happens only
+  /// in a waiting block of version 2.
+  static func isPremature(_ record: WithdrawalRecord, in replica: Replica) -> Bool {
+    record.isAuthorised(at: replica.finalBlock.header.timestamp) && !record.isAuthorised(at: replica.clearing.timestamp)
   }
 
   /// The records of `ReliabilityRecords`; nil if the underlying has none yet.
@@ -145,11 +167,15 @@ extension APIServer {
       var (document, proofs): (Document, RecordProofs) = try await read(options) { replica, point in
         (try find(&replica, point), try proofs(&replica))
       }
-      if let proof = try await finish(proofs) {
+      if proofs.isPremature {
+        try await Task.sleep(for: .milliseconds(5))
+      } else if let proof = try await finish(proofs) {
         document.proof = proof
         return APIResponse.json(document)
       }
-      guard Clock.monotonic < deadline else { throw Self.notCertified(proofs.height) }
+      guard Clock.monotonic < deadline else {
+        throw proofs.isPremature ? Self.undecided : Self.notCertified(proofs.height)
+      }
     }
   }
 
@@ -159,14 +185,19 @@ extension APIServer {
       hint: "Retry in a moment.")
   }
 
+  static var undecided: APIError {
+    APIError(
+      .serviceUnavailable, "notCertified", "the withdrawal is due, but the network is waiting to open sealed orders",
+      hint: "Retry in a moment.")
+  }
+
   /// Adds the certificate of exactly the height at which the records were read; nil if there is none.
   private func finish(_ proofs: RecordProofs) async throws -> ProofDocument? {
     guard let certificate = try await proof(of: proofs.height), certificate.height == proofs.height else { return nil }
-    return ProofDocument(
-      records: proofs.items.map { item in
-        .init(
-          table: Int(item.table.rawValue), key: Hex.encode(item.key), value: item.value.map { Hex.encode($0) },
-          path: Hex.encode(item.proof.wireBytes))
-      }, solvency: proofs.solvency, stateRoot: proofs.stateRoot.hex, certificate: certificate)
+    var document = ProofDocument(
+      records: proofs.items.map(\.document), solvency: proofs.solvency, stateRoot: proofs.stateRoot.hex,
+      certificate: certificate)
+    document.totals = proofs.totals?.document
+    return document
   }
 }

@@ -68,6 +68,7 @@ struct RecordsRoute: Sendable {
     var lookup: RecordLookup = RecordLookup(names, bytesMax: RecordsRequest.answerBytesMax)
     lookup.search(replica.clearing.tables)
     lookup.search(replica.system.tables)
+    if wantsPaths, names.contains(where: { isPrematureWithdrawal($0, in: replica) }) { throw APIServer.undecided }
     let paths: [StateProof] = wantsPaths ? names.map { replica.tree.proof(table: $0.table, key: $0.key) } : []
     guard paths.reduce(lookup.bytes, { $0 + 32 * $1.siblings.count }) <= RecordsRequest.answerBytesMax else {
       throw APIError(
@@ -78,6 +79,13 @@ struct RecordsRoute: Sendable {
       height: point.height, time: replica.clearing.statistics.timestamp,
       stateRoot: Digest(hex: point.stateRoot) ?? .zero, values: lookup.values)
     return (values, paths)
+  }
+
+  private static func isPrematureWithdrawal(_ name: RecordName, in replica: Replica) -> Bool {
+    guard name.table == ClearingTable.withdrawals, let key = try? WireReader.decode(WithdrawalKey.self, from: name.key),
+      let record = replica.clearing.withdrawal(key.number)
+    else { return false }
+    return RecordProofs.isPremature(record, in: replica)
   }
 }
 

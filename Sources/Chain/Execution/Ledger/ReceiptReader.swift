@@ -1,0 +1,117 @@
+// Reads what stands behind a stored receipt: its transaction, and its way to a certificate (PROOF-1 and PROOF-2 of
+// docs/spec/proofs.md). Every walk over the ledger is bounded.
+
+public import ClearingModel
+import Consensus
+import Gossip
+public import Ledger
+public import Primitives
+import Wire
+
+public struct ReceiptReader: Sendable {
+  /// PROOF-2: the most that one search for a transaction reads below its receipt's block.
+  public static let searchBlocksMax: Int = 4096
+  public static let searchBytesMax: Int = 64 << 20
+
+  /// What vouches for the state root after a receipt's block.
+  public struct Route: Sendable {
+    /// The certificate must be of this block or, if its header is what vouches, of a later one.
+    public let height: Height
+    fileprivate let roots: ReceiptInclusion.RecentRoots?
+  }
+
+  private let store: any LedgerStore
+  private let underlyings: [UnderlyingTerms]
+
+  public init(store: any LedgerStore, underlyings: [UnderlyingTerms]) {
+    self.store = store
+    self.underlyings = underlyings
+  }
+
+  // MARK: Transactions
+
+  /// A transaction, from the batches of its receipt's block or, if it was held (SEAL-8), of an earlier one. Nil means that it
+  /// is pruned or out of reach, and says nothing about its outcome.
+  public func bytes(of hash: Digest, in last: StoredBlock) throws(StoreError) -> [UInt8]? {
+    var (block, blocksLeft, bytesLeft) = (last, Self.searchBlocksMax, Self.searchBytesMax)
+    while true {
+      for batch in block.batches {
+        let transactions = (try? WireReader.decode(LaneBatch.self, from: batch))?.transactions ?? []
+        if let found = transactions.first(where: { TransactionCheck.hash(of: $0) == hash }) { return found }
+      }
+      guard blocksLeft > 0, bytesLeft > 0, block.height > 0, let parent = try store.block(at: block.height - 1) else {
+        return nil
+      }
+      (block, blocksLeft, bytesLeft) = (parent, blocksLeft - 1, bytesLeft - parent.expectedBytes)
+    }
+  }
+
+  /// The transaction behind a receipt. It tells the sides of the orders, and what a repeated client ID stood for.
+  public func signedBytes(of outcome: TransactionOutcome, in block: StoredBlock) throws(StoreError) -> [UInt8]? {
+    guard outcome.sealed == nil else { return nil }
+    return try bytes(of: outcome.hash, in: block)
+  }
+
+  // MARK: Proofs
+
+  /// `certified` is the lowest height with a certificate that is not below `height`. Nil if the ledger has nothing that vouches
+  /// for the root, which before version 3 can stay so.
+  public func route(to height: Height, certified: Height) throws(StoreError) -> Route? {
+    if certified == height { return Route(height: height, roots: nil) }
+    if let roots = try roots(at: certified, holding: height) { return Route(height: certified, roots: roots) }
+    // CONS-15: the last of these names a later root than that of `height`.
+    for next in height + 1...height + ConsensusLimits.executionLag + 1 {
+      guard let named = try header(at: next)?.executedHeight else { return nil }
+      if named == height { return Route(height: next, roots: nil) }
+      if let roots = try roots(at: named, holding: height) { return Route(height: next, roots: roots) }
+    }
+    return nil
+  }
+
+  /// For the certificate of `certified`. Nil if that is out of reach, or a block on the way is not in the ledger.
+  public func inclusion(
+    of place: TransactionPlace, by route: Route, certified: Height
+  ) throws(StoreError) -> ReceiptInclusion? {
+    let index = Int(place.index)
+    guard let count = certified.subtracting(route.height), count <= ReceiptInclusion.headersMax,
+      let block = try store.block(at: place.height), let events = try store.events(at: place.height),
+      index < block.receipts.count, let recordPath = Self.paths(of: block)?.record
+    else { return nil }
+    let record = BlockRecord(
+      height: place.height, receipts: UInt32(truncatingIfNeeded: block.receipts.count),
+      receiptsRoot: ReceiptTree.root(block.receipts), events: BlockEvents.hash(of: events), underlyings: underlyings)
+    var inclusion = ReceiptInclusion(
+      outcome: block.receipts[index], path: ReceiptTree.path(to: index, of: block.receipts), record: record,
+      recordPath: recordPath)
+    if let outcome = try? WireReader.decode(TransactionOutcome.self, from: inclusion.outcome) {
+      inclusion.signed = try signedBytes(of: outcome, in: block)
+    }
+    inclusion.roots = route.roots
+    for height in route.height..<certified {
+      guard let header = try header(at: height) else { return nil }
+      inclusion.headers.append(header)
+    }
+    return inclusion
+  }
+
+  private func header(at height: Height) throws(StoreError) -> Header? {
+    try store.block(at: height).flatMap { try? WireReader.decode(Proposal.self, from: $0.proposal) }?.header
+  }
+
+  private func roots(at state: Height, holding height: Height) throws(StoreError) -> ReceiptInclusion.RecentRoots? {
+    guard state > height, let block = try store.block(at: state), let roots = Self.paths(of: block)?.roots else {
+      return nil
+    }
+    return roots.record.root(at: height) == nil ? nil : roots
+  }
+
+  /// Decodes `ExecutedBlock.receiptsProof`.
+  private static func paths(of block: StoredBlock) -> (record: StateProof, roots: ReceiptInclusion.RecentRoots?)? {
+    var reader = WireReader(block.receiptsProof)
+    guard let recordPath = try? StateProof(from: &reader) else { return nil }
+    guard let record = try? RecentRootsRecord(from: &reader), let path = try? StateProof(from: &reader) else {
+      return (recordPath, nil)
+    }
+    return (recordPath, ReceiptInclusion.RecentRoots(height: block.height, record: record, path: path))
+  }
+}
