@@ -47,7 +47,8 @@ public struct NetworkPin: Sendable {
 
   /// A repeated client ID is answered with the receipt of the first transaction.
   private static func repeats(_ transaction: Transaction, _ receipt: JSONValue) -> Bool {
-    guard transaction.clientID != nil, let text = receipt["proof"]?["receipt"]?["signed"]?.string,
+    let inclusion = receipt["proof"]?["earlierReceipt"] ?? receipt["proof"]?["receipt"]
+    guard transaction.clientID != nil, let text = inclusion?["signed"]?.string,
       let bytes = Hex.decode(text), let first = try? WireReader.decode(Transaction.self, from: bytes)
     else { return false }
     return first.clientID == transaction.clientID && first.account == transaction.account
