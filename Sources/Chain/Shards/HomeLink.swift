@@ -63,6 +63,7 @@ extension HomeLink {
     guard let time = records.time, let bulletin = records[.priceBulletin]?.decode(PriceBulletin.self) else {
       throw Rejection(.malformed)
     }
+    let history = house.takesAnchorHistory ? try Self.history(in: records) : nil
     // A shard whose clock lags would otherwise take old prices for fresh ones for as long as it likes.
     guard time <= house.time.saturatingAdding(ShardLimits.clockSkew) else { throw Rejection(.tooEarly) }
     try pin.verify(records)
@@ -71,12 +72,20 @@ extension HomeLink {
     guard isRefreshed || hasNewPrices || !messages.isEmpty else { throw Rejection(.alreadyRelayed) }
 
     for case .market(let updates) in messages.map(\.body) { for update in updates { house.mirror(update) } }
-    house.mirror(bulletin.feeds)
+    house.mirror(bulletin.feeds, history: history)
     home.messagesExecuted += UInt64(messages.count)
     home.pending += messages
     home.bulletinHeight = max(home.bulletinHeight, bulletin.height)
     home.anchorTime = max(home.anchorTime, time)
     record = home
+  }
+
+  /// SHARD-12: no relayer may leave it out. Nil if the anchor has none, which is so before version 3.
+  private static func history(in records: CertifiedRecords) throws(Rejection) -> PriceHistory? {
+    guard let entry = records[.priceHistory] else { throw Rejection(.malformed) }
+    guard entry.value != nil else { return nil }
+    guard let history = entry.decode(PriceHistory.self) else { throw Rejection(.malformed) }
+    return history
   }
 
   /// Skips the messages that are already executed, so that relayers may overlap.

@@ -13,11 +13,12 @@ public struct ShardRegistry: StateTables, ShardReader {
   private var queues: HomeQueues = HomeQueues()
   private var checkpoints: CheckpointLog = CheckpointLog()
   private var payments: VaultPayments = VaultPayments()
+  private var histories: Table<SingletonKey, PriceHistory> = Table(id: ShardTable.priceHistory, since: 3)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(&roster), visitor.list(&bonds), visitor.list(&queues), visitor.list(&checkpoints),
-      visitor.list(&payments)
+      visitor.list(&payments), visitor.list(&histories)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -123,6 +124,16 @@ extension ShardRegistry {
       roster.store(shard)
     }
     queues.updateBulletin(isNeeded: isAnyOpen, in: block)
+    updateHistory(isNeeded: isAnyOpen, house: house)
+  }
+
+  /// SHARD-12: it changes with the bulletin, so both describe the same rounds.
+  private mutating func updateHistory(isNeeded: Bool, house: HousePort) {
+    if !isNeeded {
+      histories.remove(SingletonKey())
+    } else if histories.count == 0 || house.hasNewPrices, let history = house.priceHistory {
+      histories.put(history, for: SingletonKey())
+    }
   }
 
   /// Votes that were too few may be a quorum of a new committee, in which nobody would vote again.

@@ -175,11 +175,16 @@ extension Model {
     }
     var graces: [UnderlyingID: Timestamp] = [:]
     engine.tables.graces.forEach { key, _, record in graces[key.underlying] = record.until }
+    var holds: [Series: Timestamp] = [:]
+    engine.tables.expiryHolds.forEach { key, _, record in
+      holds[Series(underlying: key.underlying, expiry: key.expiry)] = record.until
+    }
     var cooldowns: [InstrumentID: Timestamp] = [:]
     engine.tables.cooldowns.forEach { id, _, record in cooldowns[id] = record.until }
     return compare("trigger", triggers, waiting) ?? compare("following", followings, following)
       ?? compare("lease", leases, state.leases) ?? compare("auction", auctions, state.auctions)
       ?? compare("grace", graces, state.graces) ?? compare("cooldown", cooldowns, state.cooldowns)
+      ?? compare("hold", holds, state.holds)
   }
 
   private func marketDifference(_ engine: ClearingHouse) -> String? {

@@ -163,7 +163,8 @@ extension Model {
     let now = marketTime(state.timestamp)
     var left = 256
     for (underlying, inForce) in state.rules.sorted(by: { $0.key < $1.key }) where inForce.hour < now / Self.hour {
-      guard let index = state.feeds[Series(underlying: underlying)], state.timestamp - index.time <= 3 * Self.second
+      guard let index = state.feeds[Series(underlying: underlying)], state.timestamp - index.time <= 3 * Self.second,
+        !isInDoubt(index)
       else { continue }
       var isDone = true
       for listing in wanted(inForce.rule, now, index.price) where state.instruments[listing.instrument] == nil {

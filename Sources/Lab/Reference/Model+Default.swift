@@ -124,6 +124,10 @@ extension Model {
 
   mutating func cutGains(for debtor: AccountID) {
     guard state.cash(debtor) < 0, state.passes > 0 else { return }
+    // DOUBT-4
+    for (series, feed) in state.feeds where series.expiry == 0 && state.timestamp - feed.time <= 60 * Self.second {
+      if isInDoubt(feed) || isInGrace(series.underlying) { return }
+    }
     state.passes -= 1
     let gains = haircutLimits(but: debtor)
     var need = -Int128(state.cash(debtor))

@@ -14,6 +14,16 @@ extension Model {
     return Set(state.instruments.keys.compactMap { Terms($0)?.series }).filter { $0.expiry <= now }.sorted()
   }
 
+  /// CLOCK-2
+  mutating func holdExpiries(since before: Timestamp) {
+    let gap = state.timestamp - before
+    guard protocolRules.expiriesAwaitGrace, gap > 60 * Self.second else { return }
+    state.holds = state.holds.mapValues { $0.saturatingAdding(gap) }
+    for series in expired() where series.expiry > marketTime(before) {
+      state.holds[series] = state.timestamp + min(gap, 900 * Self.second)
+    }
+  }
+
   mutating func expireInstruments() {
     for series in expired() {
       let states: [InstrumentState] = [.open, .cancelOnly, .halted, .pending, .auction, .postOnly, .reduceOnly]
@@ -36,7 +46,14 @@ extension Model {
       guard !ids.isEmpty, let feed = state.feeds[Series(underlying: series.underlying)] else { continue }
       let isFinal =
         feed.marketTime >= series.expiry || marketTime(state.timestamp - 60 * Self.second) >= series.expiry
-      if isFinal { settle(series, ids, feed) }
+      guard isFinal else { continue }
+      let found = mean(series, feed)
+      let fixed = state.heldMeans[series] ?? (found.price, found.observations)
+      if state.timestamp < state.holds[series] ?? .min {
+        state.heldMeans[series] = fixed
+      } else {
+        settle(series, ids, price: fixed.price, observations: fixed.observations)
+      }
     }
   }
 
@@ -74,7 +91,9 @@ extension Model {
     }
     let (left, step): (Int64, Int64) = (series.expiry - index.marketTime, genesis.clockRate * Self.second)
     guard left > 0, left < 1_800 * Self.second else { return nil }
-    let later: [PastIndex] = (1...left / step + 1).map { (count: Int64) -> PastIndex in
+    // DOUBT-5: a round in doubt is not in the history.
+    let first: Int64 = state.history[series.underlying]?.last?.round == index.round ? 1 : 0
+    let later: [PastIndex] = (first...left / step + 1).map { (count: Int64) -> PastIndex in
       PastIndex(round: index.round + UInt64(count), marketTime: index.marketTime + count * step, price: index.price)
     }
     let (price, _, span) = mean(series, index, supposing: later)
@@ -92,8 +111,7 @@ extension Model {
     }
   }
 
-  private mutating func settle(_ series: Series, _ ids: [InstrumentID], _ feed: Feed) {
-    let (price, observations, _) = mean(series, feed)
+  private mutating func settle(_ series: Series, _ ids: [InstrumentID], price: Price, observations: Int) {
     let before = state
     var positions: UInt32 = 0
     for (account, _) in before.accounts.sorted(by: { $0.value.number < $1.value.number }) {
@@ -121,6 +139,7 @@ extension Model {
     }
     state.feeds[series] = nil
     state.spoken[series] = nil
+    (state.holds[series], state.heldMeans[series]) = (nil, nil)
     state.emit(
       .expirySettled(
         underlying: series.underlying, expiry: series.expiry, price: price, observations: UInt32(observations),
@@ -135,6 +154,7 @@ extension Model {
       guard instrument.state == .settled || !isPriced else { continue }
       state.instruments[id] = nil
       if !isPriced { (state.values[id], state.feeds[terms.series], state.spoken[terms.series]) = (nil, nil, nil) }
+      state.holds[terms.series] = nil
     }
   }
 }

@@ -38,10 +38,10 @@ extension Model {
     let known = state.liquidations[id]
     guard now.equity < now.maintenance else {
       let isLate = state.reliefs[id]?.until ?? 0 <= state.timestamp && known?.stage ?? .warned == .warned
-      if now.excess >= 0 || isLate { state.reliefs[id] = nil }
+      if now.excess >= 0 || isLate, !holdsDoubt(id) { state.reliefs[id] = nil }
       if known?.stage == .warned { state.liquidations[id] = nil }
       // LIQ-9: in the block of the prices, before its commands.
-      if let known, known.covered > 0, isCured(now), isPricedAfresh(portfolio(id)) { end(id, now) }
+      if let known, known.covered > 0, isCured(now), mayPayOut(portfolio(id)) { end(id, now) }
       return
     }
     var entry = known ?? Liquidation(found: round, acted: round)
@@ -83,7 +83,15 @@ extension Model {
     guard !stale.isEmpty else { return true }
     // What these positions can lose does not matter, and without an index not what they need.
     let now = requirement(portfolio(id))
-    var missing = now.maintenance - now.equity
+    // DOUBT-4
+    var credit: Int128 = 0
+    for (instrument, position) in stale where isInDoubt(instrument) {
+      let trusted = state.history[underlying(instrument)]?.last?.price ?? 0
+      let notional = max(state.values[instrument]?.mark ?? 0, trusted / 1_000, instrument.strike / 1_000)
+      credit += Int128(abs(position.quantity)) * Int128(notional)
+    }
+    guard now.equity >= 0 || now.equity + credit < 0 else { return false }
+    var missing = now.maintenance - now.equity - credit
     for underlying in Set(stale.keys.map { underlying($0) }) {
       let here = stale.filter { self.underlying($0.key) == underlying }
       missing += min(0, scenarios(here).min() ?? 0)

@@ -64,7 +64,7 @@ extension Model {
   }
 
   mutating func transfer(_ amount: Amount, _ to: AccountID, _ account: AccountID) throws(Rejection) {
-    try requireFree(amount, account, .cashTransfer)
+    try requireFree(amount, account, .cashTransfer, isTopUp: !mayPayOut(portfolio(to)))
     guard !isReserved(to), state.accounts[to] != nil else { throw Rejection(.unknownAccount) }
     guard to != account else { throw Rejection(.sameAccount) }
     guard hasRoom(to) else { throw Rejection(.badAmount) }
@@ -73,20 +73,28 @@ extension Model {
   }
 
   /// Rule 3.
-  mutating func requireFree(_ amount: Amount, _ account: AccountID, _ path: AdmissionPath) throws(Rejection) {
+  mutating func requireFree(_ amount: Amount, _ account: AccountID, _ path: AdmissionPath, isTopUp: Bool = false)
+    throws(Rejection)
+  {
     guard amount > 0, amount <= 1_000_000_000_000_000_000, amount <= state.cash(account) else {
       throw Rejection(.badAmount)
     }
     // LIQ-9
     if let debt = state.liquidations[account]?.covered, debt > 0 { throw Rejection(.insufficientMargin) }
     var portfolio = portfolio(account)
-    guard isPricedAfresh(portfolio) else { throw Rejection(.stalePrice) }
+    guard isTopUp ? isPricedAfresh(portfolio) : mayPayOut(portfolio) else { throw Rejection(.stalePrice) }
     guard requirement(portfolio).excess >= Int128(amount) else { throw Rejection(.insufficientMargin) }
     portfolio.cash -= Int128(amount)
     try requireAddOn(of: portfolio, path)
   }
 
-  func isPricedAfresh(_ portfolio: Portfolio) -> Bool {
+  /// DOUBT-2
+  func mayPayOut(_ portfolio: Portfolio) -> Bool {
+    let held = Array(portfolio.positions.keys) + portfolio.orders.map(\.instrument)
+    return isPricedAfresh(portfolio) && !held.contains { isInGrace(underlying($0)) }
+  }
+
+  private func isPricedAfresh(_ portfolio: Portfolio) -> Bool {
     (Array(portfolio.positions.keys) + portfolio.orders.map(\.instrument)).allSatisfy { instrument in
       priceAge(instrument).map { $0 <= 3 * Self.second } ?? false
     }

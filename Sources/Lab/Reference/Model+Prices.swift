@@ -64,12 +64,14 @@ extension Model {
     let middle = feed.price
     if series.expiry == 0 {
       feed.price -= feed.price % 1_000
-      state.history[series.underlying, default: []].append(
-        PastIndex(round: round, marketTime: feed.marketTime, price: feed.price))
     } else {
       feed.volatilities = (0..<9).map { pillar in median(fresh.map { $0.volatilities[pillar] }) }
     }
     feed.confidence = confidence(fresh, feed)
+    if series.expiry == 0, !isInDoubt(feed) {
+      state.history[series.underlying, default: []].append(
+        PastIndex(round: round, marketTime: feed.marketTime, price: feed.price))
+    }
     if series.expiry == 0, feed.confidence >= 550_000 { followRange(series.underlying, middle, feed.marketTime) }
     let gap = state.feeds[series].map { feed.time - $0.time } ?? 0
     if series.expiry == 0, gap > 10 * Self.second {
@@ -128,6 +130,22 @@ extension Model {
     feed.time - (feed.confidence < 550_000 ? 3 * Self.second + 1 : 0)
   }
 
+  /// DOUBT-1. Before version 3, doubt is only a greater age.
+  func isInDoubt(_ feed: Feed) -> Bool { protocolRules.separatesDoubtFromAge && feed.confidence < 550_000 }
+
+  func isInDoubt(_ id: InstrumentID) -> Bool {
+    guard let terms = Terms(id), let index = state.feeds[Series(underlying: terms.underlying)] else { return false }
+    return isInDoubt(index) || state.feeds[terms.series].map(isInDoubt) == true
+      || protocolRules.separatesDoubtFromAge && terms.expiry <= index.marketTime
+  }
+
+  func holdsDoubt(_ account: AccountID) -> Bool { (state.positions[account] ?? [:]).keys.contains { isInDoubt($0) } }
+
+  /// DOUBT-2
+  func isInGrace(_ underlying: UnderlyingID) -> Bool {
+    protocolRules.separatesDoubtFromAge && state.graces[underlying] ?? .min > state.timestamp
+  }
+
   /// Of an even number the lower of the two in the middle.
   private func median(_ values: [Int64]) -> Int64 { values.sorted()[(values.count - 1) / 2] }
 
@@ -164,9 +182,8 @@ extension Model {
       return ages.contains(nil) ? nil : ages.compactMap { $0 }.max()
     }
     guard let terms = Terms(id), let index = state.feeds[Series(underlying: terms.underlying)] else { return nil }
-    guard let surface = state.feeds[terms.series] else {
-      return terms.kind == .future ? state.timestamp - freshness(index) : nil
-    }
-    return state.timestamp - min(freshness(index), freshness(surface))
+    guard state.feeds[terms.series] != nil || terms.kind == .future else { return nil }
+    let age = state.timestamp - min(freshness(index), freshness(state.feeds[terms.series] ?? index))
+    return isInDoubt(id) ? max(age, 3 * Self.second + 1) : age
   }
 }

@@ -77,6 +77,7 @@ public struct Model: Sendable {
   /// A block on a state that is not locked.
   private mutating func advance(_ block: BlockInput) -> [TransactionOutcome] {
     state.height = block.height
+    let before = state.timestamp
     state.timestamp = time(of: block)
     state.delegationsBefore = state.delegations
     let isActivation = enactMotions()
@@ -88,6 +89,7 @@ public struct Model: Sendable {
     for account in state.acceptances.keys {
       state.acceptances[account] = state.acceptances[account]?.filter { $0.value.until >= state.timestamp }
     }
+    holdExpiries(since: before)
     expireInstruments()
     retireCombos()
     endAuctions()
@@ -136,7 +138,7 @@ public struct Model: Sendable {
   }
 
   private mutating func endPrices(isActivation: Bool) {
-    state.reliefs = state.reliefs.filter { requirement(portfolio($0.key)).excess < 0 }
+    state.reliefs = state.reliefs.filter { requirement(portfolio($0.key)).excess < 0 || holdsDoubt($0.key) }
     let (rounds, settled) = (state.rounds, state.settledInstruments)
     settleExpiries()
     completeRounds()

@@ -208,6 +208,10 @@ package struct State: Sendable {
   var nextClaim: UInt64 = 1
   /// TRIG-4, LIQ-2: no trigger fires, and nobody is liquidated, before this time.
   var graces: [UnderlyingID: Timestamp] = [:]
+  /// CLOCK-2: the expiry does not settle before this time.
+  var holds: [Series: Timestamp] = [:]
+  /// CLOCK-2: the price of a held expiry, once it is final.
+  var heldMeans: [Series: (price: Price, observations: Int)] = [:]
   var deposits: [Digest: DepositDone] = [:]
   package var withdrawals: [UInt64: PendingWithdrawal] = [:]
   package var requests: [UInt64: Request] = [:]

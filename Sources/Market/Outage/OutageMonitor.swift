@@ -96,26 +96,48 @@ public struct OutageMonitor: StateTables {
   }
 
   /// Takes a completed index round, and reviews the add-on if that is due. Returns the schedule if its rates changed.
-  /// `lastRound` is the round completed before it, if any, and `rangePpm` the price range in force (Z4).
+  /// `lastRound` is the round completed before it, if any, and `rangePpm` the price range in force (Z4). On a shard,
+  /// the anchor's add-on takes the place of reviews (SHARD-12).
   public mutating func complete(
     _ round: RoundNumber, of underlying: UInt8, after lastRound: RoundNumber?, rangePpm: Int64,
-    in context: OutageContext
+    following anchors: AddOnRecord? = nil, in context: OutageContext
   ) -> AddOnSchedule? {
     let key: UnderlyingKey = UnderlyingKey(underlying)
+    let isCounted = record(round, of: key, after: lastRound, rangePpm: rangePpm, in: context)
+    if let anchors { return adopt(anchors, for: key, in: context) }
+    return isCounted ? review(key, rangePpm: rangePpm, in: context) : nil
+  }
+
+  /// Returns whether the round has ended a gap.
+  private mutating func record(
+    _ round: RoundNumber, of key: UnderlyingKey, after lastRound: RoundNumber?, rangePpm: Int64,
+    in context: OutageContext
+  ) -> Bool {
     guard let stored = tables.gaps[key], let lastRound else {
       tables.gaps.put(GapRecord(firstRound: round), for: key)
       tables.history.put(GapHistoryRecord(days: []), for: key)
       tables.addOns.put(AddOnRecord(at: context.time, rangePpm: rangePpm), for: key)
-      return nil
+      return false
     }
     let open: OpenGap = stored.open ?? OpenGap(since: lastRound)
     invariant(round > open.since, "rounds completed out of order")
     guard round > open.since, ends(open, with: round, in: context) else {
       if stored.open == nil { tables.gaps.update(key) { $0.open = open } }
-      return nil
+      return false
     }
     count(open.since..<round, into: stored, for: key)
-    return review(key, rangePpm: rangePpm, in: context)
+    return true
+  }
+
+  private mutating func adopt(_ anchors: AddOnRecord, for key: UnderlyingKey, in context: OutageContext)
+    -> AddOnSchedule?
+  {
+    var taken = anchors
+    taken.limit(toPpm: context.mostPpm)
+    guard let own = tables.addOns[key], own != taken else { return nil }
+    tables.addOns.put(taken, for: key)
+    let (before, after) = (own.schedule, taken.schedule)
+    return (after.addOnPpm, after.nextAddOnPpm) == (before.addOnPpm, before.nextAddOnPpm) ? nil : after
   }
 
   /// DSR-5. One of f+1 leaders is correct, so block time has reached the real end of the outage. The round must be as

@@ -6,7 +6,7 @@ public import Threshold
 public import Wire
 
 public enum ShardDelivery: Hashable, Sendable, WireCodable {
-  /// `RecordName.totals`, the price bulletin, and any consecutive messages. With the anchor's committee, it also
+  /// `RecordName.totals`, the price bulletin and history, and any consecutive messages. With the anchor's committee, it also
   /// refreshes the shard's pin.
   case records(CertifiedRecords)
   /// LINK-11: the anchor has replaced its group key.

@@ -16,6 +16,7 @@ public enum ShardTable {
   public static let paid: TableID = TableID(102)
   public static let bulletin: TableID = TableID(103)
   public static let closingMarks: TableID = TableID(104)
+  public static let priceHistory: TableID = TableID(105)
   // On a shard.
   public static let home: TableID = TableID(112)
   public static let sentHome: TableID = TableID(113)
@@ -45,6 +46,8 @@ extension RecordName {
   }
   /// A `PriceBulletin`.
   public static var priceBulletin: RecordName { RecordName(ShardTable.bulletin, SingletonKey()) }
+  /// A `PriceHistory`; absent before version 3.
+  public static var priceHistory: RecordName { RecordName(ShardTable.priceHistory, SingletonKey()) }
   /// `ClosingMarks`.
   public static func closingMarks(_ shard: Digest) -> RecordName {
     RecordName(ShardTable.closingMarks, ShardKey(shard))

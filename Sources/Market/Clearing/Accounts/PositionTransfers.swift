@@ -55,7 +55,7 @@ extension ClearingHouse {
     guard mayBeCalled || !tables.accounts.read(slot: party.slot, { $0.marginCall }),
       !tables.liquidations.contains(AccountKey(party.id))
     else { throw Rejection(.marginCall) }
-    guard isPricedAfresh(account) else { throw Rejection(.stalePrice) }
+    guard pricesPermit(.trade, account: account) else { throw Rejection(.stalePrice) }
     // Between two rounds nothing has called it yet.
     let now = requirement(account)
     guard now.equity >= now.maintenance else { throw Rejection(.marginCall) }
@@ -69,8 +69,10 @@ extension ClearingHouse {
     let instrument = live.instruments[Int(number)]
     let (state, lot) = tables.instruments.read(slot: instrument.slot) { ($0.state, $0.lot) }
     guard state == .open else { throw Rejection(.instrumentNotOpen) }
-    guard let mark = instrument.mark, let age = priceAge(moved.instrument) else { throw Rejection(.noMark) }
-    guard age <= Limits.freshFor else { throw Rejection(.stalePrice) }
+    guard let mark = instrument.mark, let standing = priceStanding(of: moved.instrument) else {
+      throw Rejection(.noMark)
+    }
+    guard permits(.trade, standing) else { throw Rejection(.stalePrice) }
     let (held, lots) = (heldLots(giver, number), abs(moved.quantity))
     guard held.signum() == moved.quantity.signum(), lots <= abs(held), lots.isMultiple(of: lot) || lots == abs(held)
     else { throw Rejection(.badQuantity) }

@@ -49,7 +49,7 @@ extension ClearingHouse {
     }
   }
 
-  private func isFresh(_ id: InstrumentID) -> Bool { priceAge(id).map { $0 <= Limits.freshFor } ?? false }
+  private func isFresh(_ id: InstrumentID) -> Bool { pricesPermit(.trade, for: id) }
 
   // MARK: End
 

@@ -35,7 +35,7 @@ extension ClearingHouse {
     var room = Limits.maxListedByRule
     for key in tables.listingRules.sortedKeys() {
       guard let record = tables.listingRules[key], record.hour < now / Duration64.hour, let index = tables.feeds[key],
-        totals.timestamp - index.time <= Limits.freshFor
+        permits(.listing, priceStanding(of: key))
       else { continue }
       if list(by: record.rule, at: now, index: index.price, room: &room) {
         tables.listingRules.update(key) { $0.hour = now / Duration64.hour }

@@ -310,7 +310,7 @@ extension ClearingHouse {
     // Attempts can be used up by orders that never trade: so each block begins with other combos.
     let first = Int(totals.height % UInt64(combos.count)) * Limits.combosSwept % combos.count
     for number in combos[first...] + combos[..<first] {
-      guard let age = priceAge(of: Int(number)), age <= Limits.freshFor else { continue }
+      guard let standing = tradingStanding(of: Int(number)), permits(.trade, standing) else { continue }
       for side in [Side.buy, .sell] {
         while work > 0, sweep(number, side, &work) {}
       }

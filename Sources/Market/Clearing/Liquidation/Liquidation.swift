@@ -28,7 +28,9 @@ extension ClearingHouse {
     guard state.equity < state.maintenance else {
       if record?.stage == .warned { tables.liquidations.remove(key) }
       // LIQ-9: what others paid for it goes back before anything else can take it from the account.
-      if let record, record.covered > 0, isCured(state), isPricedAfresh(number) { end(number, key, state) }
+      if let record, record.covered > 0, isCured(state), pricesPermit(.irreversible, account: number) {
+        end(number, key, state)
+      }
       return
     }
     let waits = hasTimeToHedge(number, state)
@@ -60,6 +62,7 @@ extension ClearingHouse {
     let now = round(at: totals.timestamp)
     var work = LiquidationWork()
     for account in due(now) where work.turns > 0 && transaction.outcome.fills.count < Limits.maxLiquidationFills {
+      if awaitsItsBook(account) { continue }
       if tables.poolSales.contains(AccountKey(live.accounts[Int(account)].id)) {
         sell(pool: account, now, &work)
       } else {
@@ -69,6 +72,14 @@ extension ClearingHouse {
     closeTransaction()
     // What the backstop could not carry is not held against its commands.
     block.forgiveRollbacks()
+  }
+
+  /// DOUBT-6: a book fixes its seats at the end of a block, so its pool has no turn in the block that ends a grace.
+  private func awaitsItsBook(_ account: Int32) -> Bool {
+    guard live.accounts[Int(account)].id.isPool, let place = live.accounts[Int(account)].holdings.first
+    else { return false }
+    let underlying = live.instruments[Int(live.holdings[Int(place)].instrument)].id.underlying
+    return rules.awaitsOutageGrace && tables.graces[FeedKey(underlying)]?.until ?? .min > block.timeBefore
   }
 
   private func due(_ now: Round) -> [Int32] {
@@ -97,27 +108,29 @@ extension ClearingHouse {
   /// LIQ-2: at most 3 s old, not in doubt, and not within the grace after an outage. The house lets no position change
   /// hands at another price.
   func hasFreshPrice(_ number: Int32) -> Bool {
-    let id = live.instruments[Int(number)].id
-    guard let age = priceAge(id), age <= Limits.freshFor else { return false }
-    return tables.graces[FeedKey(id.underlying)].map { $0.until <= totals.timestamp } ?? true
+    pricesPermit(.liquidation, for: live.instruments[Int(number)].id)
   }
 
   /// LIQ-2: whether the house may act on a debtor. Prices that are old or in doubt do not protect it as long as more
-  /// equity is missing than what it holds on them loses in its worst scenario; an index has to be fresh.
+  /// equity is missing than what it holds on them loses in its worst scenario; an index has to be fresh. A mark in
+  /// doubt can be further off than any scenario, so DOUBT-4 also credits such a position with its notional.
   mutating func isCertain(_ account: Int32) -> Bool {
     guard !holdsNothing(account) else { return true }
     let isFresh = genesis.underlyings.indices.map { isIndexFresh(FeedKey(UnderlyingID(truncatingIfNeeded: $0))) }
     var isPriced = false
+    var credit: Int128 = 0
     // By underlying, and in one scenario after the other: what is hedged loses little in any of them.
     var changes: [[Int128]] = isFresh.map { _ in [] }
     for place in live.accounts[Int(account)].holdings where live.holdings[Int(place)].quantity != 0 {
       let (number, lots) = (Int(live.holdings[Int(place)].instrument), live.holdings[Int(place)].quantity)
       let underlying = live.instruments[number].underlying
       if tables.instruments.read(slot: live.instruments[number].slot, { $0.state.hasExpired }) { return false }
+      let standing = priceStanding(of: live.instruments[number].id)
       if isFresh[underlying] {
         isPriced = true
-        if let age = priceAge(live.instruments[number].id), age <= Limits.freshFor { continue }
+        if permits(.liquidation, standing) { continue }
       }
+      if rules.refusesDoubt, standing?.isInDoubt == true { credit += Int128(lots.magnitude) * notionalPerLot(number) }
       if changes[underlying].isEmpty { changes[underlying] = Array(repeating: 0, count: LiveState.slots) }
       for slot in 0..<LiveState.slots {
         changes[underlying][slot] += Int128(lots) * Int128(live.margin.lots.change(of: number, in: slot))
@@ -125,7 +138,9 @@ extension ClearingHouse {
     }
     guard isPriced, changes.contains(where: { !$0.isEmpty }) else { return isPriced }
     let state = requirement(account)
-    var missing = Int128(state.maintenance) - Int128(state.equity)
+    // Others pay only for a debt that is certain.
+    if state.equity < 0, Int128(state.equity) + credit >= 0 { return false }
+    var missing = Int128(state.maintenance) - Int128(state.equity) - credit
     for (underlying, changes) in changes.enumerated() {
       guard let worst = changes.min() else { continue }
       missing += min(0, worst)
@@ -136,10 +151,19 @@ extension ClearingHouse {
     return missing > 0
   }
 
-  /// At most 3 s old, not in doubt, and not within the grace after an outage.
-  private func isIndexFresh(_ key: FeedKey) -> Bool {
-    guard let time = feedTime(key), totals.timestamp - time <= Limits.freshFor else { return false }
-    return tables.graces[key].map { $0.until <= totals.timestamp } ?? true
+  private func isIndexFresh(_ key: FeedKey) -> Bool { permits(.liquidation, priceStanding(of: key)) }
+
+  /// DOUBT-4: the largest of the mark, the strike and the last index that was not in doubt.
+  private func notionalPerLot(_ number: Int) -> Int128 {
+    let (id, underlying) = (live.instruments[number].id, live.instruments[number].underlying)
+    let trusted = live.history[underlying].last.flatMap { tables.history[HistoryKey(id.underlying, $0)]?.price } ?? 0
+    return Int128(max(live.instruments[number].mark ?? 0, max(id.strike, trusted) / Limits.pricePerLot))
+  }
+
+  /// LIQ-1: who was below the margin in rounds that were in doubt, and is not, is none to act on.
+  func isSpared(_ account: Int32, _ record: LiquidationRecord, _ state: Requirement) -> Bool {
+    record.turns == 0 && record.insolventTurns == 0
+      && (state.equity >= state.maintenance || hasTimeToHedge(account, state))
   }
 
   func holdsNothing(_ account: Int32) -> Bool {
@@ -154,9 +178,7 @@ extension ClearingHouse {
     else { return }
     // Orders are no part of it: who has paid in or closed enough since keeps them.
     let state = requirement(account)
-    // LIQ-1: who was below the margin in rounds that were in doubt, and is not, is none to act on.
-    let isFirst = record.turns == 0 && record.insolventTurns == 0
-    let isOver = isCured(state) || isFirst && (state.equity >= state.maintenance || hasTimeToHedge(account, state))
+    let isOver = isCured(state) || isSpared(account, record, state)
     guard isOver || strip(account, &work) else { return }
     work.turns -= min(Limits.maxSliceCandidates, 1 + live.accounts[Int(account)].holdings.count)
     guard !isOver else { return end(account, key, state) }

@@ -54,7 +54,9 @@ extension ClearingHouse {
 
   /// Relief ends once the account covers its initial margin, or its maintenance margin after the time is over.
   mutating func reviewRelief(_ account: Int32, _ state: Requirement) {
-    guard let record = relief(of: account), state.equity >= state.maintenance else { return }
+    guard let record = relief(of: account), state.equity >= state.maintenance, !holdsPriceInDoubt(account) else {
+      return
+    }
     let key = accountKey(account)
     if state.excess >= 0 || record.until <= totals.timestamp && !isInLiquidation(key) { tables.reliefs.remove(key) }
   }
@@ -62,7 +64,8 @@ extension ClearingHouse {
   /// Before new prices, so that relief cannot outlast a new hedge and excuse risk that was taken afterwards.
   mutating func endReliefOfCovered() {
     for key in tables.reliefs.sortedKeys() {
-      if let account = accountNumber(key.id), requirement(account).excess >= 0 { tables.reliefs.remove(key) }
+      guard let account = accountNumber(key.id), !holdsPriceInDoubt(account) else { continue }
+      if requirement(account).excess >= 0 { tables.reliefs.remove(key) }
     }
   }
 

@@ -13,7 +13,8 @@ extension ClearingHouse {
     // Every member may have to pay a part of it: as much work as an account with many positions.
     work.turns -= Limits.maxSliceCandidates
     cover(debtor, through: 6)
-    guard cash(debtor) < 0, work.tearUps > 0 else { return }
+    // DOUBT-4: the haircut follows every holder's margin and equity.
+    guard cash(debtor) < 0, work.tearUps > 0, !isAnyIndexContested else { return }
     work.tearUps -= 1
     cutGains(for: debtor)
   }

@@ -4,14 +4,6 @@ import Governance
 import Ledger
 public import Primitives
 
-/// Of the oldest price that a mark stands on, as it was after so many rounds.
-struct PricedTime: Sendable {
-  var rounds: UInt64 = 0
-  /// The risk epoch, which also grows when an expiry's feed goes; 0: not known.
-  var epoch: UInt64 = 0
-  var time: Timestamp?
-}
-
 extension ClearingHouse {
   /// Brings every mark up to the prices in the tables. Marks are a function of these prices alone.
   mutating func refreshMarks() {
@@ -114,52 +106,6 @@ extension ClearingHouse {
       live.instruments[place].vega = valuation.vega
       live.instruments[place].isDegraded = isOption && market.isDegraded
     }
-  }
-
-  /// Age, in doubt more, of the oldest price that the instrument's mark stands on; nil before the first.
-  func priceAge(_ id: InstrumentID) -> Timestamp? {
-    id.isCombo ? comboAge(id) : priceTime(id).map { totals.timestamp - $0 }
-  }
-
-  /// The same by number, and remembered while no feed changes: every order asks.
-  mutating func priceAge(of instrument: Int) -> Timestamp? {
-    if let combo = live.instruments[instrument].combo {
-      var oldest: Timestamp = 0
-      for leg in combo.legs {
-        guard let age = priceAge(of: Int(leg.number)) else { return nil }
-        oldest = max(oldest, age)
-      }
-      return oldest
-    }
-    let id = live.instruments[instrument].id
-    let known = live.instruments[instrument].priced
-    if known.rounds == totals.rounds, known.epoch == live.epoch { return known.time.map { totals.timestamp - $0 } }
-    let time = priceTime(id)
-    live.instruments[instrument].priced = PricedTime(rounds: totals.rounds, epoch: live.epoch, time: time)
-    return time.map { totals.timestamp - $0 }
-  }
-
-  private func priceTime(_ id: InstrumentID) -> Timestamp? {
-    guard let index = feedTime(FeedKey(id.underlying)) else { return nil }
-    let surface = feedTime(FeedKey(id.underlying, id.expiry))
-    guard surface != nil || id.kind == .future else { return nil }
-    return min(index, surface ?? index)
-  }
-
-  /// Y5: what few or divided validators say counts as if it were too old for more risk.
-  func feedTime(_ key: FeedKey) -> Timestamp? {
-    tables.feeds.slot(of: key).map {
-      tables.feeds.read(slot: $0) { $0.confidence < Confidence.least ? $0.time - Limits.freshFor - 1 : $0.time }
-    }
-  }
-
-  private func comboAge(_ id: InstrumentID) -> Timestamp? {
-    var oldest: Timestamp = 0
-    for leg in tables.combos[id]?.legs ?? [] {
-      guard let age = priceAge(leg.instrument) else { return nil }
-      oldest = max(oldest, age)
-    }
-    return oldest
   }
 
   /// Market time at a real time.

@@ -36,6 +36,12 @@ public struct RangeRecord: TableRecord, Hashable {
     return deviation * deviation
   }
 
+  /// Whether `follow` can compute with a record that came from another network.
+  var isPlausible: Bool {
+    (0...ClearingHouse.latestTime).contains(time) && (0...Limits.maxPrice).contains(price)
+      && (0...1_000_000_000_000).contains(variance) && min(range, next) >= 0 && max(range, next) <= 1_000_000
+  }
+
   /// An index at least an hour later.
   mutating func follow(_ price: Price, at time: Timestamp, within limits: ClosedRange<Int64>) {
     let passed = max(1, (time - self.time) / Duration64.hour)

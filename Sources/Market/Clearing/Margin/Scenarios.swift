@@ -69,7 +69,7 @@ struct ExpiryMarket {
     self.curve = curve
     isDegraded = curve.fault != .none
     // A jump only waits for a second round that says the same.
-    let isInDoubt = isDegraded && curve.fault != .jump || feed.confidence < Confidence.least
+    let isInDoubt = isDegraded && curve.fault != .jump || feed.isInDoubt
     haircut = isInDoubt && remaining <= Limits.settlementWindow ? 1_000_000 : risk.haircut
     for slot in 0..<LiveState.slots {
       let (move, weight) = Self.move(slot, range: range)

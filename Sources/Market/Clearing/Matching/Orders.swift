@@ -138,13 +138,11 @@ extension ClearingHouse {
   private mutating func checkRisk(
     _ order: PlaceOrder, _ account: Int32, _ number: Int32, reducingOnly: Bool
   ) throws(Rejection) {
-    guard live.instruments[Int(number)].mark != nil, let age = priceAge(of: Int(number)) else {
+    guard live.instruments[Int(number)].mark != nil, let standing = tradingStanding(of: Int(number)) else {
       throw Rejection(.noMark)
     }
     let reducing = isReducing(order, account, number)
-    guard age - transaction.priceDelay <= (reducing ? Limits.cancelOnlyAfter : Limits.freshFor) else {
-      throw Rejection(.stalePrice)
-    }
+    guard permits(reducing ? .reduce : .trade, standing) else { throw Rejection(.stalePrice) }
     guard reducing || !order.reduceOnly && !reducingOnly else { throw Rejection(.notReducing) }
     guard hasRoom(account) else { throw Rejection(.tooLarge) }
     if !reducing {

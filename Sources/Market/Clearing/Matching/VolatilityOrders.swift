@@ -105,8 +105,8 @@ extension ClearingHouse {
     let id = entry.order
     guard let record = tables.orders[OrderKey(id)], let number = live.instrumentNumbers[record.instrument],
       let account = accountNumber(record.account), let instrument = tables.instruments[record.instrument],
-      instrument.state.takesOrders, instrument.state != .postOnly, let age = priceAge(record.instrument),
-      age <= Limits.freshFor, var price = price(record.instrument, record.side, at: entry.volatility)
+      instrument.state.takesOrders, instrument.state != .postOnly, pricesPermit(.trade, for: record.instrument),
+      var price = price(record.instrument, record.side, at: entry.volatility)
     else { return entry.price }
     if instrument.state != .auction { price = passivePrice(price, record.side, number, tick: instrument.tick) }
     guard price != record.price, price > 0 else { return entry.price }

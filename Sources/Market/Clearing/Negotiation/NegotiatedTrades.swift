@@ -64,8 +64,8 @@ extension ClearingHouse {
       guard tables.instruments.read(slot: instrument.slot, { $0.state == .open }) else {
         throw Rejection(.instrumentNotOpen)
       }
-      guard instrument.mark != nil, let age = priceAge(leg.instrument) else { throw Rejection(.noMark) }
-      guard age <= Limits.freshFor else { throw Rejection(.stalePrice) }
+      guard instrument.mark != nil, let standing = priceStanding(of: leg.instrument) else { throw Rejection(.noMark) }
+      guard permits(.trade, standing) else { throw Rejection(.stalePrice) }
       package.legs.append(LiveCombo.Leg(number: number, ratio: leg.ratio))
       package.weight += Int64(leg.ratio.magnitude)
     }

@@ -3,7 +3,7 @@
 import Primitives
 
 enum Confidence {
-  /// Parts per million; below it a price counts as older than it is.
+  /// Parts per million; below it a round is in doubt.
   static let least: Int64 = 550_000
   /// The spread that leaves no confidence: of a price a hundredth of itself, of a volatility ten points.
   private static let priceSpread: Int128 = 10_000
@@ -28,4 +28,8 @@ enum Confidence {
     let distances = values.map { abs($0 - middle) }.sorted()
     return max(distances[(values.count - 1) / 2], values.sorted()[values.count / 2] - middle)
   }
+}
+
+extension FeedRecord {
+  var isInDoubt: Bool { confidence < Confidence.least }
 }

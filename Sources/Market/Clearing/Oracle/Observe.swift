@@ -88,24 +88,30 @@ extension ClearingHouse {
     adopt(record, of: feed, observedMedian: middle)
   }
 
-  /// A feed's next round, from this network's validators or, without `observedMedian`, from its anchor (SHARD-2).
-  mutating func adopt(_ record: FeedRecord, of feed: FeedKey, observedMedian: Price? = nil) {
+  /// A feed's next round, from this network's validators or, without `observedMedian`, from its anchor (SHARD-2), whose
+  /// `history` replaces what a shard would derive itself (SHARD-12).
+  mutating func adopt(
+    _ record: FeedRecord, of feed: FeedKey, observedMedian: Price? = nil, history: PriceHistory? = nil
+  ) {
     let round: Round = record.round
+    let anchors = history?.index(of: feed.underlying)
     if feed.expiry == 0 {
-      remember(record, of: feed.underlying)
+      // DOUBT-5
+      if !record.isInDoubt || !rules.refusesDoubt { remember(record, of: feed.underlying) }
       noteOutage(record, of: feed)
-      if record.confidence >= Confidence.least {
+      if isShard { take(anchors, of: feed) }
+      if !record.isInDoubt, anchors?.range == nil {
         followRange(observedMedian ?? record.price, at: record.marketTime, of: feed)
       }
     }
     if observedMedian != nil { judgeObservations(of: feed, round: round, median: record.price) }
     let last: FeedRecord? = tables.feeds[feed]
     tables.feeds.put(record, for: feed)
-    fitSurface(feed, record)
+    fitSurface(feed, record, following: history)
     totals.rounds &+= 1
     if let last { callAfterOutage(of: feed, since: last.time, until: record.time) }
     emit(.price(underlying: feed.underlying, expiry: feed.expiry, round: round, price: record.price))
-    if feed.expiry == 0 { countRound(round, of: feed.underlying, after: last?.round) }
+    if feed.expiry == 0 { countRound(round, of: feed.underlying, after: last?.round, following: anchors?.addOn) }
   }
 
   /// LIQ-2, TRIG-4: after an outage of the index traders get time before liquidation goes on, and triggers.

@@ -26,12 +26,14 @@ extension ClearingHouse {
     }
   }
 
-  /// An index round is complete. `lastRound` is the one before it.
-  mutating func countRound(_ round: Round, of underlying: UnderlyingID, after lastRound: Round?) {
+  /// An index round is complete. `lastRound` is the one before it. A shard takes its anchor's add-on (SHARD-12).
+  mutating func countRound(
+    _ round: Round, of underlying: UnderlyingID, after lastRound: Round?, following anchors: AddOnRecord?
+  ) {
     guard rules.chargesForOutages else { return }
     let (context, range): (OutageContext, Int64) = (outageContext, priceRange(underlying))
     let changed: AddOnSchedule? = tables.outages.complete(
-      round, of: underlying, after: lastRound, rangePpm: range, in: context)
+      round, of: underlying, after: lastRound, rangePpm: range, following: anchors, in: context)
     if let changed { announce(changed, of: underlying) }
   }
 

@@ -11,7 +11,7 @@ public struct PoolState: Hashable, Sendable {
   public var initialMargin: Amount = 0
   public var maintenanceMargin: Amount = 0
   public var portfolio: NetPortfolio = NetPortfolio(positions: [], netCash: 0)
-  /// Its shortfall is confirmed (LIQ-1); a warning is not enough.
+  /// Its shortfall is confirmed (LIQ-1) on prices that the house may act on (DOUBT-6); a warning is not enough.
   public var isInLiquidation: Bool = false
   /// MARGIN-5: while the notice is running, what the floor adds to its initial margin.
   public var newMargin: Amount = 0
@@ -24,10 +24,19 @@ extension ClearingHouse {
   public mutating func state(ofPool pool: AccountID) -> PoolState {
     guard let account = poolAccount(pool) else { return PoolState() }
     let margin: Requirement = requirement(account)
+    let isLiquidated = isInLiquidation(AccountKey(pool)) && isShortfallCertain(account, margin)
     return PoolState(
       cash: cash(account), equity: margin.equity, initialMargin: margin.initial, maintenanceMargin: margin.maintenance,
-      portfolio: netPortfolio(of: account), isInLiquidation: isInLiquidation(AccountKey(pool)),
+      portfolio: netPortfolio(of: account), isInLiquidation: isLiquidated,
       newMargin: live.margin.stage == .notice ? margin.floorAddition : 0)
+  }
+
+  /// DOUBT-6: rounds in doubt or in the grace also put an account into liquidation, although the house does not act on them.
+  private mutating func isShortfallCertain(_ account: Int32, _ margin: Requirement) -> Bool {
+    guard rules.refusesDoubt, let record = tables.liquidations[accountKey(account)], record.turns == 0,
+      record.insolventTurns == 0
+    else { return true }
+    return !isSpared(account, record, margin) && isCertain(account)
   }
 
   func poolAccount(_ pool: AccountID) -> Int32? { pool.isPool ? accountNumber(pool) : nil }

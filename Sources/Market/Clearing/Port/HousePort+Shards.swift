@@ -41,12 +41,27 @@ extension HousePort {
     }
   }
 
-  /// Whether no mark is older than 3 s, and no expiry waits for its settlement price.
+  /// SHARD-12. Nil before version 3.
+  public var priceHistory: PriceHistory? {
+    house.pointee.rules.shardsTakeAnchorHistory ? house.pointee.priceHistory : nil
+  }
+
+  /// Whether every mark permits an irreversible step, and no expiry waits for its settlement price.
   public var arePricesFresh: Bool {
     instruments.allSatisfy { id, _ in
       let state: InstrumentState? = house.pointee.tables.instruments[id]?.state
-      guard state != .settled, let age = house.pointee.priceAge(id) else { return true }
-      return state != .settling && age <= Limits.freshFor
+      guard state != .settled, let standing = house.pointee.priceStanding(of: id) else { return true }
+      return state != .settling && house.pointee.permits(.irreversible, standing)
+    }
+  }
+
+  /// DOUBT-7: whether a mark, however old, is in doubt or in its grace, or CLOCK-2 holds its expiry.
+  public var arePricesContested: Bool {
+    instruments.contains { id, _ in
+      guard house.pointee.tables.instruments[id]?.state != .settled, let standing = house.pointee.priceStanding(of: id)
+      else { return false }
+      return standing.isContested(at: time, under: house.pointee.rules)
+        || house.pointee.tables.expiryHolds.contains(FeedKey(id.underlying, id.expiry))
     }
   }
 
@@ -68,7 +83,14 @@ extension HousePort {
   public func mirror(_ update: MarketUpdate) { house.pointee.block.anchorNews.append(.update(update)) }
 
   /// Likewise. A round that is not newer than the last one is ignored.
-  public func mirror(_ feeds: [FeedPrice]) { house.pointee.block.anchorNews.append(.prices(feeds)) }
+  public func mirror(_ feeds: [FeedPrice], history: PriceHistory? = nil) {
+    house.pointee.block.anchorNews.append(.prices(feeds, history))
+  }
+
+  /// SHARD-12
+  public var takesAnchorHistory: Bool {
+    house.pointee.rules.shardsTakeAnchorHistory && !Mutant.has(.shardKeepsOwnHistory)
+  }
 
   /// Money from the anchor. It opens the account if necessary.
   public func credit(_ amount: Amount, to id: AccountID, reference: Digest) throws(Rejection) {
@@ -113,10 +135,11 @@ extension HousePort {
   private func judgingPrices(at moment: Timestamp?, for account: Int32, _ body: () throws(Rejection) -> Void)
     throws(Rejection)
   {
-    guard let moment, moment < time else { return try body() }
-    house.pointee.transaction.priceDelay = time - max(0, moment)
+    guard let moment else { return try body() }
+    house.pointee.transaction.forcedAt = min(max(0, moment), time)
+    house.pointee.live.accounts[Int(account)].freshAt = .max
     defer {
-      house.pointee.transaction.priceDelay = 0
+      house.pointee.transaction.forcedAt = nil
       house.pointee.live.accounts[Int(account)].freshAt = .max
     }
     try body()

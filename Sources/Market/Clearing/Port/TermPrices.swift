@@ -34,8 +34,10 @@ public struct TermPrices: Hashable, Sendable {
   public var forward: Price
   /// The largest move of the forward in the grid of scenarios (Z4).
   public var priceRange: Price
-  /// At most three seconds old, and not in doubt.
+  /// Whether they permit an irreversible step (DOUBT-1): a sheet, a commit, an opening or a closure.
   public var isFresh: Bool
+  /// Whether they permit a hedge, which they also do in the grace after an outage.
+  public var allowsTrading: Bool
   /// Y4: an option among the series stands on a degraded surface.
   public var isDegraded: Bool
 
@@ -47,6 +49,7 @@ public struct TermPrices: Hashable, Sendable {
     self.forward = forward
     self.priceRange = priceRange
     self.isFresh = isFresh
+    allowsTrading = isFresh
     self.isDegraded = isDegraded
   }
 }
@@ -65,8 +68,11 @@ extension ClearingHouse {
     var prices: TermPrices = TermPrices(
       series: [], forward: forward, priceRange: range, isFresh: true, isDegraded: false)
     for (id, number) in zip(series, numbers) {
-      guard let mark = live.instruments[number].mark, let age = priceAge(id) else { throw Rejection(.noMark) }
-      if age > Limits.freshFor { prices.isFresh = false }
+      guard let mark = live.instruments[number].mark, let standing = priceStanding(of: id) else {
+        throw Rejection(.noMark)
+      }
+      if !permits(.irreversible, standing) { prices.isFresh = false }
+      if !permits(.trade, standing) { prices.allowsTrading = false }
       if live.instruments[number].isDegraded { prices.isDegraded = true }
       prices.series.append(risk(of: number, mark: mark))
     }
@@ -115,6 +121,21 @@ extension ClearingHouse {
 extension HousePort {
   /// Whether this block has completed an oracle round.
   public var completedRound: Bool { house.pointee.totals.rounds != house.pointee.block.roundsBefore }
+
+  /// DOUBT-1, for all that an account holds or orders. One that does not exist holds nothing.
+  public func pricesPermit(_ use: PriceUse, for id: AccountID) -> Bool {
+    guard let account = house.pointee.accountNumber(id) else { return true }
+    return house.pointee.pricesPermit(use, account: account)
+  }
+
+  /// Whether any expiry has the prices for a sheet, so that a settled book could begin a new term.
+  public var hasFreshTerm: Bool {
+    let now = marketTime
+    return house.pointee.live.groups.contains { group in
+      guard group.key.expiry > now, let first = group.instruments.first else { return false }
+      return house.pointee.pricesPermit(.irreversible, for: house.pointee.live.instruments[Int(first)].id)
+    }
+  }
 
   /// See `ClearingHouse.prices(of:)`.
   public func prices(of series: [InstrumentID]) throws(Rejection) -> TermPrices { try house.pointee.prices(of: series) }

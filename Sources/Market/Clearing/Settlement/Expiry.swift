@@ -8,6 +8,7 @@ import SealQueue
 extension ClearingHouse {
   /// Rule 26: at their market time instruments stop trading and lose their orders.
   mutating func expireInstruments() {
+    holdExpiriesInGap()
     for expiry in expired(where: { !$0.hasExpired }) { for number in expiry.instruments { expire(number) } }
   }
 
@@ -45,11 +46,16 @@ extension ClearingHouse {
     return (instrument.bids.levels + instrument.asks.levels).flatMap { $0.orders[$0.start...].map(\.id) }
   }
 
-  /// Settles every expiry whose final price is known.
+  /// Settles every expiry whose final price is known, unless CLOCK-2 holds it.
   mutating func settleExpiries() {
     guard !isShard else { return }
     for expiry in expired(where: { $0 == .settling }) {
-      guard isFinal(expiry.key), let mean = settlementPrice(expiry.key) else { continue }
+      let hold = tables.expiryHolds[expiry.key]
+      guard isFinal(expiry.key), let mean = hold?.mean ?? settlementPrice(expiry.key) else { continue }
+      if let hold, totals.timestamp < hold.until {
+        if hold.mean == nil { tables.expiryHolds.update(expiry.key) { $0.mean = mean } }
+        continue
+      }
       settle(expiry.key, expiry.instruments, mean)
     }
   }
@@ -80,7 +86,7 @@ extension ClearingHouse {
 
   // MARK: Price
 
-  struct Mean {
+  struct Mean: Equatable, Sendable {
     var price: Price
     var observations: Int
   }
@@ -231,6 +237,7 @@ extension ClearingHouse {
     tables.feeds.remove(key)
     tables.surfaces.remove(key)
     tables.smiles.remove(key)
+    tables.expiryHolds.remove(key)
     for validator in validators.indices {
       tables.observations.remove(ObservationKey(key, ValidatorIndex(truncatingIfNeeded: validator)))
     }

@@ -9,10 +9,15 @@ extension ClearingHouse {
   /// Y2: how far a slice may be from the median at the five inner pillars, in 1e-9.
   private static let nearness = Black76.volatilityUnit / 100
 
-  /// Makes the surface of an expiry follow a completed round.
-  mutating func fitSurface(_ key: FeedKey, _ feed: FeedRecord) {
+  /// Makes the surface of an expiry follow a completed round, or on a shard the smile that the anchor made of it (SHARD-12).
+  mutating func fitSurface(_ key: FeedKey, _ feed: FeedRecord, following history: PriceHistory? = nil) {
     let left = key.expiry.subtracting(feed.marketTime) ?? 0
     guard genesis.risk.surfaceMove > 0, left > 0, feed.volatilities.count == SurfaceQuote.pillars.count else { return }
+    if let smile = history?.smile(of: key, medians: feed.volatilities, left: left) {
+      tables.smiles.put(smile, for: key)
+      tables.surfaces.remove(key)
+      return
+    }
     if rules.repairsSurfaces { return updateSmile(key, feed, left: left) }
     var record = tables.surfaces[key] ?? SurfaceRecord()
     let middle = feed.volatilities[SurfaceQuote.pillars.count / 2]
@@ -39,8 +44,8 @@ extension ClearingHouse {
   /// SURF-2: the nearest earlier expiry whose smile is fresh and confirmed. Any other might lift this one to a wrong level.
   private func smile(before key: FeedKey, at feed: FeedRecord) -> ArbitrageChecks.Earlier? {
     for group in live.groups.reversed() where group.key.underlying == key.underlying && group.key.expiry < key.expiry {
-      guard let record = tables.smiles[group.key], record.fault != .jump, let time = feedTime(group.key),
-        feed.time - time <= Limits.freshFor
+      guard let record = tables.smiles[group.key], record.fault != .jump, let standing = priceStanding(of: group.key),
+        standing.permits(.trade, at: feed.time, under: rules)
       else { continue }
       return ArbitrageChecks.Earlier(smile: record.smile, nanoseconds: group.key.expiry - feed.marketTime)
     }
@@ -102,7 +107,7 @@ extension ClearingHouse {
     isReserve(requirement) || isCollateralised(account) || isSound(account)
   }
 
-  /// Whether no surface is degraded that an account's holdings stand on. As in `isPricedAfresh` they are gone through once a
+  /// Whether no surface is degraded that an account's holdings stand on. As in `pricesPermit` they are gone through once a
   /// block, and again after another one came.
   private mutating func isSound(_ account: Int32) -> Bool {
     let number = Int(account)

@@ -17,10 +17,11 @@ struct LiveAccount: Sendable {
   /// The risk epoch in which equity was last found to cover the initial margin (0: unknown).
   var coveredEpoch: UInt64 = 0
   var id: AccountID
-  /// The block in which all of its holdings were found to have prices of at most 3 s (`.max`: none), and the one that had none
-  /// the last time (-1: none).
+  /// The block in which the prices of all its holdings were found to permit `freshUse` (`.max`: none), and the holding whose
+  /// price did not the last time (-1: none).
   var freshAt = Height.max
   var staleHolding: Int32 = -1
+  var freshUse: PriceUse = .trade
   /// Place of the record of its commands while those of a block are gathered; -1: none.
   var commandPlace: Int32 = -1
   /// The block in which none of its holdings was found to stand on a degraded surface (`.max`: none).
@@ -148,7 +149,7 @@ struct LiveInstrument: Sendable {
   var delta: Int64 = 0
   /// Change of value per lot with one more point of volatility.
   var vega: Amount = 0
-  var priced = PricedTime()
+  var priced = KnownStanding()
   /// MARK-1: what its mark stands on; nil for a combo, and outside the settlement window.
   var forecast: SettlementForecast?
   /// Y4, of an option or of a leg.

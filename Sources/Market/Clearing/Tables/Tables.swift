@@ -39,6 +39,8 @@ public struct ClearingTables: StateTables {
   public var acceptances = Table<AccountKey, AcceptancesRecord>(id: TableID(35))
   public var closeOuts = Table<AccountKey, CloseOutRecord>(id: TableID(36), since: 3)
   public var reliefs = Table<AccountKey, ReliefRecord>(id: TableID(37), since: 3)
+  public var expiryHolds: Table<FeedKey, ExpiryHoldRecord> = Table(id: TableID(38), since: 3)
+  public var anchorHistories: Table<FeedKey, IndexHistory> = Table(id: TableID(39), since: 3)
   public var turnovers = Table<AccountKey, TurnoverRecord>(id: TableID(40))
   public var solvency = Table<SingletonKey, SolvencyRecord>(id: ClearingTable.solvency)
   public var volatilities = Table<AccountKey, VolatilityRecord>(id: TableID(42))
@@ -67,7 +69,8 @@ public struct ClearingTables: StateTables {
       visitor.list(&claims), visitor.list(&graces), visitor.list(&protections), visitor.list(&leases),
       visitor.list(&auctions), visitor.list(&combos), visitor.list(&delegations), visitor.list(&governance),
       visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs), visitor.list(&subAccounts),
-      visitor.list(&acceptances), visitor.list(&closeOuts), visitor.list(&reliefs), visitor.list(busy: &turnovers),
+      visitor.list(&acceptances), visitor.list(&closeOuts), visitor.list(&reliefs), visitor.list(&expiryHolds),
+      visitor.list(&anchorHistories), visitor.list(busy: &turnovers),
       visitor.list(busy: &solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
       visitor.list(&poolSales), visitor.list(&marginNotice), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),

@@ -27,7 +27,8 @@ extension ClearingHouse {
   }
 
   mutating func transfer(_ amount: Amount, to: AccountID, account: Int32) throws(Rejection) {
-    try requireFree(amount, account)
+    let use = self.use(ofTransferFrom: account, to: to)
+    try requireFree(amount, account, for: use)
     guard !SystemAccount.isReserved(to), let receiver = accountNumber(to) else { throw Rejection(.unknownAccount) }
     guard receiver != account else { throw Rejection(.sameAccount) }
     guard hasRoom(receiver) else { throw Rejection(.badAmount) }
@@ -35,52 +36,32 @@ extension ClearingHouse {
     emit(.transfer(from: live.accounts[Int(account)].id, to: to, amount: amount))
   }
 
+  /// DOUBT-2: the grace is there for topping up, so cash may move to an account that cannot pay it out either.
+  private mutating func use(ofTransferFrom account: Int32, to id: AccountID) -> PriceUse {
+    guard !pricesPermit(.irreversible, account: account), let receiver = accountNumber(id) else { return .irreversible }
+    return pricesPermit(.irreversible, account: receiver) ? .irreversible : .trade
+  }
+
   /// Rule 3: what leaves an account is free cash that its initial margin does not need, on fresh prices, and not before others
   /// have back what they paid for it (LIQ-9).
-  mutating func requireFree(_ amount: Amount, _ account: Int32) throws(Rejection) {
+  mutating func requireFree(_ amount: Amount, _ account: Int32, for use: PriceUse = .irreversible) throws(Rejection) {
     try checkFree(account, amount)
-    try requireMargin(account, without: amount)
+    try requireMargin(account, without: amount, for: use)
   }
 
   /// Rule 3, apart from the cash itself.
-  mutating func requireMargin(_ account: Int32, without amount: Amount) throws(Rejection) {
+  mutating func requireMargin(_ account: Int32, without amount: Amount, for use: PriceUse = .irreversible)
+    throws(Rejection)
+  {
     if let record = tables.liquidations[AccountKey(live.accounts[Int(account)].id)], record.covered > 0 {
       throw Rejection(.insufficientMargin)
     }
-    guard isPricedAfresh(account) else { throw Rejection(.stalePrice) }
+    guard pricesPermit(use, account: account) else { throw Rejection(.stalePrice) }
     var after = requirement(account)
     guard after.excess >= amount else { throw Rejection(.insufficientMargin) }
     after.equity -= amount
     guard hasReserve(after, account) else { throw Rejection(.degradedSurface) }
     // DSR-7
     guard after.free >= 0 || Mutant.has(.addOnWithdrawable) else { throw Rejection(.insufficientMargin) }
-  }
-
-  /// INV-17, P3: whether all that an account holds or orders has prices of at most 3 s. An account can have thousands of
-  /// holdings and a transaction a thousand transfers, so they are gone through once a block: nothing comes to an account at an
-  /// older price. Where one is stale, it is looked at first the next time. A sealed batch runs at its closing block's height,
-  /// and must not trust what that block found: a restarted node would not know it.
-  mutating func isPricedAfresh(_ account: Int32) -> Bool {
-    let number = Int(account)
-    if live.accounts[number].freshAt == totals.height, block.height == totals.height { return true }
-    let last = live.accounts[number].staleHolding
-    if last >= 0, live.holdings[Int(last)].account == account, !live.holdings[Int(last)].isEmpty,
-      !isPricedAfresh(holding: last)
-    {
-      return false
-    }
-    // No closure: it would take a copy of the whole engine along.
-    for holding in live.accounts[number].holdings where !isPricedAfresh(holding: holding) {
-      live.accounts[number].staleHolding = holding
-      return false
-    }
-    live.accounts[number].staleHolding = -1
-    live.accounts[number].freshAt = totals.height
-    return true
-  }
-
-  private func isPricedAfresh(holding place: Int32) -> Bool {
-    guard let age = priceAge(live.instruments[Int(live.holdings[Int(place)].instrument)].id) else { return false }
-    return age - transaction.priceDelay <= Limits.freshFor
   }
 }

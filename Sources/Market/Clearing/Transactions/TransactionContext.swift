@@ -14,8 +14,8 @@ struct TransactionContext: Sendable {
   var verdict: EvidenceVerdict?
   /// DSR-7: the engine is moving orders that it has already admitted, so the outage add-on does not apply.
   var repricesRestingOrders: Bool = false
-  /// SHARD-2: how long ago the forced action that is running was sent. Its prices count as that much younger.
-  var priceDelay: Timestamp = 0
+  /// SHARD-2: when the forced action that is running was sent. The age of its prices is judged at that time.
+  var forcedAt: Timestamp?
 
   // Budgets. A savepoint does not restore them, because the work was done.
   private var quotesLeft: Int = 0
@@ -29,7 +29,7 @@ struct TransactionContext: Sendable {
     outcome = TransactionOutcome(hash: hash, input: input)
     verdict = nil
     repricesRestingOrders = false
-    priceDelay = 0
+    forcedAt = nil
     quotesLeft = Limits.maxQuotes
     firmQuotesLeft = Limits.maxFirmQuotes
     looksLeft = Limits.maxLooks

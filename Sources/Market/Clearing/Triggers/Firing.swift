@@ -64,11 +64,8 @@ extension ClearingHouse {
   /// orders can be placed.
   private func mayFire(_ number: Int32) -> Bool {
     let instrument = live.instruments[Int(number)]
-    guard tables.instruments.read(slot: instrument.slot, { $0.state.takesOrders }),
-      let age = priceAge(instrument.id), age <= Limits.freshFor
-    else { return false }
-    let grace = tables.graces[FeedKey(instrument.id.underlying)]?.until ?? .min
-    return grace <= totals.timestamp
+    return tables.instruments.read(slot: instrument.slot, { $0.state.takesOrders })
+      && pricesPermit(.liquidation, for: instrument.id)
   }
 
   /// It may have gone, or its instrument be closed, by what fired before it.

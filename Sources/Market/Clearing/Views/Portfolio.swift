@@ -143,7 +143,7 @@ extension ClearingHouse {
 
   private func exposure(to underlying: UnderlyingID, positions: [InstrumentID]) -> Portfolio.Exposure {
     let key: FeedKey = FeedKey(underlying)
-    var pricedAt: Timestamp? = feedTime(key)
+    var pricedAt: Timestamp? = priceStanding(of: key)?.apparentTime
     for id in positions { pricedAt = pricedAt.flatMap { oldest in priceAge(id).map { min(oldest, timestamp - $0) } } }
     let now: Timestamp = marketTime(at: timestamp)
     let nearest: Timestamp? = live.groups.lazy.map(\.key)

@@ -106,6 +106,7 @@ extension ClearingHouse {
     if let record = other.surfaces[key], !tables.surfaces.contains(key) { tables.surfaces.load(record, for: key) }
     if let record = other.smiles[key], !tables.smiles.contains(key) { tables.smiles.load(record, for: key) }
     if let record = other.ranges[key], !tables.ranges.contains(key) { tables.ranges.load(record, for: key) }
+    if let record = other.anchorHistories[key] { tables.anchorHistories.load(record, for: key) }
     if key.expiry == 0, tables.outages.addOn(of: key.underlying) == nil,
       let record = other.outages.addOn(of: key.underlying)
     {

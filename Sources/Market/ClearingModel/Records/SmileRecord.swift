@@ -100,6 +100,27 @@ extension SurfaceFault {
   }
 }
 
+// MARK: From an anchor
+
+extension SmileRecord {
+  /// SHARD-12: the record of medians that passed every check.
+  package init?(accepting medians: [Int64], left: Int64) {
+    guard let accepted = Smile(medians) else { return nil }
+    smile = accepted
+    (self.left, repaired, fault) = (left, .none, .none)
+  }
+
+  /// Whether the record is that of `init(accepting:left:)`.
+  package func accepts(_ medians: [Int64]) -> Bool { self == SmileRecord(accepting: medians, left: left) }
+
+  /// The same smile at a shard's own time to expiry.
+  package func at(left: Int64) -> SmileRecord {
+    var record = self
+    record.left = left
+    return record
+  }
+}
+
 // MARK: Version 1 slices
 
 extension SmileRecord {
