@@ -63,10 +63,12 @@ struct VaultPayments: StateTables {
 
   // MARK: Valuation
 
-  /// Stores the closing marks when fresh ones come, or those that there are once the verdict period has passed.
+  /// Stores the closing marks when fresh ones come, or those that there are once the verdict period has passed (DOUBT-7).
   mutating func storeMarksIfDue(for shard: inout ShardRecord, in block: AnchorBlock) {
     let isOverdue: Bool = block.now - shard.since >= shard.terms.periods.verdict
-    guard isOverdue || block.house.hasNewPrices && block.house.arePricesFresh else { return }
+    guard isOverdue && !block.house.arePricesContested || block.house.hasNewPrices && block.house.arePricesFresh else {
+      return
+    }
     let marks: [ClosingMarks.Mark] = block.house.marks.map { ClosingMarks.Mark(instrument: $0.0, price: $0.1) }
     closingMarks.put(ClosingMarks(time: block.house.time, marks: marks), for: ShardKey(shard.id))
     shard.enter(.valuing, at: block.now)

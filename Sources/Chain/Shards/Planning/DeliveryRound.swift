@@ -43,7 +43,7 @@ public struct DeliveryRound: Sendable {
     self.shard = shard
     self.home = home ?? HomeRecord()
     self.pin = pin
-    wanted = [.totals, .priceBulletin, .shard(shard)]
+    wanted = [.totals, .priceBulletin, .priceHistory, .shard(shard)]
   }
 
   public mutating func receive(_ records: CertifiedRecords) {
@@ -54,7 +54,7 @@ public struct DeliveryRound: Sendable {
     case .survey: survey(records)
     case .messages:
       // Another relayer's delivery may have been accepted, and its messages deleted, since the survey.
-      let present: [CertifiedRecords.Entry] = records.entries.filter { $0.value != nil }
+      let present: [CertifiedRecords.Entry] = records.entries.filter { $0.value != nil || $0.name == .priceHistory }
       outcome = .submit(.records(CertifiedRecords(certificate: records.certificate, entries: present).requestPrefix))
     case .succession(let pin, let anchorTime):
       guard let next = pin.nextSuccession(among: records.entries.map(\.value)) else {
@@ -82,7 +82,7 @@ public struct DeliveryRound: Sendable {
     if needsRefresh || !numbers.isEmpty {
       step = .messages
       let context: [RecordName] = needsRefresh ? PeerPin.refreshNames(epoch: records.certificate.epoch) : [.totals]
-      wanted = context + [.priceBulletin] + numbers.map { .homeMessage(shard, number: $0) }
+      wanted = context + [.priceBulletin, .priceHistory] + numbers.map { .homeMessage(shard, number: $0) }
     } else if bulletin.height > home.bulletinHeight {
       outcome = .submit(
         .records(CertifiedRecords(certificate: records.certificate, entries: records.entries.dropLast())))

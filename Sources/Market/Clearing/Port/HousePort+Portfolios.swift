@@ -51,7 +51,7 @@ extension HousePort {
 
   /// What the portfolio is worth and needs in an account of its own, at this house's marks.
   public func appraise(_ portfolio: NetPortfolio) throws(Rejection) -> Appraisal {
-    let lines: [Line] = try lines(of: portfolio.positions)
+    let lines: [Line] = try lines(of: portfolio.positions, for: .irreversible)
     let equity: Amount = try Self.equity(of: portfolio, lines)
     // A house account holds the positions for a moment, so that the margin is exactly the engine's.
     let scratch: Int32 = house.pointee.number(of: .rounding)
@@ -71,6 +71,9 @@ extension HousePort {
     // A parcel that was partly liquidated stays in a margin call, and must still be emptied.
     let isEmptied: Bool =
       house.pointee.live.accounts[Int(giver)].holdings.count == lines.count && portfolio == self.portfolio(of: from)
+    // DOUBT-2: only a parcel is emptied in the grace. `exchange` reports every other reason, in its own order.
+    let isInGrace = pricesPermit(.trade, for: from) && !pricesPermit(.irreversible, for: from)
+    guard isEmptied || !isInGrace else { throw Rejection(.stalePrice) }
     try exchange(lines, cash: equity, from: giver, to: taker, mayBeCalled: isEmptied)
   }
 
@@ -115,7 +118,9 @@ extension HousePort {
   }
 
   /// P1: open instruments with fresh marks, in whole lots or as the whole of the giver's position.
-  func lines(of positions: [MovedPosition], givenBy giver: Int32? = nil) throws(Rejection) -> [Line] {
+  func lines(of positions: [MovedPosition], givenBy giver: Int32? = nil, for use: PriceUse = .trade) throws(Rejection)
+    -> [Line]
+  {
     guard positions.isEmpty || PositionTransfer(account: .zero, positions: positions, cash: 0).isAcceptable else {
       throw Rejection(.badTerms)
     }
@@ -127,9 +132,9 @@ extension HousePort {
       else { throw Rejection(.unknownInstrument) }
       guard record.state == .open else { throw Rejection(.instrumentNotOpen) }
       guard let mark = house.pointee.live.instruments[Int(number)].mark,
-        let age = house.pointee.priceAge(position.instrument)
+        let standing = house.pointee.priceStanding(of: position.instrument)
       else { throw Rejection(.noMark) }
-      guard age <= Limits.freshFor else { throw Rejection(.stalePrice) }
+      guard house.pointee.permits(use, standing) else { throw Rejection(.stalePrice) }
       let held: Quantity? = giver.map { house.pointee.heldLots($0, number) }
       guard position.quantity.isMultiple(of: record.lot) || position.quantity == held else {
         throw Rejection(.badQuantity)

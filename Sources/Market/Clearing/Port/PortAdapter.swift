@@ -7,7 +7,7 @@ import Primitives
 /// What deliveries have brought to a shard in this block.
 enum AnchorNews: Sendable {
   case update(MarketUpdate)
-  case prices([FeedPrice])
+  case prices([FeedPrice], PriceHistory?)
 }
 
 extension Action {
@@ -111,10 +111,12 @@ extension ClearingHouse {
       case .settlement(let key, let price): settle(key, at: price)
       }
     }
-    for case .prices(let feeds) in news { for feed in feeds { follow(feed.record, of: feed.key) } }
+    for case .prices(let feeds, let history) in news {
+      for feed in feeds { follow(feed.record, of: feed.key, history: history) }
+    }
   }
 
-  private mutating func follow(_ proven: FeedRecord, of key: FeedKey) {
+  private mutating func follow(_ proven: FeedRecord, of key: FeedKey, history: PriceHistory?) {
     if let last = tables.feeds[key], last.round >= proven.round { return }
     guard Int(key.underlying) < genesis.underlyings.count, isPrice(proven.price),
       proven.round <= round(at: totals.timestamp) + 3, (0...1_000_000).contains(proven.confidence),
@@ -124,7 +126,9 @@ extension ClearingHouse {
     else { return }
     var record: FeedRecord = proven
     record.time = min(max(proven.time, genesis.time), totals.timestamp)
-    record.marketTime = marketTime(at: record.time)
-    adopt(record, of: key)
+    // SHARD-12: marks follow the anchor's market time, even if this clock is a moment behind.
+    let latest = totals.timestamp + (history == nil ? 0 : Limits.roundLength)
+    record.marketTime = marketTime(at: min(max(proven.time, genesis.time), latest))
+    adopt(record, of: key, history: history)
   }
 }
