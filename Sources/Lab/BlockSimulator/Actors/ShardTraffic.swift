@@ -119,14 +119,14 @@ final class ShardTraffic {
       let gift: HomeMessage = HomeMessage(
         sentAt: source.clock.now, body: .deposit(owner: site.stranger.account, amount: 1))
       let records: CertifiedRecords = source.forge(
-        [.totals, .priceBulletin, name],
+        [.totals, .priceBulletin, .priceHistory, name],
         changing: [RecordChange(table: name.table, key: name.key, value: gift.wireBytes)],
         signedBy: SimulatedNetwork.key("adversary"))
       deliver(records, "a deposit that the anchor has not certified")
     case 1:
       guard let other else { return }
       deliver(
-        source.certified([.totals, .priceBulletin, .homeMessage(other.checker.id, number: next)]),
+        source.certified([.totals, .priceBulletin, .priceHistory, .homeMessage(other.checker.id, number: next)]),
         "another shard's message")
     case 2:
       let observation: Observation = SimulatedMarket.observation(

@@ -249,7 +249,7 @@ public struct LoadedShard {
       messages += 1
     }
     let certified: CertifiedRecords = anchor.forge(
-      [.totals] + records.map(\.name),
+      [.totals, .priceHistory] + records.map(\.name),
       changing: records.map { RecordChange(table: $0.name.table, key: $0.name.key, value: $0.value) }, time: now)
     return sign([.port(ShardDelivery.records(certified).request)], by: trader(0))
   }
