@@ -85,7 +85,7 @@ import Wire
     let names = world.names([next])
 
     var altered = anchor.certified(names)
-    altered.entries[2].value = minted
+    altered.entries[3].value = minted
     expect(world.send(.records(altered)), is: .badProof)
     let stranger = SimulatedNetwork.key("stranger")
     expect(world.send(.records(anchor.forge(names, changing: [change], signedBy: stranger))), is: .badProof)
@@ -248,9 +248,11 @@ import Wire
     let bulletin = PriceBulletin(height: 1, feeds: Array(repeating: feed, count: FeedPrice.countMax))
     var records = world.anchor.certified(world.names([0]) + [.committee(0)])
     records.entries[1].value = bulletin.wireBytes
-    records.entries[2].value = message.wireBytes
-    records.entries[3].value = Array(repeating: 0, count: 12 + 32 * Limits.maxValidators)
-    for place in records.entries.indices { records.entries[place].proof.siblings = Array(repeating: .zero, count: 256) }
+    records.entries[2].value = Array(repeating: 0, count: 19 << 10)
+    records.entries[3].value = message.wireBytes
+    records.entries[4].value = Array(repeating: 0, count: 12 + 32 * Limits.maxValidators)
+    // A longer path would need two keys whose hashes share 128 bits.
+    for place in records.entries.indices { records.entries[place].proof.siblings = Array(repeating: .zero, count: 128) }
     expect(records.requestPrefix, is: records)
   }
 }

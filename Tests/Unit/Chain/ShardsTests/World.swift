@@ -41,13 +41,18 @@ final class World {
   var insurance: Amount { anchor.cash(SystemAccount.insurance.id) }
   var bonds: [Amount] { committee.map { registry.bond(id, key: $0.publicKey)?.amount ?? 0 } }
 
-  init(_ stage: Stage = .open, network: String = "test", adjust: (inout ShardTerms) -> Void = { _ in }) {
+  init(
+    _ stage: Stage = .open, network: String = "test", version: ProtocolVersion = newestProtocolVersion,
+    surfaceMove: Int64 = 0, adjust: (inout ShardTerms) -> Void = { _ in }
+  ) {
     let keys = SimulatedNetwork.validatorAccounts(of: "s")
     anchor = SimulatedNetwork("a", clock: clock, traders: 3, symbols: ["BTC"]) {
+      $0.version = version
       $0.market.network = network
+      $0.market.risk.surfaceMove = surfaceMove
       $0.market.accounts += keys.map { FundedAccount(account: $0, amount: 2 * Self.bond) }
     }
-    shard = SimulatedNetwork("s", shardOf: anchor)
+    shard = SimulatedNetwork("s", shardOf: anchor) { $0.market.risk.surfaceMove = surfaceMove }
     committee = shard.validators
     terms = ShardTerms(
       name: "east", chain: shard.chain, genesisRoot: shard.genesisRoot, committee: committee.map(\.publicKey),
@@ -106,7 +111,7 @@ final class World {
   }
 
   func names(_ messages: some Sequence<UInt64>) -> [RecordName] {
-    [.totals, .priceBulletin] + messages.map { .homeMessage(id, number: $0) }
+    [.totals, .priceBulletin, .priceHistory] + messages.map { .homeMessage(id, number: $0) }
   }
 
   // MARK: Checkpoints

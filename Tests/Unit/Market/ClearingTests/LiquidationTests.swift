@@ -402,6 +402,7 @@ import Wire
     market.checks = true
     market.time = Market.friday
     market.price(160_000, after: 0)
+    market.awaitHeldExpiries()
     return market
   }
 

@@ -168,6 +168,14 @@ final class Market {
     block(inputs)
   }
 
+  /// CLOCK-2: empty blocks, a minute apart, until no expiry is held any more.
+  func awaitHeldExpiries() {
+    for _ in 0..<15 where house.tables.expiryHolds.count > 0 {
+      time += Duration64.minute
+      submit()
+    }
+  }
+
   func account(_ signer: PublicKey) -> AccountView? { house.account(AccountID(signer)) }
 
   func position(_ signer: PublicKey, _ instrument: InstrumentID) -> Quantity {

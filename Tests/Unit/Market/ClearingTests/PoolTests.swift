@@ -121,13 +121,13 @@ import Testing
     let market = Market.withPool(holding: [put: 1_000, future: 1_000])
     let netCash = market.pool.portfolio.netCash
     var payoffs: [[Amount]?] = []
-    for time in [market.time, Market.friday + delay] {
+    for time in [Market.friday - second, Market.friday, Market.friday + delay] {
       market.time = time
       market.portBlock([]) { step, port in
         if case .end = step { payoffs.append(port.payoffs(of: [future, Market.option(90_000), put])) }
       }
     }
-    #expect(payoffs == [nil, [usd(100), usd(10), 0]])
+    #expect(payoffs == [nil, nil, [usd(100), usd(10), 0]])
     #expect(market.house.tables.instruments.contains(future) == (delay == Duration64.minute))
     #expect(market.pool.isFlat && market.pool.cash == netCash + usd(100_000))
   }

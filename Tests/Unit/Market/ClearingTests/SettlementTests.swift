@@ -50,6 +50,7 @@ import Testing
     market.checks = true
     market.time = Market.friday - second
     market.price(105_000)
+    market.awaitHeldExpiries()
     #expect(market.house.instrument(call)?.settlementPrice == usd(100_000))
   }
 
@@ -71,6 +72,7 @@ import Testing
     for _ in 0..<39 { market.price() }
     market.price(110_000, after: 1_472 * second)
     market.price(after: 1_500 * second)
+    market.awaitHeldExpiries()
     // It holds for 25 minutes, and the last thirty rounds span 50.
     #expect(market.house.instrument(call)?.settlementPrice == usd(105_000))
   }
@@ -78,8 +80,10 @@ import Testing
   @Test func `Rule 27: without prices an expiry settles after a minute on what there is`() {
     let market = Market()
     open(market)
-    market.time = Market.friday
-    market.submit()
+    for time in [Market.friday - second, Market.friday] {
+      market.time = time
+      market.submit()
+    }
     #expect(market.house.instrument(call)?.state == .settling)
     market.time += 61 * second
     market.submit()
@@ -94,6 +98,7 @@ import Testing
     market.time = Market.friday - 10 * second
     for _ in 0..<9 { market.price(103_000) }
     market.price(150_000, after: (1 + seconds) * second)
+    market.awaitHeldExpiries()
     #expect(market.house.instrument(call)?.settlementPrice == usd(103_000))
   }
 
@@ -105,6 +110,7 @@ import Testing
     market.time = Market.friday - 3_600 * second
     for _ in 0..<40 { market.price(103_000) }
     market.price(150_000, after: (3_560 + seconds) * second)
+    market.awaitHeldExpiries()
     #expect(market.house.instrument(call)?.settlementPrice == usd(103_000))
   }
 
@@ -141,6 +147,7 @@ import Testing
     let market = Market()
     market.time = Market.friday
     market.price()
+    market.awaitHeldExpiries()
     #expect(market.house.instrument(call)?.state == .settled)
     market.time += Limits.pruneAfter
     market.price()
