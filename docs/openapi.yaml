@@ -2448,7 +2448,7 @@ components:
           $ref: "#/components/schemas/Decimal"
         graceSeconds:
           type: integer
-          description: "Time without liquidations after a price outage."
+          description: "Time without liquidations after a price outage. From protocol version 3, accounts that hold the underlying cannot pay out in it either."
         fundNoticeSeconds:
           type: integer
           description: "Minimum lock-up of a default fund contribution."
