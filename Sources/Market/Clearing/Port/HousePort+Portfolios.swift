@@ -59,6 +59,7 @@ extension HousePort {
     for line in lines { house.pointee.setPosition(scratch, line.number, quantity: line.lots, entry: line.worth) }
     let margin: Amount = house.pointee.requirement(scratch).initial
     house.pointee.restore(point)
+    charge(work: Limits.eventWork * lines.count)
     return Appraisal(equity: equity, initialMargin: margin)
   }
 
@@ -82,6 +83,8 @@ extension HousePort {
   func exchange(_ lines: [Line], cash: Amount, from giver: Int32, to taker: Int32, mayBeCalled: Bool = false)
     throws(Rejection)
   {
+    var hasMoved = false
+    defer { if !hasMoved { chargeTransfer(positions: lines.count, between: [giver, taker]) } }
     var margins: [MarginBefore] = []
     for party in [giver, taker] {
       try house.pointee.checkHealth(party, mayBeCalled: party == giver && mayBeCalled)
@@ -96,6 +99,7 @@ extension HousePort {
       try house.pointee.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
     }
     if let refusal { throw Rejection(refusal) }
+    hasMoved = true
     let from: AccountID = house.pointee.live.accounts[Int(giver)].id
     let to: AccountID = house.pointee.live.accounts[Int(taker)].id
     let count: UInt32 = UInt32(truncatingIfNeeded: lines.count)
@@ -106,12 +110,13 @@ extension HousePort {
     house.pointee.endMarginCall(of: giver)
   }
 
-  /// Whether an account has no cash, positions or claims, and is not in liquidation.
+  /// Whether an account has no cash, positions or claims, and is not in liquidation. It may scan all claims (WORK-1).
   public func isVacant(_ id: AccountID) -> Bool {
     guard let account = house.pointee.accountNumber(id) else { return true }
     guard house.pointee.cash(account) == 0, house.pointee.live.accounts[Int(account)].holdings.count == 0,
       !house.pointee.tables.liquidations.contains(AccountKey(id))
     else { return false }
+    charge(work: house.pointee.tables.claims.count)
     var hasClaim: Bool = false
     house.pointee.tables.claims.forEach { _, _, claim in hasClaim = hasClaim || claim.account == id }
     return !hasClaim

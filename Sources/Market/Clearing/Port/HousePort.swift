@@ -20,6 +20,7 @@ public struct HousePort {
   public var marketTime: Timestamp { terms.marketTime(atRealTime: time) }
   public var chain: Digest { house.pointee.chain }
   public var terms: MarketGenesis { house.pointee.genesis }
+  public var rules: ProtocolRules { house.pointee.rules }
   public var isShard: Bool { house.pointee.isShard }
   /// The identity keys of the current validators.
   public var validators: [PublicKey] { house.pointee.validators.map(\.key) }
@@ -34,6 +35,7 @@ public struct HousePort {
       try body()
       return nil
     } catch {
+      chargeRollback(to: point)
       if let sender { house.pointee.takeBack(to: point, of: sender) } else { house.pointee.restore(point) }
       return error.code
     }

@@ -54,7 +54,11 @@ extension ClearingHouse {
     block.refusal = nil
     let code: RejectionCode? = withUnsafeMutablePointer(to: &self) { house in
       let port: HousePort = HousePort(house: house, sender: account)
-      return port.attempt { () throws(Rejection) in try handler(.request(request, from: sender), port) }
+      let code: RejectionCode? = port.attempt { () throws(Rejection) in
+        try handler(.request(request, from: sender), port)
+      }
+      if code != nil || house.pointee.block.refusal != nil { port.chargeRefusal(of: request) }
+      return code
     }
     // Prices are applied after the cancels, so only a delivery may bring any.
     if code != nil || request.system != .delivery { block.anchorNews.removeLast(block.anchorNews.count - news) }

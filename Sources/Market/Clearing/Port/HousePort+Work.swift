@@ -1,0 +1,54 @@
+// WORK-1: work through the port that leaves nothing to pay for counts against the sender's budget of rule 5.
+
+import Primitives
+
+extension HousePort {
+  /// One signature check, in the units of `Limits.maxTakenBack`.
+  private static let signatureWork: Int = 256
+  private static let refusalWork: Int = 4 * Limits.eventWork
+  private static let bytesPerUnitOfWork: Int = 32
+
+  private var chargesWork: Bool { rules.chargesPortWork && !Mutant.has(.portWorkUncharged) }
+
+  /// False once the sender's budget for this block is used up. A request with many steps must then end.
+  public var hasBudget: Bool {
+    guard chargesWork, let sender else { return true }
+    return house.pointee.mayTakeBack(sender)
+  }
+
+  public func charge(signatures: Int) { charge(work: signatures * Self.signatureWork) }
+
+  /// Outside a request it counts only as the block's work (SHARD-5).
+  func charge(work: Int) {
+    guard chargesWork else { return }
+    guard let sender else { return house.pointee.block.charge(work: work) }
+    let owner: Int32 = house.pointee.owner(sender)
+    house.pointee.block.chargeRollback(work, to: owner)
+  }
+
+  func chargeRefusal(of request: PortRequest) {
+    charge(work: Self.refusalWork + request.body.count / Self.bytesPerUnitOfWork)
+  }
+
+  /// For a transfer that fails or is rolled back: both parties' margins have to be added up anew.
+  func chargeTransfer(positions: Int, between parties: [Int32]) {
+    var work: Int = Limits.eventWork * positions
+    for party in parties {
+      work += house.pointee.live.accounts[Int(party)].openOrders
+      work += house.pointee.live.accounts[Int(party)].holdings.count
+    }
+    charge(work: work)
+  }
+
+  /// What a rollback to `point` wastes, beyond what `takeBack` counts for the sender.
+  func chargeRollback(to point: Savepoint) {
+    guard chargesWork else { return }
+    let events: Range<Int> = point.events..<house.pointee.block.events.count
+    if sender == nil { charge(work: Limits.eventWork * events.count) }
+    for place in events {
+      guard case .positionsTransferred(let moved) = house.pointee.block.events[place].kind else { continue }
+      let parties: [Int32] = [moved.from, moved.to].compactMap { house.pointee.accountNumber($0) }
+      chargeTransfer(positions: Int(moved.positions), between: parties)
+    }
+  }
+}
