@@ -64,12 +64,10 @@ extension HousePort {
 
   // MARK: Cash
 
-  /// Moves the payer's free cash (rule 3). The amount must be positive.
+  /// A top-up under DUTY-1. The amount must be positive.
   public func pay(_ amount: Amount, from payer: AccountID, toPool pool: AccountID) throws(Rejection) {
-    let (from, to): (Int32, Int32) = (try number(of: payer), try number(ofPool: pool))
-    try house.pointee.requireFree(amount, from)
-    guard house.pointee.hasRoom(to) else { throw Rejection(.tooLarge) }
-    move(amount, from: from, to: to)
+    _ = try number(ofPool: pool)
+    try pay(amount, from: payer, for: .topUp(pool: pool))
   }
 
   /// Moves the pool's free cash (rule 3). The amount must be positive.
@@ -81,13 +79,10 @@ extension HousePort {
     move(amount, from: from, to: to)
   }
 
-  /// Moves the payer's free cash (rule 3) to the house's fees. A fee of zero needs none.
+  /// Pays the house's fees under DUTY-1. A fee of zero needs no cash.
   public func payFee(_ amount: Amount, from payer: AccountID) throws(Rejection) {
-    let (from, fees): (Int32, Int32) = (try number(of: payer), house.pointee.number(of: .fees))
-    guard amount != 0 else { return }
-    try house.pointee.requireFree(amount, from)
-    guard house.pointee.hasRoom(fees) else { throw Rejection(.tooLarge) }
-    move(amount, from: from, to: fees)
+    _ = try number(of: payer)
+    if amount != 0 { try pay(amount, from: payer, for: .bookFee) }
   }
 
   // MARK: Positions
