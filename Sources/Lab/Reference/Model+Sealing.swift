@@ -62,7 +62,11 @@ extension Model {
   private mutating func requireFee(_ fee: Amount, _ account: AccountID) throws(Rejection) {
     guard fee > 0 else { return }
     guard fee <= state.cash(account) else { throw Rejection(.insufficientMargin) }
-    try requireFree(fee, account, .cashTransfer)
+    guard protocolRules.paysDutiesWithoutPrices else { return try requireFree(fee, account, .cashTransfer) }
+    // DUTY-1
+    guard state.liquidations[account]?.covered ?? 0 <= 0, requirement(portfolio(account)).excess >= Int128(fee) else {
+      throw Rejection(.insufficientMargin)
+    }
   }
 
   /// The queued envelope that has this transaction's client id.

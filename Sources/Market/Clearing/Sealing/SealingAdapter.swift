@@ -41,7 +41,7 @@ extension ClearingHouse {
     guard fee > 0 else { return }
     guard fee <= cash(account) else { throw Rejection(.insufficientMargin) }
     guard hasRoom(number(of: .insurance)) else { throw Rejection(.limitReached) }
-    try requireFree(fee, account)
+    try requireDutyFee(fee, account)
   }
 
   private mutating func hold(_ fee: Amount, account: Int32) throws(Rejection) {

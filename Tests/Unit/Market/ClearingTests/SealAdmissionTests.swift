@@ -182,8 +182,8 @@ import Wire
     #expect(sealed.refusal(sealed.envelope(Market.custodian, [buy])) == .insufficientMargin)
     sealed.market.setExcess(of: alice, to: fee)
     sealed.market.time += 4 * second
-    #expect(sealed.refusal(sealed.envelope(alice, [buy])) == .stalePrice)
-    sealed.block(sealed.prices(100_000) + [sealed.envelope(alice, [buy])])
+    // DUTY-1: the last marks will do.
+    sealed.block([sealed.envelope(alice, [buy])])
     #expect(sealed.house.sealLock != nil)
   }
 
