@@ -37,6 +37,15 @@ extension HomeLink {
   /// A shard keeps nothing in escrow.
   public var escrowed: Int128 { 0 }
 
+  /// The first contradiction among the records between two blocks. It is no assertion, because a forged state may be replayed.
+  public var inconsistency: String? {
+    var sum: Int128 = 0
+    totals.forEach { _, _, total in sum += Int128(total.amount) }
+    guard sum == Int128(record.sentHome) else { return "the owners' totals differ from what the shard has sent home" }
+    guard record.sentHome <= record.received else { return "the shard has sent home more than it received" }
+    return record.pending.isEmpty ? nil : "a delivered message was not executed in its block"
+  }
+
   // MARK: Requests
 
   /// The caller rolls the tables back if this throws.
@@ -52,6 +61,10 @@ extension HomeLink {
     switch try request.decode(ShardDelivery.self) {
     case .records(let records): try receive(records, pin: &pin, house: house)
     case .succession(let succession): try pin.follow(succession, now: house.time, scheme: context.scheme)
+    case .catchUp(let succession, let proof):
+      guard house.rules.provesMissedCommittees else { throw Rejection(.malformed) }
+      pin.catchUp(with: succession, by: proof, now: house.time)
+      try pin.follow(succession, now: house.time, scheme: context.scheme)
     }
     if pin != self.pin { pins.put(pin, for: SingletonKey()) }
   }

@@ -43,6 +43,11 @@ extension ShardRegistry {
   public func paid(_ id: Digest, owner: AccountID) -> Amount { payments.paid(id, owner: owner) }
   public func closingMarks(_ id: Digest) -> ClosingMarks? { payments.marks(id) }
 
+  /// The first contradiction among the records between two blocks; nil if there is none. Scans their tables.
+  public var inconsistency: String? {
+    AnchorAudit(roster: roster, bonds: bonds, queues: queues, checkpoints: checkpoints, payments: payments).finding
+  }
+
   /// All vaults, bonds and stakes. Scans their tables.
   public var escrowed: Int128 {
     roster.vaultBalances + bonds.total + checkpoints.stakes { roster.shard($0)?.terms.stake ?? 0 }
