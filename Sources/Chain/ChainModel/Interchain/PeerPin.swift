@@ -61,6 +61,12 @@ public struct PeerPin: TableRecord, Hashable {
     return true
   }
 
+  /// LINK-12: pins the committee of `succession`. A proof that is invalid, or not of a higher block, changes nothing.
+  public mutating func catchUp(with succession: KeySuccession, by proof: CommitteeProof, now: Timestamp) {
+    guard !Mutant.has(.missedCommitteeRefused) else { return }
+    if pin.catchUp(with: succession, by: proof, now: now) { epoch = proof.header.epoch }
+  }
+
   /// Replaces the group key. Throws `alreadyRelayed`, `stalePin` or `badSuccession`, and has then changed nothing.
   public mutating func follow(_ succession: KeySuccession, now: Timestamp, scheme: SignatureScheme) throws(Rejection) {
     guard succession.newKey != groupKey, !retiredKeys.contains(succession.newKey) else {

@@ -15,6 +15,8 @@ public enum LinkLimits {
   public static let expiryDistanceMin: Int64 = Duration64.hour
   /// LINK-8: 10 %, in millionths.
   public static let feeRateMax: UInt32 = 100_000
+  /// LINK-13: how long packets may wait without any answer.
+  public static let answerDelayMax: Int64 = 2 * Duration64.minute
   /// LINK-9.
   public static let raiseDelay: Int64 = Duration64.day
 }

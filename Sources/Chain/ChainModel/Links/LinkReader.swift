@@ -10,6 +10,8 @@ public protocol LinkReader {
   /// What links have in `AccountID.escrow`.
   var escrowed: Int128 { get }
   func link(_ id: LinkID) -> Link?
+  /// LINK-13: whether its packets have waited too long for an answer.
+  func isStalled(_ id: LinkID, at now: Timestamp) -> Bool
   /// Nil once the packet is settled.
   func packet(_ number: UInt64, of id: LinkID) -> PacketRecord?
   /// The oldest unsettled packets.

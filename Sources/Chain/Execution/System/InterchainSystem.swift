@@ -35,6 +35,10 @@ public struct InterchainSystem: StateTables {
   /// What `AccountID.escrow` must hold.
   public var escrowed: Int128 { swaps.escrowed + links.escrowed + shards.escrowed }
 
+  /// The first contradiction among the records of swaps, links and an anchor's shards. It scans their tables, so only tests and
+  /// simulations ask. `home` and `books` have audits of their own.
+  public var inconsistency: String? { swaps.inconsistency ?? links.inconsistency ?? shards.inconsistency }
+
   public mutating func perform(
     _ step: PortStep, _ house: HousePort, groupKey: PublicKey?, scheme: SignatureScheme, judge: BatchJudge
   )

@@ -24,6 +24,7 @@ struct Inbox: StateTables {
 
   /// LINK-4: answers the link's next packet, given the bytes of its proven record.
   mutating func receive(_ record: [UInt8], over link: inout Link, id: LinkID, house: HousePort) {
+    invariant(answer(link.received, of: id) == nil, "a packet is answered twice")
     var reader: WireReader = WireReader(record)
     let packet: LinkPacket? = try? LinkPacket(from: &reader)
     var event: InterchainEvent = InterchainEvent(
@@ -41,6 +42,18 @@ struct Inbox: StateTables {
       for: PacketKey(id, answering: link.received))
     house.emit(event)
     link.received += 1
+  }
+
+  /// `received` gives the number of packets that a link has answered.
+  func inconsistency(received: (LinkID) -> UInt64) -> String? {
+    var found: String?
+    answers.forEach { key, _, answer in
+      let count: UInt64 = received(key.link)
+      let isRecent: Bool = answer.number < count && count - answer.number <= LinkLimits.window
+      guard !isRecent || key != PacketKey(key.link, answering: answer.number) else { return }
+      found = "link \(key.link.hex) keeps answer \(answer.number) out of place"
+    }
+    return found
   }
 
   /// LINK-5, LINK-7 and LINK-9. Returns the charge. Has changed nothing if it throws.

@@ -24,9 +24,11 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
   case concede(LinkID, number: UInt64)
   /// LINK-7: empties a parcel into the sending account, which may be any account of the parcel's owner.
   case collect(parcel: AccountID)
+  /// LINK-12, by anybody: `rekey` for a succession of a committee that the link has missed.
+  case catchUp(LinkID, KeySuccession, CommitteeProof)
 
   private enum Tag: UInt8, WireByte {
-    case open, limit, send, accept, relay, rekey, conflict, concede, collect
+    case open, limit, send, accept, relay, rekey, conflict, concede, collect, catchUp
   }
 
   public var request: PortRequest { PortRequest(.link, body: wireBytes) }
@@ -69,6 +71,11 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
     case .collect(let parcel):
       writer.write(Tag.collect)
       writer.write(parcel)
+    case .catchUp(let link, let succession, let proof):
+      writer.write(Tag.catchUp)
+      writer.write(link)
+      writer.write(succession)
+      writer.write(proof)
     }
   }
 
@@ -88,6 +95,8 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
         try reader.readBytes32(), try GroupCertificate(from: &reader), try GroupCertificate(from: &reader))
     case .concede: self = .concede(try reader.readBytes32(), number: try reader.readOrdinal())
     case .collect: self = .collect(parcel: try reader.readBytes32())
+    case .catchUp:
+      self = .catchUp(try reader.readBytes32(), try KeySuccession(from: &reader), try CommitteeProof(from: &reader))
     }
   }
 }

@@ -38,6 +38,9 @@ public struct LinkRegistry: StateTables, LinkReader {
       try inbox.acceptances.record(terms, for: sender.account, at: house.time)
     case .relay(let id, let proven): try relay(proven, over: id, house: house)
     case .rekey(let id, let succession): try rekey(id, by: succession, scheme: context.scheme, house: house)
+    case .catchUp(let id, let succession, let proof):
+      guard house.rules.provesMissedCommittees else { throw Rejection(.malformed) }
+      try rekey(id, by: succession, after: proof, scheme: context.scheme, house: house)
     case .conflict(let id, let first, let second): try stop(id, forConflictOf: first, with: second, house: house)
     case .concede(let id, let number):
       var link: Link = try current(id, house: house)
@@ -65,7 +68,14 @@ public struct LinkRegistry: StateTables, LinkReader {
     return link
   }
 
-  private mutating func store(_ link: Link, as id: LinkID) { records.put(link, for: LinkIDKey(id)) }
+  private mutating func store(_ link: Link, as id: LinkID) {
+    invariant(link.settled <= link.sent && link.unsettled <= LinkLimits.window, "a link has left its window")
+    invariant(link.returned <= link.settled && link.refused <= link.received, "a link has more refusals than answers")
+    invariant(link.escrow >= 0 && (link.unsettled > 0 || link.escrow == 0), "a link has escrow without a packet")
+    invariant(link.state != .opening || link.sent == 0, "a link has sent before it was connected")
+    invariant(self.link(id).map(link.succeeds) ?? true, "a link's state, counters or pin went backwards")
+    records.put(link, for: LinkIDKey(id))
+  }
 
   // MARK: Sponsors
 
@@ -126,16 +136,20 @@ public struct LinkRegistry: StateTables, LinkReader {
       house.emit(InterchainEvent(.linkConnected, subject: id, account: link.local.account, detail: link.peer.chain))
     }
     // Answers come first, because they fill the link account from which packets are paid.
-    for answer in delivery.answers { outbox.settle(answer, over: &link, id: id, house: house) }
-    for packet in delivery.packets { inbox.receive(packet, over: &link, id: id, house: house) }
+    // WORK-1: what the relayer's budget does not reach is left for another request.
+    for answer in delivery.answers where house.hasBudget { outbox.settle(answer, over: &link, id: id, house: house) }
+    for packet in delivery.packets where house.hasBudget { inbox.receive(packet, over: &link, id: id, house: house) }
     store(link, as: id)
   }
 
-  /// LINK-11.
+  /// LINK-11 and LINK-12.
   private mutating func rekey(
-    _ id: LinkID, by succession: KeySuccession, scheme: SignatureScheme, house: HousePort
+    _ id: LinkID, by succession: KeySuccession, after proof: CommitteeProof? = nil, scheme: SignatureScheme,
+    house: HousePort
   ) throws(Rejection) {
     var link: Link = try current(id, house: house)
+    house.charge(signatures: succession.endorsements.count)
+    if let proof { link.pin.catchUp(with: succession, by: proof, now: house.time) }
     try link.pin.follow(succession, now: house.time, scheme: scheme)
     link.limits.set(LinkTerms(outbound: 0, inbound: 0), at: house.time)
     store(link, as: id)
@@ -156,6 +170,13 @@ public struct LinkRegistry: StateTables, LinkReader {
     store(link, as: id)
     house.emit(
       InterchainEvent(.linkStopped, subject: id, number: first.height, account: link.local.account, reason: .badProof))
+  }
+}
+
+extension Link {
+  fileprivate func succeeds(_ earlier: Link) -> Bool {
+    state.rawValue >= earlier.state.rawValue && sent >= earlier.sent && settled >= earlier.settled
+      && received >= earlier.received && pin.height >= earlier.pin.height
   }
 }
 
@@ -183,6 +204,20 @@ extension LinkRegistry {
 
   public func link(_ id: LinkID) -> Link? { records[LinkIDKey(id)] }
   public func parcel(_ account: AccountID) -> Parcel? { outbox.parcels[account] }
+
+  /// LINK-13. Before protocol version 3 it is only a warning.
+  public func isStalled(_ id: LinkID, at now: Timestamp) -> Bool {
+    link(id).map { outbox.isStalled($0, id: id, at: now) } ?? false
+  }
+
+  /// The first contradiction among the records of all links; nil if there is none. Scans their tables.
+  public var inconsistency: String? {
+    let ids: [LinkID] = linkIDs
+    guard ids.count == records.count, Set(ids).count == ids.count, ids.allSatisfy({ link($0)?.id == $0 }) else {
+      return "the directory does not list each link once"
+    }
+    return outbox.inconsistency(with: Array(zip(ids, links))) ?? inbox.inconsistency { link($0)?.received ?? 0 }
+  }
 
   /// Nil once the packet is settled.
   public func packet(_ number: UInt64, of id: LinkID) -> PacketRecord? { outbox.packet(number, of: id) }

@@ -12,6 +12,7 @@ public enum LinkTable {
   public static let acceptances: TableID = TableID(88)
   public static let parcels: TableID = TableID(89)
   public static let spareParcels: TableID = TableID(90)
+  public static let waits: TableID = TableID(91)
 }
 
 extension RecordName {

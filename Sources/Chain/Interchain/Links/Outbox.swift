@@ -3,19 +3,38 @@
 import Clearing
 import Ledger
 import Primitives
+import Wire
 
 struct Outbox: StateTables {
+  /// LINK-13: since when a link with unsettled packets has had no answer.
+  fileprivate struct Wait: TableRecord {
+    var since: Timestamp
+
+    init(since: Timestamp) { self.since = since }
+    func encode(to writer: inout WireWriter) { writer.write(since) }
+    init(from reader: inout WireReader) throws(WireError) { since = try reader.read() }
+  }
+
   private var packets: Table<PacketKey, PacketRecord> = Table(id: LinkTable.packets, since: 2)
   var parcels: ParcelPool = ParcelPool()
+  private var waits: Table<LinkIDKey, Wait> = Table(id: LinkTable.waits, since: 3)
 
   mutating func list(_ visitor: inout some TableVisitor) {
-    let listed: (Listed<Table<PacketKey, PacketRecord>>, Listed<ParcelPool>) = (
-      visitor.list(&packets), visitor.list(&parcels)
-    )
-    _ = { Self.requireEveryTable(of: Self.init(packets:parcels:), in: listed) }
+    let listed = (visitor.list(&packets), visitor.list(&parcels), visitor.list(&waits))
+    _ = { Self.requireEveryTable(of: Self.init(packets:parcels:waits:), in: listed) }
   }
 
   func packet(_ number: UInt64, of id: LinkID) -> PacketRecord? { packets[PacketKey(id, number)] }
+
+  /// LINK-13.
+  func isStalled(_ link: Link, id: LinkID, at now: Timestamp) -> Bool {
+    waitingSince(link, id: id).map { now >= $0.saturatingAdding(LinkLimits.answerDelayMax) } ?? false
+  }
+
+  /// Version 2 records no time of sending, so there the oldest packet's deadline stands in for it.
+  private func waitingSince(_ link: Link, id: LinkID) -> Timestamp? {
+    waits[LinkIDKey(id)]?.since ?? packet(link.settled, of: id)?.packet.deadline
+  }
 
   // MARK: Sending
 
@@ -24,6 +43,7 @@ struct Outbox: StateTables {
     _ transfer: LinkTransfer, over link: inout Link, from sender: PortSender, house: HousePort
   ) throws(Rejection) {
     try Self.check(transfer, over: link, now: house.time)
+    try beginWait(on: link, id: transfer.link, house: house)
     var packet: LinkPacket = LinkPacket(
       sender: sender.account, recipient: transfer.recipient, deadline: house.time.saturatingAdding(transfer.lifetime),
       contents: .cash(transfer.amount))
@@ -47,6 +67,7 @@ struct Outbox: StateTables {
     try house.escrow(cash + sponsorFee + packetFee, from: sender.account)
     house.forfeit(packetFee)
     let record: PacketRecord = PacketRecord(packet: packet, charge: charge, escrow: cash + sponsorFee, parcel: parcel)
+    invariant(!packets.contains(PacketKey(transfer.link, link.sent)), "a packet's number was used twice")
     packets.put(record, for: PacketKey(transfer.link, link.sent))
     house.emit(
       InterchainEvent(
@@ -54,6 +75,16 @@ struct Outbox: StateTables {
         detail: sender.transaction))
     link.escrow += record.escrow
     link.sent += 1
+  }
+
+  /// LINK-13: a further packet does not restart a wait.
+  private mutating func beginWait(on link: Link, id: LinkID, house: HousePort) throws(Rejection) {
+    guard house.rules.provesMissedCommittees else { return }
+    guard !isStalled(link, id: id, at: house.time) || Mutant.has(.missedCommitteeRefused) else {
+      throw Rejection(.linkNotReady)
+    }
+    guard !waits.contains(LinkIDKey(id)) else { return }
+    waits.put(Wait(since: min(house.time, waitingSince(link, id: id) ?? .max)), for: LinkIDKey(id))
   }
 
   private static func check(_ transfer: LinkTransfer, over link: Link, now: Timestamp) throws(Rejection) {
@@ -93,12 +124,20 @@ struct Outbox: StateTables {
   /// LINK-4: settles the oldest packet by a proven answer. Needs no price and no margin, and so cannot fail.
   mutating func settle(_ answer: PacketAnswer, over link: inout Link, id: LinkID, house: HousePort) {
     let number: UInt64 = link.settled
+    invariant(answer.number == number, "an answer settles another packet than its own")
     guard let record = packets.remove(PacketKey(id, number)) else {
       return invariant(false, "an unsettled packet has no record")
     }
     let reason: RejectionCode? = answer.reason ?? (answer.packet == record.packet.hash ? nil : .unknownPacket)
     let winner: AccountID = reason == nil ? link.local.account : record.packet.sender
     link.settled += 1
+    if house.rules.provesMissedCommittees {
+      if link.unsettled == 0 {
+        waits.remove(LinkIDKey(id))
+      } else {
+        waits.put(Wait(since: house.time), for: LinkIDKey(id))
+      }
+    }
     if reason != nil {
       link.returned += 1
       link.limits.outbound.restore(record.charge)
@@ -129,6 +168,7 @@ struct Outbox: StateTables {
   private mutating func release(
     _ record: PacketRecord, to winner: AccountID, over link: inout Link, house: HousePort
   ) {
+    invariant(record.escrow <= link.escrow, "a packet releases another link's escrow")
     house.release(record.escrow, to: winner)
     link.escrow -= record.escrow
     if let parcel = record.parcel { parcels.assign(parcel, to: winner) }
@@ -141,5 +181,31 @@ struct Outbox: StateTables {
     InterchainEvent(
       kind, subject: id, number: number, account: winner, amount: record.escrow,
       detail: Digest(words: (record.parcel ?? .zero).words), reason: reason)
+  }
+}
+
+// MARK: - Audit
+
+extension Outbox {
+  /// `links` are all of the network's.
+  func inconsistency(with links: [(LinkID, Link)]) -> String? {
+    var (unsettled, inTransit) = (0, 0)
+    for (id, link) in links {
+      var escrow: Int128 = 0
+      for number in link.settled..<link.sent {
+        guard let record = packet(number, of: id) else { return "link \(id.hex) lacks packet \(number)" }
+        escrow += Int128(record.escrow)
+        unsettled += 1
+        guard let account = record.parcel else { continue }
+        guard parcels[account] == Parcel(link: id, number: number) else {
+          return "packet \(number) of link \(id.hex) has lost its parcel"
+        }
+        inTransit += 1
+      }
+      guard escrow == Int128(link.escrow) else { return "link \(id.hex) has another escrow than its packets" }
+      guard link.unsettled > 0 || !waits.contains(LinkIDKey(id)) else { return "link \(id.hex) waits for nothing" }
+    }
+    guard unsettled == packets.count else { return "a settled packet still has its record" }
+    return parcels.inconsistency(inTransit: inTransit)
   }
 }

@@ -41,11 +41,14 @@ struct ParcelPool: StateTables {
       account = AccountID(words: Blake2b.hash(domain: "novation/parcel/v1", parcel.wireBytes).words)
       try house.openAccount(account)
     }
+    invariant(self[account] == nil, "a parcel was given to two packets")
+    invariant(house.portfolio(of: account).positions.isEmpty, "a spare parcel holds positions")
     parcels.put(parcel, for: AccountKey(account))
     return account
   }
 
   mutating func assign(_ account: AccountID, to owner: AccountID) {
+    invariant(self[account].map { $0.owner == nil } == true, "a parcel that is not in transit changes its owner")
     parcels.update(AccountKey(account)) { $0.owner = owner }
   }
 
@@ -55,17 +58,26 @@ struct ParcelPool: StateTables {
     guard let owner = parcel.owner else { throw Rejection(.tooEarly) }
     guard house.owner(of: owner) == house.owner(of: receiver) else { throw Rejection(.notAuthorized) }
     let contents: NetPortfolio = house.portfolio(of: account)
-    if !contents.positions.isEmpty || contents.netCash != 0 {
-      try house.transfer(contents, from: account, to: receiver)
-    } else if !house.isVacant(account) {
-      throw Rejection(.nothingToClaim)
-    }
+    let hasContents: Bool = !contents.positions.isEmpty || contents.netCash != 0
+    if hasContents { try house.transfer(contents, from: account, to: receiver) }
+    let isVacant: Bool = house.isVacant(account)
+    guard hasContents || isVacant else { throw Rejection(.nothingToClaim) }
     house.emit(
       InterchainEvent(
         .parcelCollected, subject: parcel.link, number: parcel.number, account: receiver,
         detail: Digest(words: account.words)))
-    guard house.isVacant(account) else { return }
+    guard isVacant else { return }
     parcels.remove(AccountKey(account))
     spares.put(Spare(account), for: PlaceKey(spares.count))
+  }
+
+  /// `inTransit`: how many parcels the unsettled packets name.
+  func inconsistency(inTransit: Int) -> String? {
+    guard all.count(where: { $0.parcel.owner == nil }) == inTransit else {
+      return "a parcel has no packet and no owner"
+    }
+    let free = Set((0..<spares.count).compactMap { spares[PlaceKey($0)]?.account })
+    guard free.count == spares.count else { return "the stack of spare parcels has a gap or a duplicate" }
+    return free.allSatisfy { self[$0] == nil } ? nil : "a spare parcel is in use"
   }
 }

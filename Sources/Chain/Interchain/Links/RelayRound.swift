@@ -9,9 +9,10 @@ import Threshold
 ///
 ///     var round = RelayRound(link: id, recordAtTarget: link)
 ///     while let names = round.wanted { round.receive(source.certifiedRecords(names)) }
+///     if let generation = round.wantedProof, let proof = source.committeeProof(generation) { round.receive(proof) }
 ///     if case .submit(let action) = round.outcome { target.submit(action.request) }
 ///
-/// A round takes at most two reads. Its action carries the source's packets and the source's answers together, so a link
+/// A round takes at most two reads of records. Its action carries the source's packets and the source's answers together, so a link
 /// needs one sequence of rounds for each direction. A stale `recordAtTarget` does no harm: the target skips what it has.
 public struct RelayRound: Sendable {
   public enum Outcome: Hashable, Sendable {
@@ -19,16 +20,18 @@ public struct RelayRound: Sendable {
     /// The target is up to date.
     case idle
     /// `unknownLink`: the source has not opened the link. `wrongPeer`: no succession leads from the pinned key to the
-    /// source's. `badProof`: the records do not verify. `tooLarge`: the next record fits no request.
+    /// source's. `badProof`: the records do not verify. `tooLarge`: the next record fits no request. `badSuccession` or
+    /// `stalePin`: the pin cannot follow the next succession.
     case blocked(RejectionCode)
   }
 
-  private enum Stage: Sendable { case link, successions, delivery }
+  private enum Stage: Sendable { case link, successions(sourceTime: Timestamp), delivery }
 
   /// The records to read at the source with a certificate; nil once `outcome` is decided.
   public private(set) var wanted: [RecordName]?
   public private(set) var outcome: Outcome = .idle
   private var stage: Stage = .link
+  private var replacement: SuccessionPlan?
   private let id: LinkID
   private let target: Link
 
@@ -45,16 +48,28 @@ public struct RelayRound: Sendable {
     guard records.entries.map(\.name) == names else { return outcome = .blocked(.badProof) }
     switch stage {
     case .link: plan(from: records)
-    case .successions:
-      let succession: KeySuccession? = target.pin.nextSuccession(among: records.entries.map(\.value))
-      outcome = succession.map { .submit(.rekey(id, $0)) } ?? .blocked(.wrongPeer)
+    case .successions(let time):
+      replacement = SuccessionPlan(for: target.pin, among: records.entries.map(\.value), at: time)
+      guard let replacement else { return outcome = .blocked(.wrongPeer) }
+      outcome = replacement.obstacle.map(Outcome.blocked) ?? .submit(.rekey(id, replacement.succession))
     case .delivery: outcome = delivery(of: records)
     }
   }
 
+  /// LINK-12: the generation of the source's key whose `CommitteeProof` could change a `blocked` outcome.
+  public var wantedProof: UInt32? { replacement?.wantedProof }
+
+  /// Takes the source's answer for `wantedProof`. It need not be trustworthy.
+  public mutating func receive(_ proof: CommitteeProof) {
+    guard wantedProof != nil else { return }
+    replacement?.receive(proof)
+    guard let replacement else { return }
+    outcome = replacement.obstacle.map(Outcome.blocked) ?? .submit(.catchUp(id, replacement.succession, proof))
+  }
+
   private mutating func plan(from records: CertifiedRecords) {
     guard target.pin.certifies(records.certificate) else {
-      return (stage, wanted) = (.successions, target.pin.successionNames)
+      return (stage, wanted) = (.successions(sourceTime: records.time ?? 0), target.pin.successionNames)
     }
     guard let source = records[.link(id)]?.decode(Link.self) else { return outcome = .blocked(.unknownLink) }
     var names: [RecordName] = target.state == .opening ? [.link(id)] : []

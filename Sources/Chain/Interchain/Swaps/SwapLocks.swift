@@ -22,6 +22,18 @@ public struct SwapLocks: StateTables {
     return sum
   }
 
+  /// The first contradiction among the locks; nil if there is none. Scans their table.
+  public var inconsistency: String? {
+    var found: String?
+    owners.forEach { key, _, record in
+      let isSound: Bool =
+        !record.locks.isEmpty && Set(record.locks.map(\.hash)).count == record.locks.count
+        && record.locks.allSatisfy { $0.amount > 0 && $0.payer != $0.recipient && $0.deadline <= $0.earliestRefund }
+      if !isSound { found = "the swap locks of \(key.id.hex) are empty, repeated or on impossible terms" }
+    }
+    return found
+  }
+
   public mutating func run(
     _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
   ) throws(Rejection) {
@@ -43,6 +55,7 @@ public struct SwapLocks: StateTables {
     case .refund(let owner, let hash):
       let lock: SwapLock = try remove(hash, of: owner)
       guard context.runningTime >= lock.deadline || Mutant.has(.swapRefundedEarly) else { throw Rejection(.tooEarly) }
+      invariant(house.time >= lock.earliestRefund, "a lock is refunded before the time that its recipient was shown")
       house.release(lock.amount, to: lock.payer)
       house.emit(InterchainEvent(.swapRefunded, subject: hash, account: lock.payer, amount: lock.amount))
     }
@@ -56,6 +69,7 @@ public struct SwapLocks: StateTables {
     guard !open.contains(where: { $0.hash == lock.hash }) else { throw Rejection(.alreadyExists) }
     guard open.count < SwapLocksRecord.locksMax else { throw Rejection(.limitReached) }
     try house.escrow(lock.amount, from: lock.payer)
+    invariant(lock.amount > 0 && lock.deadline <= lock.earliestRefund, "a lock is empty, or running time is ahead")
     owners.put(SwapLocksRecord(locks: open + [lock]), for: AccountKey(owner))
     house.emit(InterchainEvent(.swapLocked, subject: lock.hash, account: lock.payer, amount: lock.amount))
   }

@@ -144,7 +144,7 @@ struct CheckpointLog: StateTables {
     case .accepted, .void: throw Rejection(.alreadyDecided)
     case .posted: break
     }
-    try block.house.escrow(shard.terms.stake, from: account)
+    try block.house.pay(shard.terms.stake, from: account, for: .stake)
     record.phase = .challenged
     record.challenger = account
     record.disputedAt = block.now
@@ -200,6 +200,11 @@ struct CheckpointLog: StateTables {
     guard var record = record(shard.id, number: number), let checkpoint = record.checkpoint else {
       return invariant(false, "a checkpoint was accepted that nobody signed")
     }
+    invariant(
+      record.phase == .challenged
+        ? block.hasQuorum(record.verdicts, for: Ballot.yes)
+        : record.phase == .posted && block.now - record.postedAt >= shard.terms.periods.challenge,
+      "a checkpoint is accepted without a verdict or a whole challenge period")
     if record.phase == .challenged { block.house.forfeit(shard.terms.stake) }
     record.phase = .accepted
     records.put(record, for: ShardNumberKey(shard.id, number))
@@ -216,6 +221,7 @@ struct CheckpointLog: StateTables {
 
   /// Voids all checkpoints after `last`, and returns the stakes against them.
   mutating func void(after last: CheckpointMark, of shard: inout ShardRecord, in block: AnchorBlock) {
+    invariant(last.number >= shard.accepted.number, "an accepted checkpoint is voided")
     var number: UInt64 = last.number + 1
     while var record = record(shard.id, number: number), record.phase != .void {
       if record.phase == .challenged, let challenger = record.challenger {

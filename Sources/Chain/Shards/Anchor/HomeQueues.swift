@@ -16,6 +16,9 @@ struct HomeQueues: StateTables {
 
   func message(_ shard: Digest, number: UInt64) -> HomeMessage? { messages[ShardNumberKey(shard, number)] }
 
+  /// Of the messages of all shards.
+  var count: Int { messages.count }
+
   var bulletin: PriceBulletin? { bulletins[SingletonKey()] }
 
   // MARK: Users' messages
@@ -45,9 +48,7 @@ struct HomeQueues: StateTables {
     try shard.requireOpen()
     guard shard.queue.count < ShardLimits.userMessagesMax else { throw Rejection(.limitReached) }
     let fee: Amount = shard.messageFee
-    guard fee > 0 else { return }
-    try block.house.escrow(fee, from: account)
-    block.house.forfeit(fee)
+    if fee > 0 { try block.house.pay(fee, from: account, for: .congestionFee) }
   }
 
   // MARK: The anchor's own messages
@@ -74,6 +75,8 @@ struct HomeQueues: StateTables {
   }
 
   private mutating func send(_ body: HomeMessage.Body, to shard: inout ShardRecord, in block: AnchorBlock) {
+    invariant(shard.status == .open || shard.status == .closed, "a message for a shard whose queue is fixed")
+    invariant(!messages.contains(ShardNumberKey(shard.id, shard.messagesSent)), "a message's number was used twice")
     let message: HomeMessage = HomeMessage(sentAt: block.house.time, body: body)
     messages.put(message, for: ShardNumberKey(shard.id, shard.messagesSent))
     block.emit(.shardMessageSent, shard, number: shard.messagesSent, account: message.account, amount: message.amount)

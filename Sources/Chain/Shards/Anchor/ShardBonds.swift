@@ -44,7 +44,7 @@ struct ShardBonds: StateTables {
   mutating func post(for shard: ShardRecord, by sender: PortSender, in block: AnchorBlock) throws(Rejection) {
     guard shard.status == .bonding || shard.status == .open else { throw Rejection(.shardClosed) }
     guard bond(shard.id, key: sender.key) == nil else { throw Rejection(.alreadyExists) }
-    try block.house.escrow(shard.terms.bond, from: sender.account)
+    try block.house.pay(shard.terms.bond, from: sender.account, for: .bond)
     let bond: ShardBond = ShardBond(account: sender.account, amount: shard.terms.bond)
     bonds.put(bond, for: ShardAccountKey(shard.id, AccountID(sender.key)))
     block.emit(.shardBondPosted, shard, account: AccountID(sender.key), amount: bond.amount)

@@ -26,6 +26,13 @@ struct ShardRoster: StateTables {
 
   func proposal(_ terms: Digest) -> ShardProposal? { proposals[ShardKey(terms)] }
 
+  /// Ascending by chain id. Scans the table.
+  var all: [ShardRecord] {
+    var found: [ShardRecord] = []
+    shards.forEach { _, _, shard in found.append(shard) }
+    return found.sorted { $0.id < $1.id }
+  }
+
   var vaultBalances: Int128 {
     var sum: Int128 = 0
     shards.forEach { _, _, shard in sum += Int128(shard.vault.balance) }
@@ -35,6 +42,9 @@ struct ShardRoster: StateTables {
   /// Frees the shard's place once no checkpoint of it is left to decide.
   mutating func store(_ shard: ShardRecord) {
     guard shard != shards[ShardKey(shard.id)] else { return }
+    invariant(shard.hasOrderedMarks, "a shard's checkpoints are out of order, or have executed an unsent message")
+    invariant(shard.hasSoundVault, "a vault has paid more than it held")
+    invariant(self.shard(shard.id).map(shard.succeeds) == true, "a shard's status, acceptance or totals went backwards")
     shards.put(shard, for: ShardKey(shard.id))
     if !shard.status.isActive, directory.active.contains(shard.id) { directory.active.removeAll { $0 == shard.id } }
   }
@@ -120,5 +130,13 @@ struct ShardRoster: StateTables {
     guard !dropped.isEmpty else { return }
     for id in dropped.sorted() { proposals.remove(ShardKey(id)) }
     directory.proposals.removeAll { dropped.contains($0.id) }
+  }
+}
+
+extension ShardRecord {
+  fileprivate func succeeds(_ earlier: ShardRecord) -> Bool {
+    status.rawValue >= earlier.status.rawValue && accepted.number >= earlier.accepted.number
+      && messagesSent >= earlier.messagesSent && vault.deposited >= earlier.vault.deposited
+      && vault.paid >= earlier.vault.paid && (earlier.payouts == nil || payouts == earlier.payouts)
   }
 }

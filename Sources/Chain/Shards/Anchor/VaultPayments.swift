@@ -16,6 +16,13 @@ struct VaultPayments: StateTables {
 
   func paid(_ shard: Digest, owner: AccountID) -> Amount { paid[ShardAccountKey(shard, owner)]?.amount ?? 0 }
 
+  /// To all owners. Scans the table.
+  func paidInAll(_ shard: Digest) -> Int128 {
+    var sum: Int128 = 0
+    paid.forEach { key, _, total in if key.shard == shard { sum += Int128(total.amount) } }
+    return sum
+  }
+
   func marks(_ shard: Digest) -> ClosingMarks? { closingMarks[ShardKey(shard)] }
 
   // MARK: Claims
@@ -54,6 +61,7 @@ struct VaultPayments: StateTables {
   private mutating func pay(_ amount: Amount, to owner: AccountID, from shard: inout ShardRecord, in block: AnchorBlock)
     throws(Rejection)
   {
+    invariant(amount > 0 && amount <= shard.vault.balance, "a payment reaches beyond its vault")
     try block.house.openAccount(owner)
     block.house.release(amount, to: owner)
     paid.put(TotalRecord(paid(shard.id, owner: owner) + amount), for: ShardAccountKey(shard.id, owner))
@@ -65,6 +73,7 @@ struct VaultPayments: StateTables {
 
   /// Stores the closing marks when fresh ones come, or those that there are once the verdict period has passed (DOUBT-7).
   mutating func storeMarksIfDue(for shard: inout ShardRecord, in block: AnchorBlock) {
+    invariant(shard.status == .closed && shard.accepted == shard.signed, "a shard is valued before all is decided")
     let isOverdue: Bool = block.now - shard.since >= shard.terms.periods.verdict
     guard isOverdue && !block.house.arePricesContested || block.house.hasNewPrices && block.house.arePricesFresh else {
       return

@@ -11,6 +11,8 @@ public enum ShardDelivery: Hashable, Sendable, WireCodable {
   case records(CertifiedRecords)
   /// LINK-11: the anchor has replaced its group key.
   case succession(KeySuccession)
+  /// LINK-12: the same, by a committee that the shard has missed.
+  case catchUp(KeySuccession, CommitteeProof)
 
   public var request: PortRequest { PortRequest(.delivery, body: wireBytes) }
 
@@ -22,6 +24,10 @@ public enum ShardDelivery: Hashable, Sendable, WireCodable {
     case .succession(let succession):
       writer.write(UInt8(1))
       writer.write(succession)
+    case .catchUp(let succession, let proof):
+      writer.write(UInt8(2))
+      writer.write(succession)
+      writer.write(proof)
     }
   }
 
@@ -29,6 +35,7 @@ public enum ShardDelivery: Hashable, Sendable, WireCodable {
     switch try reader.read(UInt8.self) {
     case 0: self = .records(try CertifiedRecords(from: &reader))
     case 1: self = .succession(try KeySuccession(from: &reader))
+    case 2: self = .catchUp(try KeySuccession(from: &reader), try CommitteeProof(from: &reader))
     default: throw reader.invalid("delivery")
     }
   }

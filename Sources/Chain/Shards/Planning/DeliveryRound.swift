@@ -9,8 +9,9 @@ import Threshold
 ///
 ///     var round = DeliveryRound(shard: id, home: home, pin: pin)
 ///     while let names = round.wanted { round.receive(anchor.certified(names)) }
+///     if let generation = round.wantedProof, let proof = anchor.committeeProof(generation) { round.receive(proof) }
 ///
-/// It asks once if there are only prices, and at most twice. Nothing carries over to the next round.
+/// It asks for records once if there are only prices, and at most twice. Nothing carries over to the next round.
 public struct DeliveryRound: Sendable {
   public enum Outcome: Hashable, Sendable {
     /// Send it to the shard.
@@ -37,6 +38,7 @@ public struct DeliveryRound: Sendable {
   private let home: HomeRecord
   private let pin: PeerPin?
   private var step: Step = .survey
+  private var replacement: SuccessionPlan?
 
   /// `home` and `pin` are the shard's `RecordName.home` and `RecordName.anchorPin`, nil where absent.
   public init(shard: Digest, home: HomeRecord?, pin: PeerPin?) {
@@ -57,11 +59,21 @@ public struct DeliveryRound: Sendable {
       let present: [CertifiedRecords.Entry] = records.entries.filter { $0.value != nil || $0.name == .priceHistory }
       outcome = .submit(.records(CertifiedRecords(certificate: records.certificate, entries: present).requestPrefix))
     case .succession(let pin, let anchorTime):
-      guard let next = pin.nextSuccession(among: records.entries.map(\.value)) else {
-        return outcome = .blocked(.badSuccession)
-      }
-      outcome = pin.isFresh(at: anchorTime) ? .submit(.succession(next)) : .blocked(.stalePin)
+      replacement = SuccessionPlan(for: pin, among: records.entries.map(\.value), at: anchorTime)
+      guard let replacement else { return outcome = .blocked(.badSuccession) }
+      outcome = replacement.obstacle.map(Outcome.blocked) ?? .submit(.succession(replacement.succession))
     }
+  }
+
+  /// LINK-12: the generation of the anchor's key whose `CommitteeProof` could change a `blocked` outcome.
+  public var wantedProof: UInt32? { replacement?.wantedProof }
+
+  /// Takes the anchor's answer for `wantedProof`. It need not be trustworthy.
+  public mutating func receive(_ proof: CommitteeProof) {
+    guard wantedProof != nil else { return }
+    replacement?.receive(proof)
+    guard let replacement else { return }
+    outcome = replacement.obstacle.map(Outcome.blocked) ?? .submit(.catchUp(replacement.succession, proof))
   }
 
   private mutating func survey(_ records: CertifiedRecords) {

@@ -23,8 +23,9 @@ import Wire
       .accept(LinkAcceptance(link: pair.id, sender: pair.desk, positions: call, netCashMin: -1, until: 9)),
       .relay(pair.id, pair.packets(0, 1)), .rekey(pair.id, pair.b.replaceGroupKey()),
       .conflict(pair.id, certificate, certificate), .concede(pair.id, number: 3), .collect(parcel: pair.desk),
+      .catchUp(pair.id, pair.b.replaceGroupKey(), try #require(pair.b.committeeProof(2))),
     ]
-    #expect(actions.map { $0.wireBytes[0] } == Array(0...8))
+    #expect(actions.map { $0.wireBytes[0] } == Array(0...9))
     for action in actions { try expectCanonical(action) }
     try expectCanonical(try pair.link(on: pair.a))
     try expectCanonical(try #require(pair.a.links.packet(0, of: pair.id)))

@@ -27,9 +27,12 @@ final class LinkedPair {
   /// The link account, on both networks.
   var desk: AccountID { AccountID(subAccount: 1, of: sponsor.account) }
 
-  init(terms: LinkTerms = LinkedPair.terms, symbolsOfB: [String] = ["BTC", "ETH"], connects: Bool = true) {
-    a = SimulatedNetwork("a", clock: clock)
-    b = SimulatedNetwork("b", clock: clock, symbols: symbolsOfB)
+  init(
+    terms: LinkTerms = LinkedPair.terms, symbolsOfB: [String] = ["BTC", "ETH"], connects: Bool = true,
+    version: ProtocolVersion = ProtocolRules.newest.version
+  ) {
+    a = SimulatedNetwork("a", clock: clock) { $0.version = version }
+    b = SimulatedNetwork("b", clock: clock, symbols: symbolsOfB) { $0.version = version }
     id = open(subAccount: 1, terms: terms)
     if connects { relayAll() }
   }
@@ -78,6 +81,7 @@ final class LinkedPair {
     guard let record = target.links.link(id) else { return .idle }
     var round = RelayRound(link: id, recordAtTarget: record)
     while let names = round.wanted { round.receive(source.certified(names)) }
+    if let generation = round.wantedProof, let proof = source.committeeProof(generation) { round.receive(proof) }
     return round.outcome
   }
 

@@ -56,6 +56,7 @@ import Wire
     pair.relayAll()
     #expect(pair.send(margin * 124 / 100, future) == .insufficientMargin)
     #expect(pair.send(margin * 126 / 100, future) == nil)
+    pair.relayAll()
     pair.skip(59 * Duration64.minute)
     #expect(pair.send(dollars(1_000), near) == .badTime)
     pair.expectSound()

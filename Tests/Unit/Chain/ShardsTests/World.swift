@@ -93,6 +93,7 @@ final class World {
   func plan() -> DeliveryRound.Outcome {
     var round = DeliveryRound(shard: id, home: home.record, pin: home.pin)
     while let names = round.wanted { round.receive(anchor.certified(names)) }
+    if let generation = round.wantedProof, let proof = anchor.committeeProof(generation) { round.receive(proof) }
     return round.outcome
   }
 

@@ -1,0 +1,95 @@
+import BlockSimulator
+import Clearing
+import Execution
+import Interchain
+import Ledger
+import Primitives
+import Sodium
+import Testing
+import Threshold
+import Wire
+
+@Suite struct WorkTests {
+  private static let orders: Int = 2_000
+
+  /// Makes the account's margin costly to add up.
+  private func restOrders(for signer: Signer, on network: SimulatedNetwork) {
+    let bid = PlaceOrder(instrument: network.market.future, side: .buy, quantity: 1, price: dollars(99_000))
+    for _ in 0..<Self.orders / 500 { network.submit(Array(repeating: .place(bid), count: 500), by: signer) }
+    network.makeBlock()
+    #expect(network.house.tables.orders.count == Self.orders)
+  }
+
+  /// Why each of so many copies of the action in one block was refused.
+  private func flood(_ action: LinkAction, times: Int, by signer: Signer, on network: SimulatedNetwork)
+    -> [RejectionCode?]
+  {
+    let sent = (0..<times).map { _ in network.submit(action.request, by: signer) }
+    return sent.map(network.makeBlock().rejection(of:))
+  }
+
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `WORK-1: transfers that fail at the recipient use up the relayer's budget, and no packet is lost`(
+    version: ProtocolVersion
+  ) throws {
+    let pair = LinkedPair(version: version)
+    restOrders(for: pair.bob, on: pair.b)
+    let call = [lots(1, pair.a.market.call)]
+    pair.accept(call)
+    // The link account cannot pay for any of them.
+    #expect(
+      pair.b.send(.transfer(to: pair.sponsor.account, amount: LinkedPair.capital), by: pair.sponsor, account: pair.desk)
+        == nil)
+    pair.acquire([lots(60, pair.a.market.call)])
+    #expect(
+      flood(.send(pair.transfer(dollars(50), call)), times: 60, by: pair.alice, on: pair.a).allSatisfy { $0 == nil })
+    #expect(pair.deliver(pair.a.certified((0..<60).map { .packet($0, of: pair.id) }), to: pair.b) == nil)
+    let answered = try pair.link(on: pair.b).received
+    #expect(version == 2 ? answered == 60 : (1...UInt64(Limits.maxTakenBack / Self.orders)).contains(answered))
+    pair.relayAll()
+    #expect(try pair.link(on: pair.a).returned == 60 && pair.a.lots(pair.alice.account, pair.a.market.call) == 60)
+    pair.expectSound()
+  }
+
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `WORK-1: an empty parcel pays for the scan of the claims`(version: ProtocolVersion) throws {
+    let pair = LinkedPair(version: version)
+    let call = [lots(1, pair.a.market.call)]
+    pair.acquire(call)
+    pair.send(dollars(50), call)
+    let parcel = try #require(pair.a.links.parcels.first).account
+    let claim = parcel.bytes + Amount(1).littleEndianBytes
+    let table = pair.a.house.tables.claims.id
+    pair.a.overwrite(
+      (0..<UInt64(2_000)).map { RecordChange(table: table, key: Int64($0).littleEndianBytes, value: claim) })
+    pair.relayAll()
+    let refusals = flood(.collect(parcel: parcel), times: 60, by: pair.alice, on: pair.a)
+    #expect(refusals.first == .nothingToClaim && refusals.last == (version == 2 ? .nothingToClaim : .limitReached))
+  }
+
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `WORK-1: a succession pays for its signatures, in this block only`(version: ProtocolVersion) {
+    let pair = LinkedPair(version: version)
+    let succession = pair.b.replaceGroupKey()
+    var forged = succession
+    forged.height += 1
+    let refusals = flood(.rekey(pair.id, forged), times: 140, by: pair.relayer, on: pair.a)
+    #expect(refusals.first == .badSuccession && refusals.last == (version == 2 ? .badSuccession : .limitReached))
+    #expect(pair.a.run(.rekey(pair.id, succession), by: pair.relayer) == nil)
+  }
+
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `WORK-1: every refused request counts`(version: ProtocolVersion) {
+    let pair = LinkedPair(version: version)
+    let refusals = flood(.collect(parcel: pair.desk), times: 800, by: pair.alice, on: pair.a)
+    #expect(refusals.last == (version == 2 ? .unknownAccount : .limitReached))
+  }
+}
+
+extension Int64 {
+  fileprivate var littleEndianBytes: [UInt8] {
+    var writer = WireWriter()
+    writer.write(self)
+    return writer.bytes
+  }
+}

@@ -1,0 +1,63 @@
+import BlockSimulator
+import Clearing
+import Execution
+import Interchain
+import Ledger
+import Primitives
+import Shards
+import Sodium
+import Testing
+
+@Suite struct DutyTests {
+  /// The trader holds futures on the anchor, whose prices then stop.
+  private func strand(_ trader: Signer, lots: Quantity, in world: World) {
+    expect(world.anchor.trade(world.anchor.market.future, lots: lots, buyer: trader, seller: world.bob), is: nil)
+    world.anchor.publishesPrices = false
+    world.anchor.advance(by: seconds(4))
+    expect(world.anchor.send(.transfer(to: world.bob.account, amount: 1), by: trader), is: .stalePrice)
+  }
+
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `DUTY-1: a watcher with a stale position stops a forged checkpoint`(version: ProtocolVersion) {
+    let world = World(version: version)
+    strand(world.watcher, lots: 1, in: world)
+    let forged = world.post()
+    expect(world.send(.challenge(forged.id), by: world.watcher), is: version == 2 ? .stalePrice : nil)
+    world.vote(.verdict(forged.id, isValid: false))
+    world.anchor.advance(by: World.periods.challenge)
+    expect(world.checkpoint(1)?.phase, is: version == 2 ? .accepted : .void)
+    world.audit()
+  }
+
+  @Test func `DUTY-1: a stake never comes out of the initial margin`() throws {
+    let world = World { $0.stake = dollars(990_000) }
+    strand(world.watcher, lots: 1_000, in: world)
+    expect(world.send(.challenge(world.post().id), by: world.watcher), is: .insufficientMargin)
+  }
+
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `DUTY-1: a forced action pays its congestion fee, but a deposit still needs prices`(version: ProtocolVersion) {
+    let world = World(version: version)
+    let force = ShardAction.force(shard: world.id, subAccount: 0, .cancelOrders)
+    world.send(force, byAll: Array(repeating: world.bob, count: Int(ShardLimits.freeMessagesMax)))
+    strand(world.alice, lots: 1, in: world)
+    let (fee, before) = (world.record.messageFee, world.insurance)
+    expect(world.send(force, by: world.alice), is: version == 2 ? .stalePrice : nil)
+    expect(world.send(.deposit(shard: world.id, amount: 1), by: world.alice), is: .stalePrice)
+    #expect(fee > 0 && world.insurance - before == (version == 2 ? 0 : fee))
+    world.audit()
+  }
+
+  /// Ten contracts are worth all of the trader's 1,000,000 USD, although their margin leaves most of it free.
+  @Test(
+    arguments: [(2, 1, false), (3, 1, true), (3, 7_000, true), (3, 10_000, false)]
+      as [(ProtocolVersion, Quantity, Bool)])
+  func `DUTY-1: a bond needs cash that stale positions cannot lose`(
+    version: ProtocolVersion, lots: Quantity, isPosted: Bool
+  ) {
+    let world = World(version: version)
+    strand(world.alice, lots: lots, in: world)
+    expect(world.send(.bond(shard: world.id), by: world.alice), is: isPosted ? nil : .stalePrice)
+    world.audit()
+  }
+}
