@@ -3993,6 +3993,9 @@ components:
         activatedAt:
           type: integer
           description: "The block in which newKey took over. It is not signed."
+        committeeProof:
+          description: "The certificate and header of the last block that oldKey certified. Absent if the node never had that block, and before the latest 16 successions."
+          $ref: "#/components/schemas/Hex"
         committee:
           type: array
           items:
@@ -5872,7 +5875,7 @@ components:
           $ref: "#/components/schemas/Decimal"
     LinkSummary:
       type: object
-      required: [id, state, account, peer, outbound, inbound, raise, feePpm, packetFee, sent, settled, returned, received, refused, escrow]
+      required: [id, state, stalled, account, peer, outbound, inbound, raise, feePpm, packetFee, sent, settled, returned, received, refused, escrow]
       properties:
         id:
           $ref: "#/components/schemas/Hash"
@@ -5880,6 +5883,9 @@ components:
           description: "The last two are stopped: this network resumed under a new genesis, or the peer certified conflicting blocks."
           type: string
           enum: [opening, open, resumed, conflicted]
+        stalled:
+          description: "Its packets have waited two minutes for any answer. From protocol version 3, nothing can be sent meanwhile."
+          type: boolean
         account:
           description: "The link account on this network."
           $ref: "#/components/schemas/Hash"

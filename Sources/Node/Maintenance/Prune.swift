@@ -74,6 +74,8 @@ public enum Prune {
       return report
     }
     report.isDone = true
+    // A ledger without room for the note must still be pruned.
+    try? CommitteeProofs(in: store).keep(below: first)
     guard isCompact else {
       var done = 0
       while case let count = try store.prune(below: first, limit: 1000), count > 0 {

@@ -21,6 +21,8 @@ public struct KeysDocument: Codable, Sendable {
     public var activatedAt: UInt64
     public var committee: [String]
     public var signatures: [Endorsement]
+    /// LINK-12: a `CommitteeProof` of the last block that `oldKey` certified, in hex. Absent if the node has none.
+    public var committeeProof: String?
   }
 
   /// A key that any f + 1 members of the present committee can use (ASYNC-9).

@@ -109,7 +109,7 @@ extension LinkCommand {
 
     func run() async throws {
       let signer: LinkSigner = try await LinkSigner(signing)
-      let (id, record, _): (LinkID, Link, Timestamp) = try await signer.read(link)
+      let (id, record, time): (LinkID, Link, Timestamp) = try await signer.read(link)
       let source: NodeAPI = try from.api(caFile: signing.submit.socket.caFile)
       let peer: NetworkIdentity = try await NetworkIdentity(of: source, timeout: signer.timeout)
       guard peer.chain == record.peer.chain else {
@@ -119,16 +119,31 @@ extension LinkCommand {
         throw CommandFailure(.failed, "the link already has the peer's present key")
       }
       let values: [[UInt8]?] = try await source.records(record.pin.successionNames, timeout: signer.timeout).values
-      guard let succession: KeySuccession = record.pin.nextSuccession(among: values) else {
+      guard var plan = SuccessionPlan(for: record.pin, among: values, at: time) else {
         throw CommandFailure(.failed, "the peer has no succession of key \(record.pin.groupKey.hex)")
+      }
+      let succession: KeySuccession = plan.succession
+      var action: LinkAction = .rekey(id, succession)
+      if let generation = plan.wantedProof,
+        let proof = try await source.committeeProof(generation, timeout: signer.timeout)
+      {
+        plan.receive(proof)
+        if plan.obstacle == nil { action = .catchUp(id, succession, proof) }
       }
       var facts: Facts = Facts()
       facts.add("peer key", succession.newKey.hex)
       facts.add("note", "the allowances are zero until the sponsor raises them")
       try await signer.report(
-        try await signer.submit(.rekey(id, succession)),
+        try await signer.submit(action),
         members: ["link": .string(id.hex), "groupKey": .string(succession.newKey.hex)], facts: facts
-      ) { $0 == .stalePin ? "the link cannot follow any more; end its packets with `novation link concede`" : nil }
+      ) { code in
+        switch code {
+        case .stalePin: "the link cannot follow any more; end its packets with `novation link concede`"
+        case .badSuccession: "the link has missed a committee; give --from a node that saw the old key's last block"
+        case .malformed: "following a missed committee needs protocol version 3 on this network"
+        default: nil
+        }
+      }
     }
   }
 

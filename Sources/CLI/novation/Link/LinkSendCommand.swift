@@ -125,6 +125,8 @@ extension LinkCommand {
         return peer.chain == link.peer.chain
           ? "this link trusts another group key of that network: \(link.pin.groupKey.hex)"
           : "this link leads to chain \(link.peer.chain.hex); see `novation link list`"
+      case .linkNotReady where link.state == .open:
+        return "earlier packets have had no answer for two minutes; run `novation link relay`, which says why"
       case .overAllowance:
         let left: Amount = link.allowances(at: time).outbound.available(at: time)
         return "the packet counts as \(LinkView.usd(charge)), and \(LinkView.usd(left)) is left"

@@ -28,6 +28,9 @@ enum LinkView {
     var facts: Facts = Facts()
     facts.add("link", link.text("id"))
     facts.add("state", state(of: link))
+    if link["stalled"] == true, link.text("state") == "open" {
+      facts.add("warning", "no answer has come for two minutes: run `novation link relay` before you send")
+    }
     facts.add("link account", link.text("account"))
     for (name, key) in [("peer chain", "chainId"), ("peer key", "groupKey"), ("peer account", "account")] {
       facts.add(name, link["peer"]?.text(key))
@@ -82,6 +85,7 @@ enum LinkView {
 
   private static func state(of link: JSONValue) -> TextTable.Cell {
     switch link.text("state") {
+    case "open" where link["stalled"] == true && link["peer"]?["pinFresh"] == true: .init("stalled", .yellow)
     case "open": link["peer"]?["pinFresh"] == true ? .init("open", .green) : .init("stale", .yellow)
     case "opening": .init("opening", .yellow)
     case let stopped: .init(stopped, .red)

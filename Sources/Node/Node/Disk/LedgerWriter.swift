@@ -113,6 +113,8 @@ public final class LedgerWriter: @unchecked Sendable {
 
   /// Removing needs free pages too: in a map that is nearly full, fewer blocks are tried.
   private func remove(from first: Height, below end: Height) throws(StoreError) -> Bool {
+    // A ledger without room for the note must still be pruned.
+    try? CommitteeProofs(in: store).keep(below: end)
     var count: Int = Int(end.subtracting(first) ?? 0)
     while count > 0 {
       do throws(StoreError) {

@@ -66,7 +66,8 @@ struct DashboardData: Sendable {
     totals = replica.clearing.statistics
     underlyings = info.genesis.market.underlyings
     let time: Timestamp = replica.clearing.timestamp
-    links = replica.system.tables.interchain.links.links.sorted { $0.sent &+ $0.received > $1.sent &+ $1.received }
-      .prefix(DashboardInterchain.linksMax).map { LinkSummary($0, at: time) }
+    let registry: LinkRegistry = replica.system.tables.interchain.links
+    links = registry.links.sorted { $0.sent &+ $0.received > $1.sent &+ $1.received }
+      .prefix(DashboardInterchain.linksMax).map { LinkSummary($0, in: registry, at: time) }
   }
 }

@@ -22,10 +22,11 @@ struct DashboardInterchain {
   private func linkSection(_ status: InterchainStatus) -> String? {
     guard !links.isEmpty else { return nil }
     let rows: [[HTML.Cell]] = links.map { link in
-      [
+      let state: String = link.stalled && link.state == "open" ? "stalled" : link.state
+      return [
         .init(html: "<a href=\"/v1/links/\(escaped(link.id))\">\(escaped(HumanText.short(link.id)))</a>"),
         .init(HumanText.short(link.peer.chainId)),
-        .init(link.state, link.state == "open" ? "good" : link.state == "opening" ? "quiet" : "bad"),
+        .init(state, state == "open" ? "good" : state == "opening" ? "quiet" : "bad"),
         count(link.sent), count(link.sent &- link.settled), count(link.received), usd(link.escrow),
         usd(link.outbound.available), usd(link.inbound.available),
       ]

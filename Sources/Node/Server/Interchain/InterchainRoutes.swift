@@ -14,10 +14,8 @@ struct InterchainRoutes: Sendable {
   let api: APIServer
 
   func links(_ request: Request) async throws -> Response {
-    let (links, fee, time, point): ([Link], Amount, Timestamp, ReadPoint) = try await read(request) {
-      ($0.links.links, $0.links.openingFee, $1, $2)
-    }
-    return APIResponse.json(LinksDocument(links, openingFee: fee, time: time, at: point))
+    APIResponse.json(
+      try await read(request) { LinksDocument($0.links, openingFee: $0.links.openingFee, time: $1, at: $2) })
   }
 
   func link(_ request: Request, _ context: BasicRequestContext) async throws -> Response {

@@ -36,6 +36,8 @@ public struct LinkSummary: Codable, Sendable {
   public var id: String
   /// opening | open | resumed | conflicted
   public var state: String
+  /// Its packets have waited two minutes for any answer. From protocol version 3, nothing can be sent meanwhile.
+  public var stalled: Bool
   /// The link account on this network.
   public var account: String
   public var peer: Peer
@@ -55,10 +57,12 @@ public struct LinkSummary: Codable, Sendable {
   public var refused: UInt64
   public var escrow: String
 
-  public init(_ link: Link, at time: Timestamp) {
+  public init(_ link: Link, in registry: some LinkReader, at time: Timestamp) {
     let allowances: LinkAllowances = link.allowances(at: time)
     let isPinned: Bool = !link.pin.committee.isEmpty
-    id = link.id.hex
+    let id: LinkID = link.id
+    self.id = id.hex
+    stalled = registry.isStalled(id, at: time)
     state = "\(link.state)"
     account = link.local.account.hex
     peer = Peer(
@@ -84,8 +88,8 @@ public struct LinksDocument: Codable, Sendable {
   public var stateRoot: String
   public var consistency: String
 
-  public init(_ links: [Link], openingFee: Amount, time: Timestamp, at point: ReadPoint) {
-    self.links = links.map { LinkSummary($0, at: time) }
+  public init(_ registry: some LinkReader, openingFee: Amount, time: Timestamp, at point: ReadPoint) {
+    links = registry.linkIDs.compactMap(registry.link).map { LinkSummary($0, in: registry, at: time) }
     self.openingFee = money(openingFee)
     (height, stateRoot, consistency) = (point.height, point.stateRoot, point.consistency)
   }
@@ -151,7 +155,7 @@ public struct LinkDocument: Codable, Sendable {
   /// With an `account`, only the packets that it sent and the parcels that it owns.
   public init(_ link: Link, in registry: some LinkReader, account: AccountID?, time: Timestamp, at point: ReadPoint) {
     let id: LinkID = link.id
-    self.link = LinkSummary(link, at: time)
+    self.link = LinkSummary(link, in: registry, at: time)
     packets = registry.packets(of: id, limit: account == nil ? Self.listedMax : .max)
       .filter { account == nil || $0.record.packet.sender == account }
       .prefix(Self.listedMax).map { PacketDocument($0.number, $0.record) }

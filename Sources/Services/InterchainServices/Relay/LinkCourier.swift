@@ -116,18 +116,25 @@ struct LinkCourier: Courier {
         round.receive(try await source.api.certifiedRecords(names, atLeast: survey.height, timeout: RelayNode.timeout))
       }
     }
+    if let generation = round.wantedProof,
+      let proof = try await source.api.committeeProof(generation, timeout: RelayNode.timeout)
+    {
+      round.receive(proof)
+    }
     switch round.outcome {
     case .idle: break
     case .blocked(let reason): step.obstacle = reason
     case .submit(let action):
       switch try await target.submit(action.request) {
       case .overtaken: break
+      // A target of version 2 does not know LINK-12.
+      case .rejected(.malformed) where Self.tally(of: action).successions > 0: step.obstacle = .badSuccession
       case .rejected(let reason): step.obstacle = reason
       case .executed:
         step.tally = Self.tally(of: action)
         guard let peer: Link = survey[.link(id)]?.decode(Link.self) else { break }
         step.hasBacklog =
-          record.received + UInt64(step.tally.packets) < peer.sent
+          step.tally.successions > 0 || record.received + UInt64(step.tally.packets) < peer.sent
           || record.settled + UInt64(step.tally.answers) < min(record.sent, peer.received)
       }
     }

@@ -1,4 +1,4 @@
-// A network's links, read as records.
+// A network's links, read as records, and the proofs that let them follow a peer's key.
 
 import APIModel
 public import Client
@@ -25,6 +25,14 @@ extension NodeAPI {
       throw CommandFailure(.failed, "there is no link \(id.hex)", hint: "see `novation link list`")
     }
     return (try Self.decode(value), answer.height, answer.time)
+  }
+
+  /// LINK-12: for the succession of this generation; nil if the node has none. It is not verified here.
+  public func committeeProof(_ generation: UInt32, timeout: Duration) async throws(CommandFailure) -> CommitteeProof? {
+    let keys: JSONValue = try await read(RequestPath("keys").with("consistency", "local"), timeout: timeout)
+    let succession: JSONValue? = keys["successions"]?.array?.first { $0["generation"]?.integer == Int64(generation) }
+    guard let text = succession?["committeeProof"]?.string, let bytes = Hex.decode(text) else { return nil }
+    return try? WireReader.decode(CommitteeProof.self, from: bytes)
   }
 
   private static func decode<Record: WireDecodable>(_ value: [UInt8]) throws(CommandFailure) -> Record {

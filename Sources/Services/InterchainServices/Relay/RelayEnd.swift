@@ -38,6 +38,8 @@ struct RelayNode: Sendable {
   let chain: Digest
   /// The anchor's chain, if the network is a shard.
   let anchor: Digest?
+  /// The anchor's group key in the shard's genesis.
+  let anchorKey: PublicKey?
 
   var api: NodeAPI { end.api }
 
@@ -50,6 +52,7 @@ struct RelayNode: Sendable {
     self.end = end
     self.chain = chain
     anchor = genesis["anchor"]?["chain"]?.string.flatMap { Digest(hex: $0) }
+    anchorKey = genesis["anchor"]?["groupKey"]?.string.flatMap { PublicKey(hex: $0) }
   }
 
   /// Finds a missing account before there is anything to relay.

@@ -29,8 +29,11 @@ struct ShardCourier: Courier {
     // The shard is read first, so that nothing stands between new prices and their delivery. It skips what it has.
     let values: [[UInt8]?] = try await shard.api.records([.home, .anchorPin], timeout: RelayNode.timeout).values
     let home: HomeRecord? = values[0].flatMap { try? WireReader.decode(HomeRecord.self, from: $0) }
-    var round: DeliveryRound = DeliveryRound(
-      shard: shard.chain, home: home, pin: values[1].flatMap { try? WireReader.decode(PeerPin.self, from: $0) })
+    // Before the first delivery the shard has only the key in its genesis, which may have been replaced since.
+    let pin: PeerPin? =
+      values[1].flatMap { try? WireReader.decode(PeerPin.self, from: $0) }
+      ?? shard.anchorKey.map { PeerPin(chain: anchor.chain, groupKey: $0) }
+    var round = DeliveryRound(shard: shard.chain, home: home, pin: pin)
     var after: Height? = waits ? anchorHeight : nil
     var messagesSent: UInt64 = 0
     while let names: [RecordName] = round.wanted {
@@ -43,6 +46,11 @@ struct ShardCourier: Courier {
       after = nil
       round.receive(records)
     }
+    if let generation = round.wantedProof,
+      let proof = try await anchor.api.committeeProof(generation, timeout: RelayNode.timeout)
+    {
+      round.receive(proof)
+    }
     var pass: RelayPass = RelayPass()
     var obstacle: RejectionCode?
     switch round.outcome {
@@ -51,10 +59,13 @@ struct ShardCourier: Courier {
     case .submit(let delivery):
       switch try await submit(delivery) {
       case .overtaken: break
+      // A shard of version 2 does not know LINK-12.
+      case .rejected(.malformed) where tally(of: delivery).successions > 0: obstacle = .badSuccession
       case .rejected(let reason): obstacle = reason
       case .executed:
         pass.tally = tally(of: delivery)
-        pass.hasBacklog = (home?.messagesExecuted ?? 0) + UInt64(pass.tally.messages) < messagesSent
+        pass.hasBacklog =
+          pass.tally.successions > 0 || (home?.messagesExecuted ?? 0) + UInt64(pass.tally.messages) < messagesSent
       }
     }
     isBlocked = obstacle != nil

@@ -47,6 +47,8 @@ import Wire
     #expect(all.packets[0].amount == "1000.000000" && all.packets[0].escrow == "1001.000000")
     #expect(all.packets[1].positions.map(\.quantity) == ["0.100"] && all.packets[1].parcel != nil)
     #expect(document(for: story.alice).packets.count == 4 && document(for: story.bob).packets.isEmpty)
+    let later = step.house.timestamp + 3 * Duration64.minute
+    #expect(!all.link.stalled && LinkSummary(link, in: step.system.links, at: later).stalled)
   }
 
   @Test func theStatusAddsUpLinksAndTellsHowLateTheyAre() {
