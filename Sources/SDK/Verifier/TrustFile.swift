@@ -7,6 +7,7 @@ import Platform
 public import Primitives
 import Sodium
 import Threshold
+import Wire
 
 /// What a light client trusts between runs. The type does no input or output: `text` is what the caller stores.
 public struct TrustFile: Sendable {
@@ -91,6 +92,17 @@ public struct TrustFile: Sendable {
     var successions: [KeySuccession] = []
     for printed in document.successions { successions.append(try Self.succession(printed)) }
     do throws(SuccessionRefusal) {
+      // LINK-12: the pinned key may vouch for a committee that this file has missed.
+      for (succession, printed) in zip(successions, document.successions) where succession.oldKey == pin.groupKey {
+        var next: KeyPin = pin
+        if let bytes = printed.committeeProof.flatMap({ Hex.decode($0) }),
+          let proof = try? WireReader.decode(CommitteeProof.self, from: bytes)
+        {
+          next.catchUp(with: succession, by: proof, now: now)
+        }
+        try next.follow([succession], now: now, scheme: .ed25519)
+        pin = next
+      }
       try pin.follow(successions, now: now, scheme: .ed25519)
     } catch {
       throw ProofFault(explanation(of: error))

@@ -104,7 +104,10 @@ extension NetworkTests {
 
       let stale: String = try write(
         oldPin.replacing(/\d{4}-\d\d-\d\dT/, with: "2020-01-01T"), as: "stale.json")
-      expectRefusal(verify(proof, trust: stale, "--successions", keys), "more than a day ago")
+      let unproven: String = try write(try read(keys).replacing("committeeProof", with: "unused"), as: "unproven.json")
+      expectRefusal(verify(proof, trust: stale, "--successions", unproven), "more than a day ago")
+      // LINK-12: with the last block of the old key, a pin catches up however old it is.
+      #expect(verify(proof, trust: try write(try read(stale), as: "missed.json"), "--successions", keys).code == 0)
       #expect(verify(proof, trust: stale, "--successions", keys, "--group-key", newKey).code == 0)
       #expect(try read(stale) == read(pin))
 
