@@ -226,7 +226,7 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .unknownLock: "There is no such open swap lock."
     case .badPreimage: "The secret's SHA-256 hash is not the lock's."
     case .unknownLink: "The link does not exist."
-    case .linkNotReady: "The peer's side of the link has not been proven yet."
+    case .linkNotReady: "The peer's side of the link has not been proven yet, or its answers are overdue."
     case .linkStopped: "The link has stopped, and carries no more packets."
     case .linkFull: "The link has too many unsettled packets, or its fee exceeds the limit that was signed."
     case .unknownPacket: "There is no such unsettled packet or uncollected parcel."
