@@ -9,6 +9,7 @@ package enum Purpose: UInt64 {
   case keyLoss, trial, tuning
   case sealing, sealedClients, envelopes
   case scheduler, elections, electionScripts
+  case systems, systemUsers, clockErrors
 }
 
 extension SeededRandom {

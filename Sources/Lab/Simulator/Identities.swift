@@ -36,6 +36,7 @@ package struct Identities {
       } + [FundedAccount(account: AccountID(prober.publicKey), amount: 1_000_000)],
       liquidation: LiquidationParameters())
     if options.load.surfaces != nil { market.risk.surfaceMove = 150_000 }
+    if options.usesAllSystems { market.custody = CustodyUsers.terms }
     genesis = Genesis(
       name: "simulation",
       validators: keys.enumerated().map {

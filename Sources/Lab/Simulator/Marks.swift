@@ -28,12 +28,20 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case healed
   case groupKeyReplaced
   case electionNullified, electionBesideHeader, faultyLeaderElected, candidateMissed, waitingAbandoned, twoCoinsInView
+  // The other systems, and shared clock errors: see `ofSystems`.
+  case depositAttested, payoutAttested, withdrawalCancelled, swapClaimed, swapRefunded, linkOpened, linkLimited
+  case shardBonded, checkpointPosted, checkpointChallenged, checkpointAccepted, shardClosed
+  case seatFunded, poolFunded, sheetTaken, batchRefused, noticeGiven, bookClosed
+  case finalDuringClockJump
   // Sealed orders. They stay last: see `ofSealing`.
   case envelopeOpened, envelopeRefused, envelopeExpired, envelopeRefunded, envelopeAbandoned
   case forgeryRefused, forgeryOpened, sealedOrderFilled, finalBatchRead
   case waitingBlock, transactionHeld, heldShareExceeded, leaderInsertedAfterReading
   case closingBlockUndone, handOverWhileLocked, keyRenewedWhileLocked
 
+  package static var ofSystems: [Mark] {
+    Array(allCases.drop { $0 != .depositAttested }.prefix { $0 != .envelopeOpened })
+  }
   static var ofSealing: [Mark] { Array(allCases.drop { $0 != .envelopeOpened }) }
 }
 
@@ -59,6 +67,8 @@ extension SimulationFamily {
         .envelopeOpened, .envelopeRefused, .envelopeExpired, .forgeryRefused, .forgeryOpened, .sealedOrderFilled,
         .finalBatchRead, .waitingBlock, .transactionHeld,
       ]
+    case .systems:
+      Mark.ofSystems + [.speculationRolledBack, .committeeTookOver, .stateAdopted, .waitingBlock, .upgradeActivated]
     case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
     case .upgrade:
       [
@@ -70,7 +80,7 @@ extension SimulationFamily {
     case .swarm, .strained:
       Mark.allCases.filter { mark in
         ![Self.succession, .crisis, .upgrade, .stateSync, .rekey, .elections].contains { $0.marks.contains(mark) }
-          && !Mark.ofSealing.contains(mark)
+          && !Mark.ofSealing.contains(mark) && !Mark.ofSystems.contains(mark)
       }
     case .storm: Self.swarm.marks.filter { !ofKeys.contains($0) }
     }

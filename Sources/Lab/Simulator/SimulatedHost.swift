@@ -102,6 +102,9 @@ package final class SimulatedHost {
   package var epoch: Epoch = 0
   package var rules: ProtocolRules = .newest
   package var clock: HostClock
+  /// What its system clock shows beyond `clock`, and the guard of its process; only with `sharesClockErrors`.
+  var clockError: Int64 = 0
+  var clockGuard: ClockGuard?
   var stalledUntil: Instant = 0
 
   package var store = InMemoryStore()
@@ -172,6 +175,12 @@ package final class SimulatedHost {
     self.adversary = adversary
     self.clock = clock
     journal = SimulatedJournal(owner: Digest(words: signer.publicKey.words))
+  }
+
+  /// What its replica is given.
+  func moment(at now: Instant) -> Moment {
+    let read = clock.moment(at: now)
+    return clockGuard?.read(system: read.wall + clockError, sinceBoot: now, monotonic: read.monotonic) ?? read
   }
 
   func noteVote(in view: View, of epoch: Epoch) {

@@ -9,6 +9,7 @@ import Threshold
 
 extension Simulation {
   func finalized(_ block: FinalizedBlock, _ host: SimulatedHost) {
+    host.clockGuard?.noteFinalBlock(at: block.header.timestamp)
     guard host.isHonest, !isTrial else { return }
     trace.mix(block.hash.words.0 ^ block.executed.stateRoot.words.0)
     let isNew = block.header.height > checker.height
@@ -35,6 +36,7 @@ extension Simulation {
     versionChecker.sees(block, from: host, self)
     oracle?.sees(block, under: versionChecker.rules(of: block.header.epoch))
     sealed?.sees(block, from: host, self)
+    clockError?.sees(block.header, at: host, self)
     rollout?.sees(finalAt: block.header.height, self)
     note(block.certificate.kind == .fastFinal ? .fastFinal : .slowFinal)
     if let crashed = leaderCrashedIn, block.header.view > crashed {
@@ -52,6 +54,7 @@ extension Simulation {
 
   private func noteEvents(_ events: [Clearing.Event]) {
     for event in events {
+      if systems != nil, let mark = SystemsWorkload.mark(of: event) { note(mark) }
       switch event.kind {
       case .trade: report.trades += 1
       case .deposit: note(.depositMade)

@@ -29,6 +29,11 @@ extension Simulation {
     host.wakeNumber += 1
     host.toldHeight = state.head?.proposal.header.height ?? 0
     host.toldHash = state.head?.proposal.header.hash(chain: chain) ?? chain
+    if clockError != nil {
+      let blockTime = state.head?.proposal.header.timestamp ?? genesis.market.time
+      host.clockError = 0
+      host.clockGuard = ClockGuard(system: host.clock.wall(at: now), sinceBoot: now, blockTime: blockTime)
+    }
     var mixer = SeededRandom(seed: UInt64(host.number) << 32 | UInt64(host.life))
     let kept = keptSecrets(of: host, activeKeys: state.system.finalKeys.active)
     var (settings, recovery) = (settings, state.recovery(journal: journal, amnesiac: amnesiac))
@@ -80,7 +85,7 @@ extension Simulation {
     swap(&produced, &effects)
     host.process?.replica.noteJournal(
       bytes: host.journal.size, taken: host.gate.taken, durable: host.gate.durable)
-    let moment: Moment = host.clock.moment(at: now)
+    let moment: Moment = host.moment(at: now)
     if options.faultPhase > 0, !host.number.isMultiple(of: 2) {
       stepInTurns(host, input, at: moment, into: &produced)
     } else {

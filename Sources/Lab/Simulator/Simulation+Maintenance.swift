@@ -14,12 +14,14 @@ extension Simulation {
   var isProbingLiveness: Bool { if case .liveness = phase { true } else { false } }
 
   func maintain() {
-    guard isMaintained || keyLoss != nil else { return }
+    guard isMaintained || keyLoss != nil || systems != nil || clockError != nil else { return }
     schedule(.maintain, after: Self.maintenancePause)
     rollout?.tick(self)
     stateSync?.tick(self)
     keyLoss?.tick(self)
     sealed?.tick(self)
+    systems?.tick(self)
+    clockError?.tick(self)
   }
 
   /// Crashes a machine if it is up, and then starts it again after `span`.

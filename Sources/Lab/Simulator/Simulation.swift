@@ -46,6 +46,8 @@ public final class Simulation {
   let stateSync: StateSyncHosting?
   let keyLoss: KeyLoss?
   let sealed: SealedRun?
+  let systems: SystemsWorkload?
+  let clockError: SharedClockError?
   let scheduler: Scheduler?
   /// Nil in runs with real signatures, where each host also verifies every share of the coin.
   let coinMemory: CoinMemory?
@@ -126,6 +128,8 @@ public final class Simulation {
     electionChecker = ElectionChecker(chain: chain)
     keyLoss = options.keyLoss.map { KeyLoss($0) }
     sealed = SealedRun(options, identities: identities, random: random)
+    systems = options.usesAllSystems ? SystemsWorkload(random: random) : nil
+    clockError = options.sharesClockErrors ? SharedClockError(random: random) : nil
     scheduler = Scheduler(options, settings: settings.consensus, random: random)
     coinMemory = options.signatures == .standIn ? CoinMemory() : nil
     rollout = options.upgrade.map { Rollout($0, random: random) }

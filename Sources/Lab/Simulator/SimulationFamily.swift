@@ -8,7 +8,7 @@ import Sodium
 public enum SimulationFamily: String, CaseIterable, Sendable {
   case swarm, calm, storm, strained, crisis, resharing, succession, upgrade
   case stateSync = "state-sync"
-  case rekey, tuned, sealed, elections
+  case rekey, tuned, sealed, elections, systems
 }
 
 extension SimulationOptions {

@@ -79,6 +79,10 @@ public struct SimulationOptions: Sendable {
   public var keyLoss: KeyLossOptions?
   /// Sealed orders. Without them sealing is off.
   public var sealing: SealingOptions?
+  /// Clients also use custody, swaps, links, shards and private books. The reference model must be off.
+  public var usesAllSystems: Bool = false
+  /// Now and then all system clocks jump together (CLOCK-1).
+  public var sharesClockErrors: Bool = false
   /// The scheduler delays every known leader. It needs keys; see `underScheduler`.
   public var isAsynchronous: Bool = false
   /// The parameter `fallback`, if the run sets it; see `withFallback`.
@@ -206,6 +210,7 @@ extension SimulationOptions: CustomStringConvertible {
     let versions: [String?] = [
       "protocol version \(version)", upgrade?.description, stateSync?.description, keyLoss?.description,
       costs?.description, tuning?.description, sealing?.description,
+      usesAllSystems ? "clients use all systems" : nil, sharesClockErrors ? "all clocks jump together" : nil,
       electionScenario.map { "scenario \($0.rawValue)" },
       isAsynchronous ? "the scheduler delays known leaders" : nil, fallback.map { "fallback \($0 ? "on" : "off")" },
     ]

@@ -318,11 +318,8 @@ public struct Doctor {
     let now = Clock.wall
     guard let head, head.height > 0 else { return fine("clock", ISO8601.format(now)) }
     let last = head.timestamp
-    if last > now + Duration64.second {
-      add(
-        "clock", .bad,
-        "the system time is \(ISO8601.format(now)), but the latest block is from \(ISO8601.format(last))",
-        "Set the clock: a validator whose clock is behind rejects the others' proposals.")
+    if let ahead = NodeWarnings.chainAhead(blockTime: last, now: now) {
+      add("clock", .bad, ahead, "Check the clock: \(NodeWarnings.chainAheadAdvice).")
     } else {
       fine("clock", "\(ISO8601.format(now)); the latest block is from \(ISO8601.format(last))")
     }

@@ -1,6 +1,5 @@
 // The checks of `novation doctor` on the group key: this validator's share, spare holders, and the age of certificates.
 
-import Client
 import Execution
 import Ledger
 import Node
@@ -59,10 +58,9 @@ enum ShareAudit {
       advice: seeStatus)
   }
 
-  /// What a running validator knows of the other holders. Nil if none answers at the socket.
-  static func holders(askingAt socket: String) async -> Finding? {
-    guard let status = try? await NodeAPI(socket: socket).read(RequestPath("status"), timeout: .seconds(2)),
-      let shares = status["shares"], let holders = shares["holders"]?.integer,
+  /// What a running validator knows of the other holders. Nil for an observer.
+  static func holders(in status: JSONValue) -> Finding? {
+    guard let shares = status["shares"], let holders = shares["holders"]?.integer,
       let threshold = shares["threshold"]?.integer
     else { return nil }
     let detail: String = "\(holders) validators hold a share, \(threshold) must sign"
@@ -70,15 +68,5 @@ enum ShareAudit {
     return Finding(
       check: "holders", state: .warning, detail: "no spare share holder: " + detail,
       advice: "Stop no validator, and start those that are down. " + seeStatus)
-  }
-}
-
-extension Diagnosis {
-  /// Adds what only a running node knows.
-  public mutating func askRunningNode(configurationPath: String) async {
-    guard let configuration = try? NodeConfiguration.load(from: configurationPath),
-      let finding = await ShareAudit.holders(askingAt: configuration.api.socket)
-    else { return }
-    findings.append(finding)
   }
 }

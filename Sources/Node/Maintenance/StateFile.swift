@@ -29,6 +29,9 @@ public struct StateReport: Codable, Sendable {
   public var groupSigned: Bool
   /// What it was held against; null for a file that was not checked.
   public var checkedBy: String?
+  /// CLOCK-4: as in `EarlierState`; only in the export of one.
+  public var droppedBlocks: UInt64?
+  public var droppedWithdrawals: [UInt64]?
 
   init(_ state: ExportedState, checkedBy: String?) {
     let point = state.resumePoint
@@ -76,18 +79,43 @@ public enum StateFile {
   }
 
   /// RESUME-1: writes the newest state of a stopped node's ledger, after holding it against its certificate.
-  public static func export(configurationPath: String, to path: String) throws -> StateReport {
+  ///
+  /// CLOCK-4: with `time`, the last certified state before it instead. That is computed from the genesis, or from `base`: a
+  /// backup, or the state file that the chain resumed from.
+  public static func export(
+    configurationPath: String, to path: String, before time: Timestamp? = nil, base: String? = nil
+  ) throws -> StateReport {
     let node = try NodeSetup(configurationPath: configurationPath)
     let store = try openLedger(of: node)
     defer { store.close() }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) { throw NodeError(fault) }
-    let state = try ExportedState(of: store, chain: node.genesis.chain)
+    let earlier = try time.map { try earlierState(of: store, before: $0, base: base, genesis: node.genesis) }
+    let state = try earlier?.state ?? ExportedState(of: store, chain: node.genesis.chain)
     // What its own ledger proves to it.
     if let fault = state.fault(anchor: .ledger(block: state.block, stateRoot: state.root()), scheme: .ed25519) {
       throw NodeError(fault)
     }
     try FileAccess.write(state.wireBytes, to: path, mode: 0o600, isNew: true)
-    return StateReport(state, checkedBy: "the ledger")
+    var report = StateReport(state, checkedBy: "the ledger")
+    (report.droppedBlocks, report.droppedWithdrawals) = (earlier?.droppedBlocks, earlier?.droppedWithdrawals)
+    return report
+  }
+
+  private static func earlierState(of store: LMDBStore, before time: Timestamp, base: String?, genesis: Genesis) throws
+    -> EarlierState
+  {
+    if let base, !isOne(path: base) {
+      let backup = try LMDBStore(atRest: NodeHome.databasePath(ledger: base), chain: genesis.chain)
+      defer { backup.close() }
+      return try EarlierState(of: store, before: time, base: backup, genesis: genesis, scheme: .ed25519)
+    }
+    let first = InMemoryStore()
+    if let base {
+      try LedgerState.resume(load(base), into: first, genesis: genesis, scheme: .ed25519)
+    } else if genesis.resume != nil {
+      throw NodeError("this chain resumes another: give --from with the state that it resumed from, or with a backup")
+    }
+    return try EarlierState(of: store, before: time, base: first, genesis: genesis, scheme: .ed25519)
   }
 
   private static func openLedger(of node: NodeSetup) throws -> LMDBStore {

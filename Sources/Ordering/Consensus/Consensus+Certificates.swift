@@ -66,6 +66,9 @@ extension Consensus {
   ) {
     let certificate = Certificate(
       kind, epoch: committee.epoch, view: view, block: block, stateRoot: root, votes: votes)
+    invariant(
+      certificate.isWellFormed(committee: committee),
+      "CONS-5 to CONS-8: a certificate has a quorum of distinct voters, with votes of the kinds that it counts")
     accept(certificate, completed: true, now, &effects)
   }
 

@@ -68,6 +68,8 @@ extension Consensus {
 
   private mutating func emitFinal(_ hash: Digest, _ target: Certificate, _ effects: inout [Effect]) {
     guard let block = held(hash), let proposal = block.proposal else { return }
+    invariant(proposal.header.parentHash == lastFinal.hash, "CONS-8: each final block is the child of the one before")
+    invariant(target.provesFinality, "CONS-7, CONS-8: only a certificate of finality makes a block final")
     if !block.notarizedTold { effects.append(.notarized(block: hash, proposal)) }
     views.update(proposal.header.view, block: hash) { block in
       block.notarizedTold = true
@@ -86,6 +88,7 @@ extension Consensus {
     _ proof: Certificate, _ hash: Digest, _ now: Moment, _ effects: inout [Effect]
   ) {
     guard let header = header(hash) else { return }
+    invariant(proof.kind == .state, "CONS-8: only a state certificate settles a state")
     checkRoot(held(hash)?.root, against: proof, header.height, &effects)
     effects.append(.stateFinal(height: header.height, block: hash, stateRoot: proof.stateRoot, proof))
     note(root: proof.stateRoot, at: header.height)

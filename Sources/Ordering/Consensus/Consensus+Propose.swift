@@ -90,6 +90,12 @@ extension Consensus {
       frostPlanHash: Proposal.hash(ofPlan: frostPlan),
       extensionSlot: Header.extensionSlot(under: committee.protocolRules, isCandidate: calls != nil),
       historyRoot: historyRoot, leader: index)
+    invariant(committee.mayPropose(header), "CONS-12: only a view's leader proposes an ordinary header")
+    invariant(
+      calls == nil ? views[view]?.proposed == nil : ownCandidate == nil,
+      "CONS-2, ASYNC-4: a node proposes one header and one candidate in a view at most")
+    invariant(
+      header.parentView + View(between.count) + 1 == view, "CONS-2: every view since the parent's is nullified")
     let hash = header.hash(chain: committee.chain)
     let proposal = Proposal(
       header: header, signature: signer.sign(header.signingBytes(of: hash, under: committee.protocolRules)), cut: cut,

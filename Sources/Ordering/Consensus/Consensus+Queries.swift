@@ -40,6 +40,9 @@ extension Consensus {
   /// The block a leader of the current view would build on; nil while a nullification between is missing (CONS-2).
   public var parentCandidate: Digest? { parent(for: view) }
 
+  /// CONS-14: no block can be proposed in the current view before the clocks have passed this time.
+  public var parentTime: Timestamp { (parent(for: view).flatMap(header) ?? lastFinal.header).timestamp }
+
   /// A certificate of a view >= `view` - 1: proof that `view` was entered. The highest one held.
   public func entryCertificate(of view: View) -> Certificate? {
     guard let entry, entry.view + 1 >= view else { return nil }

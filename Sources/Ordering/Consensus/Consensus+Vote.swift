@@ -109,8 +109,16 @@ extension Consensus {
       case .finalize: own.hasVotedOnly(for: block) && !own.hasStateVote
       case .attest: own.$finalize == nil && own.$attest == nil
       }
-    assert(allowed, "CONS-10: \(kind) in view \(view)")
+    // More than f faulty validators can certify a block under another view than its own, and so hide that it is a candidate.
+    invariant(allowed || block.map { viewOf[$0] != view } == true, "CONS-10: a vote contradicts no earlier one")
     guard allowed else { return }
+    invariant(kind != .first || view <= self.view, "CONS-3: a first vote is cast in a view that was entered")
+    invariant(
+      kind.carriesRoot || block.map { views[view]?.block($0)?.$proposal != nil } ?? true,
+      "CONS-3, CONS-9: a node holds the block that it votes for")
+    invariant(
+      kind != .finalize || block.flatMap { views[view]?.block($0)?.$notarization } != nil,
+      "CONS-5: only a notarised block gets a Finalize")
     if own.isEmpty, !kind.carriesRoot { decideStateVotes(now, &effects) }
     let vote = Vote(
       kind: kind, epoch: committee.epoch, view: view, block: block, stateRoot: root, frostShare: share, voter: index

@@ -12,7 +12,7 @@
 //   amnesia, restart: +Recovery                    ASYNC-10 void blocks: +LastBlock
 //   CONS-16 relay: CertificateRelay                CONS-17 state votes: StateVoteQueue
 //   TUNE-5 D: DelayEstimate                        TIME-1 old timestamps: +Backdating
-//   ASYNC-1 to ASYNC-8 elections: Elections/
+//   ASYNC-1 to ASYNC-8 elections: Elections/     CLOCK-1 clock jumps: ClockGuard
 //
 // SAFETY, per view. If h is fast-final, at most p honest and f Byzantine validators first-voted otherwise. Each fallback
 // threshold of CONS-9 is one above what those can muster (f+p without known equivocation, f+p-1 non-leaders with it),
@@ -159,6 +159,8 @@ public struct Consensus: Sendable {
 
   /// The one door.
   public mutating func step(_ input: Input, at now: Moment, into effects: inout [Effect]) {
+    let (before, firstEffect) = (Assertions.areEnabled ? progress : nil, effects.count)
+    defer { if let before { checkStep(from: before, effects[firstEffect...]) } }
     switch input {
     case .start: start(now, &effects)
     case .message(let peer, let message): receive(message, from: peer, now, &effects)

@@ -6,10 +6,13 @@ public import Primitives
 public struct Moment: Sendable, Hashable {
   public var monotonic: Instant
   public var wall: Timestamp
+  /// CLOCK-1: how far the system clock is ahead of `wall` after a jump that the node does not follow; otherwise 0.
+  public var ignoredJump: Int64
 
-  public init(monotonic: Instant, wall: Timestamp) {
+  public init(monotonic: Instant, wall: Timestamp, ignoredJump: Int64 = 0) {
     self.monotonic = monotonic
     self.wall = wall
+    self.ignoredJump = ignoredJump
   }
 }
 

@@ -20,6 +20,7 @@ struct StateVoteQueue: Sendable {
   }
 
   mutating func hold(_ vote: Vote, at now: Instant) {
+    invariant(vote.kind == .attest, "CONS-17: only an Attest is sent without the journal")
     undecided.removeAll { $0 == vote.view }
     unsent.append(vote)
     since = since ?? now

@@ -221,6 +221,9 @@ struct ViewTable: Sendable {
   mutating func update<R>(_ view: View, _ body: (inout ViewState) -> R) -> R {
     let place = lowerBound(view)
     if place == states.count || states[place].view != view {
+      invariant(
+        (place == 0 || states[place - 1].view < view) && (place == states.count || view < states[place].view),
+        "views are held in ascending order, each once")
       states.insert(ViewState(view: view, validators: validators), at: place)
     }
     return body(&states[place])

@@ -21,7 +21,7 @@ struct SimulateCommand: AsyncParsableCommand {
   @Option(
     help:
       """
-      Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, tuned, upgrade, sealed, elections 60; \
+      Virtual seconds per run, 1 to 86400; less for large networks. (default: 600; storm, tuned, upgrade, sealed, elections, systems 60; \
       state-sync, crisis, resharing, rekey, succession 120; asynchronous alone 20)
       """
   )
@@ -191,6 +191,7 @@ struct SimulateCommand: AsyncParsableCommand {
     case .tuned: .tuned(seed: seed, validators: validators, duration: duration ?? minute)
     case .sealed: .sealed(seed: seed, validators: validators, duration: duration ?? minute)
     case .elections: .elections(seed: seed, validators: validators, duration: duration ?? minute)
+    case .systems: .systems(seed: seed, validators: validators, duration: duration ?? minute)
     case .upgrade: .upgrade(seed: seed, validators: validators, duration: duration ?? minute)
     case .stateSync: .stateSync(seed: seed, validators: validators, duration: duration ?? 2 * minute)
     }
@@ -212,6 +213,7 @@ extension SimulationFamily: EnumerableFlag {
     case .sealed: "Sealed and forged orders under faults, with validators that read, withhold and forge shares."
     case .elections:
       "Elections under the scheduler, with a scripted fault for each seed: liars, crashes, lost shares, Twins."
+    case .systems: "Custody, swaps, links, shards and private books under faults, while all clocks jump together."
     case .upgrade: "A network of an older version is upgraded node by node, with faults around the activation."
     case .stateSync:
       "State sync: ledgers are pruned, so nodes that were offline or lost their disks must fetch a checkpoint."

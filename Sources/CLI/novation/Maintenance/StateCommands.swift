@@ -18,10 +18,24 @@ struct ExportStateCommand: ParsableCommand {
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
   @Option(help: "File to write; it must not exist.", completion: .file()) var out: String
+  @Option(help: "Export the last certified state before this time instead, for a chain that is ahead of the clocks.")
+  var before: TimeArgument?
+  @Option(
+    help: """
+      With --before: execute the blocks from this backup, or from the state that the chain resumed from. (default: from the \
+      genesis)
+      """, completion: .file())
+  var from: String?
   @OptionGroup var json: JSONFlag
 
+  func validate() throws {
+    guard from == nil || before != nil else { throw ValidationError("--from needs --before") }
+  }
+
   func run() throws {
-    let report = try stated { try StateFile.export(configurationPath: config, to: out) }
+    let report = try stated {
+      try StateFile.export(configurationPath: config, to: out, before: before?.value, base: from)
+    }
     if json.json { return Terminal.output.line(JSONText.render(report)) }
     Terminal.output.show(report.render(style: Terminal.output.style))
   }
@@ -73,6 +87,10 @@ extension StateReport {
     facts.add("certified by", "\(votes) validators of committee \(committee)" + (groupSigned ? ", and the group" : ""))
     if let groupKey { facts.add("group key", groupKey) }
     if let checkedBy { facts.add("checked by", checkedBy) }
+    if let droppedBlocks { facts.add("later blocks", "\(droppedBlocks), which a resumed chain drops") }
+    if let numbers = droppedWithdrawals, !numbers.isEmpty {
+      facts.add("their withdrawals", numbers.map { String($0) }.joined(separator: " "))
+    }
     return facts.render(style: style)
   }
 }

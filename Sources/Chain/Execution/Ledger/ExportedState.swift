@@ -43,19 +43,18 @@ public struct ExportedState: Sendable, WireCodable {
 
   /// RESUME-1: of a ledger's newest block. Throws `missing` where that is genesis, or no quorum certified it.
   public init(of store: any LedgerStore, chain: Digest) throws(StoreError) {
-    guard let head = try store.head(), let stored = try store.block(at: head.height), let block = FinalBlock(stored)
-    else {
+    try self.init(of: store, chain: chain, at: try store.head()?.height ?? 0, records: try store.allRecords())
+  }
+
+  /// `records` are those after the block at `height`.
+  init(of store: any LedgerStore, chain: Digest, at height: Height, records: [RecordChange]) throws(StoreError) {
+    guard let stored = try store.block(at: height), let block = FinalBlock(stored) else {
       throw StoreError(.missing, "The ledger has no block after its genesis.")
     }
     guard let votes = block.stateCertificate else {
-      throw StoreError(.missing, "No quorum certified the state after block \(head.height).")
+      throw StoreError(.missing, "No quorum certified the state after block \(height).")
     }
-    var records: [RecordChange] = []
-    try store.records { table, key, value in
-      records.append(RecordChange(table: table, key: key, value: value))
-      return true
-    }
-    let group = try store.certificate(at: head.height).flatMap {
+    let group = try store.certificate(at: height).flatMap {
       try? WireReader.decode(GroupCertificate.self, from: $0.bytes)
     }
     self.init(chain: chain, proposal: block.proposal, votes: votes, group: group, records: records)

@@ -215,9 +215,9 @@ struct Certifier {
 // MARK: - Signing rounds
 
 extension Certifier {
-  /// TSS-4: whether the wall clock has jumped against the monotonic one since the last step.
+  /// TSS-4: whether the system clock has jumped against the monotonic one since the last step, followed or not (CLOCK-1).
   mutating func hasClockJumped(at now: Moment) -> Bool {
-    let offset: Int64 = now.wall.subtracting(now.monotonic) ?? 0
+    let offset: Int64 = now.wall.saturatingAdding(now.ignoredJump).subtracting(now.monotonic) ?? 0
     defer { clockOffset = offset }
     return clockOffset.map { (offset.subtracting($0) ?? .max).magnitude > UInt64(Self.clockJump) } ?? false
   }

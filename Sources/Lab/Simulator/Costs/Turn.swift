@@ -30,7 +30,7 @@ struct Turn {
 
   private var host: SimulatedHost { machine.host }
   private var isAlive: Bool { host.life == life }
-  private var moment: Moment { host.clock.moment(at: simulation.now) }
+  private var moment: Moment { host.moment(at: simulation.now) }
 
   /// Does the next stretch of work. Returns how long it takes, or nil when the turn is over.
   func proceed() -> Instant? {

@@ -12,7 +12,9 @@ import StateSync
 public enum NodeWarnings {
   public static func all(_ replica: Replica, _ host: ReplicaHost, _ info: NodeInfo) -> [String] {
     let home = info.configuration.node.home
+    let judgesClock = !replica.isBehind && chainAhead(replica, host) == nil
     var warnings = [
+      ignoredJump(host.clock.now.ignoredJump),
       connections(
         connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
         isObserver: replica.index == nil, followsObserver: replica.followsObserver),
@@ -20,13 +22,11 @@ public enum NodeWarnings {
         ? "votes withheld because the journal was lost: \(returnToVoting(validators: replica.committee.n))" : nil,
       host.isStarted
         ? nil : "not active yet: waiting for the validators to confirm that no other instance is using this key",
-      replica.isBehind
-        ? "catching up with the network"
-        : standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat),
+      replica.isBehind ? "catching up with the network" : stall(replica, host),
       replica.stateProgress?.needsGroupKey == true
         ? "this node does not know the current validators or group key: set ledger.group_key to the network's group key"
         : nil,
-      replica.isBehind ? nil : clock(lead: host.clockLead, isInFallback: replica.fallback.active),
+      judgesClock ? clock(lead: host.clockLead, isInFallback: replica.fallback.active) : nil,
       disk(free: DiskSpace.left(home: home)), info.tuning.warning,
       unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
@@ -96,6 +96,43 @@ public enum NodeWarnings {
     guard time >= max(standstillAfter, 4 * heartbeat) else { return nil }
     return
       "no block for \(time / Duration64.second) s: the network has stalled, or this node is connected to too few validators"
+  }
+
+  /// Why no block becomes final; nil while they do.
+  public static func stall(_ replica: Replica, _ host: ReplicaHost) -> String? {
+    chainAhead(replica, host) ?? standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat)
+  }
+
+  /// While blocks keep coming, the other validators' clocks agree with the chain, and only this one is wrong.
+  private static func chainAhead(_ replica: Replica, _ host: ReplicaHost) -> String? {
+    let isStalled = standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat) != nil
+    guard isStalled || host.clockLead == nil else { return nil }
+    return chainAhead(blockTime: max(host.clock.blockTime, replica.consensus.parentTime), now: host.clock.wall)
+      .map { "\($0); \(chainAheadAdvice)" }
+  }
+
+  /// How the warnings of CLOCK-3 and CLOCK-1 begin.
+  public static let chainAheadPrefix: String = "the chain is ahead of the clock"
+  public static let ignoredJumpPrefix: String = "the system clock jumped"
+
+  public static let chainAheadAdvice: String =
+    "if this machine's clock is wrong, set it; if it is right, no block can follow until that time: see \"A chain ahead of "
+    + "the clocks\" in docs/recovery.md"
+
+  /// CLOCK-3
+  public static func chainAhead(blockTime: Timestamp, now: Timestamp) -> String? {
+    guard let lead = blockTime.subtracting(now), lead > clockTolerance else { return nil }
+    return "\(chainAheadPrefix) by \(lead / Duration64.second) s: the system time is \(ISO8601.format(now)), but the "
+      + "latest block is from \(ISO8601.format(blockTime))"
+  }
+
+  /// CLOCK-1. `jump` is `Moment.ignoredJump`.
+  public static func ignoredJump(_ jump: Int64) -> String? {
+    guard jump != 0 else { return nil }
+    let seconds = (jump.magnitude + UInt64(Duration64.second / 2)) / UInt64(Duration64.second)
+    return
+      "\(ignoredJumpPrefix) \(seconds) s \(jump > 0 ? "ahead" : "back"), and this node keeps its earlier time: set "
+      + "the clock, or restart the node if the new time is right"
   }
 
   /// Half of what CONS-14 allows a header to lag.

@@ -81,6 +81,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let parked: ParkedReads
   let certificates: RecentCertificates
   let hub: StreamHub = StreamHub()
+  public let clock: NodeClock
   public let probes: ProbeDriver
   public let forecaster: Forecaster
   public var finality: LatencyWindow { submissions.finality }
@@ -138,6 +139,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     reads = WaitingClients(loop: loop) { $0(.noQuorum) }
     parked = ParkedReads(loop: loop)
     self.log = log
+    clock = NodeClock(blockTime: (try? store.head())?.timestamp ?? 0, log: log)
     certificates = RecentCertificates(height: ((try? store.latestCertificate()) ?? nil)?.height ?? 0)
     connectParts()
   }
@@ -265,20 +267,20 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if isHalted { inbox.removeAll() }
     guard !isHalted, isSettleDue || !inbox.isEmpty || checker.hasQueued else { return transmit() }
     isSettleDue = false
-    acceptInputs(at: Clock.now)
+    acceptInputs(at: clock.now)
     performEffects()
     if checker.hasQueued { checkBatches() }
     if replica.hasBlockToExecute, !isHalted {
       // Receipts, reads, votes and proposals must not wait for the block.
       noteHostState()
-      replica.settleWithoutExecuting(at: Clock.now, into: &effects)
+      replica.settleWithoutExecuting(at: clock.now, into: &effects)
       performEffects()
       serveParked()
       transmit()
     }
     guard !isHalted else { return transmit() }
     noteHostState()
-    let (settling, executed): (Moment, UInt64) = (Clock.now, replica.counters.executed.blocks)
+    let (settling, executed): (Moment, UInt64) = (clock.now, replica.counters.executed.blocks)
     replica.settle(at: settling, into: &effects)
     if replica.counters.executed.blocks != executed {
       forecaster.meter.executed(from: settling.monotonic, to: Clock.monotonic)
@@ -328,7 +330,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private func checkBatches() {
     if checker.queuedBytes >= Self.longCheckBytes { transmit() }
     let results: [Input] = checker.checkQueued()
-    let now: Moment = Clock.now
+    let now: Moment = clock.now
     for result in results { replica.accept(result, at: now, into: &effects) }
     performEffects()
   }
@@ -471,13 +473,13 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// What an observer handed in: whether it is worth a place in the lane.
   private func check(_ bytes: [UInt8], from peer: ValidatorIndex) {
     let chain = replica.chain
-    let (store, numbering, rules) = (self.store, self.numbering, self.rules)
+    let (store, numbering, rules, clock) = (self.store, self.numbering, self.rules, self.clock)
     workers.runIfActive(eventLoop: loop) { () -> TransactionInput? in
       let input = TransactionCheck.run(bytes, chain: chain, scheme: .ed25519, rules: rules)
       guard input.signatureValid, let transaction = input.transaction else { return input }
       // A stranger may send again what anybody can read on the chain.
       let isKnown = (try? store.place(of: input.hash)).flatMap { $0 } != nil
-      return isKnown || transaction.expiry <= Clock.wall ? nil : input
+      return isKnown || transaction.expiry <= clock.wall ? nil : input
     }.whenSuccess { [self] input in
       // Another committee gives the number to somebody else.
       if numbering == self.numbering { feed(.checked(bytes, input, from: peer)) }
@@ -523,8 +525,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private func finalized(_ block: FinalizedBlock) {
     finalizedAt = Clock.monotonic
     progress.note(block.header.height, at: finalizedAt)
-    clockLead = Clock.wall.subtracting(block.header.timestamp)
-    metrics.finalized(block, at: Clock.wall)
+    clock.noteFinalBlock(at: block.header.timestamp)
+    clockLead = clock.wall.subtracting(block.header.timestamp)
+    metrics.finalized(block, at: clock.wall)
     recent.add(block)
     submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)

@@ -31,7 +31,7 @@ public struct SealingReport: Sendable {
     document = SealingStatusDocument(
       enabled: replica.clearing.isSealingOn, key: key?.publicKey.hex, ownShare: isHeld.map { $0 ? "held" : "missing" },
       queued: replica.clearing.sealQueue.queued, locked: replica.sealing.isLocked,
-      lockedMilliseconds: closed.map { max(0, Clock.wall.subtracting($0) ?? 0) / Duration64.millisecond },
+      lockedMilliseconds: closed.map { max(0, host.clock.wall.subtracting($0) ?? 0) / Duration64.millisecond },
       held: replica.sealing.heldTransactions, batchesOpened: replica.sealing.batchesOpened,
       batchesAbandoned: replica.sealing.batchesAbandoned)
     generation = key?.generation

@@ -58,14 +58,14 @@ public final class PricePublisher: @unchecked Sendable {
   /// for prices that came late.
   private func tick() {
     publish()
-    let elapsed: Timestamp = max(0, Clock.wall - genesis.market.time) % Self.tickLength
+    let elapsed: Timestamp = max(0, host.clock.wall - genesis.market.time) % Self.tickLength
     host.loop.scheduleTask(in: .nanoseconds(Self.tickLength - elapsed)) { [self] in tick() }
   }
 
   private func publish() {
     guard host.replica.index != nil else { return }
     let market = genesis.market
-    let now = Clock.wall
+    let now = host.clock.wall
     guard now > market.time else { return }
     let round = Round((now - market.time) / Limits.roundLength)
     guard round > lastRound else { return }
@@ -114,7 +114,7 @@ public final class PricePublisher: @unchecked Sendable {
 
   /// On the loop.
   private func judge(_ lines: [Result<TimedQuote, ObservationRefusal>]) -> FeedDocument {
-    let now = Clock.wall
+    let now = host.clock.wall
     let market = host.replica.clearing.marketTime(at: now)
     let listed = Set(host.replica.clearing.openExpiries(at: market).map { FeedKey($0.underlying, $0.expiry) })
     var document = FeedDocument(accepted: 0, refused: [], totals: [:])

@@ -18,7 +18,7 @@ extension APIServer {
     let underlyings: [UnderlyingTerms] = info.genesis.market.underlyings
     return APIResponse.json(
       try await host.readSpeculative { [host] replica in
-        FeedListDocument(replica.clearing, underlyings: underlyings, rules: host.rules, now: Clock.wall)
+        FeedListDocument(replica.clearing, underlyings: underlyings, rules: host.rules, now: host.clock.wall)
       })
   }
 

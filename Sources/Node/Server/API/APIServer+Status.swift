@@ -65,7 +65,8 @@ extension APIServer {
           accounts: sizes.accounts, openOrders: sizes.openOrders, instruments: sizes.instruments,
           marginCalls: totals.marginCalls, fastFinal: statistics.fastFinals, slowFinal: statistics.slowFinals,
           viewsSkipped: statistics.viewsNullified, rollbacks: replica.counters.rollbacks),
-        marketTime: ISO8601.format(replica.clearing.marketTime(at: Clock.wall) / Duration64.second * Duration64.second),
+        marketTime: ISO8601.format(
+          replica.clearing.marketTime(at: host.clock.wall) / Duration64.second * Duration64.second),
         clockRate: UInt64(info.genesis.market.clockRate),
         uptimeSeconds: (Clock.monotonic - info.startedAt) / Duration64.second, version: NodeProcess.version,
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,

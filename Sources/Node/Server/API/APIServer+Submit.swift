@@ -185,7 +185,7 @@ extension APIServer {
       throw APIError.malformed(
         "the signature is not valid for key \(transaction.signer.hex)", hint: "Sign the canonical bytes with the key.")
     }
-    let now = Clock.wall
+    let now = host.clock.wall
     guard transaction.expiry > now else {
       throw APIError(
         .conflict, "expired", "the transaction expired at \(ISO8601.format(transaction.expiry))",

@@ -127,7 +127,7 @@ struct APIServer: Sendable {
       guard readiness.isInSync else { return "this node does not know the network's height yet" }
       // SHARE-6: a rolling restart must not go on to the next validator.
       if readiness.ownShare == .missing { return ShareReport.missingShare }
-      return NodeWarnings.standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat)
+      return NodeWarnings.stall(replica, host)
     }
     if let obstacle {
       throw APIError(

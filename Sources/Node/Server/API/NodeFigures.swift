@@ -46,10 +46,11 @@ struct NodeFigures: Sendable {
   private let fallback: FallbackReport
   private let tuning: TuningFigures
   private let privateBooks: BookFigures
-  private let now = Clock.wall
+  private let now: Timestamp
 
   /// On the host's loop.
   init(_ host: ReplicaHost, _ replica: inout Replica) {
+    now = host.clock.wall
     consensus = replica.consensus.statistics
     lanes = replica.lanes.statistics
     counters = replica.counters

@@ -134,6 +134,7 @@ public struct Election: Hashable, Sendable {
 
   /// Applies the rules to what has been taken. `coin` is that of the node's final state.
   public mutating func advance(coin: (any LeaderCoin)?, into outputs: inout [Output]) {
+    defer { checkInvariants() }
     guard hasJoined else { return }
     answerCandidates(into: &outputs)
     if !members[Int(own)].isReady, members.count(where: \.hasOwnCandidate) >= quorum {
@@ -162,6 +163,21 @@ public struct Election: Hashable, Sendable {
     if let key, let share = toss.share(of: own, under: key) { outputs.append(.broadcast(.share(key: key, share))) }
     if let leader, leader != own, relayed > 0 { outputs.append(.relayCandidates(of: leader)) }
     if let missing = me.misses { outputs.append(.broadcast(.missing(leader: missing))) }
+  }
+
+  /// They hold whatever the other validators send.
+  private func checkInvariants() {
+    invariant(callers == members.count { $0.call != nil }, "ASYNC-3: each caller counts once")
+    invariant(leader == nil || hasJoined, "ASYNC-3: a leader is learned only after f + 1 Calls")
+    invariant(
+      members.allSatisfy { $0.isJudged ? $0.candidates > 0 : !$0.wasAnswered && !$0.isAcceptable },
+      "ASYNC-4: only a candidate that is held and judged gets a Have or a vote")
+    invariant(
+      !members[Int(own)].isReady || members.count(where: \.hasOwnCandidate) >= quorum,
+      "ASYNC-5: Ready follows a quorum of Haves")
+    invariant(
+      members[Int(own)].misses == nil || members[Int(own)].misses == leader, "ASYNC-6: Missing names the elected leader"
+    )
   }
 
   private mutating func answerCandidates(into outputs: inout [Output]) {

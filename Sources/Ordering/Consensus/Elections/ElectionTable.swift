@@ -50,6 +50,8 @@ struct ElectionTable: Sendable {
     holdsShare = coin?.hasShare ?? false
   }
 
+  var oldestView: View? { rounds.lazy.map(\.election.view).min() }
+
   subscript(view: View) -> Round? { rounds.isEmpty ? nil : rounds.first { $0.election.view == view } }
 
   /// Changes the round of `view`, which is made if there is none. `own` is this node's index.

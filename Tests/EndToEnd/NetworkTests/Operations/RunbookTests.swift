@@ -94,6 +94,31 @@ extension NetworkTests {
       try #require(copied.code == 0, copied.summary)
     }
 
+    @Test func clock3_aChainAheadOfTheClocksIsNamedAndResumed() throws {
+      let book = try Runbook("## A chain ahead of the clocks", in: "docs/recovery.md", blocks: 4)
+      defer { book.tearDown() }
+      _ = try book.run(0)
+      func restartAll(_ options: String) throws {
+        let result = try book.shell(
+          #"for N in 0 1 2 3; do novation devnet restart --dir "$D" --node $N \#(options); done"#, seconds: 180)
+        try #require(result.code == 0, result.summary)
+      }
+      try restartAll("--clock-ahead=172800")
+      let goal = book.api("node3").height + 3
+      #expect(Moment.wait(60) { (0..<4).allSatisfy { book.api("node\($0)").height >= goal } }, book.logs())
+      try restartAll("")
+      let isNamed = Moment.wait(60) {
+        book.api("node0").status["warnings"].list.contains { $0.text.contains("the chain is ahead of the clock") }
+      }
+      #expect(isNamed, book.logs())
+      let told = try book.run(1).output
+      #expect(told.contains(/clock +bad +the chain is ahead/) && !told.contains("too few validators"), "\(told)")
+      #expect(try book.run(2).output.contains("which a resumed chain drops"))
+      _ = try book.run(3)
+      let height = book.api("node0").height
+      #expect(Moment.wait(60) { book.api("node0").height > height + 3 }, book.logs())
+    }
+
     /// A file system of its own takes an administrator.
     private static let canMount = Program.runTool(["unshare", "-m", "mount", "-t", "tmpfs", "none", "/mnt"]).code == 0
 

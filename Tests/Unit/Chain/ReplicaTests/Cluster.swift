@@ -86,6 +86,8 @@ final class Cluster {
   /// What becomes of a message on its way from one node to another; nil where it does not arrive.
   var forge: (PeerMessage, Int, Int) -> PeerMessage? = { message, _, _ in message }
   let wallOrigin: Timestamp
+  /// How far every node's time is ahead.
+  var clockError: Int64 = 0
 
   static func key(_ number: UInt8) -> PublicKey {
     SigningKey(seed: [UInt8](repeating: number, count: 32))?.publicKey ?? .zero
@@ -204,7 +206,7 @@ final class Cluster {
     return place >= Self.formerValidators ? place - Self.formerValidators : validators + place
   }
 
-  var moment: Moment { Moment(monotonic: now, wall: wallOrigin + now) }
+  var moment: Moment { Moment(monotonic: now, wall: wallOrigin + now + clockError) }
 
   /// Starts a node from what it kept.
   func start(_ index: Int, amnesiac: Bool = false) {

@@ -108,6 +108,49 @@ import Wire
     SuccessionTests.check(third)
   }
 
+  /// Every node has started with a clock that is two days ahead, and the clocks have been set since.
+  @Test(arguments: 1...newestProtocolVersion)
+  func clock4_aChainAheadOfTheClocksResumesFromBeforeTheJump(version: ProtocolVersion) throws {
+    let old = Cluster(version: version)
+    old.submit(old.transaction(100, [.transfer(to: receiver, amount: 5)]), to: 0)
+    old.run(for: 5 * Self.second)
+    let backup = old.nodes[0].store.copy()
+    old.submit(old.transaction(100, [.transfer(to: receiver, amount: 6)]), to: 0)
+    old.run(for: 5 * Self.second)
+    old.clockError = 2 * Duration64.day
+    old.submit(old.transaction(100, [.withdraw(amount: 7, destination: [1])]), to: 0)
+    old.run(for: 8 * Self.second)
+    old.clockError = 0
+    old.run(for: 3 * Self.second)
+    let heights = old.heights
+    old.run(for: 20 * Self.second)
+    #expect(old.heights == heights)
+    let (store, now) = (old.nodes[0].store, old.moment.wall)
+    #expect(try #require(old.nodes[0].replica?.consensus.parentTime) > now + Duration64.day)
+
+    func executesTransfer(from state: ExportedState) throws -> Bool {
+      let new = try Cluster(resuming: genesis(state, old.genesis, keys: keys(1...4)), from: state, after: old)
+      let ticket = new.submit(new.transaction(100, [.transfer(to: receiver, amount: 1)]), to: 2)
+      new.run(for: 20 * Self.second) { new.nodes[2].receipts[ticket] != nil }
+      return new.nodes[2].receipts[ticket]?.outcome.status == .executed
+    }
+    func earlier(from base: InMemoryStore) throws -> EarlierState {
+      try EarlierState(of: store, before: now, base: base, genesis: old.genesis, scheme: .standIn)
+    }
+    #expect(try !executesTransfer(from: ExportedState(of: store, chain: old.genesis.chain)))
+    let found = try earlier(from: InMemoryStore())
+    #expect(found.state.fault(anchor: .genesis(old.genesis), scheme: .standIn) == nil)
+    #expect(found.state.height + found.droppedBlocks == heights[0] && found.droppedWithdrawals == [1])
+    #expect(try #require(try store.block(at: found.state.height + 1)).timestamp > now)
+    #expect(try executesTransfer(from: found.state))
+
+    // A pruned ledger needs a backup, and one from after the jump is of no use.
+    #expect(throws: StoreError.self) { try earlier(from: store.copy()) }
+    try store.prune(below: try #require(try backup.head()).height, limit: .max)
+    #expect(throws: StoreError.self) { try earlier(from: InMemoryStore()) }
+    #expect(try earlier(from: backup).state.wireBytes == found.state.wireBytes)
+  }
+
   private func records(_ store: InMemoryStore, without tables: Set<UInt8>) -> [[UInt8]] {
     var found: [[UInt8]] = []
     try? store.records { table, key, value in

@@ -8,6 +8,21 @@ import Primitives
 import Testing
 
 @Suite struct NodeWarningsTests {
+  @Test func clock1_anIgnoredJumpIsSaid() {
+    #expect(NodeWarnings.ignoredJump(0) == nil)
+    #expect(NodeWarnings.ignoredJump(2 * Duration64.day - 50)?.contains("jumped 172800 s ahead") == true)
+    #expect(NodeWarnings.ignoredJump(-Duration64.hour)?.contains("jumped 3600 s back") == true)
+  }
+
+  @Test func clock3_aChainAheadOfTheClockIsNamed() {
+    let now = 1_767_600_000 * Duration64.second
+    for lead in [-Duration64.day, 0, Duration64.second] {
+      #expect(NodeWarnings.chainAhead(blockTime: now + lead, now: now) == nil)
+    }
+    let warning = NodeWarnings.chainAhead(blockTime: now + 2 * Duration64.day, now: now)
+    #expect(warning?.hasPrefix("the chain is ahead of the clock by 172800 s") == true)
+  }
+
   @Test func aClockOutOfStepIsSaid() {
     #expect(NodeWarnings.clock(lead: nil) == nil)
     for fine in [0, 30_000_000, 900_000_000, -50_000_000] as [Int64] { #expect(NodeWarnings.clock(lead: fine) == nil) }

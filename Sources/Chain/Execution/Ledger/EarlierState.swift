@@ -1,0 +1,93 @@
+// CLOCK-4 (docs/spec/liveness.md): the state from which a chain that is ahead of the clocks resumes.
+
+import Clearing
+import Consensus
+import Gossip
+public import Ledger
+public import Primitives
+public import Sodium
+import Wire
+
+/// The last certified state of a ledger before some time, and what a chain that resumes from it gives up.
+public struct EarlierState: Sendable {
+  public let state: ExportedState
+  /// The final blocks after it.
+  public let droppedBlocks: UInt64
+  /// Withdrawals that those blocks requested or made payable, ascending. A custodian may have paid them.
+  public let droppedWithdrawals: [UInt64]
+
+  /// A ledger keeps only its newest state, so this executes its blocks again, from the state of `base`: an empty store for the
+  /// genesis, or an older ledger of the chain. Memory is that of the state, and time that of the blocks since `base`.
+  public init(
+    of store: any LedgerStore, before time: Timestamp, base: any LedgerStore, genesis: Genesis, scheme: SignatureScheme
+  ) throws(StoreError) {
+    let last = try Self.lastCertified(in: store, before: time)
+    var replay = BlockReplay(after: try LedgerState(of: base, genesis: genesis, scheme: scheme))
+    guard replay.header.height <= last.height else {
+      throw StoreError(
+        .missing, "The backup is at block \(replay.header.height), after block \(last.height).",
+        advice: "Give an older backup.")
+    }
+    var records: [[UInt8]: RecordChange] = [:]
+    for record in try base.allRecords() { records[[record.table.rawValue] + record.key] = record }
+    while replay.header.height < last.height {
+      for change in try Self.applyNext(of: store, to: &replay, scheme) {
+        records[[change.table.rawValue] + change.key] = change.value == nil ? nil : change
+      }
+    }
+    state = try ExportedState(
+      of: store, chain: genesis.chain, at: last.height,
+      records: records.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.value))
+    let head = try store.head()
+    let (headHeight, headTime) = (head?.height ?? last.height, head?.timestamp ?? last.timestamp)
+    droppedBlocks = headHeight - last.height
+    let matured = replay.executor.clearing.withdrawals(from: 0, limit: .max).filter {
+      !$0.record.isAuthorised(at: last.timestamp) && $0.record.isAuthorised(at: headTime)
+    }
+    droppedWithdrawals = try matured.map(\.number) + Self.withdrawalsRequested(in: store, after: last.height)
+  }
+
+  private static func lastCertified(in store: any LedgerStore, before time: Timestamp) throws(StoreError) -> StoredBlock
+  {
+    var height = try store.head()?.height ?? 0
+    while height > 0, let block = try store.block(at: height) {
+      if block.timestamp < time, FinalBlock(block)?.stateCertificate != nil { return block }
+      height -= 1
+    }
+    throw StoreError(
+      .missing, "The ledger has no certified block before that time.",
+      advice: "Use the ledger of a node that keeps more history.")
+  }
+
+  private static func applyNext(of store: any LedgerStore, to replay: inout BlockReplay, _ scheme: SignatureScheme)
+    throws(StoreError) -> [RecordChange]
+  {
+    let (height, committee) = (replay.header.height + 1, replay.committee)
+    guard let stored = try store.block(at: height) else {
+      throw StoreError(
+        .missing, "The ledger does not have block \(height).",
+        advice: "Start from a backup of a block that the ledger still has: --from BACKUP.")
+    }
+    let executed = replay.apply(stored) {
+      TransactionCheck.run(
+        all: $0.batch.transactions, chain: committee.chain, scheme: scheme, rules: committee.protocolRules)
+    }
+    guard let executed else {
+      throw StoreError(
+        .inconsistent, "Block \(height) does not give the state root that was stored with it.",
+        advice: "Use another node's ledger, or a later backup.")
+    }
+    return executed.result.changes
+  }
+
+  private static func withdrawalsRequested(in store: any LedgerStore, after last: Height) throws(StoreError) -> [UInt64]
+  {
+    var numbers: [UInt64] = []
+    for height in stride(from: last + 1, through: try store.head()?.height ?? 0, by: 1) {
+      guard let bytes = try store.events(at: height), let block = try? WireReader.decode(BlockEvents.self, from: bytes)
+      else { throw StoreError(.inconsistent, "The events of block \(height) are missing or damaged.") }
+      for case .withdrawalRequested(let number, _, _) in block.events.map(\.kind) { numbers.append(number) }
+    }
+    return numbers
+  }
+}
