@@ -85,7 +85,7 @@ public struct PrivateBooks: StateTables {
   public mutating func endBlock(in context: InterchainContext, judge: BatchJudge, house: HousePort) {
     guard books.count > 0 else { return }
     // The states in a pending batch were signed for the old chain.
-    guard !context.hasResumed else { return updateEachBook { $0.discardSheet(of: &$1, house: house) } }
+    guard !context.hasResumed else { return updateEachBook { $0.overtakeSheet(of: &$1, house: house) } }
     updateEachBook { $0.followExpiry(of: &$1, house: house) }
     decideDueBatch(in: context, judge: judge, house: house)
     updateEachBook { $0.watch(&$1, in: context, house: house) }

@@ -13,6 +13,7 @@ extension PrivateBooks {
     guard book.closure != nil else { throw Rejection(.bookOpen) }
     let seat: SeatRecord = try activeSeat(number, of: book)
     guard let closure = closure(of: book.number) else { throw Rejection(.stalePrice) }
+    invariant(closure.unopened > 0, "an active seat of a closed book counts as unopened")
     try withOpening(opening, of: seat, in: book.number, from: sender, house: house) { books throws(Rejection) in
       var book: BookRecord = book
       let equity: Int128 = try books.detach(seat, opening.position, marks: closure.marks, from: &book)
@@ -29,6 +30,7 @@ extension PrivateBooks {
   mutating func distribute(_ book: inout BookRecord, _ before: ClosureRecord, house: HousePort) {
     let cash: Amount = house.cash(of: book.pool)
     guard cash > 0, cash != before.leftover else { return }
+    invariant(house.state(ofPool: book.pool).isFlat, "a pool is shared out only once it has no positions")
     let opened: [SeatRecord] = storedSeats(of: book).filter { !$0.isActive }
     var paid: [SeatNumber: Int128] = Dictionary(before.paid.map { ($0.seat, $0.amount) }) { first, _ in first }
     let payout: Payout = Payout(
@@ -51,6 +53,7 @@ extension PrivateBooks {
   private mutating func pay(_ amount: Amount, to seat: SeatRecord, of book: inout BookRecord, house: HousePort) -> Bool
   {
     do { try house.pay(amount, fromPool: book.pool, to: seat.account) } catch { return false }
+    invariant(Int128(amount) <= seat.owed ?? 0, "no seat gets more than it is owed")
     var after: SeatRecord = seat
     let owed: Int128 = (seat.owed ?? 0) - Int128(amount)
     after.owed = owed > 0 ? owed : nil
@@ -62,6 +65,7 @@ extension PrivateBooks {
 
   /// Only once every seat is opened and paid in full. Returns whether the pool is empty.
   private func payRemainder(of book: BookRecord, house: HousePort) -> Bool {
+    invariant(book.unpaid == 0, "the member is paid only after every client")
     let amount: Amount = min(house.cash(of: book.pool), Limits.maxTransfer)
     guard amount > 0 else { return true }
     do { try house.pay(amount, fromPool: book.pool, to: book.member) } catch { return false }

@@ -27,23 +27,12 @@ extension PrivateBooks {
 
   private mutating func closeIfFailed(_ book: inout BookRecord, in context: InterchainContext, house: HousePort) {
     let prices: TermPrices? = try? house.prices(of: book.series)
-    // A member cannot commit without the prices for a sheet. After settlement it can choose any series that has them.
     let pool = house.state(ofPool: book.pool)
-    if book.payoffs == nil, prices?.isUsable != true || lacksNewMargin(book, pool, at: prices) {
-      book.paused = book.paused.saturatingAdding(min(house.time - house.previousTime, RunningClock.stepMax))
-    }
+    book.pauseIfBlocked(pool, at: prices, house: house)
     guard let reason = failure(of: book, pool, at: prices, in: context, house: house) else { return }
     book.closure = BookClosure(reason: reason, time: context.runningTime)
     discardSheet(of: &book, house: house)
     house.emit(.closed, in: book, number: UInt64(reason.rawValue), account: book.member)
-  }
-
-  /// MARGIN-5: whether only the new initial margin keeps the member from committing, and no client is waiting to leave.
-  private func lacksNewMargin(_ book: BookRecord, _ pool: PoolState, at prices: TermPrices?) -> Bool {
-    guard pool.newMargin > 0, book.oldestNotice == nil, let prices else { return false }
-    let (share, reserve) = (MemberShare(of: book, pool: pool), Int128(book.terms.reserve))
-    return share.spare(at: prices.series, poolMargin: pool.initialMargin) < reserve
-      && share.spare(at: prices.series, poolMargin: pool.initialMargin - pool.newMargin) >= reserve
   }
 
   private func failure(
@@ -72,6 +61,8 @@ extension PrivateBooks {
   {
     let fresh: TermPrices? = (try? house.prices(of: book.series)).flatMap { $0.isFresh ? $0 : nil }
     guard let marks = book.payoffs ?? fresh?.series.map(\.mark) else { return nil }
+    invariant(marks.count == book.series.count, "the seats are fixed at one mark for each series")
+    invariant(!hasLiveBatch(book.number), "no batch can change the seats once they are fixed")
     let closure: ClosureRecord = ClosureRecord(
       marks: marks, fixedAt: context.runningTime, unopened: UInt32(storedSeats(of: book).count(where: \.isActive)))
     closures.put(closure, for: PrivateBookKey(book.number))

@@ -1,4 +1,4 @@
-// What must hold between the records of an open book. A node checks it before it votes for a state.
+// What must hold between the records of a book. A node checks the open ones before it votes for a state.
 
 import Ledger
 import Primitives
@@ -11,6 +11,24 @@ extension PrivateBooks {
       if let flaw = flaw(in: book) { return "private book \(book.number) \(flaw)" }
     }
     return nil
+  }
+
+  /// The same for what no node needs to stop for: closed books, and the queue. Tests and simulations check it.
+  public var closureInconsistency: String? {
+    if Set(pending.map(\.book)).count < pending.count { return "a private book has two places in the queue" }
+    for case let book? in numbers.map({ book($0) }) where book.closure != nil {
+      if let flaw = flaw(in: book) ?? flaw(inClosed: book) { return "private book \(book.number) \(flaw)" }
+    }
+    return nil
+  }
+
+  private func flaw(inClosed book: BookRecord) -> String? {
+    guard sheet(of: book.number) == nil, storedBytes(of: book.number).isEmpty else { return "is closed, but has a batch" }
+    guard let closure = closure(of: book.number) else { return nil }
+    let stored = storedSeats(of: book)
+    guard Int(closure.unopened) == stored.count(where: \.isActive) else { return "miscounts its unopened seats" }
+    let owed = stored.filter { !$0.isActive }.map(\.number)
+    return closure.paid.allSatisfy { owed.contains($0.seat) } ? nil : "has paid a seat that it does not owe"
   }
 
   private func flaw(in book: BookRecord) -> String? {

@@ -13,6 +13,7 @@ extension PrivateBooks {
     _ judged: BatchCase, queued: PendingBatch, in context: InterchainContext, judge: BatchJudge, house: HousePort
   ) throws(Rejection) {
     guard var book = book(queued.book), let sheet = sheet(of: queued.book) else { throw Rejection(.noSheet) }
+    invariant(book.closure == nil && sheet.number == queued.sheet, "a live batch has its sheet and an open book")
     // Deadlines count until the batch is queued: its wait depends on other members.
     let batch: BookBatch = try judged.checkedBatch(admitted: queued.admitted)
     let prices: TermPrices = try house.usablePrices(of: sheet.series)
@@ -26,6 +27,7 @@ extension PrivateBooks {
     if batch.transfer.cash != 0 { house.emit(.funded, in: book, account: book.member, amount: batch.transfer.cash) }
     for signed in batch.states { try apply(signed.state, to: &book, house: house) }
     try payExits(of: &book, house: house)
+    invariant(book.unpaid == 0, "a commit pays every exit")
     try beginTerm(of: &book, with: sheet, rolledCash: rolledCash)
     book.cash = Int128(batch.totals.cash)
     book.lots = batch.totals.lots
@@ -42,6 +44,7 @@ extension PrivateBooks {
   private mutating func apply(_ state: SeatState, to book: inout BookRecord, house: HousePort) throws(Rejection) {
     var seat: SeatRecord = try activeSeat(state.seat, of: book)
     let increase: Amount = state.withdrawn - seat.withdrawn
+    invariant(increase >= 0 && state.sequence > seat.sequence, "a seat's withdrawals and sequence never go back")
     seat.sequence = state.sequence
     seat.withdrawn = state.withdrawn
     seat.commitments = state.commitments

@@ -57,6 +57,7 @@ extension PrivateBooks {
   private mutating func enqueue(endingWith last: BatchPart, for book: BookRecord, seats: Int, house: HousePort) {
     let wait: Timestamp = max(book.terms.spacing, Timestamp(seats) * BookLimits.waitPerSeat)
     var record: BatchQueue = queue[SingletonKey()] ?? BatchQueue()
+    invariant(!record.pending.contains { $0.book == book.number }, "a book has one place in the queue")
     let start: Timestamp = Mutant.has(.bookQueueUnspaced) ? house.time : max(house.time, record.lastDue)
     var heading: WireWriter = WireWriter(capacity: 64)
     heading.write(house.chain)
@@ -66,6 +67,7 @@ extension PrivateBooks {
       book: book.number, sheet: last.sheet, admitted: house.time, due: start.saturatingAdding(wait),
       parts: last.count,
       digest: Blake2b.hash(domain: "novation/book-batch/v1", heading.bytes, storedBytes(of: book.number)))
+    invariant(record.pending.allSatisfy { $0.due < batch.due }, "batches fall due in the order of the queue")
     record.pending.append(batch)
     record.lastDue = batch.due
     queue.put(record, for: SingletonKey())
@@ -94,6 +96,7 @@ extension PrivateBooks {
     if refusal != nil { rollback(to: marks) }
     guard var book = book(due.book) else { return }
     book.lastBatch = BatchOutcome(sheet: due.sheet, height: house.height, digest: judged.digest, refusal: refusal)
+    if [.stalePrice, .degradedSurface, .forwardMoved].contains(refusal) { book.forgiveWait(of: due, house: house) }
     store(book)
     house.emit(
       refusal == nil ? .batchCommitted : .batchRefused, in: book, number: due.sheet,

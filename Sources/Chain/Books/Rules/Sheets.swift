@@ -30,12 +30,20 @@ extension PrivateBooks {
     voidBatch(of: &book, house: house)
   }
 
+  /// The same where an expiry or a resumption is the cause, and not the member.
+  mutating func overtakeSheet(of book: inout BookRecord, house: HousePort) {
+    if let batch = pending.first(where: { $0.book == book.number && !$0.isVoid }) {
+      book.forgiveWait(of: batch, house: house)
+    }
+    discardSheet(of: &book, house: house)
+  }
+
   /// Runs in every block and for closed books too, because the house may forget a settlement price after the block that fixes it.
   mutating func followExpiry(of book: inout BookRecord, house: HousePort) {
     if let priced = sheet(of: book.number)?.coefficients.series.first,
       InstrumentID(raw: priced.instrument).expiry <= house.marketTime
     {
-      discardSheet(of: &book, house: house)
+      overtakeSheet(of: &book, house: house)
     }
     guard book.payoffs == nil, let first = book.series.first, first.expiry <= house.marketTime,
       let payoffs = house.payoffs(of: book.series)

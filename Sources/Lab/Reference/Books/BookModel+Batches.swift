@@ -27,6 +27,16 @@ extension BookModel {
     }
   }
 
+  /// ZK-15
+  mutating func overtakeSheet(_ number: Int) {
+    for pending in queue where pending.book == number && pending.batch != nil { forgiveWait(of: pending) }
+    discardSheet(number)
+  }
+
+  private mutating func forgiveWait(of pending: Pending) {
+    if market.rules.pausesBlockedBooks { books[Int(pending.book)].clock -= pending.due - pending.admitted }
+  }
+
   /// ZK-8
   mutating func receive(_ batch: PlainBatch, _ number: Int, sheet: UInt64, index: Int, count: Int) throws(Rejection) {
     let book: PlainBook = books[number]
@@ -44,7 +54,7 @@ extension BookModel {
 
   /// ZK-12
   mutating func expire(_ number: Int) {
-    if let sheet = books[number].sheet, market.prices(of: sheet.series) == nil { discardSheet(number) }
+    if let sheet = books[number].sheet, market.prices(of: sheet.series) == nil { overtakeSheet(number) }
     if books[number].payoffs == nil { books[number].payoffs = market.payoffs(of: books[number].series) }
   }
 
@@ -55,6 +65,7 @@ extension BookModel {
       try model.commit(batch, number, admitted: pending.admitted)
     }
     books[number].lastRefusal = refusal
+    if refusal == .stalePrice || refusal == .degradedSurface || refusal == .forwardMoved { forgiveWait(of: pending) }
   }
 
   /// ZK-9

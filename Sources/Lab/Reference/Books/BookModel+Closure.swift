@@ -13,6 +13,9 @@ extension BookModel {
     let prices: TermPrices? = market.prices(of: books[number].series)
     if books[number].closure == nil {
       if books[number].payoffs == nil, prices?.isUsable != true || lacksNewMargin(number) { books[number].clock -= elapsed }
+      if books[number].payoffs != nil, !market.isIndexUsable, market.rules.pausesBlockedBooks {
+        books[number].clock -= elapsed
+      }
       guard let reason = reasonToClose(number, prices) else { return }
       books[number].closure = reason
       discardSheet(number)

@@ -45,7 +45,7 @@ public struct BookModel: Sendable {
   }
 
   /// RESUME-3: before the first block of a new chain.
-  public mutating func resume() { for number in books.indices { discardSheet(number) } }
+  public mutating func resume() { for number in books.indices { overtakeSheet(number) } }
 
   public func isPending(_ number: Int) -> Bool { queue.contains { $0.book == number } }
 

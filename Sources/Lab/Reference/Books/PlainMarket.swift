@@ -32,6 +32,8 @@ public struct PlainMarket: Sendable {
   public var time: Timestamp = 0
   public var completedRound: Bool = false
   public var index: Price = 0
+  public var isIndexUsable: Bool = true
+  public var rules: ProtocolRules = .newest
   /// R of Z4, in 1e-6.
   public var priceRange: Int64 = 0
   /// By expiry: every listed series that has not expired.

@@ -193,7 +193,7 @@ import ZeroKnowledge
   }
 
   @Test func `ZK-13 Seats of a book that closes on stale prices are fixed at the next fresh ones`() {
-    let book = TestBook.closing()
+    let book = TestBook.closing(version: 2)
     book.commitHedged([1_000, -1_000])
     book.wait(28)
     // The last prices are just fresh when the silence runs out, and stale when the batch is refused.

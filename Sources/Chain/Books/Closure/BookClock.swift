@@ -1,0 +1,38 @@
+// ZK-13 and ZK-15: the time that does not count towards a book's periods of silence and notice.
+
+import Clearing
+import Interchain
+import Primitives
+import ZeroKnowledge
+
+extension BookRecord {
+  /// At the end of each block. `prices` are those of the term, if it has any.
+  mutating func pauseIfBlocked(_ pool: PoolState, at prices: TermPrices?, house: HousePort) {
+    guard isBlocked(pool, at: prices, house: house) else { return }
+    paused = paused.saturatingAdding(min(house.time - house.previousTime, RunningClock.stepMax))
+  }
+
+  /// ZK-15: other members decide how long a batch waits, and the market what happens meanwhile.
+  mutating func forgiveWait(of batch: PendingBatch, house: HousePort) {
+    guard Self.protectsMembers(house) else { return }
+    paused = paused.saturatingAdding(batch.due - batch.admitted)
+  }
+
+  /// A member cannot commit without the prices for a sheet. After settlement it chooses the series, but all need the index.
+  private func isBlocked(_ pool: PoolState, at prices: TermPrices?, house: HousePort) -> Bool {
+    guard payoffs == nil else { return Self.protectsMembers(house) && !house.hasUsableIndex(series[0].underlying) }
+    return prices?.isUsable != true || lacksNewMargin(pool, at: prices)
+  }
+
+  /// MARGIN-5: whether only the new initial margin keeps the member from committing, and no client is waiting to leave.
+  private func lacksNewMargin(_ pool: PoolState, at prices: TermPrices?) -> Bool {
+    guard pool.newMargin > 0, oldestNotice == nil, let prices else { return false }
+    let (share, reserve) = (MemberShare(of: self, pool: pool), Int128(terms.reserve))
+    return share.spare(at: prices.series, poolMargin: pool.initialMargin) < reserve
+      && share.spare(at: prices.series, poolMargin: pool.initialMargin - pool.newMargin) >= reserve
+  }
+
+  private static func protectsMembers(_ house: HousePort) -> Bool {
+    house.rules.pausesBlockedBooks && !Mutant.has(.blockedBookClockRuns)
+  }
+}

@@ -1,0 +1,48 @@
+// A member that does all it can keeps its book. Under version 2, each of these closes it.
+
+import BlockSimulator
+import Books
+import Clearing
+import Primitives
+import Testing
+
+@Suite struct BlockedMemberTests {
+  @Test(arguments: [2, 3] as [ProtocolVersion])
+  func `ZK-15 An outage after an expiry does not count as silence`(version: ProtocolVersion) {
+    let book = TestBook.closing({ [$0.nearFuture] }, version: version)
+    let network = book.network
+    network.clock.now = network.market.nearFuture.expiry - 5 * Duration64.second
+    book.wait(7)
+    #expect(book.record.payoffs != nil)
+    network.publishesPrices = false
+    book.wait(40)
+    network.publishesPrices = true
+    book.wait(1)
+    #expect(book.commit(nextSeries: [network.market.future]) == (version == 2 ? .bookClosed : nil))
+    #expect(network.violations() == [])
+  }
+
+  @Test(arguments: [2, 3] as [ProtocolVersion], [RejectionCode.forwardMoved, .batchVoided])
+  func `ZK-15 A batch that the market overtakes in the queue can be sent again`(
+    version: ProtocolVersion, cause: RejectionCode
+  ) {
+    let book = TestBook.closing(version: version)
+    let terms = BookTerms(spacing: 25 * Duration64.second, reserve: 0)
+    let other = TestBook(on: book.network, number: 1, terms: terms, seats: 0)
+    book.wait(10)
+    for member in [other, book] { #expect(member.takeSheet() == nil && member.submit(member.batch()) == nil) }
+    book.wait(5)
+    if cause == .forwardMoved { book.gap(to: 106_000) } else { book.network.resume() }
+    #expect(book.decide() == cause)
+    #expect(book.commit() == (version == 2 ? .bookClosed : nil))
+    #expect(book.network.violations() == [])
+  }
+
+  @Test func `ZK-15 A batch that is refused for its own fault gains no time`() {
+    let book = TestBook.closing()
+    let other = TestBook(on: book.network, number: 1, terms: BookTerms(spacing: 35 * Duration64.second), seats: 0)
+    #expect(other.takeSheet() == nil && other.submit(other.batch()) == nil)
+    #expect(book.commit { $0.totals.cash += 1 } == .wrongTotals)
+    #expect(book.reason == .silence)
+  }
+}
