@@ -3,6 +3,7 @@
 #   deploy/dev/campaign.sh simulate [HOURS] [ARG...]   simulated networks until HOURS cluster-hours are done (default 2000), then
 #                                                  all Twins scenarios of three views; both go on where they stopped
 #   deploy/dev/campaign.sh succession [SEEDS]          committees that change hundreds of times an hour (default 2000 seeds)
+#   deploy/dev/campaign.sh combined [SEEDS] [FIRST]    all systems together, held to their promises (default 5000 seeds)
 #   deploy/dev/campaign.sh interchain [SEEDS] [FIRST]  swaps, linked networks and shards under faults (default 10000 seeds)
 #   deploy/dev/campaign.sh books [SEEDS] [FIRST]       private books against their model (default 2000 seeds)
 #   deploy/dev/campaign.sh mutants [SEEDS] [FIRST]     kills every mutant with fresh seeds, at most SEEDS each (default 300)
@@ -34,6 +35,12 @@ succession() {
   [ -x .build/novation ] || refuse "no .build/novation: run make build first"
   say "committees that change, ${1:-2000} seeds"
   nice -n 10 .build/novation simulate --succession --campaign .build/succession.jsonl --seeds "${1:-2000}"
+}
+
+combined() {
+  [ -x .build/novation ] || refuse "no .build/novation: run make build first"
+  say "all systems together, ${1:-5000} seeds from ${2:-1} on"
+  nice -n 10 .build/novation simulate --combined --seeds "${1:-5000}" --seed "${2:-1}"
 }
 
 interchain() {
@@ -87,15 +94,16 @@ budget() {
 }
 
 case "${1:-}" in
-simulate | succession | interchain | books | mutants | crash | fuzz | texts | budget) "$@" ;;
+simulate | succession | combined | interchain | books | mutants | crash | fuzz | texts | budget) "$@" ;;
 "")
   simulate
   succession
+  combined
   interchain
   books
   mutants
   crash
   fuzz
   ;;
-*) refuse "usage: deploy/dev/campaign.sh [simulate [HOURS] | succession [SEEDS] | interchain [SEEDS] [FIRST] | books [SEEDS] [FIRST] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...] | budget [SECONDS] [TARGET...]]" ;;
+*) refuse "usage: deploy/dev/campaign.sh [simulate [HOURS] | succession [SEEDS] | combined [SEEDS] [FIRST] | interchain [SEEDS] [FIRST] | books [SEEDS] [FIRST] | mutants [SEEDS] [FIRST] | crash [FACTOR] | fuzz [SECONDS] [TARGET...] | texts [SECONDS] [TARGET...] | budget [SECONDS] [TARGET...]]" ;;
 esac

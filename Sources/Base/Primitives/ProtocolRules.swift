@@ -105,7 +105,7 @@ public let newestProtocolVersion: ProtocolVersion = 3
 
   // MARK: Where systems meet
 
-  /// CUSTODY-1: a withdrawal that verifies as authorised at a header's time can no longer be deferred or cancelled.
+  /// CUSTODY-9: a withdrawal that verifies as authorised at a header's time can no longer be deferred or cancelled.
   @inlinable public var withdrawalsFollowHeaderTime: Bool { includes(3) }
   /// DOUBT-1 and the rules after it: doubt about a price is a state of its own, in which nothing irreversible happens.
   @inlinable public var separatesDoubtFromAge: Bool { includes(3) }

@@ -33,7 +33,8 @@ public enum WorldMark: String, Sendable, CaseIterable {
   case batchesOpened, batchesAbandoned, waitingBlocks, upgradesWhileWaiting, resumptionsWhileLocked
   case withdrawalsPaid, withdrawalsCancelled, withdrawalsLapsed, withdrawalsDueWhileWaiting
   case feedOutages, priceDisputes, forcedActionsInDoubt, challengesWithoutPrices, commitsWithoutMemberPrices
-  case shardMarksInSettlementWindow, committeesMissed, defaults, parameterChanges, worldsEmptied
+  case shardMarksInSettlementWindow, committeesMissed, committeesProven, stepsWithHeldExpiries
+  case defaults, parameterChanges, worldsEmptied
 }
 
 public struct WorldReport: Hashable, Sendable {

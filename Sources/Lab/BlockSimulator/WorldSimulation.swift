@@ -193,7 +193,7 @@ public final class WorldSimulation {
 
   private func step() {
     run.step += 1
-    clock.now += (run.isHurried ? 1_900 : run.dice.number(in: 500...1_000)) * Duration64.millisecond
+    clock.now += stepLength
     for (step, incident) in options.incidents {
       if step == run.step { begin(incident) }
       if step == run.step + 2, [.priceGap, .outage(hours: 3)].contains(incident) {
@@ -212,6 +212,15 @@ public final class WorldSimulation {
     books?.act()
     check()
     if run.step.isMultiple(of: 25) { audit() }
+  }
+
+  /// CLOCK-2 holds an expiry for up to 15 minutes, which count only while blocks are at most a minute apart.
+  private var stepLength: Timestamp {
+    if run.isCalm, sites.contains(where: { $0.network.executor.clearing.tables.expiryHolds.count > 0 }) {
+      run.count(.stepsWithHeldExpiries)
+      return 59 * Duration64.second
+    }
+    return (run.isHurried ? 1_900 : run.dice.number(in: 500...1_000)) * Duration64.millisecond
   }
 
   private func act() {
@@ -239,7 +248,8 @@ public final class WorldSimulation {
     case .rekey(let number):
       sites[number].network.replaceGroupKey()
       for route in links.map(\.checker.route) where route.source === sites[number] {
-        if let pin = route.atTarget?.pin, !route.source.network.isFollowable(by: pin) { run.count(.keysNotFollowed) }
+        guard let pin = route.atTarget?.pin else { continue }
+        if !route.source.network.isFollowable(by: pin, on: route.target.network) { run.count(.keysNotFollowed) }
       }
     case .validatorChange(let number):
       sites[number].network.replaceValidator(at: run.dice.number(in: 0...3))
@@ -310,7 +320,8 @@ public final class WorldSimulation {
 
   private func audit() {
     for site in sites + shards.filter({ !$0.checker.isCorrupt }).map(\.checker.site) {
-      for violation in site.network.violations() { run.violate("engine", "\(site.network.name): \(violation)") }
+      let flaws = site.network.violations() + [site.network.interchain.home.inconsistency].compactMap { $0 }
+      for violation in flaws { run.violate("engine", "\(site.network.name): \(violation)") }
     }
   }
 }

@@ -31,7 +31,21 @@ public struct StateReport: Codable, Sendable {
   public var checkedBy: String?
   /// CLOCK-4: as in `EarlierState`; only in the export of one.
   public var droppedBlocks: UInt64?
-  public var droppedWithdrawals: [UInt64]?
+  public var droppedPayments: [Payment]?
+
+  public struct Payment: Codable, Sendable {
+    public let height: Height
+    public let kind: String
+    public let subject: String
+    public let account: String
+    /// In USD.
+    public let amount: String
+
+    init(_ payment: DroppedPayment) {
+      (height, kind, subject) = (payment.height, payment.kind, payment.subject)
+      (account, amount) = (payment.account.hex, Decimal.format(payment.amount, scale: Decimal.moneyScale))
+    }
+  }
 
   init(_ state: ExportedState, checkedBy: String?) {
     let point = state.resumePoint
@@ -81,9 +95,11 @@ public enum StateFile {
   /// RESUME-1: writes the newest state of a stopped node's ledger, after holding it against its certificate.
   ///
   /// CLOCK-4: with `time`, the last certified state before it instead. That is computed from the genesis, or from `base`: a
-  /// backup, or the state file that the chain resumed from.
+  /// backup, or the state file that the chain resumed from. If that drops payments, the file is written only with
+  /// `dropsPayments`.
   public static func export(
-    configurationPath: String, to path: String, before time: Timestamp? = nil, base: String? = nil
+    configurationPath: String, to path: String, before time: Timestamp? = nil, base: String? = nil,
+    dropsPayments: Bool = false
   ) throws -> StateReport {
     let node = try NodeSetup(configurationPath: configurationPath)
     let store = try openLedger(of: node)
@@ -95,19 +111,29 @@ public enum StateFile {
     if let fault = state.fault(anchor: .ledger(block: state.block, stateRoot: state.root()), scheme: .ed25519) {
       throw NodeError(fault)
     }
-    try FileAccess.write(state.wireBytes, to: path, mode: 0o600, isNew: true)
+    if dropsPayments || earlier?.droppedPayments.isEmpty != false {
+      try FileAccess.write(state.wireBytes, to: path, mode: 0o600, isNew: true)
+    }
     var report = StateReport(state, checkedBy: "the ledger")
-    (report.droppedBlocks, report.droppedWithdrawals) = (earlier?.droppedBlocks, earlier?.droppedWithdrawals)
+    report.droppedBlocks = earlier?.droppedBlocks
+    report.droppedPayments = earlier?.droppedPayments.map(StateReport.Payment.init)
     return report
   }
 
   private static func earlierState(of store: LMDBStore, before time: Timestamp, base: String?, genesis: Genesis) throws
     -> EarlierState
   {
+    let progress = Progress("export-state")
+    defer { progress.finish() }
+    func replay(from first: any LedgerStore) throws -> EarlierState {
+      try EarlierState(of: store, before: time, base: first, genesis: genesis, scheme: .ed25519) {
+        progress.update(done: Int(clamping: $0), of: Int(clamping: $1), "blocks")
+      }
+    }
     if let base, !isOne(path: base) {
       let backup = try LMDBStore(atRest: NodeHome.databasePath(ledger: base), chain: genesis.chain)
       defer { backup.close() }
-      return try EarlierState(of: store, before: time, base: backup, genesis: genesis, scheme: .ed25519)
+      return try replay(from: backup)
     }
     let first = InMemoryStore()
     if let base {
@@ -115,7 +141,7 @@ public enum StateFile {
     } else if genesis.resume != nil {
       throw NodeError("this chain resumes another: give --from with the state that it resumed from, or with a backup")
     }
-    return try EarlierState(of: store, before: time, base: first, genesis: genesis, scheme: .ed25519)
+    return try replay(from: first)
   }
 
   private static func openLedger(of node: NodeSetup) throws -> LMDBStore {

@@ -14,8 +14,8 @@ public struct ClockGuard: Sendable {
   private var offset: Int64
   /// The lowest offset under which the node did not start before its last block.
   private let offsetMin: Int64
-  /// By the boot clock; nil while the node follows the system clock.
-  private var ignoredSince: Instant?
+  /// The jump, and since when by the boot clock; nil while the node follows the system clock.
+  private var ignored: (jump: Int64, since: Instant)?
   /// The time of the newest final block.
   public private(set) var blockTime: Timestamp
 
@@ -26,19 +26,20 @@ public struct ClockGuard: Sendable {
     self.blockTime = blockTime
   }
 
-  public var isIgnoringJump: Bool { ignoredSince != nil }
+  public var isIgnoringJump: Bool { ignored != nil }
 
   public mutating func noteFinalBlock(at time: Timestamp) { blockTime = time }
 
   /// `sinceBoot` is a monotonic clock that also runs while the machine is suspended.
   public mutating func read(system: Timestamp, sinceBoot: Instant, monotonic: Instant) -> Moment {
     let own = sinceBoot + offset
-    let since = ignoredSince ?? sinceBoot
-    guard believes(system, over: own, ignoredFor: sinceBoot - since) else {
-      ignoredSince = since
+    // A second jump starts its own wait.
+    let wait = ignored.flatMap { abs(system - own - $0.jump) <= Self.jumpMax ? $0 : nil } ?? (system - own, sinceBoot)
+    guard believes(system, over: own, ignoredFor: sinceBoot - wait.since) else {
+      ignored = wait
       return Moment(monotonic: monotonic, wall: own, ignoredJump: system - own)
     }
-    (offset, ignoredSince) = (system - sinceBoot, nil)
+    (offset, ignored) = (system - sinceBoot, nil)
     return Moment(monotonic: monotonic, wall: system)
   }
 

@@ -85,13 +85,15 @@ enum Arena: Sendable {
   /// A false statement about a private book; the seed is not used.
   case statement(StatementScenario)
   case book(BookScenario)
+  /// Any other fixed script; the seed is not used.
+  case script(@Sendable () -> String?)
 
   var unhelped: Arena {
     switch self {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .defaults, .election, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
+    case .defaults, .election, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .margin, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
@@ -123,6 +125,7 @@ enum Arena: Sendable {
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
     case .defaults(let scenario): return scenario.violation()
+    case .script(let violation): return violation()
     case .rangeProof(let forgery): return forgery.violation()
     case .interchain(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .statement(let scenario): return scenario.violation()
@@ -228,6 +231,16 @@ extension Mutant {
     case .bookCashTotalUnchecked: .statement(.falseCash)
     case .bookLotTotalUnchecked: .statement(.falseLots)
     case .bookStatementUnbound: .statement(.replayOnAnotherChain)
+    case .withdrawalIgnoresHeaderTime: .script { CustodyScenario.withdrawalInWaitingBlock.violation() }
+    case .periodCountsBlocksOnly: .script { CustodyScenario.evidenceAfterFastBlocks.violation() }
+    case .doubtCountsAsAge: .script { PriceScenario.forcedInDoubt.violation() }
+    case .outageGraceIgnored: .script { PriceScenario.withdrawalInGrace.violation() }
+    case .shardKeepsOwnHistory: .script { PriceScenario.pausedRelayer.violation() }
+    case .expiryInGapSettlesAtOnce: .script { PriceScenario.expiryInGap.violation() }
+    case .dutyNeedsPrices: .script { PortScenario.dutyWithoutPrices.violation() }
+    case .missedCommitteeRefused: .script { PortScenario.missedCommittee.violation() }
+    case .portWorkUncharged: .script { PortScenario.refusedRequests.violation() }
+    case .clockJumpFollowed: .script(sharedClockJump)
     default:
       InterchainScenario.killers[self].map(Arena.interchain) ?? BookScenario.killers[self].map(Arena.book)
         ?? .network(.none)

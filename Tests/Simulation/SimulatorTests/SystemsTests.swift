@@ -44,7 +44,7 @@ import Testing
       let stored = try #require(try store.block(at: earlier.state.height))
       #expect(
         earlier.state.fault(anchor: .ledger(block: stored.hash, stateRoot: stored.stateRoot), scheme: .standIn) == nil)
-      #expect(earlier.droppedBlocks > 0 && !earlier.droppedWithdrawals.isEmpty)
+      #expect(earlier.droppedBlocks > 0 && !earlier.droppedPayments.isEmpty)
     }
   }
 }

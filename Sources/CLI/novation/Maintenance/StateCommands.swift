@@ -26,18 +26,28 @@ struct ExportStateCommand: ParsableCommand {
       genesis)
       """, completion: .file())
   var from: String?
+  @Flag(help: "With --before: write the file even though the later blocks contain payments.")
+  var dropPayments: Bool = false
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
     guard from == nil || before != nil else { throw ValidationError("--from needs --before") }
+    guard !dropPayments || before != nil else { throw ValidationError("--drop-payments needs --before") }
   }
 
   func run() throws {
     let report = try stated {
-      try StateFile.export(configurationPath: config, to: out, before: before?.value, base: from)
+      try StateFile.export(configurationPath: config, to: out, before: before?.value, base: from, dropsPayments: dropPayments)
     }
-    if json.json { return Terminal.output.line(JSONText.render(report)) }
-    Terminal.output.show(report.render(style: Terminal.output.style))
+    if json.json {
+      Terminal.output.line(JSONText.render(report))
+    } else {
+      Terminal.output.show(report.render(style: Terminal.output.style))
+    }
+    guard !dropPayments, report.droppedPayments?.isEmpty == false else { return }
+    throw CommandFailure(
+      .failed, "nothing was written, because others may have acted on the payments in the later blocks",
+      hint: "reconcile them as docs/recovery.md describes, then add --drop-payments")
   }
 }
 
@@ -88,8 +98,9 @@ extension StateReport {
     if let groupKey { facts.add("group key", groupKey) }
     if let checkedBy { facts.add("checked by", checkedBy) }
     if let droppedBlocks { facts.add("later blocks", "\(droppedBlocks), which a resumed chain drops") }
-    if let numbers = droppedWithdrawals, !numbers.isEmpty {
-      facts.add("their withdrawals", numbers.map { String($0) }.joined(separator: " "))
+    for payment in droppedPayments ?? [] {
+      let amount = HumanText.decimal(payment.amount) + " USD"
+      facts.add("block \(payment.height)", "\(payment.kind) \(payment.subject): \(amount), account \(payment.account)")
     }
     return facts.render(style: style)
   }

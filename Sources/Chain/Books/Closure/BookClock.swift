@@ -18,9 +18,9 @@ extension BookRecord {
     paused = paused.saturatingAdding(batch.due - batch.admitted)
   }
 
-  /// A member cannot commit without the prices for a sheet. After settlement it chooses the series, but all need the index.
+  /// A member cannot commit without the prices for a sheet. After settlement it can choose any series that has them.
   private func isBlocked(_ pool: PoolState, at prices: TermPrices?, house: HousePort) -> Bool {
-    guard payoffs == nil else { return Self.protectsMembers(house) && !house.hasUsableIndex(series[0].underlying) }
+    guard payoffs == nil else { return Self.protectsMembers(house) && !house.hasFreshTerm }
     return prices?.isUsable != true || lacksNewMargin(pool, at: prices)
   }
 

@@ -49,7 +49,7 @@ extension PrivateBooks {
 
   func hedge(_ book: BookRecord, with transfer: PoolTransfer, house: HousePort) throws(Rejection) {
     try transfer.checkOutsideBatch(for: book)
-    let risks: [SeriesRisk] = try house.risks(of: book)
+    let risks: [SeriesRisk] = try house.risks(of: book, forHedge: true)
     try house.execute(transfer, in: book)
     try house.requireCover(of: book, at: risks)
     house.emit(.hedged, in: book, account: book.member, amount: transfer.cash)

@@ -54,17 +54,18 @@ extension PrivateBooks {
 }
 
 extension HousePort {
-  /// Fresh and undegraded, with the rows of a sheet.
-  func usablePrices(of series: [InstrumentID]) throws(Rejection) -> TermPrices {
+  /// Fresh and undegraded, with the rows of a sheet. DOUBT-2: a hedge is a repair, so it need not wait out a grace.
+  func usablePrices(of series: [InstrumentID], forHedge: Bool = false) throws(Rejection) -> TermPrices {
     let prices: TermPrices = try prices(of: series)
-    guard prices.isFresh || Mutant.has(.bookStalePricesAccepted) else { throw Rejection(.stalePrice) }
+    let isPermitted = forHedge ? prices.allowsTrading : prices.isFresh
+    guard isPermitted || Mutant.has(.bookStalePricesAccepted) else { throw Rejection(.stalePrice) }
     guard !prices.isDegraded else { throw Rejection(.degradedSurface) }
     return prices.forSheet
   }
 
   /// Of the book's series at present. Those of a settled term are worth their payoffs in every scenario.
-  func risks(of book: BookRecord) throws(Rejection) -> [SeriesRisk] {
-    guard let payoffs = book.payoffs else { return try usablePrices(of: book.series).series }
+  func risks(of book: BookRecord, forHedge: Bool = false) throws(Rejection) -> [SeriesRisk] {
+    guard let payoffs = book.payoffs else { return try usablePrices(of: book.series, forHedge: forHedge).series }
     return zip(book.series, payoffs).map { series, payoff in
       SeriesRisk(
         instrument: series, mark: payoff, values: Array(repeating: payoff, count: SeriesRisk.scenarios), longCharge: 0,

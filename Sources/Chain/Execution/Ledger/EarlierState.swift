@@ -13,13 +13,14 @@ public struct EarlierState: Sendable {
   public let state: ExportedState
   /// The final blocks after it.
   public let droppedBlocks: UInt64
-  /// Withdrawals that those blocks requested or made payable, ascending. A custodian may have paid them.
-  public let droppedWithdrawals: [UInt64]
+  /// The withdrawals that those blocks made payable, and then their other payments in order.
+  public let droppedPayments: [DroppedPayment]
 
   /// A ledger keeps only its newest state, so this executes its blocks again, from the state of `base`: an empty store for the
   /// genesis, or an older ledger of the chain. Memory is that of the state, and time that of the blocks since `base`.
   public init(
-    of store: any LedgerStore, before time: Timestamp, base: any LedgerStore, genesis: Genesis, scheme: SignatureScheme
+    of store: any LedgerStore, before time: Timestamp, base: any LedgerStore, genesis: Genesis, scheme: SignatureScheme,
+    progress: (_ height: Height, _ last: Height) -> Void = { _, _ in }
   ) throws(StoreError) {
     let last = try Self.lastCertified(in: store, before: time)
     var replay = BlockReplay(after: try LedgerState(of: base, genesis: genesis, scheme: scheme))
@@ -31,6 +32,7 @@ public struct EarlierState: Sendable {
     var records: [[UInt8]: RecordChange] = [:]
     for record in try base.allRecords() { records[[record.table.rawValue] + record.key] = record }
     while replay.header.height < last.height {
+      progress(replay.header.height, last.height)
       for change in try Self.applyNext(of: store, to: &replay, scheme) {
         records[[change.table.rawValue] + change.key] = change.value == nil ? nil : change
       }
@@ -41,10 +43,15 @@ public struct EarlierState: Sendable {
     let head = try store.head()
     let (headHeight, headTime) = (head?.height ?? last.height, head?.timestamp ?? last.timestamp)
     droppedBlocks = headHeight - last.height
-    let matured = replay.executor.clearing.withdrawals(from: 0, limit: .max).filter {
-      !$0.record.isAuthorised(at: last.timestamp) && $0.record.isAuthorised(at: headTime)
-    }
-    droppedWithdrawals = try matured.map(\.number) + Self.withdrawalsRequested(in: store, after: last.height)
+    let house = replay.executor.clearing
+    let matured = house.withdrawals(from: 0, limit: .max)
+      .filter { !$0.record.isAuthorised(at: house.timestamp) && $0.record.isAuthorised(at: headTime) }
+      .map {
+        DroppedPayment(
+          height: $0.record.height, kind: "withdrawalPayable", subject: "\($0.number)", account: $0.record.account,
+          amount: $0.record.amount)
+      }
+    droppedPayments = try matured + Self.payments(in: store, after: last.height)
   }
 
   private static func lastCertified(in store: any LedgerStore, before time: Timestamp) throws(StoreError) -> StoredBlock
@@ -80,14 +87,13 @@ public struct EarlierState: Sendable {
     return executed.result.changes
   }
 
-  private static func withdrawalsRequested(in store: any LedgerStore, after last: Height) throws(StoreError) -> [UInt64]
-  {
-    var numbers: [UInt64] = []
+  private static func payments(in store: any LedgerStore, after last: Height) throws(StoreError) -> [DroppedPayment] {
+    var found: [DroppedPayment] = []
     for height in stride(from: last + 1, through: try store.head()?.height ?? 0, by: 1) {
       guard let bytes = try store.events(at: height), let block = try? WireReader.decode(BlockEvents.self, from: bytes)
       else { throw StoreError(.inconsistent, "The events of block \(height) are missing or damaged.") }
-      for case .withdrawalRequested(let number, _, _) in block.events.map(\.kind) { numbers.append(number) }
+      found += block.events.compactMap { DroppedPayment($0.kind, at: height) }
     }
-    return numbers
+    return found
   }
 }

@@ -116,10 +116,13 @@ final class LinkTraffic {
     let height: Height? = run.sometimes(5) && source.blocks.count > 1 ? source.height - 1 : nil
     var round: RelayRound = RelayRound(link: route.id, recordAtTarget: link)
     while let names = round.wanted { round.receive(source.certified(names, at: height)) }
+    if let proof = source.committeeProof(round.wantedProof, for: route.target.network) { round.receive(proof) }
     switch round.outcome {
     case .submit(let action):
       route.target.relay(action.request, by: route.target.stranger)
-      if case .rekey = action { relayerDownUntil = run.step + 3 }
+      if case .catchUp = action { run.count(.committeesProven) }
+      if case .relay = action { return }
+      relayerDownUntil = run.step + 3
     case .idle: break
     case .blocked: relayerDownUntil = run.step + 10
     }
@@ -164,8 +167,8 @@ final class LinkTraffic {
     guard let there = route.atTarget, let here = route.atSource else { return false }
     // A packet that a forged answer has settled is gone, and no later one can be delivered.
     return here.state == .conflicted || there.received < here.settled
-      || !route.source.network.isFollowable(by: there.pin)
-      || !route.target.network.isFollowable(by: here.pin)
+      || !route.source.network.isFollowable(by: there.pin, on: route.target.network)
+      || !route.target.network.isFollowable(by: here.pin, on: route.source.network)
   }
 
   var unsettled: InterchainFault? {
@@ -174,16 +177,5 @@ final class LinkTraffic {
     }
     let holdings: [AccountID: Holdings] = Holdings.read(route.source.network.executor.clearing.tables)
     return parcels.allSatisfy { holdings[$0.account] == Holdings() } ? nil : ("LINK-7", "a parcel cannot be collected")
-  }
-}
-
-extension SimulatedNetwork {
-  /// LINK-11: whether the pin has this network's key, or the next succession has the pinned committee and comes in time.
-  func isFollowable(by pin: PeerPin) -> Bool {
-    guard pin.chain == chain else { return false }
-    guard let next = executor.system.keys.successions.first(where: { $0.succession.oldKey == pin.groupKey }) else {
-      return true
-    }
-    return next.succession.committee == pin.committee && clock.now - pin.time < Duration64.day
   }
 }

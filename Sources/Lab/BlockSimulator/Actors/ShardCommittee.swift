@@ -79,6 +79,7 @@ final class ShardCommittee {
     let home: HomeLink = shard.executor.system.tables.interchain.home
     var round: DeliveryRound = DeliveryRound(shard: checker.id, home: home.record, pin: home.pin)
     while let names = round.wanted { round.receive(anchor.network.certified(names)) }
+    if let proof = anchor.network.committeeProof(round.wantedProof, for: shard) { round.receive(proof) }
     switch round.outcome {
     case .submit(let delivery): site.relay(delivery.request, by: members[0])
     case .idle: break

@@ -50,7 +50,7 @@ extension PlainRequest {
 extension PlainMarket {
   init(_ house: ClearingHouse, listed: [InstrumentID]) {
     self.init()
-    time = house.timestamp
+    (time, rules) = (house.timestamp, house.rules)
     if let feed = house.oracle().feeds.first { (index, priceRange) = (feed.price, feed.priceRange) }
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry) {
       prices[expiry] = try? house.prices(of: series)
@@ -78,7 +78,7 @@ extension PlainMarket {
       transactions: executor.system.tables.barrier.heldTransactions + block.inputs,
       leader: executor.system.keys.holders.keys[Int(block.header.leader)], sealing: block.executed.sealing)
     var limits: [AccountID: PlainLimits] = [:]
-    var result = BlockResult()
+    var (result, hasFreshTerm) = (BlockResult(), true)
     house.apply(input, into: &result) { step, port throws(Rejection) in
       switch step {
       case .request(let request, _) where request.system == .book: break
@@ -88,6 +88,7 @@ extension PlainMarket {
         var (links, shards) = (others.links, others.shards)
         links.endBlock(in: context, house: port)
         shards.endBlock(in: context, house: port)
+        hasFreshTerm = port.hasFreshTerm
         for party in parties {
           let amount = party == sent?.sender ? sent?.request.payment : nil
           limits[party] = PlainLimits(of: party, paying: amount ?? 1, idle: venue.network.authority.account, in: port)
@@ -95,6 +96,10 @@ extension PlainMarket {
       }
     }
     self.init(house, listed: venue.terms.near + venue.terms.far)
+    self.hasFreshTerm = hasFreshTerm
+    for pool in accounts.keys where pool.isPool {
+      accounts[pool]?.isShortfallCertain = house.state(ofPool: pool).isInLiquidation
+    }
     for (party, found) in limits { accounts[party]?.limits = found }
   }
 

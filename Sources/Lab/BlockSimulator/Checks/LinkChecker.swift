@@ -61,6 +61,8 @@ final class LinkChecker {
 
   private let run: Run
   private var answers: [(packet: Digest, isAccepted: Bool)] = []
+  /// The time of the last answer, or of the first packet after it.
+  private var waitingSince: Timestamp = 0
   private var source: End
   private var target: End
 
@@ -127,6 +129,12 @@ final class LinkChecker {
       Self.isAsSigned(record.packet, transfer, at: header.timestamp)
     else { return run.violate("LINK-3", "packet \(event.number) is not what its sender signed") }
     run.require(!source.isStopped, "LINK-10", "a stopped link sent packet \(event.number)")
+    // Version 2 keeps no record of a wait.
+    if settled == sent.count || !route.source.network.house.rules.provesMissedCommittees {
+      waitingSince = header.timestamp
+    }
+    let isAnswered = header.timestamp - waitingSince < 3 * Duration64.minute
+    run.require(isAnswered, "LINK-13", "a link without answers sent packet \(event.number)")
     let isCash: Bool = transfer.positions.isEmpty
     let charge: Amount = isCash ? transfer.amount : event.amount
     let isAllowed: Bool = source.allowance.take(charge, at: header.timestamp) && header.timestamp >= source.frozenUntil
@@ -156,7 +164,7 @@ final class LinkChecker {
     guard number == settled, number < sent.count else {
       return run.violate("LINK-4", "packet \(number) settled out of turn")
     }
-    settled += 1
+    (settled, waitingSince) = (settled + 1, time)
     run.require(!source.isConflicted, "LINK-10", "packet \(number) settled on the word of a peer that has equivocated")
     if forgedAnswers.contains(number) {
       run.count(.forgedAnswersSettled)

@@ -45,6 +45,8 @@ final class ShardChecker {
   private var paid: [AccountID: Amount] = [:]
   private var bonds: [AccountID: Amount] = [:]
   private var slashed: Amount = 0
+  /// For some time the shard could not follow its anchor's key, through no fault of its own.
+  private var wasCutOff: Bool = false
   private var postedAt: [UInt64: Timestamp] = [:]
   private var challengers: [UInt64: AccountID] = [:]
   private var allowance: AllowanceBound
@@ -88,6 +90,9 @@ final class ShardChecker {
     if origin === anchor {
       findDoubleSigners(in: block)
       findRefusedStakes(in: block)
+      if let pin = site.network.interchain.home.pin, !anchor.network.isFollowable(by: pin, on: site.network) {
+        wasCutOff = true
+      }
     }
     for event in block.events {
       switch (event.kind, origin === anchor) {
@@ -185,16 +190,10 @@ final class ShardChecker {
 
   private func slash(_ event: InterchainEvent) {
     let isOffender: Bool = offenders.contains { AccountID($0) == event.account }
-    run.require(isOffender || hasTurned || isCutOff, Promise.honestParty.rawValue, "an honest validator was slashed")
+    run.require(isOffender || hasTurned || wasCutOff, Promise.honestParty.rawValue, "an honest validator was slashed")
     bonds[event.account, default: 0] -= event.amount
     slashed += event.amount
     if isOffender, bonds[event.account] == 0 { run.count(.doubleSignersSlashed) }
-  }
-
-  /// The shard cannot follow its anchor's key, through no fault of its own.
-  private var isCutOff: Bool {
-    guard let pin = site.network.executor.system.tables.interchain.home.pin else { return false }
-    return !anchor.network.isFollowable(by: pin)
   }
 
   // MARK: Decisions
@@ -244,7 +243,7 @@ final class ShardChecker {
 
   private func close() {
     guard anchor.network.genesis.resume == nil else { return run.count(.closedByResumption) }
-    run.require(hasTurned || isCutOff, Promise.honestParty.rawValue, "an honest shard was closed")
+    run.require(hasTurned || wasCutOff, Promise.honestParty.rawValue, "an honest shard was closed")
     switch options.conduct {
     case .withholdsData: run.count(.closedWithholding)
     case .censors: run.count(.closedCensoring)
@@ -333,7 +332,9 @@ final class ShardChecker {
       guard isPaid, record.vault.balance == 0 else { return ("SHARD-11", "an owner has not been paid") }
       return registry.bonds(of: id).isEmpty ? nil : ("SHARD-1", "a bond is still locked")
     case .open:
-      guard !hasTurned else { return ("SHARD-10", "a shard that \(options.conduct) is still open") }
+      // A thief whose victim has nothing to spare has done nothing.
+      let lacksVictim = options.conduct == .forgesSignatures && !isCorrupt && !isRetired
+      guard !hasTurned || lacksVictim else { return ("SHARD-10", "a shard that \(options.conduct) is still open") }
       guard messages[Int(accepted.messagesExecuted)...].allSatisfy({ $0.account == .zero }) else {
         return ("SHARD-3", "a user's message is in no accepted checkpoint")
       }

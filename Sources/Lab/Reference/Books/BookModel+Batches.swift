@@ -65,7 +65,8 @@ extension BookModel {
       try model.commit(batch, number, admitted: pending.admitted)
     }
     books[number].lastRefusal = refusal
-    if refusal == .stalePrice || refusal == .degradedSurface || refusal == .forwardMoved { forgiveWait(of: pending) }
+    let lacksPrices = books[number].sheet.map { market.prices(of: $0.series)?.isUsable != true } ?? false
+    if refusal == .forwardMoved || lacksPrices { forgiveWait(of: pending) }
   }
 
   /// ZK-9

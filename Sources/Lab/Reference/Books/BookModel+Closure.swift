@@ -13,7 +13,7 @@ extension BookModel {
     let prices: TermPrices? = market.prices(of: books[number].series)
     if books[number].closure == nil {
       if books[number].payoffs == nil, prices?.isUsable != true || lacksNewMargin(number) { books[number].clock -= elapsed }
-      if books[number].payoffs != nil, !market.isIndexUsable, market.rules.pausesBlockedBooks {
+      if books[number].payoffs != nil, !market.hasFreshTerm, market.rules.pausesBlockedBooks {
         books[number].clock -= elapsed
       }
       guard let reason = reasonToClose(number, prices) else { return }
@@ -41,7 +41,7 @@ extension BookModel {
   /// ZK-13
   private func reasonToClose(_ number: Int, _ prices: TermPrices?) -> PlainClosure? {
     let (book, share): (PlainBook, PlainPosition) = (books[number], share(number))
-    if market[book.pool].isInLiquidation { return .liquidation }
+    if market[book.pool].isInLiquidation, market[book.pool].isShortfallCertain { return .liquidation }
     if market.completedRound, let payoffs = book.payoffs, share.value(at: payoffs) < 0 { return .thinShare }
     if market.completedRound, let prices, prices.isFresh {
       let equity: Int128 = share.value(at: prices.series.map(\.mark))

@@ -83,6 +83,10 @@ public struct BookModel: Sendable {
       books[number].seats[try place(of: seat, number)].deposited += amount
     case .fund(let amount): try market.pay(Int128(amount), from: sender, to: books[number].pool)
     case .hedge(let transfer):
+      // DOUBT-2
+      let prices = market.prices
+      defer { market.prices = prices }
+      for (expiry, term) in prices { market.prices[expiry]?.isFresh = term.allowsTrading }
       try checkAddition(transfer, number)
       try market.transfer(transfer, from: sender, to: books[number].pool)
       try require(try cover(number) >= 0, .shareUncovered)

@@ -20,6 +20,8 @@ public struct PlainAccount: Sendable {
   public var entries: Int128 = 0
   public var isInMarginCall: Bool = false
   public var isInLiquidation: Bool = false
+  /// DOUBT-6, of a pool.
+  public var isShortfallCertain: Bool = true
   public var limits: PlainLimits = PlainLimits()
 
   public init() {}
@@ -32,7 +34,8 @@ public struct PlainMarket: Sendable {
   public var time: Timestamp = 0
   public var completedRound: Bool = false
   public var index: Price = 0
-  public var isIndexUsable: Bool = true
+  /// Whether any expiry has the prices for a sheet.
+  public var hasFreshTerm: Bool = true
   public var rules: ProtocolRules = .newest
   /// R of Z4, in 1e-6.
   public var priceRange: Int64 = 0

@@ -80,8 +80,8 @@ extension HousePort {
   }
 
   private func hasUsablePrice(_ instrument: Int) -> Bool {
-    guard let age = house.pointee.priceAge(house.pointee.live.instruments[instrument].id) else { return false }
-    return age <= Limits.freshFor && !house.pointee.live.instruments[instrument].isDegraded
+    house.pointee.pricesPermit(.irreversible, for: house.pointee.live.instruments[instrument].id)
+      && !house.pointee.live.instruments[instrument].isDegraded
   }
 
   /// Of one lot, at the last index or at the strike, whichever is higher.

@@ -101,7 +101,7 @@ final class StressRoute: Sendable {
 
   private func report(_ house: HouseSnapshot, at point: ReadPoint, moves: [StressMove], top: Int) async -> StressReport
   {
-    let now = Clock.wall
+    let now = api.host.clock.wall
     return await withCheckedContinuation { caller in
       queue.async { [terms] in
         let test = StressTest(house)

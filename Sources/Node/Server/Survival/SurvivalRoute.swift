@@ -55,7 +55,7 @@ final class SurvivalRoute: Sendable {
     let host: ReplicaHost = api.host
     let (portfolio, point, readAt): (Portfolio, ReadPoint, Timestamp) = try await api.read(options) { replica, point in
       guard let portfolio = replica.clearing.portfolio(of: id) else { throw APIError.noAccount(id.hex) }
-      return (portfolio, point, Clock.wall)
+      return (portfolio, point, host.clock.wall)
     }
     // A validator that has left the set still has its old probes.
     let (probes, orders, now): (ProbeLog?, ReliabilityWindow, Instant) = try await host.loop.submit {

@@ -140,7 +140,8 @@ import Wire
     #expect(try !executesTransfer(from: ExportedState(of: store, chain: old.genesis.chain)))
     let found = try earlier(from: InMemoryStore())
     #expect(found.state.fault(anchor: .genesis(old.genesis), scheme: .standIn) == nil)
-    #expect(found.state.height + found.droppedBlocks == heights[0] && found.droppedWithdrawals == [1])
+    #expect(found.state.height + found.droppedBlocks == heights[0])
+    #expect(found.droppedPayments.map { "\($0.kind) \($0.subject) \($0.amount)" } == ["withdrawalRequested 1 7"])
     #expect(try #require(try store.block(at: found.state.height + 1)).timestamp > now)
     #expect(try executesTransfer(from: found.state))
 

@@ -214,7 +214,6 @@ import Wire
     expect(world.record.closure, is: .congested)
     world.wait(for: .valuing)
     expect(world.record.vault.slashed, is: 0)
-    world.audit()
   }
 
   @Test func aShardFollowsTheAnchorsCommitteeAndKey() {

@@ -102,6 +102,15 @@ private struct Machine {
     }
   }
 
+  @Test func clock1_aSecondJumpStartsItsOwnWait() {
+    var machine = Machine()
+    machine.error = Self.twoDays
+    #expect(machine.lead() == 0)
+    machine.run(for: 3 * Duration64.hour)
+    machine.error = 2 * Duration64.hour
+    #expect(machine.lead() == 0)
+  }
+
   /// Also where the whole network started with that clock, and has made blocks by it.
   @Test(arguments: [0, twoDays]) func clock1_aClockThatWasAheadAtTheStartCanBeCorrected(chainAhead: Int64) {
     var machine = Machine(error: Self.twoDays)
