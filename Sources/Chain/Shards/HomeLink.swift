@@ -60,9 +60,12 @@ extension HomeLink {
     var pin: PeerPin = pin ?? PeerPin(chain: anchor.chain, groupKey: anchor.groupKey)
     switch try request.decode(ShardDelivery.self) {
     case .records(let records): try receive(records, pin: &pin, house: house)
-    case .succession(let succession): try pin.follow(succession, now: house.time, scheme: context.scheme)
+    case .succession(let succession):
+      house.charge(signatures: succession.endorsements.count)
+      try pin.follow(succession, now: house.time, scheme: context.scheme)
     case .catchUp(let succession, let proof):
       guard house.rules.provesMissedCommittees else { throw Rejection(.malformed) }
+      house.charge(signatures: succession.endorsements.count + 1)
       pin.catchUp(with: succession, by: proof, now: house.time)
       try pin.follow(succession, now: house.time, scheme: context.scheme)
     }

@@ -12,6 +12,7 @@ import Interchain
 import Ledger
 import Primitives
 import Segments
+import Shards
 import Sodium
 
 /// A rule, and how it is broken.

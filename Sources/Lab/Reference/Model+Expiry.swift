@@ -47,7 +47,13 @@ extension Model {
       let isFinal =
         feed.marketTime >= series.expiry || marketTime(state.timestamp - 60 * Self.second) >= series.expiry
       guard isFinal else { continue }
-      let found = mean(series, feed)
+      var found = mean(series, feed)
+      // DOUBT-5
+      let history = state.history[series.underlying] ?? []
+      if isInDoubt(feed), history.allSatisfy({ $0.marketTime >= series.expiry }), state.heldMeans[series] == nil {
+        guard let trusted = history.last else { continue }
+        found.price = trusted.price
+      }
       let fixed = state.heldMeans[series] ?? (found.price, found.observations)
       if state.timestamp < state.holds[series] ?? .min {
         state.heldMeans[series] = fixed

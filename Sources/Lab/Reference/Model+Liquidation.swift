@@ -87,7 +87,12 @@ extension Model {
     var credit: Int128 = 0
     for (instrument, position) in stale where isInDoubt(instrument) {
       let trusted = state.history[underlying(instrument)]?.last?.price ?? 0
-      let notional = max(state.values[instrument]?.mark ?? 0, trusted / 1_000, instrument.strike / 1_000)
+      let mark = state.values[instrument]?.mark ?? 0
+      var notional = max(mark, trusted / 1_000, instrument.strike / 1_000)
+      if instrument.kind != .future {
+        let hasStopped = hasFreshIndex(underlying(instrument)) && priceAge(instrument) ?? 0 > 60 * Self.second
+        notional = position.quantity < 0 ? mark : hasStopped ? 0 : notional
+      }
       credit += Int128(abs(position.quantity)) * Int128(notional)
     }
     guard now.equity >= 0 || now.equity + credit < 0 else { return false }

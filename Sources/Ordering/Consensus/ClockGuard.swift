@@ -34,7 +34,8 @@ public struct ClockGuard: Sendable {
   public mutating func read(system: Timestamp, sinceBoot: Instant, monotonic: Instant) -> Moment {
     let own = sinceBoot + offset
     // A second jump starts its own wait.
-    let wait = ignored.flatMap { abs(system - own - $0.jump) <= Self.jumpMax ? $0 : nil } ?? (system - own, sinceBoot)
+    var wait = ignored ?? (jump: system - own, since: sinceBoot)
+    if abs(system - own - wait.jump) > Self.jumpMax { wait = (system - own, sinceBoot) }
     guard believes(system, over: own, ignoredFor: sinceBoot - wait.since) else {
       ignored = wait
       return Moment(monotonic: monotonic, wall: own, ignoredJump: system - own)

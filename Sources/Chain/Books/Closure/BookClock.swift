@@ -7,8 +7,9 @@ import ZeroKnowledge
 
 extension BookRecord {
   /// At the end of each block. `prices` are those of the term, if it has any.
-  mutating func pauseIfBlocked(_ pool: PoolState, at prices: TermPrices?, house: HousePort) {
-    guard isBlocked(pool, at: prices, house: house) else { return }
+  mutating func pauseIfBlocked(_ pool: PoolState, at prices: TermPrices?, isQueued: Bool, house: HousePort) {
+    // `forgiveWait` decides about the time in the queue, so that none counts twice.
+    guard !(isQueued && Self.protectsMembers(house)), isBlocked(pool, at: prices, house: house) else { return }
     paused = paused.saturatingAdding(min(house.time - house.previousTime, RunningClock.stepMax))
   }
 

@@ -28,7 +28,7 @@ extension PrivateBooks {
   private mutating func closeIfFailed(_ book: inout BookRecord, in context: InterchainContext, house: HousePort) {
     let prices: TermPrices? = try? house.prices(of: book.series)
     let pool = house.state(ofPool: book.pool)
-    book.pauseIfBlocked(pool, at: prices, house: house)
+    book.pauseIfBlocked(pool, at: prices, isQueued: hasLiveBatch(book.number), house: house)
     guard let reason = failure(of: book, pool, at: prices, in: context, house: house) else { return }
     book.closure = BookClosure(reason: reason, time: context.runningTime)
     discardSheet(of: &book, house: house)

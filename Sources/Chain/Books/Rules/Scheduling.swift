@@ -96,7 +96,7 @@ extension PrivateBooks {
     if refusal != nil { rollback(to: marks) }
     guard var book = book(due.book) else { return }
     book.lastBatch = BatchOutcome(sheet: due.sheet, height: house.height, digest: judged.digest, refusal: refusal)
-    if refusal != nil, isMarketsFault(refusal, in: due.book, house: house) { book.forgiveWait(of: due, house: house) }
+    if isMarketsFault(refusal, in: due.book, house: house) { book.forgiveWait(of: due, house: house) }
     store(book)
     house.emit(
       refusal == nil ? .batchCommitted : .batchRefused, in: book, number: due.sheet,
@@ -105,6 +105,7 @@ extension PrivateBooks {
 
   /// ZK-15: `stalePrice` alone does not tell, because the member's own positions can cause it too.
   private func isMarketsFault(_ refusal: RejectionCode?, in number: BookID, house: HousePort) -> Bool {
-    refusal == .forwardMoved || sheet(of: number).map { (try? house.usablePrices(of: $0.series)) == nil } == true
+    guard refusal == .stalePrice || refusal == .degradedSurface else { return refusal == .forwardMoved }
+    return sheet(of: number).map { (try? house.usablePrices(of: $0.series)) == nil } == true
   }
 }

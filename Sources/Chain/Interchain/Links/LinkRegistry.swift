@@ -148,7 +148,7 @@ public struct LinkRegistry: StateTables, LinkReader {
     house: HousePort
   ) throws(Rejection) {
     var link: Link = try current(id, house: house)
-    house.charge(signatures: succession.endorsements.count)
+    house.charge(signatures: succession.endorsements.count + (proof == nil ? 0 : 1))
     if let proof { link.pin.catchUp(with: succession, by: proof, now: house.time) }
     try link.pin.follow(succession, now: house.time, scheme: scheme)
     link.limits.set(LinkTerms(outbound: 0, inbound: 0), at: house.time)

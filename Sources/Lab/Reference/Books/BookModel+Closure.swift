@@ -12,10 +12,11 @@ extension BookModel {
   mutating func watch(_ number: Int, elapsed: Timestamp) {
     let prices: TermPrices? = market.prices(of: books[number].series)
     if books[number].closure == nil {
-      if books[number].payoffs == nil, prices?.isUsable != true || lacksNewMargin(number) { books[number].clock -= elapsed }
-      if books[number].payoffs != nil, !market.hasFreshTerm, market.rules.pausesBlockedBooks {
-        books[number].clock -= elapsed
-      }
+      let isBlocked =
+        books[number].payoffs == nil
+        ? prices?.isUsable != true || lacksNewMargin(number) : market.rules.pausesBlockedBooks && !market.hasFreshTerm
+      let isQueued = market.rules.pausesBlockedBooks && queue.contains { $0.book == number && $0.batch != nil }
+      if isBlocked, !isQueued { books[number].clock -= elapsed }
       guard let reason = reasonToClose(number, prices) else { return }
       books[number].closure = reason
       discardSheet(number)

@@ -130,7 +130,15 @@ extension ClearingHouse {
         isPriced = true
         if permits(.liquidation, standing) { continue }
       }
-      if rules.refusesDoubt, standing?.isInDoubt == true { credit += Int128(lots.magnitude) * notionalPerLot(number) }
+      if rules.refusesDoubt, let standing, standing.isInDoubt {
+        // Cheap options must be no shield: a short one can gain only its mark, and a feed that has stopped may never return.
+        let isOption = live.instruments[number].kind.isOption
+        if isOption, lots < 0 {
+          credit += Int128(-lots) * Int128(live.instruments[number].mark ?? 0)
+        } else if !isOption || !isFresh[underlying] || totals.timestamp - standing.apparentTime <= Limits.haltAfter {
+          credit += Int128(lots.magnitude) * notionalPerLot(number)
+        }
+      }
       if changes[underlying].isEmpty { changes[underlying] = Array(repeating: 0, count: LiveState.slots) }
       for slot in 0..<LiveState.slots {
         changes[underlying][slot] += Int128(lots) * Int128(live.margin.lots.change(of: number, in: slot))
@@ -154,7 +162,7 @@ extension ClearingHouse {
   private func isIndexFresh(_ key: FeedKey) -> Bool { permits(.liquidation, priceStanding(of: key)) }
 
   /// DOUBT-4: the largest of the mark, the strike and the last index that was not in doubt.
-  private func notionalPerLot(_ number: Int) -> Int128 {
+  func notionalPerLot(_ number: Int) -> Int128 {
     let (id, underlying) = (live.instruments[number].id, live.instruments[number].underlying)
     let trusted = live.history[underlying].last.flatMap { tables.history[HistoryKey(id.underlying, $0)]?.price } ?? 0
     return Int128(max(live.instruments[number].mark ?? 0, max(id.strike, trusted) / Limits.pricePerLot))

@@ -84,13 +84,15 @@ extension HousePort {
       && !house.pointee.live.instruments[instrument].isDegraded
   }
 
-  /// Of one lot, at the last index or at the strike, whichever is higher.
+  /// Of one lot. A mark in doubt counts twice, because the equity may already contain a false gain of that size.
   private func notional(of instrument: Int) -> Int128 {
     if let combo = house.pointee.live.instruments[instrument].combo {
       return combo.legs.reduce(0) { $0 + Int128($1.ratio.magnitude) * notional(of: Int($1.number)) }
     }
     let index: Price = house.pointee.live.index[house.pointee.live.instruments[instrument].underlying]
-    return Int128(max(index, house.pointee.live.instruments[instrument].id.strike) / Limits.pricePerLot)
+    let perLot = max(Int128(index / Limits.pricePerLot), house.pointee.notionalPerLot(instrument))
+    let standing = house.pointee.priceStanding(of: house.pointee.live.instruments[instrument].id)
+    return standing?.isInDoubt == true ? 2 * perLot : perLot
   }
 }
 

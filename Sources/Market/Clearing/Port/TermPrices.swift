@@ -132,8 +132,14 @@ extension HousePort {
   public var hasFreshTerm: Bool {
     let now = marketTime
     return house.pointee.live.groups.contains { group in
-      guard group.key.expiry > now, let first = group.instruments.first else { return false }
-      return house.pointee.pricesPermit(.irreversible, for: house.pointee.live.instruments[Int(first)].id)
+      guard group.key.expiry > now,
+        house.pointee.permits(.irreversible, house.pointee.priceStanding(of: FeedKey(group.key.underlying)))
+      else { return false }
+      // Their order differs after a restart.
+      return group.instruments.contains {
+        !house.pointee.live.instruments[Int($0)].isDegraded
+          && house.pointee.pricesPermit(.irreversible, for: house.pointee.live.instruments[Int($0)].id)
+      }
     }
   }
 

@@ -124,7 +124,11 @@ extension ClearingHouse {
     }
     guard let last = found.first else {
       // Every price is younger than the expiry: the index of now is the nearest there is.
-      return tables.feeds[FeedKey(key.underlying)].map { Mean(price: $0.price, observations: 1) }
+      guard let index = tables.feeds[FeedKey(key.underlying)] else { return nil }
+      // DOUBT-5
+      let trusted = live.history[Int(key.underlying)].last.flatMap { tables.history[HistoryKey(key.underlying, $0)] }
+      let price = index.isInDoubt && rules.refusesDoubt ? trusted?.price : index.price
+      return price.map { Mean(price: $0, observations: 1) }
     }
     var sum: Int128 = 0
     var weight: Int128 = 0

@@ -20,9 +20,14 @@ extension APIServer {
       KeysDocument(
         replica.keySchedule, coinKey: replica.coinKey, sealingKey: replica.system.sealingKeys.active, at: point)
     }
-    let proofs = try CommitteeProofs(in: host.store)
-    for place in document.successions.indices.suffix(Self.committeeProofsMax) {
-      let proof: CommitteeProof? = try proofs.proof(for: document.successions[place].generation)
+    let recent = document.successions.indices.suffix(Self.committeeProofsMax)
+    let generations = recent.map { document.successions[$0].generation }
+    // The rest of the document does not depend on old blocks.
+    let found: [CommitteeProof?] = try await offLoop { [store = host.store] in
+      let proofs = generations.isEmpty ? nil : try? CommitteeProofs(in: store)
+      return generations.map { try? proofs?.proof(for: $0) }
+    }
+    for (place, proof) in zip(recent, found) {
       document.successions[place].committeeProof = proof.map { Hex.encode($0.wireBytes) }
     }
     return APIResponse.json(document)

@@ -48,6 +48,15 @@ import Testing
     world.audit()
   }
 
+  @Test func `DUTY-1: a false gain pays no bond`() {
+    let world = World()
+    expect(world.anchor.trade(world.anchor.market.future, lots: 10_000, buyer: world.bob, seller: world.alice), is: nil)
+    world.anchor.makeDividedRound([dollars(10_000)])
+    world.anchor.publishesPrices = false
+    #expect(world.anchor.mark(world.anchor.market.future) ?? .max < dollars(60_000))
+    expect(world.send(.bond(shard: world.id), by: world.alice), is: .stalePrice)
+  }
+
   /// Ten contracts are worth all of the trader's 1,000,000 USD, although their margin leaves most of it free.
   @Test(
     arguments: [(2, 1, false), (3, 1, true), (3, 7_000, true), (3, 10_000, false)]
