@@ -89,9 +89,10 @@ extension Model {
       let trusted = state.history[underlying(instrument)]?.last?.price ?? 0
       let mark = state.values[instrument]?.mark ?? 0
       var notional = max(mark, trusted / 1_000, instrument.strike / 1_000)
-      if instrument.kind != .future {
-        let hasStopped = hasFreshIndex(underlying(instrument)) && priceAge(instrument) ?? 0 > 60 * Self.second
-        notional = position.quantity < 0 ? mark : hasStopped ? 0 : notional
+      if hasFreshIndex(underlying(instrument)) {
+        let index = state.feeds[Series(underlying: underlying(instrument))]?.price ?? 0
+        let intrinsic = instrument.kind == .put ? instrument.strike - index : index - instrument.strike
+        notional = instrument.kind == .future ? abs(mark - index / 1_000) : max(mark, intrinsic / 1_000)
       }
       credit += Int128(abs(position.quantity)) * Int128(notional)
     }

@@ -19,9 +19,10 @@ extension BookRecord {
     paused = paused.saturatingAdding(batch.due - batch.admitted)
   }
 
-  /// A member cannot commit without the prices for a sheet. After settlement it can choose any series that has them.
+  /// A member cannot commit without the prices for a sheet. After settlement it can choose any series that has them, and
+  /// needs none to honour a notice.
   private func isBlocked(_ pool: PoolState, at prices: TermPrices?, house: HousePort) -> Bool {
-    guard payoffs == nil else { return Self.protectsMembers(house) && !house.hasFreshTerm }
+    guard payoffs == nil else { return Self.protectsMembers(house) && oldestNotice == nil && !house.hasFreshTerm }
     return prices?.isUsable != true || lacksNewMargin(pool, at: prices)
   }
 

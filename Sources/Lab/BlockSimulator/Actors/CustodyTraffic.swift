@@ -113,12 +113,11 @@ final class CustodyTraffic {
   func withdrawEverything(of owners: [Signer]) -> InterchainFault? {
     let most = network.genesis.market.custody.map { $0.networkDaily / 2 } ?? .max
     var left: String? = open.first.map { "withdrawal \($0.number) is still open" }
-    for (account, held) in Holdings.read(network.house.tables).sorted(by: { $0.key < $1.key }) where held.cash > 0 {
-      guard !account.isReserved || account.isPool || [.escrow, .sealFees].contains(account) else { continue }
-      left = "account \(account.hex) still has \(held.cash)"
+    for (account, amount) in Holdings.payable(in: network, run: run) {
+      left = "account \(account.hex) still has \(amount)"
       let main = network.account(account)?.owner ?? account
       guard let owner = owners.first(where: { $0.account == main }) else { continue }
-      site.send(.withdraw(amount: min(held.cash, most), destination: [2]), by: owner, account: account)
+      site.send(.withdraw(amount: min(amount, most), destination: [2]), by: owner, account: account)
     }
     let (total, debited) = (paid.values.reduce(0, +), network.house.statistics.withdrawals)
     run.require(left != nil || total == debited, .custody, on: site, "the custodian paid \(total) for debits of \(debited)")

@@ -101,8 +101,11 @@ final class ShardTraffic {
   /// PROMISE-4: once no positions are left, everybody sends all its cash home. Returns who still has some.
   func evacuate() -> InterchainFault? {
     guard checker.record?.status == .open else { return nil }
-    let holders = site.users.filter { shard.cash($0.account) > 0 }
-    for user in holders { site.send(ShardAction.sendHome(shard.cash(user.account)).request, by: user) }
+    let holders = Holdings.payable(in: shard, run: run)
+    for (account, amount) in holders {
+      guard let user = site.users.first(where: { $0.account == account }) else { continue }
+      site.send(ShardAction.sendHome(amount).request, by: user)
+    }
     return holders.isEmpty ? nil : (Promise.exit.rawValue, "cash cannot be sent home from \(shard.name)")
   }
 

@@ -33,6 +33,19 @@ struct Holdings: Equatable {
     }
     return all
   }
+
+  /// The cash of flat accounts that the house can pay, largest first. A debt that the whole waterfall could not cover after a
+  /// gap stays with whoever leaves last (rule 3).
+  static func payable(in network: SimulatedNetwork, run: Run) -> [(account: AccountID, amount: Amount)] {
+    let all = read(network.house.tables).filter { !$0.key.isReserved || $0.key.isPool || [.escrow, .sealFees].contains($0.key) }
+    let hasGapped = run.options.incidents.contains { $0.incident == .priceGap }
+    var debt = hasGapped ? -all.values.reduce(0) { $0 + min(0, $1.cash) } : 0
+    return all.sorted { ($1.value.cash, $1.key) < ($0.value.cash, $0.key) }.compactMap { account, held in
+      let kept = min(debt, max(0, held.cash))
+      debt -= kept
+      return held.cash > kept ? (account, held.cash - kept) : nil
+    }
+  }
 }
 
 final class Books {

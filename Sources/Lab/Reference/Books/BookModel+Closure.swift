@@ -12,9 +12,9 @@ extension BookModel {
   mutating func watch(_ number: Int, elapsed: Timestamp) {
     let prices: TermPrices? = market.prices(of: books[number].series)
     if books[number].closure == nil {
-      let isBlocked =
-        books[number].payoffs == nil
-        ? prices?.isUsable != true || lacksNewMargin(number) : market.rules.pausesBlockedBooks && !market.hasFreshTerm
+      let awaitsTerm =
+        market.rules.pausesBlockedBooks && !market.hasFreshTerm && books[number].seats.allSatisfy { $0.notice == nil }
+      let isBlocked = books[number].payoffs == nil ? prices?.isUsable != true || lacksNewMargin(number) : awaitsTerm
       let isQueued = market.rules.pausesBlockedBooks && queue.contains { $0.book == number && $0.batch != nil }
       if isBlocked, !isQueued { books[number].clock -= elapsed }
       guard let reason = reasonToClose(number, prices) else { return }

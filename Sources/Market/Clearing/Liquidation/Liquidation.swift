@@ -113,7 +113,7 @@ extension ClearingHouse {
 
   /// LIQ-2: whether the house may act on a debtor. Prices that are old or in doubt do not protect it as long as more
   /// equity is missing than what it holds on them loses in its worst scenario; an index has to be fresh. A mark in
-  /// doubt can be further off than any scenario, so DOUBT-4 also credits such a position with its notional.
+  /// doubt can be further off than any scenario, so DOUBT-4 also credits such a position with what it may be off by.
   mutating func isCertain(_ account: Int32) -> Bool {
     guard !holdsNothing(account) else { return true }
     let isFresh = genesis.underlyings.indices.map { isIndexFresh(FeedKey(UnderlyingID(truncatingIfNeeded: $0))) }
@@ -130,14 +130,8 @@ extension ClearingHouse {
         isPriced = true
         if permits(.liquidation, standing) { continue }
       }
-      if rules.refusesDoubt, let standing, standing.isInDoubt {
-        // Cheap options must be no shield: a short one can gain only its mark, and a feed that has stopped may never return.
-        let isOption = live.instruments[number].kind.isOption
-        if isOption, lots < 0 {
-          credit += Int128(-lots) * Int128(live.instruments[number].mark ?? 0)
-        } else if !isOption || !isFresh[underlying] || totals.timestamp - standing.apparentTime <= Limits.haltAfter {
-          credit += Int128(lots.magnitude) * notionalPerLot(number)
-        }
+      if rules.refusesDoubt, standing?.isInDoubt == true {
+        credit += Int128(lots.magnitude) * (isFresh[underlying] ? errorPerLot(number) : notionalPerLot(number))
       }
       if changes[underlying].isEmpty { changes[underlying] = Array(repeating: 0, count: LiveState.slots) }
       for slot in 0..<LiveState.slots {
@@ -160,6 +154,14 @@ extension ClearingHouse {
   }
 
   private func isIndexFresh(_ key: FeedKey) -> Bool { permits(.liquidation, priceStanding(of: key)) }
+
+  /// DOUBT-4, where only the expiry's feed is in doubt. The notional would let cheap options shield any shortfall.
+  private func errorPerLot(_ number: Int) -> Int128 {
+    let (id, mark) = (live.instruments[number].id, live.instruments[number].mark ?? 0)
+    let index = live.index[live.instruments[number].underlying]
+    guard id.kind != .future else { return Int128(abs(mark - index / Limits.pricePerLot)) }
+    return Int128(max(mark, (id.kind == .call ? index - id.strike : id.strike - index) / Limits.pricePerLot))
+  }
 
   /// DOUBT-4: the largest of the mark, the strike and the last index that was not in doubt.
   func notionalPerLot(_ number: Int) -> Int128 {

@@ -43,7 +43,7 @@ import ZeroKnowledge
 
   @Test func `ZK-12 Real proofs begin a term`() throws {
     let real = TestBook(
-      on: SimulatedNetwork("real", clock: VirtualClock()), series: { [$0.nearCall, $0.nearFuture] })
+      on: .withoutGrace("real"), series: { [$0.nearCall, $0.nearFuture] })
     real.trade(0, market.nearFuture, lots: 1_000, price: 99_000_000)
     real.settle()
     #expect(real.takeSheet(nextSeries: [market.call]) == nil)

@@ -46,6 +46,11 @@ import Testing
       if step == 20 { shard.anchor.indexPrices[0] = dollars(75_000) }
       try shard.deliver()
     }
+    // CLOCK-2
+    for _ in 0..<16 {
+      shard.clock.now += 59 * Duration64.second
+      try shard.deliver()
+    }
     try shard.endSegment()
     #expect(shard.signer.cases.map(\.sealed.checkpoint.stateRoot) == network.blocks.map(\.executed.stateRoot))
     try expectValid(shard.signer.cases)

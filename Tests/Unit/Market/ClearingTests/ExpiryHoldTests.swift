@@ -30,7 +30,11 @@ import Testing
     market.house.rebuildIndices()
     #expect(price(in: market) == nil)
     market.price(120_000, after: 10 * second)
-    #expect(price(in: market) == usd(100_000) && market.house.settlementHold(of: key) == nil)
+    // The house forgets the instrument in the same block.
+    let prices = market.result.events.compactMap { event -> Price? in
+      if case .expirySettled(0, _, let price, _, _) = event.kind { price } else { nil }
+    }
+    #expect(prices == [usd(100_000)] && market.house.settlementHold(of: key) == nil)
   }
 
   @Test func `CLOCK-2: the wait is no longer than the gap, and a second gap does not use it up`() {

@@ -132,6 +132,7 @@ import Wire
     sealed.open(with: sealed.prices(100_000))
     #expect(sealed.outcomes[0].fills.count == 1)
     for _ in 0..<3 { sealed.market.price() }
+    sealed.market.awaitHeldExpiries()
     #expect(sealed.market.position(alice, future) == 0 && sealed.house.statistics.settledInstruments > 0)
   }
 

@@ -5,6 +5,7 @@ import Books
 import Clearing
 import Primitives
 import Testing
+import ZeroKnowledge
 
 @Suite struct BlockedMemberTests {
   @Test(arguments: [2, 3] as [ProtocolVersion])

@@ -174,6 +174,8 @@ import ZeroKnowledge
     // No prices are needed any more, and the engine forgets the series.
     book.network.publishesPrices = false
     book.network.clock.now += 2 * Duration64.day
+    // ZK-15: without prices, only a notice keeps the book's clocks running.
+    #expect(book.send(.notice(0, seat: 0), by: book.clients[0]) == nil)
     #expect(book.waitForClosure() < 12 && book.network.house.instrument(book.record.series[0]) == nil)
     #expect(book.claim(0) == nil && book.claim(1) == nil)
     #expect(book.received == [dollars(70_000), dollars(40_000)] && book.remainders == [dollars(100_000)])

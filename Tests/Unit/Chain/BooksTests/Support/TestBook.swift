@@ -58,7 +58,7 @@ final class TestBook {
   /// Trader 0 is the member and puts `capital` into the pool. Traders 1, 2, ... get seats 0, 1, ... and deposit `deposit` each.
   /// The default series are the call and the future that expire after 30 days.
   init(
-    on network: SimulatedNetwork = SimulatedNetwork("books", clock: VirtualClock(), judge: .clearText),
+    on network: SimulatedNetwork = .withoutGrace("books", judge: .clearText),
     number: BookID = 0, series: (SimulatedMarket) -> [InstrumentID] = { [$0.call, $0.future] },
     terms: BookTerms = .brief, seats: Int = 2, deposit: Amount = dollars(50_000), capital: Amount = dollars(200_000)
   ) {
@@ -239,5 +239,12 @@ final class TestBook {
     network.clock.now = max(network.clock.now, record.series[0].expiry - Duration64.minute)
     for _ in 0..<200 where record.payoffs == nil { network.advance(by: Duration64.second) }
     #expect(record.payoffs != nil)
+  }
+}
+
+extension SimulatedNetwork {
+  /// For tests that skip time, which looks like an outage.
+  static func withoutGrace(_ name: String, judge: BatchJudge = .immediate) -> SimulatedNetwork {
+    SimulatedNetwork(name, clock: VirtualClock(), judge: judge) { $0.market.liquidation.grace = 0 }
   }
 }
