@@ -83,7 +83,8 @@ public final class WorldSimulation {
   private func found(_ number: Int) {
     let symbols: [String] = number > 0 && run.dice.chance(50) ? ["ETH", "BTC"] : ["BTC", "ETH"]
     let insurance: Amount = dollars(run.dice.pick([0, 1_000_000]))
-    let network = SimulatedNetwork("network-\(number)", clock: clock, traders: 10, symbols: symbols, judge: .ofOpenings) {
+    let network = SimulatedNetwork("network-\(number)", clock: clock, traders: 10, symbols: symbols, judge: .ofOpenings)
+    {
       $0.market.liquidation = Self.liquidation
       $0.market.liquidation.insurance = insurance
       if options.incidents.contains(where: { $0.incident == .upgrade(network: number) }) { $0.version -= 1 }

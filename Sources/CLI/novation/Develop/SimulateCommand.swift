@@ -101,7 +101,9 @@ struct SimulateCommand: AsyncParsableCommand {
     let worlds = [("--interchain", interchain), ("--private", privateBooks), ("--combined", combined)].filter(\.1)
     if let flag = worlds.first?.0 {
       guard !(isOtherKind || shapesNetwork || frontRunning || campaign != nil || hours != nil), worlds.count == 1
-      else { throw ValidationError("\(flag) takes only --seed, --seeds,\(combined ? " --protocol," : "") --jobs and --json.") }
+      else {
+        throw ValidationError("\(flag) takes only --seed, --seeds,\(combined ? " --protocol," : "") --jobs and --json.")
+      }
       guard seeds ?? 1 <= 100_000 else { throw ValidationError("\(flag) runs at most 100000 seeds.") }
     }
     guard protocolVersion == nil || combined else { throw ValidationError("--protocol needs --combined") }

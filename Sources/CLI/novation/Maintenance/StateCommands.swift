@@ -37,7 +37,8 @@ struct ExportStateCommand: ParsableCommand {
 
   func run() throws {
     let report = try stated {
-      try StateFile.export(configurationPath: config, to: out, before: before?.value, base: from, dropsPayments: dropPayments)
+      try StateFile.export(
+        configurationPath: config, to: out, before: before?.value, base: from, dropsPayments: dropPayments)
     }
     if json.json {
       Terminal.output.line(JSONText.render(report))

@@ -23,7 +23,9 @@ extension PrivateBooks {
   }
 
   private func flaw(inClosed book: BookRecord) -> String? {
-    guard sheet(of: book.number) == nil, storedBytes(of: book.number).isEmpty else { return "is closed, but has a batch" }
+    guard sheet(of: book.number) == nil, storedBytes(of: book.number).isEmpty else {
+      return "is closed, but has a batch"
+    }
     guard let closure = closure(of: book.number) else { return nil }
     let stored = storedSeats(of: book)
     guard Int(closure.unopened) == stored.count(where: \.isActive) else { return "miscounts its unopened seats" }

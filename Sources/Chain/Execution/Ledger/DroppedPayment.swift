@@ -19,7 +19,8 @@ extension DroppedPayment {
   init?(_ event: EventKind, at height: Height) {
     self.height = height
     switch event {
-    case .deposit(let id, let sum, let reference): (kind, subject, account, amount) = ("deposit", reference.hex, id, sum)
+    case .deposit(let id, let sum, let reference):
+      (kind, subject, account, amount) = ("deposit", reference.hex, id, sum)
     case .withdrawalRequested(let number, let id, let sum):
       (kind, subject, account, amount) = ("withdrawalRequested", "\(number)", id, sum)
     case .withdrawalClosed(let number, let id, let sum, let isPaid):

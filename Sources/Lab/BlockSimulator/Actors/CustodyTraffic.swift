@@ -39,12 +39,14 @@ final class CustodyTraffic {
   private func witness(_ block: SimulatedBlock, before: BlockExecutor) {
     for case .withdrawalClosed(let number, _, let amount, let isPaid) in block.events.map(\.kind) {
       run.require(
-        isPaid == (paid[number] != nil), .custody, on: site, "withdrawal \(number) of \(amount) was both paid and refunded")
+        isPaid == (paid[number] != nil), .custody, on: site,
+        "withdrawal \(number) of \(amount) was both paid and refunded")
       run.count(isPaid ? .withdrawalsPaid : Self.isOverlooked(number) ? .withdrawalsLapsed : .withdrawalsCancelled)
     }
     guard network.executor.clearing.tables.withdrawals.count > 0 else { return }
     let time = site.keepsPromises ? block.header.timestamp : network.house.timestamp
-    for (number, record) in open where paid[number] == nil && (record.payableFrom...record.payableUntil).contains(time) {
+    for (number, record) in open where paid[number] == nil && (record.payableFrom...record.payableUntil).contains(time)
+    {
       if network.genesis.market.custody == nil || !Self.isOverlooked(number) { paid[number] = record.amount }
       if block.isWaiting, record.payableFrom > network.house.timestamp { run.count(.withdrawalsDueWhileWaiting) }
     }
@@ -120,7 +122,8 @@ final class CustodyTraffic {
       site.send(.withdraw(amount: min(amount, most), destination: [2]), by: owner, account: account)
     }
     let (total, debited) = (paid.values.reduce(0, +), network.house.statistics.withdrawals)
-    run.require(left != nil || total == debited, .custody, on: site, "the custodian paid \(total) for debits of \(debited)")
+    run.require(
+      left != nil || total == debited, .custody, on: site, "the custodian paid \(total) for debits of \(debited)")
     return left.map { (Promise.exit.rawValue, "on \(network.name), \($0)") }
   }
 }

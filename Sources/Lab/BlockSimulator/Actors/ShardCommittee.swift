@@ -25,7 +25,9 @@ final class ShardCommittee {
   private var site: Site { checker.site }
   private var shard: SimulatedNetwork { checker.site.network }
   private var anchor: Site { checker.anchor }
-  private var conduct: ShardConduct { checker.isRetired ? .halts : checker.hasTurned ? checker.options.conduct : .honest }
+  private var conduct: ShardConduct {
+    checker.isRetired ? .halts : checker.hasTurned ? checker.options.conduct : .honest
+  }
 
   /// Registers the shard and posts the bonds.
   init(_ checker: ShardChecker, run: Run) throws(SegmentFault) {

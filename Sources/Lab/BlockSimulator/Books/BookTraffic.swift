@@ -46,7 +46,8 @@ final class BookTraffic {
               instrument: risk.instrument, side: held > 0 ? .buy : .sell, quantity: (abs(held) + 1) / 2,
               price: price - price % SimulatedMarket.tick)))
       }
-      actions.append(.bid(LiquidationBid(account: book.pool, share: venue.dice.pick([400_000, 1_000_000]), leastReward: 0)))
+      actions.append(
+        .bid(LiquidationBid(account: book.pool, share: venue.dice.pick([400_000, 1_000_000]), leastReward: 0)))
       for action in actions { venue.network.submit(action, by: venue.site.backstop) }
       venue.makeBlock()
     }

@@ -80,7 +80,8 @@ extension Desk {
   /// What the pool must buy to hold the clients' net lots, and whatever the member keeps for itself.
   private func purchases(for net: [Quantity], in series: [InstrumentID]) -> [MovedPosition] {
     if conduct == .diligent, venue.site.lacksPrices(member) { return [] }
-    let own: Quantity = conduct == .gambles ? 3_000 : conduct != .diligent && chance(25) ? venue.dice.number(in: -200...200) : 0
+    let own: Quantity =
+      conduct == .gambles ? 3_000 : conduct != .diligent && chance(25) ? venue.dice.number(in: -200...200) : 0
     return zip(series, net).compactMap { id, lots in
       let missing: Quantity = lots + (id.kind == .future ? own : 0) - (venue.model.market[book.pool].lots[id] ?? 0)
       return missing == 0 ? nil : MovedPosition(instrument: id, quantity: missing)
@@ -140,7 +141,8 @@ extension Desk {
       cash: book.terms.reserve - cover + (isExact ? 0 : dollars(conduct == .gambles ? 1_500 : 4_000)))
     if conduct == .diligent {
       // ZK-9: payments need cash as well as equity.
-      draft.transfer.cash = max(0, book.terms.reserve - cover + dollars(book.lastRefusal == .badAmount ? 100_000 : 4_000))
+      draft.transfer.cash = max(
+        0, book.terms.reserve - cover + dollars(book.lastRefusal == .badAmount ? 100_000 : 4_000))
     }
     isCheating = falsifyTransfer(in: &draft) || isCheating
     guard let submission = assemble(draft, sheet: sheet, isFalsified: isCheating) else { return }
@@ -166,7 +168,8 @@ extension Desk {
         before.compactMap { $0.openings.rolled(payoffs: payoffs, series: sheet.series.count).map(Secret.init) }
       } ?? before
     guard let totals = BookTotals(of: after.map(\.openings), series: sheet.series.count) else { return nil }
-    var batch: BookBatch = BookBatch(states: draft.offers.map(\.signed), totals: totals, transfer: draft.transfer, proof: [])
+    var batch: BookBatch = BookBatch(
+      states: draft.offers.map(\.signed), totals: totals, transfer: draft.transfer, proof: [])
     var plain: PlainBatch = PlainBatch(states: draft.offers.map(plainState))
     var isCheating: Bool = falsifyTotals(&batch, &plain, by: draft.cheat, of: after) || isFalsified
     let proof: [UInt8]? = realProof(of: batch, before.map(\.openings), cheat: isCheating ? draft.cheat : nil)

@@ -69,7 +69,8 @@ final class Desk {
     let second: Timestamp = Duration64.second
     let terms: BookTerms = BookTerms(
       sheetAge: 2 * second, silence: 20 * second, notice: (conduct == .diligent ? 12 : 8) * second,
-      claimPeriod: 6 * second, spacing: conduct == .floods ? 3 * second : venue.dice.pick([second / 10, second / 10, second]),
+      claimPeriod: 6 * second,
+      spacing: conduct == .floods ? 3 * second : venue.dice.pick([second / 10, second / 10, second]),
       reserve: dollars(venue.dice.pick([0, 1_000])))
     let series: [InstrumentID] = venue.dice.chance(venue.options.expiring) ? venue.terms.near : venue.terms.far
     for signer in [member, venue.network.authority] {
@@ -130,7 +131,8 @@ final class Desk {
     let isExcused = reason == .silence || reason == .notice ? venue.isCalm && book.seats.isEmpty : venue.hasGapped
     venue.run.require(
       conduct != .diligent || isExcused || isUnprotected, .honestParty, on: venue.site,
-      "a diligent member lost book \(number) for \(reason); its last batch: \(book.lastRefusal.map { "\($0)" } ?? "committed")")
+      "a diligent member lost book \(number) for \(reason); its last batch: \(book.lastRefusal.map { "\($0)" } ?? "committed")"
+    )
   }
 
   /// Before the request that opens or claims the seat. `send` makes it, and returns whether it was executed.

@@ -68,7 +68,8 @@ extension PlainMarket {
   /// Runs the block again on a copy of the engine whose port leads to every system but the books. So the model gets prices,
   /// settlements, liquidations and what rule 3 allows the `parties` from the engine, but none of the books' own work.
   init(
-    withoutBooksIn block: SimulatedBlock, after executor: BlockExecutor, of venue: BookVenue, asking parties: [AccountID],
+    withoutBooksIn block: SimulatedBlock, after executor: BlockExecutor, of venue: BookVenue,
+    asking parties: [AccountID],
     about sent: SentRequest?
   ) {
     var (house, others) = (executor.clearing, executor.system.tables.interchain)
@@ -84,7 +85,8 @@ extension PlainMarket {
       case .request(let request, _) where request.system == .book: break
       case .begin, .request: try others.perform(step, port, groupKey: groupKey, scheme: scheme, judge: .immediate)
       case .end:
-        let context = InterchainContext(groupKey: groupKey, scheme: scheme, runningTime: others.runningTime(at: port.time))
+        let context = InterchainContext(
+          groupKey: groupKey, scheme: scheme, runningTime: others.runningTime(at: port.time))
         var (links, shards) = (others.links, others.shards)
         links.endBlock(in: context, house: port)
         shards.endBlock(in: context, house: port)

@@ -37,7 +37,9 @@ struct Holdings: Equatable {
   /// The cash of flat accounts that the house can pay, largest first. A debt that the whole waterfall could not cover after a
   /// gap stays with whoever leaves last (rule 3).
   static func payable(in network: SimulatedNetwork, run: Run) -> [(account: AccountID, amount: Amount)] {
-    let all = read(network.house.tables).filter { !$0.key.isReserved || $0.key.isPool || [.escrow, .sealFees].contains($0.key) }
+    let all = read(network.house.tables).filter {
+      !$0.key.isReserved || $0.key.isPool || [.escrow, .sealFees].contains($0.key)
+    }
     let hasGapped = run.options.incidents.contains { $0.incident == .priceGap }
     var debt = hasGapped ? -all.values.reduce(0) { $0 + min(0, $1.cash) } : 0
     return all.sorted { ($1.value.cash, $1.key) < ($0.value.cash, $0.key) }.compactMap { account, held in

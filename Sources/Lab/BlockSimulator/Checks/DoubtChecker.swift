@@ -82,7 +82,11 @@ final class DoubtChecker {
   }
 
   private func isDeposit(_ event: InterchainEvent) -> Bool {
-    if case .deposit = site.network.interchain.shards.message(event.subject, number: event.number)?.body { true } else { false }
+    if case .deposit = site.network.interchain.shards.message(event.subject, number: event.number)?.body {
+      true
+    } else {
+      false
+    }
   }
 
   private func require(_ condition: Bool, _ detail: @autoclosure () -> String) {

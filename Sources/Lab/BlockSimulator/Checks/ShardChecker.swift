@@ -209,7 +209,8 @@ final class ShardChecker {
     }
     guard let publication = publications[event.detail], publication.isValid, event.number == accepted.number + 1 else {
       if let code = refusedStakes[event.number] {
-        run.require(false, .honestParty, on: anchor, "the watcher's stake was refused as \(code), and it lost the dispute")
+        run.require(
+          false, .honestParty, on: anchor, "the watcher's stake was refused as \(code), and it lost the dispute")
       }
       return run.violate("SHARD-8", "the invalid checkpoint \(event.number) was accepted")
     }

@@ -58,7 +58,8 @@ struct ChainTip {
   /// Moves on to a new block. `root` is that of the state after the present tip. `own` has, by seat, what counts only in
   /// its sender's lane.
   mutating func propose(
-    _ entries: [[UInt8]], own: [[[UInt8]]] = [], at time: Timestamp, root: Digest, committee: Committee, signers: [Signer]
+    _ entries: [[UInt8]], own: [[[UInt8]]] = [], at time: Timestamp, root: Digest, committee: Committee,
+    signers: [Signer]
   ) -> (proposal: Proposal, block: OrderedBlock, batches: [HeldBatch]) {
     // RECONF-2: a new committee starts with empty lanes.
     let (parentView, parentCut): (View, LaneCut) = (header.view, header.epoch == committee.epoch ? cut : LaneCut())

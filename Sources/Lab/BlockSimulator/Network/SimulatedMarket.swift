@@ -26,7 +26,8 @@ public struct SimulatedMarket: Sendable {
     let hour: Timestamp = start - start % Duration64.hour
     let (near, far): (Timestamp, Timestamp) = (hour + 2 * Duration64.hour, hour + 30 * Duration64.day)
     func series(_ kind: InstrumentKind, _ expiry: Timestamp, _ strike: Int64, on: UnderlyingID? = nil) -> InstrumentID {
-      guard let id = InstrumentID(underlying: on ?? underlying, kind: kind, expiry: expiry, strike: dollars(strike)) else {
+      guard let id = InstrumentID(underlying: on ?? underlying, kind: kind, expiry: expiry, strike: dollars(strike))
+      else {
         preconditionFailure("the market clock starts outside the range of expiries")
       }
       return id

@@ -260,7 +260,9 @@ public final class SimulatedNetwork {
   /// The audit needs a copy of the house, so blocks that only bring prices skip it.
   private func audit(_ events: [Event]) {
     guard events.contains(where: { if case .price = $0.kind { false } else { true } }) else { return }
-    if let flaw = interchain.inconsistency ?? books.closureInconsistency { auditFailures.append("at height \(height), \(flaw)") }
+    if let flaw = interchain.inconsistency ?? books.closureInconsistency {
+      auditFailures.append("at height \(height), \(flaw)")
+    }
     var house: ClearingHouse = executor.clearing
     auditFailures += house.checkEvents(events).map { "INV-\($0.invariant) at height \(height): \($0.detail)" }
   }

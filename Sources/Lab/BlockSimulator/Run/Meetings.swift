@@ -53,7 +53,9 @@ final class Meetings {
       }
   }
 
-  private static func systems(in network: SimulatedNetwork, _ house: ClearingHouse, after before: ClearingHouse) -> [WorldSystem] {
+  private static func systems(in network: SimulatedNetwork, _ house: ClearingHouse, after before: ClearingHouse)
+    -> [WorldSystem]
+  {
     let books = network.books
     var systems: [WorldSystem] = []
     if house.tables.withdrawals.count > 0 { systems.append(.custody) }
@@ -67,7 +69,9 @@ final class Meetings {
     for underlying in network.feeds.indices {
       guard let feed = house.tables.feeds[FeedKey(UnderlyingID(underlying))] else { continue }
       if network.feeders.falsePrices.contains(feed.price) { systems.append(.disputedPrices) }
-      if network.feeds[underlying] == .down, house.timestamp - feed.time > Limits.freshFor { systems.append(.stalePrices) }
+      if network.feeds[underlying] == .down, house.timestamp - feed.time > Limits.freshFor {
+        systems.append(.stalePrices)
+      }
     }
     return systems
   }

@@ -66,7 +66,9 @@ extension BookModel {
     }
     books[number].lastRefusal = refusal
     let lacksPrices = books[number].sheet.map { market.prices(of: $0.series)?.isUsable != true } ?? false
-    if refusal == .forwardMoved || lacksPrices && [.stalePrice, .degradedSurface].contains(refusal) { forgiveWait(of: pending) }
+    if refusal == .forwardMoved || lacksPrices && [.stalePrice, .degradedSurface].contains(refusal) {
+      forgiveWait(of: pending)
+    }
   }
 
   /// ZK-9

@@ -25,7 +25,8 @@ struct HistoryRoutes: Sendable {
       let page: (orders: [OrderEntry], next: OrderQuery.Cursor?) = try reader.orders(query)
       let isPruned: Bool = covered.first > covered.start + 1
       let oldest: Height = max(covered.first, try api.host.store.firstHeight() ?? 0)
-      let time: Timestamp = isPruned ? try api.host.store.block(at: oldest)?.timestamp ?? api.host.clock.wall : covered.startTime
+      let time: Timestamp =
+        isPruned ? try api.host.store.block(at: oldest)?.timestamp ?? api.host.clock.wall : covered.startTime
       return APIResponse.json(
         OrderHistoryDocument(
           account: query.account.hex, orders: page.orders.map { AccountOrderDocument($0, underlyings: underlyings) },
