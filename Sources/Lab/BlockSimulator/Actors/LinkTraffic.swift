@@ -156,7 +156,14 @@ final class LinkTraffic {
     for (account, parcel) in parcels {
       guard let owner = parcel.owner else { continue }
       let signer: Signer = route.source.users.first { $0.account == owner } ?? route.sponsor
-      route.source.send(LinkAction.collect(parcel: account).request, by: signer)
+      let request = LinkAction.collect(parcel: account).request
+      guard run.isCalm, route.source.network.cash(signer.account) < 0 else {
+        route.source.send(request, by: signer)
+        continue
+      }
+      // An account in debt takes no parcel.
+      route.source.send(.openSubAccount(9), by: signer)
+      route.source.send(.port(request), by: signer, account: AccountID(subAccount: 9, of: signer.account))
     }
   }
 

@@ -55,7 +55,12 @@ extension PlainMarket {
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry) {
       prices[expiry] = try? house.prices(of: series)
     }
+    hasFreshTerm = prices.values.contains(where: \.isUsable) || Self.isAnyUsable(in: house)
     accounts = Self.accounts(of: house)
+    for (pool, account) in accounts where pool.isPool && account.isInLiquidation {
+      var house = house
+      accounts[pool]?.isShortfallCertain = house.state(ofPool: pool).isInLiquidation
+    }
     guard house.marginNoticeEnd != nil else { return }
     announcedInitial = { [accounts] pool, lots in
       var question = WhatIf()
@@ -79,7 +84,7 @@ extension PlainMarket {
       transactions: executor.system.tables.barrier.heldTransactions + block.inputs,
       leader: executor.system.keys.holders.keys[Int(block.header.leader)], sealing: block.executed.sealing)
     var limits: [AccountID: PlainLimits] = [:]
-    var (result, hasFreshTerm) = (BlockResult(), true)
+    var result = BlockResult()
     house.apply(input, into: &result) { step, port throws(Rejection) in
       switch step {
       case .request(let request, _) where request.system == .book: break
@@ -90,7 +95,6 @@ extension PlainMarket {
         var (links, shards) = (others.links, others.shards)
         links.endBlock(in: context, house: port)
         shards.endBlock(in: context, house: port)
-        hasFreshTerm = port.hasFreshTerm
         for party in parties {
           let amount = party == sent?.sender ? sent?.request.payment : nil
           limits[party] = PlainLimits(of: party, paying: amount ?? 1, idle: venue.network.authority.account, in: port)
@@ -98,11 +102,11 @@ extension PlainMarket {
       }
     }
     self.init(house, listed: venue.terms.near + venue.terms.far)
-    self.hasFreshTerm = hasFreshTerm
-    for pool in accounts.keys where pool.isPool {
-      accounts[pool]?.isShortfallCertain = house.state(ofPool: pool).isInLiquidation
-    }
     for (party, found) in limits { accounts[party]?.limits = found }
+  }
+
+  private static func isAnyUsable(in house: ClearingHouse) -> Bool {
+    house.tables.instruments.sortedKeys().contains { (try? house.prices(of: [$0]))?.isUsable == true }
   }
 
   static func accounts(of house: ClearingHouse) -> [AccountID: PlainAccount] {
@@ -148,7 +152,7 @@ extension PlainLimits {
     payment = refusal { () throws(Rejection) in try port.pay(amount, from: party, toPool: .pool(0)) }
     fee = refusal { () throws(Rejection) in try port.payFee(BookLimits.fee, from: party) }
     trade = refusal { () throws(Rejection) in
-      try port.transfer(NetPortfolio(positions: [], netCash: 0), from: party, to: idle)
+      try port.transfer(NetPortfolio(positions: [], netCash: 0), from: idle, to: party)
     }
   }
 }

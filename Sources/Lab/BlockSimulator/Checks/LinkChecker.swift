@@ -190,7 +190,8 @@ final class LinkChecker {
   private func collect(_ event: InterchainEvent) {
     let packet: Sent = sent[Int(event.number)]
     let owner: AccountID? = packet.winner == route.account ? route.sponsor.account : packet.winner
-    guard let parcel = packet.parcel, event.account == packet.winner || event.account == owner else {
+    let owned = [packet.winner, owner, owner.map { AccountID(subAccount: 9, of: $0) }]
+    guard let parcel = packet.parcel, owned.contains(event.account) else {
       return run.violate("LINK-7", "the parcel of packet \(event.number) went to somebody who does not own it")
     }
     route.source.books.moveEverything(from: parcel, to: event.account)

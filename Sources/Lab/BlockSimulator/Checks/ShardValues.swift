@@ -30,9 +30,9 @@ final class ShardValues {
 
   func start() {
     anchor.watch { [self] block, _ in
-      guard anchor.network.interchain.shards.bulletin?.height == block.header.height, anchor.keepsPromises else {
-        return
-      }
+      guard anchor.network.interchain.shards.bulletin?.height == block.header.height,
+        run.options.version != nil || anchor.network.house.rules.shardsTakeAnchorHistory
+      else { return }
       published[block.header.height] = Values(of: anchor.network)
     }
     shard.watch { [self] _, before in
