@@ -9,12 +9,16 @@ import Primitives
 import Wire
 
 extension ProofVerifier {
+  /// Proofs from 0.2.0 have no engine time. It lags the header's by more than this only after a halt.
+  private static let waitMax: Timestamp = Duration64.minute
+
   func verifyWithdrawal(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     let (certified, records) = try records(of: document, "withdrawal")
     let (key, record): (WithdrawalKey, WithdrawalRecord) = try records.only(in: ClearingTable.withdrawals, "withdrawal")
     let totals = try provenTotals(document["proof"]?["totals"], under: certified.stateRoot)
     // Under version 2 the header of a waiting block can pass the time of a withdrawal that is then deferred and cancelled.
-    guard totals != nil || record.payableFrom == record.requested || certified.header.followsWithdrawals else {
+    let isDecided = totals != nil || record.payableFrom == record.requested || certified.header.followsWithdrawals
+    guard isDecided || certified.header.timestamp >= record.payableFrom.saturatingAdding(Self.waitMax) else {
       throw ProofFault(
         "under protocol version 2 a delayed withdrawal needs proof.totals: request a new proof from an up-to-date node")
     }
@@ -32,7 +36,8 @@ extension ProofVerifier {
     return try report(
       .withdrawal, certified, records, document, expected: expected, totals: totals?.document,
       reasons: ["sourceName": "source names come from the genesis"],
-      also: [.init(field: "withdrawal", reason: "the payer must check that it has not already been paid")])
+      also: [.init(field: "withdrawal", reason: "the payer must check that it has not already been paid")]
+        + (isDecided ? [] : [.init(field: "authorised", reason: "without proof.totals, a halt can hide a deferral")]))
   }
 
   /// The engine's time, and the record as it must be printed. Nil if the proof has none.

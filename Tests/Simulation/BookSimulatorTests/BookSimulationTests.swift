@@ -16,10 +16,12 @@ import Testing
     #expect(missing(in: reports) == [])
   }
 
-  private func withoutExpiry(_ members: [MemberConduct], gap: Int64? = nil, hasBuyer: Bool = true) -> WorldOptions {
+  private func withoutExpiry(_ members: [MemberConduct], seed: UInt64, gap: Int64? = nil, hasBuyer: Bool = true)
+    -> WorldOptions
+  {
     var books = BookOptions(members: members, hasBuyer: hasBuyer)
     books.expiring = 0
-    return WorldOptions(seed: 1, books: books, gap: gap.map { (16, $0) })
+    return WorldOptions(seed: seed, books: books, gap: gap.map { (16, $0) })
   }
 
   @Test("ZK-1 to ZK-12: drawn histories agree with the model, and every cheat is caught") func drawnHistories() {
@@ -37,10 +39,12 @@ import Testing
 
   @Test("ZK-13, ZK-14: after a gap the books close, and their clients share what is left") func gap() {
     check(
-      [
-        withoutExpiry([.leveraged, .offsetting], gap: -40), withoutExpiry([.gambles], gap: -30),
-        withoutExpiry([.gambles, .ignoresNotices], gap: -15),
-      ],
+      (1...10).flatMap {
+        [
+          withoutExpiry([.leveraged, .offsetting], seed: $0, gap: -40), withoutExpiry([.gambles], seed: $0, gap: -30),
+          withoutExpiry([.gambles, .ignoresNotices], seed: $0, gap: -15),
+        ]
+      }, least: 3,
       reach: [
         "closedForThinShare", "closedForLiquidation", "closedForNotice", "poolsTornUp", "clientsPaidInPart",
         "lateClaims",
@@ -50,14 +54,16 @@ import Testing
   @Test("ZK-13: a silent member's clients are paid in full", arguments: [true, false])
   func silence(hasBuyer: Bool) {
     check(
-      [withoutExpiry([.silent], hasBuyer: hasBuyer)],
+      (1...10).map { withoutExpiry([.silent], seed: $0, hasBuyer: hasBuyer) }, least: 1,
       reach: ["closedForSilence", hasBuyer ? "poolsSold" : "poolsRunToExpiry", "clientsPaidInFull", "remaindersPaid"])
   }
 
   @Test("ZK-6, ZK-7: real proofs get the model's verdicts") func realProofs() {
     var options = BookOptions(members: [.silent])
     (options.provenBatches, options.cheat, options.seats) = (TestVolume.choose(quick: 2, full: 8), .oneUnitShort, 2)
-    check([WorldOptions(seed: 1, books: options)], reach: ["realProofsAccepted", "realProofsRefused"])
+    check(
+      (1...8).map { WorldOptions(seed: $0, books: options) }, least: 1,
+      reach: ["realProofsAccepted", "realProofsRefused"])
   }
 
   @Test func aNodeThatRestartsEndsWithTheSameRoot() {

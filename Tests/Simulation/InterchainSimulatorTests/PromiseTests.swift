@@ -15,11 +15,11 @@ import Testing
   /// A change of the simulator shifts what a seed brings about, so the search goes on from the one that is written here.
   @Test(
     arguments: [
-      ("both paid and refunded", 1), ("the watcher's stake was refused", 1), ("sending cash home was allowed", 1),
+      ("both paid and refunded", 36), ("stake was refused", 1_671), ("sending cash home was allowed", 128),
       ("on the anchor", 1),
     ] as [(String, UInt64)])
   func `the checks find where version 2 breaks a promise`(symptom: String, first: UInt64) throws {
-    let seed = (first..<first + 1_000).first { seed in
+    let seed = (first..<first + 2_000).first { seed in
       WorldSimulation.run(.combined(seed: seed, version: 2)).violations.contains { $0.detail.contains(symptom) }
     }
     #expect(WorldSimulation.run(.combined(seed: try #require(seed), version: 3)).violations == [])

@@ -112,7 +112,7 @@ extension NetworkTests {
       }
       #expect(isNamed, book.logs())
       let told = try book.run(1).output
-      #expect(told.contains(/clock +bad +the chain is ahead/) && !told.contains("too few validators"), "\(told)")
+      #expect(told.contains(/clock +bad\s+the chain is ahead/) && !told.contains("too few validators"), "\(told)")
       #expect(try book.run(2).output.contains("which a resumed chain drops"))
       _ = try book.run(3)
       let height = book.api("node0").height

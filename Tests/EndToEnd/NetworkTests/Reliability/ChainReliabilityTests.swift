@@ -28,8 +28,11 @@ extension Devnet {
     let text = folder.read("d/genesis.json")
     let genesis = try #require(JSON.parse(text))
     let time = ISO8601DateFormatter().string(from: Date(timeIntervalSinceNow: -Double(secondsAgo)))
-    // A fixed price range, so that no stress cancels a rise (DSR-8).
-    let calm = JSON.object(genesis.members.merging(["risk": .object(["priceRangeMostPpm": .number(180_000)])]) { $1 })
+    // A fixed price range, so that no stress cancels a rise (DSR-8), and no grace to wait out after each restart.
+    let changes: [String: JSON] = [
+      "risk": .object(["priceRangeMostPpm": .number(180_000)]), "liquidation": .object(["graceSeconds": .number(0)]),
+    ]
+    let calm = JSON.object(genesis.members.merging(changes) { $1 })
     folder.write(
       "d/genesis.json",
       calm.rendered.replacingOccurrences(of: genesis["validators"][0]["key"].text, with: fresh["publicKey"].text)
