@@ -3,6 +3,7 @@
 import Clearing
 import Execution
 import Interchain
+import Ledger
 import Primitives
 import Sodium
 
@@ -17,8 +18,11 @@ enum LinkUsers: SystemUsers {
     }
     let terms = LinkTerms(outbound: random.payment(), inbound: random.payment())
     guard let link = view.interchain.links.linkIDs.first else {
-      let open = LinkAction.open(account: AccountID(subAccount: 1, of: sponsor.account), peer: peer, terms: terms)
-      return [SystemsRequest(sponsor, .openSubAccount(1), .port(open.request))]
+      let account = AccountID(subAccount: 1, of: sponsor.account)
+      guard view.clearing.tables.accounts.contains(AccountKey(account)) else {
+        return [SystemsRequest(sponsor, .openSubAccount(1))]
+      }
+      return [SystemsRequest(sponsor, .port(LinkAction.open(account: account, peer: peer, terms: terms).request))]
     }
     let action: LinkAction
     switch random.below(4) {

@@ -76,6 +76,8 @@ import Wire
       {
         pair.accept(spread)
         pair.skip(Duration64.hour)
+        // DOUBT-2
+        pair.a.clock.advance(by: Duration64.minute, [pair.a, pair.b])
       },
     ]
     var parcels: Set<AccountID> = []

@@ -31,6 +31,8 @@ final class Desk {
   /// Each client has deposited 50,000 USD.
   init(clients: Int = 1, lot: Quantity = 1) throws {
     network = SimulatedNetwork("desk", clock: VirtualClock(), scheme: .ed25519) { genesis in
+      // Tests skip time, which looks like an outage.
+      genesis.market.liquidation.grace = 0
       genesis.market.listings = genesis.market.listings.map {
         Listing(instrument: $0.instrument, tick: $0.tick, lot: lot)
       }
