@@ -57,8 +57,11 @@ extension BookVenue {
   func checkSales(in block: SimulatedBlock, before: BookModel, market: PlainMarket) {
     let isDefault: Bool = block.events.contains { if case .waterfall = $0.kind { true } else { false } }
     for book in before.books {
-      guard let reserved = before.reserved(Int(book.number)), let equity = before.market.margin(of: book.pool)?.equity
-      else { continue }
+      guard let reserved = before.reserved(Int(book.number)) else { continue }
+      if market.prices(of: book.series) == nil, market[book.pool].lots != before.market[book.pool].lots {
+        count(.poolsRunToExpiry)
+      }
+      guard let equity = before.market.margin(of: book.pool)?.equity else { continue }
       var isTornUp: Bool = false
       for case .liquidation(let turn) in block.events.map(\.kind) where turn.account == book.pool {
         isTornUp = isTornUp || turn.stage == .tearUp
@@ -68,10 +71,7 @@ extension BookVenue {
         !isTornUp || equity <= reserved || pool.isInLiquidation, "ZK-13",
         "pool \(book.number) was torn up although the member's share was \(equity - reserved)")
       guard market[book.pool].lots != pool.lots else { continue }
-      guard market.prices(of: book.series) != nil else {
-        count(.poolsRunToExpiry)
-        continue
-      }
+      guard market.prices(of: book.series) != nil else { continue }
       count(isTornUp ? .poolsTornUp : .poolsSold)
       var unmoved: PlainMarket = before.market
       unmoved[book.pool] = market[book.pool]
