@@ -42,7 +42,7 @@ extension ClearingHouse {
     }
     live.margin.makeEntry(account, live.instruments[Int(instrument)].underlying)
     live.accounts[Int(account)].holdings.insert(place, in: instrument)
-    live.accounts[Int(account)].soundAt = .max
+    (live.accounts[Int(account)].soundAt, live.accounts[Int(account)].freshUse) = (.max, .trade)
     return Int(place)
   }
 

@@ -72,6 +72,15 @@ import Testing
     #expect(market.act(alice, .withdraw(amount: usd(1), destination: [])).rejection == nil)
   }
 
+  @Test func `DOUBT-2: a first order in the grace counts at once`() {
+    let market = market(3)
+    market.price(after: 11 * second)
+    let withdrawal = Action.withdraw(amount: usd(1), destination: [])
+    let order = PlaceOrder(instrument: future, side: .buy, quantity: 1, price: usd(99_000))
+    let outcome = market.act(carol, withdrawal, .place(order), withdrawal)
+    #expect(outcome.withdrawals.count == 1 && outcome.errors.map(\.code) == [.stalePrice])
+  }
+
   @Test(arguments: [2, 3] as [ProtocolVersion])
   func `DOUBT-4: a shortfall that only a mark in doubt shows starts no liquidation`(version: ProtocolVersion) {
     let market = market(version, funds: 30_000)
