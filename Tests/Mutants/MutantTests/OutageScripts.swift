@@ -9,7 +9,7 @@ private let bob: PublicKey = ScriptedMarket.bob
 
 /// Alice is short one call. After two halts of a day the add-on is 0.1 %.
 private func marketAfterHalts() -> ScriptedMarket {
-  let market: ScriptedMarket = ScriptedMarket(funds: 100_000)
+  let market: ScriptedMarket = ScriptedMarket(funds: 100_000) { $0.liquidation.grace = 0 }
   market.place(bob, .buy, 1_000, at: usd(2_500))
   market.place(alice, .sell, 1_000, at: usd(2_500))
   for _ in 0..<2 { market.halt(for: Duration64.day) }
