@@ -51,7 +51,6 @@ struct BookScenario: Sendable {
     .bookNoticeIgnored: Self(symptom: "is none, but notice", conduct: .ignoresNotices),
     .bookThinShareIgnored: Self(symptom: "is none, but thinShare", conduct: .gambles, gap: -15),
     .bookLiquidationIgnored: Self(symptom: "but liquidation", conduct: .leveraged, gap: -60),
-    .blockedBookClockRuns: Self(symptom: "clock", conduct: .floods, expires: true),
     .claimPaidTwice: Self(symptom: "the seats", conduct: .silent),
     .unopenedSeatsUnreserved: Self(symptom: "sums", conduct: .gambles, gap: -30),
     .poolTornUpEarly: Self(symptom: "was torn up although", conduct: .silent, hasBuyer: false),

@@ -240,6 +240,7 @@ extension Mutant {
     case .dutyNeedsPrices: .script { PortScenario.dutyWithoutPrices.violation() }
     case .missedCommitteeRefused: .script { PortScenario.missedCommittee.violation() }
     case .portWorkUncharged: .script { PortScenario.refusedRequests.violation() }
+    case .blockedBookClockRuns: .script { PortScenario.settledBookWithoutPrices.violation() }
     case .clockJumpFollowed: .script(sharedClockJump)
     default:
       InterchainScenario.killers[self].map(Arena.interchain) ?? BookScenario.killers[self].map(Arena.book)

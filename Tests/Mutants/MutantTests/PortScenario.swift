@@ -1,6 +1,7 @@
-// Scripted scenarios for timed duties, missed committees and the cost of requests.
+// Scripted scenarios for timed duties, missed committees, blocked members and the cost of requests.
 
 import BlockSimulator
+import Books
 import Clearing
 import Execution
 import Interchain
@@ -9,7 +10,7 @@ import Shards
 import Sodium
 
 enum PortScenario: CaseIterable, Sendable {
-  case dutyWithoutPrices, missedCommittee, refusedRequests
+  case dutyWithoutPrices, missedCommittee, refusedRequests, settledBookWithoutPrices
 
   /// The first expectation that does not hold.
   func violation() -> String? {
@@ -18,6 +19,7 @@ enum PortScenario: CaseIterable, Sendable {
       case .dutyWithoutPrices: try aBondNeedsNoPrices()
       case .missedCommittee: try aLinkFollowsAMissedCommittee()
       case .refusedRequests: try refusedRequestsUseUpTheBudget()
+      case .settledBookWithoutPrices: try aSettledBookWaitsForPrices()
       }
       return nil
     } catch {
@@ -61,4 +63,19 @@ private func refusedRequestsUseUpTheBudget() throws(ScenarioFailure) {
   let network = SimulatedNetwork("a", clock: VirtualClock())
   let sent = (0..<800).map { _ in network.submit(LinkAction.collect(parcel: .zero).request, by: network.traders[0]) }
   try require(network.makeBlock().rejection(of: sent[799]) == .limitReached, "WORK-1: refused requests are not free")
+}
+
+private func aSettledBookWaitsForPrices() throws(ScenarioFailure) {
+  let network = SimulatedNetwork("a", clock: VirtualClock())
+  let (future, second) = (network.market.nearFuture, Duration64.second)
+  let terms = BookTerms(
+    silence: 30 * second, notice: 10 * second, claimPeriod: 10 * second, spacing: second, reserve: 0)
+  let create = BookAction.create(0, member: network.traders[0].account, series: [future], terms: terms)
+  network.send(create.request, by: network.authority)
+  network.clock.now = future.expiry - 5 * second
+  network.advance(by: 8 * second)
+  try require(network.books.book(0)?.payoffs != nil, "the term settles")
+  network.publishesPrices = false
+  network.advance(by: 40 * second)
+  try require(network.books.book(0)?.closure == nil, "ZK-15: an outage is not the member's silence")
 }
