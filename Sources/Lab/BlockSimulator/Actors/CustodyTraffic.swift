@@ -48,7 +48,11 @@ final class CustodyTraffic {
     for (number, record) in open where paid[number] == nil && (record.payableFrom...record.payableUntil).contains(time)
     {
       if network.genesis.market.custody == nil || !Self.isOverlooked(number) { paid[number] = record.amount }
-      if block.isWaiting, record.payableFrom > network.house.timestamp { run.count(.withdrawalsDueWhileWaiting) }
+    }
+    // CUSTODY-9 moves them just past the header's time.
+    let due = network.house.timestamp + 1...max(network.house.timestamp, block.header.timestamp) + 1
+    if block.isWaiting, open.contains(where: { due.contains($0.record.payableFrom) }) {
+      run.count(.withdrawalsDueWhileWaiting)
     }
   }
 

@@ -46,6 +46,7 @@ final class LinkTraffic {
   }
 
   func act() {
+    checker.expectsStalls = route.source.network.house.rules.provesMissedCommittees
     if run.sometimes(14) { sendCash() }
     if run.sometimes(10) { sendPositions() }
     if run.sometimes(2) { killRelayer(for: run.dice.number(in: 1...10)) }
@@ -157,11 +158,12 @@ final class LinkTraffic {
       guard let owner = parcel.owner else { continue }
       let signer: Signer = route.source.users.first { $0.account == owner } ?? route.sponsor
       let request = LinkAction.collect(parcel: account).request
-      guard run.isCalm, route.source.network.cash(signer.account) < 0 else {
+      let record = route.source.network.house.tables.accounts[AccountKey(signer.account)]
+      guard run.isCalm, let record, record.cash < 0 || record.marginCall else {
         route.source.send(request, by: signer)
         continue
       }
-      // An account in debt takes no parcel.
+      // An account in debt or in a margin call takes no parcel.
       route.source.send(.openSubAccount(9), by: signer)
       route.source.send(.port(request), by: signer, account: AccountID(subAccount: 9, of: signer.account))
     }
@@ -183,6 +185,12 @@ final class LinkTraffic {
       return ("LINK-4", "packet \(checker.settled) from \(route.source.network.name) is not settled")
     }
     let holdings: [AccountID: Holdings] = Holdings.read(route.source.network.executor.clearing.tables)
-    return parcels.allSatisfy { holdings[$0.account] == Holdings() } ? nil : ("LINK-7", "a parcel cannot be collected")
+    let isCollected = parcels.allSatisfy { account, parcel in
+      // An owner in a margin call may be unable to take positions. It gets their cash after the last expiry.
+      let isCalled = parcel.owner.flatMap { route.source.network.house.tables.accounts[AccountKey($0)]?.marginCall }
+      return holdings[account] == Holdings()
+        || run.options.windsDown && isCalled == true && holdings[account]?.lots.isEmpty == false
+    }
+    return isCollected ? nil : ("LINK-7", "a parcel cannot be collected")
   }
 }

@@ -58,6 +58,8 @@ final class LinkChecker {
   var forgedAnswers: Set<Int> = []
   /// Every acceptance that was sent to the target and has not been used.
   var acceptances: [(recipient: AccountID, terms: LinkAcceptance)] = []
+  /// LINK-13: whether the source ran version 3 when this step began.
+  var expectsStalls: Bool = false
 
   private let run: Run
   private var answers: [(packet: Digest, isAccepted: Bool)] = []
@@ -130,7 +132,7 @@ final class LinkChecker {
     else { return run.violate("LINK-3", "packet \(event.number) is not what its sender signed") }
     run.require(!source.isStopped, "LINK-10", "a stopped link sent packet \(event.number)")
     // Version 2 keeps no record of a wait.
-    if settled == sent.count || !route.source.network.house.rules.provesMissedCommittees {
+    if settled == sent.count || !expectsStalls {
       waitingSince = header.timestamp
     }
     let isAnswered = header.timestamp - waitingSince < 3 * Duration64.minute
