@@ -56,9 +56,9 @@ extension ClearingHouse {
       !tables.liquidations.contains(AccountKey(party.id))
     else { throw Rejection(.marginCall) }
     guard pricesPermit(.trade, account: account) else { throw Rejection(.stalePrice) }
-    // Between two rounds nothing has called it yet.
-    let now = requirement(account)
-    guard now.equity >= now.maintenance else { throw Rejection(.marginCall) }
+    // Between two rounds nothing has called it yet. LINK-7: relief can keep a parcel below its margin for long.
+    let (now, hasRelief) = (requirement(account), mayBeCalled && relief(of: account) != nil)
+    guard now.equity >= (hasRelief ? 0 : now.maintenance) else { throw Rejection(.marginCall) }
   }
 
   /// One position, at the mark. Returns the fees of such a trade.
