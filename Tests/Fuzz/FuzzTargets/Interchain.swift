@@ -16,7 +16,8 @@ extension FuzzTarget {
   private static var story: InterchainStory { .told }
 
   private static func bodies<Body: WireDecodable>(of system: PortRequest.System) -> [Body] {
-    story.steps.filter { $0.request.system == system }.compactMap { try? $0.request.decode(Body.self) }
+    story.steps.map(\.request).filter { $0.system == system }.flatMap { [$0] + catchingUp($0) }
+      .compactMap { try? $0.decode(Body.self) }
   }
 
   static let interchain: [FuzzTarget] = [
@@ -63,7 +64,12 @@ extension FuzzTarget {
 
   /// The step of the story whose state is used, the step whose signer and system are, and the body.
   private static let requests: FuzzTarget = engine(
-    "interchain-request", seeds: { story.steps.enumerated().map { [UInt8($0), UInt8($0)] + $1.request.body } },
+    "interchain-request",
+    seeds: {
+      story.steps.enumerated().flatMap { place, step in
+        ([step.request] + catchingUp(step.request)).map { [UInt8(place), UInt8(place)] + $0.body }
+      }
+    },
     run: { script in
       let (state, sender): (InterchainStory.Step, InterchainStory.Step) = (step(&script), step(&script))
       return execute(PortRequest(sender.request.system, body: script.remainder()), by: sender.signer, in: state)
