@@ -56,23 +56,63 @@ struct SwapCommand: AsyncParsableCommand {
 
   struct Claim: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "claim", abstract: "Pay a lock to its recipient by publishing the secret.")
+      commandName: "claim", abstract: "Pay a lock to its recipient by publishing the secret.",
+      discussion: """
+        If the secret is not public yet, give --amount and the network's key. Nothing is then sent unless a proof \
+        shows that the lock pays you that amount and has time left.
+        """)
     @Option(help: "Owner of the lock: a key name or a main account's ID.") var payer: String
     @Option(help: "File with the secret, as 64 hexadecimal digits.", completion: .file()) var secretFile: String
+    @Option(help: "USD that the lock must hold at least.") var amount: MoneyArgument?
+    @Option(help: "The recipient that the lock must name. (default: the signing account)") var to: String?
+    @Option(help: "Time that must be left on the lock. (default: 1h)") var atLeast: String?
     @OptionGroup var signing: SigningOptions
 
+    func validate() throws {
+      guard let amount else {
+        if to != nil || atLeast != nil { throw ValidationError("--to and --at-least need --amount.") }
+        return
+      }
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+      if signing.submit.pin.given == nil {
+        throw ValidationError("With --amount, give the network's key with --group-key or --trust.")
+      }
+      if let atLeast, TimeSpan.parse(atLeast) == nil {
+        throw ValidationError("--at-least must be a duration, such as 1h.")
+      }
+    }
+
+    /// Even a rejected claim publishes the secret, so every check comes before it is sent.
     func run() async throws {
-      let owner: AccountID = try KeyLocator(socket: signing.submit.socket.socket).account(payer)
-      let secret: Digest = try SwapSecret.read(from: secretFile)
+      let locator = KeyLocator(socket: signing.submit.socket.socket)
+      let owner = try locator.account(payer)
+      let secret = try SwapSecret.read(from: secretFile)
       let hash: Digest = SHA256.hash(secret.bytes)
-      // Even a rejected claim publishes the secret.
-      let locks: [SwapLock] = try await signing.submit.api().swapLocks(of: owner, timeout: signing.duration)
+      let claim: Action = .port(SwapAction.claim(owner: owner, hash: hash, preimage: secret).request)
+      guard let amount else {
+        try await requireLock(hash, of: owner)
+        try await signing.send { _ in [claim] }
+        return
+      }
+      let recipient: AccountID = try to.map { try locator.account($0) } ?? signing.account()
+      let terms = SwapTerms(
+        recipient: recipient, amount: amount.value, atLeast: atLeast ?? "1h",
+        hint: "nothing was sent; keep the secret to yourself")
+      let api = try signing.submit.api()
+      let proven = try await terms.prove(hash, of: owner, api: api, timeout: signing.duration)
+      try await signing.send { _ in
+        // Last of all, because the key's password prompt can take any time.
+        try terms.check(proven, at: Clock.wall)
+        return [claim]
+      }
+    }
+
+    private func requireLock(_ hash: Digest, of owner: AccountID) async throws {
+      let locks = try await signing.submit.api().swapLocks(of: owner, timeout: signing.duration)
       guard locks.contains(where: { $0.hash == hash }) else {
         throw CommandFailure(
           .failed, "the payer has no open lock for this secret, whose hash is \(hash.hex)",
           hint: "nothing was sent; `novation swap list` shows the open locks")
-      }
-      try await signing.send { _ in [.port(SwapAction.claim(owner: owner, hash: hash, preimage: secret).request)]
       }
     }
   }

@@ -35,9 +35,6 @@ struct SwapListCommand: AsyncParsableCommand {
 
 /// SWAP-2: what the coin payer must know before it locks coins.
 struct SwapCheckCommand: AsyncParsableCommand {
-  /// An old proof could show a lock that has been claimed since, or whose secret is public.
-  private static let proofAgeMax: Timestamp = Duration64.minute
-
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "check", abstract: "Verify a lock's proof, and print the latest safe refund time for the coins.",
     discussion: "Each hash passes once. The directory of --used remembers it, because its secret may be known later.")
@@ -60,17 +57,13 @@ struct SwapCheckCommand: AsyncParsableCommand {
   func run() async throws {
     let locator: KeyLocator = KeyLocator(socket: socket.socket)
     let (owner, recipient): (AccountID, AccountID) = (try locator.account(payer), try locator.account(to))
-    guard let lock = try await provenLocks(of: owner).first(where: { $0.hash == hash.value }) else {
-      throw Self.refusal("the payer has no open lock with this hash")
-    }
-    guard lock.recipient == recipient else { throw Self.refusal("the lock pays \(lock.recipient.hex)") }
-    guard lock.amount >= amount.value else { throw Self.refusal("the lock holds only \(lock.dollars) USD") }
-    let now: Timestamp = Clock.wall
-    guard let refund = lock.latestCoinRefund(at: now), lock.earliestRefund - now >= TimeSpan.parse(atLeast) ?? 0 else {
-      throw Self.refusal(
-        "the lock can be refunded from \(ISO8601.format(lock.earliestRefund)), in less than \(atLeast)")
-    }
-    try markUsed()
+    let terms = SwapTerms(recipient: recipient, amount: amount.value, atLeast: atLeast, hint: "do not lock any coins")
+    let api = try pin.api(socket)
+    let proven = try await terms.prove(hash.value, of: owner, api: api, timeout: timeout.timeout.duration)
+    let (lock, now) = (proven.lock, Clock.wall)
+    try terms.check(proven, at: now)
+    guard let refund = lock.latestCoinRefund(at: now) else { throw terms.refusal("this machine's clock is wrong") }
+    try markUsed(terms)
     let time: String = ISO8601.format(refund * Duration64.second)
     if json.json {
       return Terminal.output.line(
@@ -81,35 +74,17 @@ struct SwapCheckCommand: AsyncParsableCommand {
     Terminal.output.show(facts.render(style: Terminal.output.style))
   }
 
-  private func provenLocks(of owner: AccountID) async throws -> [SwapLock] {
-    let api: NodeAPI = try pin.api(socket)
-    let chain: Digest = try await NetworkTerms.load(from: api, timeout: timeout.timeout.duration).chain
-    let name: RecordName = .swapLocks(of: owner)
-    let records: CertifiedRecords = try await api.certifiedRecords([name, .totals], timeout: timeout.timeout.duration)
-    guard let key = api.pin?.groupKey, (try? records.verify(chain: chain, groupKey: key)) != nil,
-      let entry = records[name], let time = records.time
-    else { throw Self.refusal("the node's proof is invalid under this group key") }
-    guard time >= Clock.wall - Self.proofAgeMax else {
-      throw Self.refusal("the node's proof dates from \(ISO8601.format(time))")
-    }
-    return entry.decode(SwapLocksRecord.self)?.locks ?? []
-  }
-
   /// One empty file for each hash, so that two checks at once cannot both pass.
-  private func markUsed() throws {
+  private func markUsed(_ terms: SwapTerms) throws {
     let path: String = used + "/" + hash.value.hex
-    guard !FileAccess.exists(path) else { throw Self.refusal("you have used this hash before") }
+    guard !FileAccess.exists(path) else { throw terms.refusal("you have used this hash before") }
     try FileAccess.makeDirectory(used, mode: 0o700)
     try FileAccess.write([], to: path, mode: 0o600, isNew: true)
-  }
-
-  private static func refusal(_ reason: String) -> CommandFailure {
-    CommandFailure(.failed, reason, hint: "do not lock any coins")
   }
 }
 
 extension RecordName {
-  fileprivate static func swapLocks(of owner: AccountID) -> RecordName {
+  static func swapLocks(of owner: AccountID) -> RecordName {
     RecordName(SwapLocksRecord.table, AccountKey(owner))
   }
 }
@@ -128,7 +103,7 @@ extension NodeAPI {
 }
 
 extension SwapLock {
-  fileprivate var dollars: String { HumanText.decimal(Decimal.format(amount, scale: Decimal.moneyScale)) }
+  var dollars: String { HumanText.decimal(Decimal.format(amount, scale: Decimal.moneyScale)) }
 
   fileprivate var document: [String: JSONValue] {
     [

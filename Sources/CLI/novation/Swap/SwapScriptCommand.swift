@@ -23,6 +23,7 @@ struct SwapScriptCommand: ParsableCommand {
     guard let lock = CoinLock(hash: hash.value, claim: claim.value, refund: refund.value, refundTime: seconds) else {
       throw ValidationError("--refund-at must be between 1986 and 2105.")
     }
+    warnIfSoon(seconds * Duration64.second)
     if json.json {
       let document: JSONValue = [
         "address": .string(lock.address.description), "script": .string(Hex.encode(lock.script)),
@@ -36,6 +37,14 @@ struct SwapScriptCommand: ParsableCommand {
     facts.add("refund", "after \(ISO8601.format(seconds * Duration64.second))")
     facts.add("script", Hex.encode(lock.script))
     Terminal.output.show(facts.render(style: Terminal.output.style))
+  }
+
+  /// Not an error, because a refund needs the script after its deadline. spend_swap.py has the same three hours.
+  private func warnIfSoon(_ deadline: Timestamp) {
+    let now = Clock.wall
+    guard deadline < now + 3 * Duration64.hour else { return }
+    let state = deadline <= now ? "has passed" : "is less than 3 hours away"
+    Terminal.warn("the refund time \(ISO8601.format(deadline)) \(state); do not lock coins or reveal the secret")
   }
 }
 
