@@ -51,13 +51,13 @@ extension ClearingHouse {
 
   /// P3: nobody in trouble takes part, on either side, and all that either holds is priced afresh.
   mutating func checkHealth(_ account: Int32, mayBeCalled: Bool = false) throws(Rejection) {
-    let party = live.accounts[Int(account)]
+    let (party, hasRelief) = (live.accounts[Int(account)], mayBeCalled && relief(of: account) != nil)
     guard mayBeCalled || !tables.accounts.read(slot: party.slot, { $0.marginCall }),
-      !tables.liquidations.contains(AccountKey(party.id))
+      hasRelief ? !isInLiquidation(AccountKey(party.id)) : !tables.liquidations.contains(AccountKey(party.id))
     else { throw Rejection(.marginCall) }
     guard pricesPermit(.trade, account: account) else { throw Rejection(.stalePrice) }
     // Between two rounds nothing has called it yet. LINK-7: relief can keep a parcel below its margin for long.
-    let (now, hasRelief) = (requirement(account), mayBeCalled && relief(of: account) != nil)
+    let now = requirement(account)
     guard now.equity >= (hasRelief ? 0 : now.maintenance) else { throw Rejection(.marginCall) }
   }
 

@@ -103,10 +103,10 @@ extension HousePort {
     let from: AccountID = house.pointee.live.accounts[Int(giver)].id
     let to: AccountID = house.pointee.live.accounts[Int(taker)].id
     let count: UInt32 = UInt32(truncatingIfNeeded: lines.count)
-    house.pointee.emit(
-      .positionsTransferred(
-        PositionTransferEvent(from: from, to: to, positions: count, cash: cash, fromFee: 0, toFee: 0))
-    )
+    let event = PositionTransferEvent(from: from, to: to, positions: count, cash: cash, fromFee: 0, toFee: 0)
+    house.pointee.emit(.positionsTransferred(event))
+    // Only an emptied parcel that relief kept from liquidation has such a record here.
+    house.pointee.tables.liquidations.remove(AccountKey(from))
     house.pointee.endMarginCall(of: giver)
   }
 

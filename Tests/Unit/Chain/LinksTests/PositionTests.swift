@@ -203,21 +203,23 @@ import Wire
 
   @Test func `LINK-7: a parcel that a haircut has left below its margin is emptied`() throws {
     let pair = LinkedPair()
-    let future = [lots(1_000, pair.a.market.future)]
+    let ether = try #require(InstrumentID(underlying: 1, kind: .future, expiry: pair.a.market.future.expiry, strike: 0))
+    let future = [lots(10_000, ether)]
     pair.acquire(future)
     #expect(pair.a.trade(pair.a.market.future, lots: 40_000, buyer: pair.dealer, seller: pair.bob) == nil)
-    #expect(pair.send(dollars(26_000), future) == nil)
+    #expect(pair.send(dollars(13_000), future) == nil)
     let parcel = try parcel(pair)
     pair.relay(from: pair.a, to: pair.b)
-    pair.a.indexPrices[0] = dollars(900_000)
+    pair.a.indexPrices[0] = dollars(230_000)
     for _ in 0..<100 where pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == false {
       pair.a.advance(by: 2 * Duration64.second)
     }
-    #expect(pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == true)
-    #expect(holdings(parcel, on: pair.a) == future)
+    pair.a.advance(by: 20 * Duration64.second)
+    #expect(pair.a.house.tables.liquidations[AccountKey(parcel)]?.stage == .warned)
 
     pair.relay(from: pair.b, to: pair.a)
     #expect(holdings(pair.alice.account, on: pair.a) == future && holdings(parcel, on: pair.a) == [])
+    #expect(!pair.a.house.tables.liquidations.contains(AccountKey(parcel)))
     pair.expectSound()
   }
 
