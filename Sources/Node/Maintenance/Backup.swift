@@ -87,19 +87,32 @@ public enum Backup {
     do {
       try FileAccess.makeDirectory(directory, mode: 0o700)
       let database = NodeHome.databasePath(ledger: directory)
+      let accounts = AccountHistoryCopy(from: node.configuration.node.home + "/ledger", to: directory, node)
+      // First, so that the copy of the ledger has every block after it.
+      let indexed = accounts.make(progress)
+      if let indexed { accounts.waitForBlock(indexed, in: source) }
       if history {
         try source.copy(to: database) { progress("copying: \(DiskSpace.text($0)) written") }
       } else {
         let certified = try source.latestCertificate()?.height ?? 0
-        try source.copy(to: database, blocksFrom: certified.subtracting(snapshotBlocks) ?? 0) { done, total in
+        let first = min(certified.subtracting(snapshotBlocks) ?? 0, indexed ?? .max)
+        try source.copy(to: database, blocksFrom: first) { done, total in
           progress("copying: \(done) of \(total) blocks")
         }
       }
+      // If the node pruned faster, a later copy continues from blocks that a restored node fetches.
+      if let indexed, try firstHeight(of: directory, node: node) > indexed + 1 { accounts.make(progress) }
     } catch {
       remove(directory)
       throw error
     }
     return try examine(directory, node: node, progress: progress)
+  }
+
+  static func firstHeight(of copy: String, node: NodeSetup) throws -> Height {
+    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: copy), chain: node.genesis.chain)
+    defer { store.close() }
+    return try store.firstHeight() ?? 0
   }
 
   /// Gives a verified copy its manifest and its name.
@@ -119,8 +132,9 @@ public enum Backup {
   }
 
   static func removeDatabase(_ database: String) {
-    for name in FileAccess.names(in: database) where name == "lock" || name.hasPrefix(LMDBStore.fileName) {
-      unlink(database + "/" + name)
+    for name in FileAccess.names(in: database) {
+      let isOwn = name == "lock" || [LMDBStore.fileName, AccountHistoryFile.name].contains(where: name.hasPrefix)
+      if isOwn { unlink(database + "/" + name) }
     }
     rmdir(database)
   }

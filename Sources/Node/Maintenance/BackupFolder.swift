@@ -1,7 +1,7 @@
 // Backups of one ledger over time. Each has the state and the newest blocks in a directory of its own, and names the files
 // that hold the blocks before; those are written once and shared by all later backups:
 //
-//     FOLDER/novation-20260301T030000Z/     backup.json, state/ledger.mdb
+//     FOLDER/novation-20260301T030000Z/     backup.json, state/ledger.mdb, state/accounts.mdb
 //     FOLDER/history/novation-20260301T030000Z
 //
 // So a backup costs the state and what is new, and an old one can go without breaking another.
@@ -75,7 +75,7 @@ public struct BackupFolder {
     defer { source.close() }
     let partial = directory + Backup.unfinished
     var manifest = try Backup.copy(source, to: partial, history: false, node: node, progress: progress)
-    let first = try firstHeight(of: partial)
+    let first = try Backup.firstHeight(of: partial, node: node)
     let oldest = try source.firstHeight() ?? first
     let known = isFull ? (parts: [], reason: nil) : past(from: oldest, to: first)
     var parts = known.parts
@@ -101,16 +101,12 @@ public struct BackupFolder {
     }
     manifest.history = parts
     try Backup.finish(partial, manifest, as: directory)
-    let state = FileAccess.size(of: NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName)
+    let state =
+      FileAccess.size(of: NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName)
+      + max(0, FileAccess.size(of: AccountHistoryFile(ledger: directory).path))
     return Added(
       backup: manifest, path: directory, isFull: known.parts.isEmpty || lead > 0, reason: reason,
       newBytes: state + (next < first ? Int64(parts.last?.bytes ?? 0) : 0), removed: [])
-  }
-
-  private func firstHeight(of copy: String) throws -> Height {
-    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: copy), chain: node.genesis.chain)
-    defer { store.close() }
-    return try store.firstHeight() ?? 0
   }
 
   /// The history of the newest backup, read again, if the blocks of a ledger from `oldest` on and of a copy from `first` on

@@ -62,7 +62,12 @@ public enum Prune {
     // The block of the newest certificate proves the state to others.
     let certified = try store.latestCertificate()?.height ?? head
     let policy: RetentionPolicy = keep.map { RetentionPolicy(blocks: $0) } ?? RetentionPolicy(settings)
-    let first = max(oldest, min(certified, try firstKept(by: policy, in: store, progress)))
+    let indexed = try? AccountHistoryFile(ledger: ledger).height(chain: node.genesis.chain)
+    let needed = [
+      node.configuration.api.accountHistory == .off ? nil : indexed.map { $0 + 1 },
+      DutyBoard(ledger: ledger).servicesKeepFrom,
+    ].compactMap { $0 }.filter { $0 >= oldest }
+    let first = max(oldest, min(certified, needed.min() ?? .max, try firstKept(by: policy, in: store, progress)))
     var report = PruneReport()
     report.forgotten = first - oldest
     report.kept = head - first + 1

@@ -51,6 +51,7 @@ extension Backup {
         try examineJoined(fresh, found, node, progress)
       }
       try node.checkMapSize(ledger: fresh)
+      restoreAccountHistory(from: directory, present: ledger, into: fresh, node, progress)
     } catch {
       remove(fresh)
       throw error
@@ -85,6 +86,16 @@ extension Backup {
     return try FileAccess.asOwner(of: node.configuration.node.home) {
       try refuseIfRunning(ledger, node)
       return try Quarantine.isolate(ledger: ledger, at: Clock.wall)
+    }
+  }
+
+  /// The node's own file is better if it is newer, but only where peers supply the blocks that it already covers.
+  private static func restoreAccountHistory(
+    from backup: String, present ledger: String, into fresh: String, _ node: NodeSetup, _ progress: (String) -> Void
+  ) {
+    let heights = [backup, ledger].map { (try? AccountHistoryFile(ledger: $0).height(chain: node.genesis.chain)) ?? 0 }
+    for source in node.genesis.isFetchable && heights[1] > heights[0] ? [ledger, backup] : [backup] {
+      if AccountHistoryCopy(from: source, to: fresh, node, isAtRest: true).make(progress) != nil { return }
     }
   }
 

@@ -15,6 +15,7 @@ final class Environment: @unchecked Sendable {
   // itself serialises writers.
   let path: String
   private let handle: OpaquePointer
+  private let tableNames: [String]
   private var tables: [MDB_dbi] = []
   private let lock: UnsafeMutablePointer<pthread_rwlock_t>
   private var mapSize: Int
@@ -38,6 +39,7 @@ final class Environment: @unchecked Sendable {
     guard code == 0, let created else { throw Self.failure("open", path, code) }
     handle = created
     self.path = path
+    self.tableNames = tableNames
     self.maximumMapSize = maximumMapSize
     self.mapSize = min(mapSize, maximumMapSize)
     lock = .allocate(capacity: 1)
@@ -57,6 +59,7 @@ final class Environment: @unchecked Sendable {
     guard code == 0, let created else { throw Self.failure("open", path, code) }
     handle = created
     self.path = path
+    self.tableNames = tableNames
     mapSize = 0
     maximumMapSize = 0
     lock = .allocate(capacity: 1)
@@ -143,7 +146,7 @@ final class Environment: @unchecked Sendable {
       let code = mdb_txn_begin(handle, nil, UInt32(MDB_RDONLY), &begun)
       guard code == 0, let begun else { throw Self.failure("read", path, code) }
       defer { mdb_txn_abort(begun) }
-      if try PageCheck.check(file, transaction: mdb_txn_id(begun), isWhole: isWhole) { return }
+      if try PageCheck.check(file, transaction: mdb_txn_id(begun), tableNames: tableNames, isWhole: isWhole) { return }
     }
     throw StoreError(.damaged, "The meta pages of \(path) are inconsistent.", advice: Self.restoreAdvice)
   }

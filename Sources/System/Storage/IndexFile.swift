@@ -1,4 +1,4 @@
-// An ordered map of bytes in an LMDB file of its own, for data that a node derives from its ledger and can derive again.
+// An ordered map of bytes in an LMDB file of its own, for data that a node derives from its ledger.
 
 public import Ledger
 
@@ -15,7 +15,22 @@ public final class IndexFile: Sendable {
       path: path, tableNames: ["index"], mapSize: 64 << 20, maximumMapSize: 16 << 40, isWhole: true)
   }
 
-  public static func exists(at path: String) -> Bool { PosixFile.exists(path) }
+  /// Opens the file for reading, beside its writer unless it `isAtRest`.
+  public init(reading path: String, isAtRest: Bool) throws(StoreError) {
+    environment = try Environment(reading: path, tableNames: ["index"], isAtRest: isAtRest)
+  }
+
+  /// Writes a compact, consistent copy, which appears only after every value in it has been read back.
+  public func copy(to target: String, wrote: (_ bytes: Int) -> Void) throws(StoreError) {
+    let temporary = target + ".new"
+    defer { PosixFile.remove(temporary) }
+    try environment.copy(to: temporary, wrote: wrote)
+    try PosixFile.open(temporary)?.makePrivate()
+    try PosixFile.open(temporary)?.synchronise(metadata: true)
+    try IndexFile(reading: temporary, isAtRest: true).scan(from: []) { _, _ in true }
+    try PosixFile.rename(temporary, to: target)
+    try PosixFile.synchroniseDirectory(of: target)
+  }
 
   /// Deletes a file that is not open.
   public static func remove(at path: String) {

@@ -35,7 +35,9 @@ struct PageCheck {
 
   /// Checks all that transaction `id` can reach; that transaction must be open, so that none of it is written meanwhile.
   /// False if the file went on before the view could be found: try again with a newer transaction.
-  static func check(_ file: PosixFile, transaction id: Int, isWhole: Bool) throws(StoreError) -> Bool {
+  static func check(_ file: PosixFile, transaction id: Int, tableNames: [String], isWhole: Bool) throws(StoreError)
+    -> Bool
+  {
     let pageSize = try checkMetaPages(of: file)
     let meta = try meta(id & 1, of: file, pageSize: pageSize)
     guard meta.transaction == id else { return false }
@@ -53,7 +55,7 @@ struct PageCheck {
     var check = PageCheck(
       file: file, pageSize: pageSize, pageCount: Int(meta.lastPage) + 1, size: size, isWhole: isWhole)
     var unknown: Page?
-    var missing = Set(Schema.allCases.map(\.name))
+    var missing = Set(tableNames)
     var tables: [(tree: Tree, kind: Kind)] = []
     try check.walk(meta.main, .tables) { (leaf, node) throws(StoreError) in
       guard node.flags == Node.isTree, node.length == Tree.length else {

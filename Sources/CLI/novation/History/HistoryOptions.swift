@@ -29,7 +29,7 @@ struct HistoryOptions: ParsableArguments {
     while true {
       let reply: HTTPReply
       do {
-        reply = try await socket.api.client.send(.get(path.description), timeout: timeout + .seconds(10))
+        reply = try await socket.api.sendPatiently(.get(path.description), timeout + .seconds(9))
       } catch {
         throw NodeAPI.failure(error)
       }

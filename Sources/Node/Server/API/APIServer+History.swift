@@ -127,6 +127,7 @@ extension APIServer {
     let transaction: Transaction? = try receipts.signedBytes(of: outcome, in: block).flatMap {
       try? WireReader.decode(Transaction.self, from: $0)
     }
+    try requireFirstUse(of: outcome, by: transaction)
     return ReceiptDocument(receipt, of: transaction, underlyings: info.genesis.market.underlyings)
   }
 

@@ -11,8 +11,6 @@ import Primitives
 import Storage
 
 final class HistoryIndex {
-  static let fileName: String = "accounts.mdb"
-
   /// What is lost in a crash is read from the ledger again.
   private static let savePause: Int64 = Duration64.second
   private static let unsavedRecordsMax: Int = 50_000
@@ -22,29 +20,42 @@ final class HistoryIndex {
   private let file: IndexFile
   private let source: HistorySource
   private let home: String
+  private let duties: DutyBoard
   private var history: AccountHistory
   private var unsaved: [Height: [AccountID: AccountUpdate]] = [:]
-  private var savedHeight: Height
+  /// A crash would lose the blocks after this one, so the ledger keeps them.
+  private var savedHeight: Height { didSet { duties.holdForAccountHistory(from: savedHeight + 1) } }
   private var savedAt: Instant = Clock.monotonic
 
   /// Opens the file. Without a usable one, HISTORY-3 chooses the state to begin with.
-  init(path: String, source: HistorySource, hasGap: Bool, home: String, log: Logger) throws {
-    (self.source, self.home) = (source, home)
+  init(
+    _ place: AccountHistoryFile, source: HistorySource, hasGap: Bool, home: String, duties: DutyBoard, log: Logger
+  ) throws {
+    (self.source, self.home, self.duties) = (source, home, duties)
+    duties.holdForAccountHistory(from: 0)
     try Self.requireRoom(home)
     let chain: Digest = source.genesis.chain
-    let existing: IndexFile = try IndexFile(path: path)
+    let existing: IndexFile = try IndexFile(path: place.path)
     if let found = try AccountHistory(opening: existing, chain: chain) {
       (file, history) = (existing, found)
     } else {
-      existing.close()
-      IndexFile.remove(at: path)
-      file = try IndexFile(path: path)
+      var isEmpty = true
+      try existing.scan(from: []) { _, _ in
+        isEmpty = false
+        return false
+      }
+      guard isEmpty else {
+        existing.close()
+        throw StoreError(.otherFormat, "\(place.path) belongs to another chain or release.")
+      }
+      file = existing
       let (seed, held): (HistorySeed, [Digest: [UInt8]]) =
         source.isComplete && !hasGap ? (HistorySeed(genesis: source.genesis.market), [:]) : try source.newestState()
       history = try AccountHistory(seed: seed, held: held, in: file, chain: chain)
       log.info("building the account history", metadata: ["from": "\(seed.height)"])
     }
     savedHeight = history.coverage.height
+    duties.holdForAccountHistory(from: savedHeight + 1)
   }
 
   func close() { file.close() }

@@ -40,7 +40,7 @@ final class HistoryService: @unchecked Sendable {
   private let host: ReplicaHost
   private let source: HistorySource
   private let configuration: NodeConfiguration
-  private let path: String
+  private let file: AccountHistoryFile
   private let log: Logger
   private let queue: DispatchQueue = DispatchQueue(label: "history")
   private let inbox: Mutex<Inbox> = Mutex(Inbox())
@@ -53,13 +53,16 @@ final class HistoryService: @unchecked Sendable {
   init(host: ReplicaHost, genesis: Genesis, configuration: NodeConfiguration, log: Logger) {
     (self.host, self.configuration, self.log) = (host, configuration, log)
     source = HistorySource(store: host.store, genesis: genesis)
-    path = NodeHome.databasePath(ledger: configuration.node.home + "/ledger") + "/" + HistoryIndex.fileName
+    file = AccountHistoryFile(ledger: configuration.node.home + "/ledger")
     let mode: NodeConfiguration.AccountHistory = configuration.api.accountHistory
-    guard mode != .off else { return }
+    guard mode != .off else {
+      host.duties.holdForAccountHistory(from: nil)
+      return
+    }
     host.loop.execute { [weak self] in host.onFinalized = { [weak self] in self?.finalized($0) } }
     // A full ledger that lacks its first blocks could never make up for a late start.
     let cannotWait: Bool = configuration.ledger.history == .full && !source.isComplete
-    if mode == .always || cannotWait || IndexFile.exists(at: path) { schedule { $0.isStarted = true } }
+    if mode == .always || cannotWait || file.exists { schedule { $0.isStarted = true } }
   }
 
   func stop() async {
@@ -198,7 +201,8 @@ final class HistoryService: @unchecked Sendable {
   private func applyNext(readingLedger: Bool) throws -> Bool {
     let index: HistoryIndex =
       try self.index
-      ?? HistoryIndex(path: path, source: source, hasGap: hasGap, home: configuration.node.home, log: log)
+      ?? HistoryIndex(
+        file, source: source, hasGap: hasGap, home: configuration.node.home, duties: host.duties, log: log)
     (self.index, failure) = (index, nil)
     let next: Height = index.coverage.height + 1
     let lookup: HistorySource.Lookup = try takeFinalized(next) ?? (readingLedger ? source.block(at: next) : .notYet)
@@ -208,11 +212,12 @@ final class HistoryService: @unchecked Sendable {
     case .found(let block): try index.apply(block)
     case .notYet: return false
     case .gone:
-      log.notice(
-        "the account history starts again, because the ledger lacks its next block", metadata: ["block": "\(next)"])
       hasGap = true
       self.index.take()?.close()
-      IndexFile.remove(at: path)
+      let kept = try file.quarantine(as: "ended")
+      log.notice(
+        "the account history starts again, because the ledger lacks its next block",
+        metadata: ["block": "\(next)", "kept": "\(kept)"])
     }
     return true
   }
@@ -256,7 +261,7 @@ final class HistoryService: @unchecked Sendable {
     for read in reads { read.answer(.failure(refusal)) }
   }
 
-  /// A damaged file is deleted and rebuilt at once. Anything else is tried again later.
+  /// A damaged file is quarantined and rebuilt at once. Anything else is tried again later.
   private func fail(_ error: any Error) {
     let reason: String = (error as? StoreError)?.message ?? "\(error)"
     if failure?.reason != reason {
@@ -264,7 +269,11 @@ final class HistoryService: @unchecked Sendable {
     }
     index.take()?.close()
     let isDamaged: Bool = [.damaged, .inconsistent, .otherFormat].contains((error as? StoreError)?.kind)
-    if isDamaged { IndexFile.remove(at: path) }
+    if isDamaged, let kept = try? file.quarantine(as: "damaged") {
+      log.error("the account history is damaged, and is built again", metadata: ["kept": "\(kept)"])
+    }
+    // Pruning is what frees a full disk.
+    if (error as? StoreError)?.kind == .full { host.duties.holdForAccountHistory(from: nil) }
     failure = (reason, Clock.monotonic - (isDamaged && failure == nil ? Self.retryPause : 0))
     refuseReads(unavailable)
   }

@@ -3,10 +3,10 @@
 import Clearing
 import Execution
 import Gossip
-public import History
+import History
 import Ledger
 import Primitives
-public import Storage
+import Storage
 import Wire
 
 struct HistorySource: Sendable {
@@ -70,5 +70,3 @@ extension HistoryBlock {
     self.init(height: height, time: time, transactions: transactions, outcomes: outcomes, events: events)
   }
 }
-
-extension IndexFile: HistoryStore {}

@@ -1,0 +1,45 @@
+// The account history's part of a backup or a restore. The ledger matters more, so a failure here is only a warning.
+
+import Execution
+import Glibc
+import Ledger
+import Node
+import Platform
+import Primitives
+import Storage
+
+struct AccountHistoryCopy {
+  /// A running node commits its final blocks well within this.
+  private static let commitWaitMax: Instant = 3 * Duration64.second
+
+  private let source: AccountHistoryFile
+  private let target: AccountHistoryFile
+  private let chain: Digest
+  private let isAtRest: Bool
+
+  /// Both are ledger directories or backups.
+  init(from source: String, to target: String, _ node: NodeSetup, isAtRest: Bool = false) {
+    (self.source, self.target) = (AccountHistoryFile(ledger: source), AccountHistoryFile(ledger: target))
+    (chain, self.isAtRest) = (node.genesis.chain, isAtRest)
+  }
+
+  /// The last block in the copy; nil if there is no copy.
+  @discardableResult func make(_ progress: (String) -> Void) -> Height? {
+    guard source.exists else { return nil }
+    do {
+      return try source.copy(to: target, chain: chain, isAtRest: isAtRest) {
+        progress("copying the account history: \(DiskSpace.text($0)) written")
+      }
+    } catch {
+      let reason = (error as? StoreError)?.message ?? "\(error)"
+      Terminal.error.line(printable("warning: the account history is left out: \(reason)"))
+      return nil
+    }
+  }
+
+  /// The history can be ahead of the ledger's last commit.
+  func waitForBlock(_ height: Height, in store: LMDBStore) {
+    let deadline = Clock.monotonic + Self.commitWaitMax
+    while (try? store.head()?.height) ?? .max < height, Clock.monotonic < deadline { usleep(20_000) }
+  }
+}

@@ -1,0 +1,53 @@
+// The account history's file beside a ledger, as a whole: copying it and putting it aside. On a pruned node it holds P&L that
+// cannot be derived again, so nothing here deletes it (docs/spec/history.md).
+
+public import History
+public import Ledger
+public import Platform
+public import Primitives
+public import Storage
+
+public struct AccountHistoryFile: Sendable {
+  public static let name: String = "accounts.mdb"
+
+  public let path: String
+  private let ledger: String
+
+  /// `ledger` is a node's ledger directory, or a backup.
+  public init(ledger: String) {
+    self.ledger = ledger
+    path = NodeHome.databasePath(ledger: ledger) + "/" + Self.name
+  }
+
+  public var exists: Bool { FileAccess.exists(path) }
+
+  /// Moves the file, which must be closed, into the ledger directory. Returns its new path.
+  public func quarantine(as reason: String) throws(FileError) -> String {
+    let target = "\(ledger)/accounts-\(reason)-\(Clock.wall / Duration64.millisecond).mdb"
+    try FileAccess.move(path, to: target)
+    IndexFile.remove(at: path)
+    return target
+  }
+
+  /// The last block that it has; nil without a file of this chain. Nobody may be writing it.
+  public func height(chain: Digest) throws(StoreError) -> Height? {
+    guard exists else { return nil }
+    let file = try IndexFile(reading: path, isAtRest: true)
+    defer { file.close() }
+    return try AccountHistory(opening: file, chain: chain)?.coverage.height
+  }
+
+  /// Copies one consistent state, reads the copy back, and returns its height. `isAtRest`: no node is writing the file.
+  public func copy(to other: AccountHistoryFile, chain: Digest, isAtRest: Bool, wrote: (Int) -> Void) throws -> Height?
+  {
+    let source = try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
+      try IndexFile(reading: path, isAtRest: isAtRest)
+    }
+    defer { source.close() }
+    try FileAccess.makeDirectory(FilePaths.directory(of: other.path), mode: 0o700)
+    try source.copy(to: other.path, wrote: wrote)
+    return try other.height(chain: chain)
+  }
+}
+
+extension IndexFile: HistoryStore {}
