@@ -91,9 +91,8 @@ public struct NetworkTerms: Sendable {
   /// collide; after `lifetime` the transaction can no longer execute.
   public func sign(
     _ actions: [Action], key: SigningKey, account: AccountID? = nil, mode: TransactionMode = .allOrNothing,
-    clientID: UInt64? = nil, lifetime: Int64
+    clientID: UInt64? = nil, lifetime: Int64, at now: Timestamp = Clock.wall
   ) -> SignedTransaction {
-    let now = Clock.wall
     var transaction = Transaction(
       chain: chain, signer: key.publicKey, account: account,
       nonce: Nonce.make(time: now, random: SecureRandom.uint64()),

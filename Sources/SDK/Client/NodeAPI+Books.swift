@@ -46,7 +46,7 @@ extension NodeAPI {
     var chain: Digest?
     if pin?.groupKey != nil { chain = try await NetworkTerms.load(from: self, timeout: timeout).chain }
     var (atLeast, after): (Height, Height?) = (atLeast, after)
-    if atLeast == 0, after == nil { atLeast = try await linearizableHeight(timeout: timeout) }
+    if atLeast == 0, after == nil { atLeast = try await head(timeout: timeout).height }
     // Only the book's record says which seats there are.
     var seats: [SeatNumber] = []
     for _ in 0..<Self.bookReadsMax {
@@ -85,14 +85,6 @@ extension NodeAPI {
     }
     members["batch"] = .string(Hex.encode(batch.wireBytes))
     return JSONText.render(JSONValue.object(members)) + "\n"
-  }
-
-  private func linearizableHeight(timeout: Duration) async throws(CommandFailure) -> Height {
-    let request: HTTPRequest = .post(
-      Self.limited(RequestPath("records"), timeout), contentType: MediaType.bytes,
-      body: RecordsRequest([.totals]).wireBytes)
-    let answer: RecordValues? = try Self.decode(try await body(request, timeout))
-    return answer?.height ?? 0
   }
 
   /// `names` must include `RecordName.totals`, which has the time.

@@ -21,7 +21,24 @@ extension NodeAPI {
     return answer
   }
 
-  /// The same with paths, and the certificate of exactly their height. Neither is verified here.
+  /// The height and time of a state that has every block that was final before the call.
+  public func head(timeout: Duration) async throws(CommandFailure) -> (height: Height, time: Timestamp) {
+    let body = RecordsRequest([.totals]).wireBytes
+    let answer: RecordValues = try await decoded(
+      .post(Self.limited(RequestPath("records"), timeout), contentType: MediaType.bytes, body: body), timeout)
+    return (answer.height, answer.time)
+  }
+
+  /// On the node's word.
+  public func chainID(timeout: Duration) async throws(CommandFailure) -> Digest {
+    let genesis = try await read(RequestPath("genesis").with("consistency", "local"), timeout: timeout)
+    guard let chain = genesis["chainId"]?.string.flatMap({ Digest(hex: $0) }) else {
+      throw Self.failure(.malformed("/v1/genesis lacks chainId"))
+    }
+    return chain
+  }
+
+  /// Like `records`, with paths and the certificate of exactly their height. Neither is verified here.
   public func certifiedRecords(
     _ names: [RecordName], atLeast: Height = 0, after: Height? = nil, timeout: Duration
   ) async throws(CommandFailure) -> CertifiedRecords {
@@ -48,8 +65,9 @@ extension NodeAPI {
     _ request: PortRequest, chain: Digest, key: SigningKey, account: AccountID? = nil, timeoutSeconds: Int64 = 30
   ) async -> Submission {
     let signed: SignedTransaction = NetworkTerms(chain: chain, underlyings: []).sign(
-      [.port(request)], key: key, account: account, lifetime: timeoutSeconds * Duration64.second)
-    return await submit(signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: timeoutSeconds)
+      [.port(request)], key: key, account: account, lifetime: timeoutSeconds * Duration64.second, at: now())
+    return await submit(
+      signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: timeoutSeconds, isFirstAttempt: true)
   }
 
   private static func request(

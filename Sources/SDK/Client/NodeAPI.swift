@@ -1,6 +1,7 @@
 // The node's API as commands use it: documents in and out, and every way to fail turned into an exit code and a
 // sentence.
 
+import APIModel
 public import Platform
 public import Primitives
 
@@ -12,11 +13,15 @@ public struct NodeAPI: Sendable {
   public struct Submission: Sendable {
     public var receipt: JSONValue
     public var failure: CommandFailure?
+    /// The pause that the server asked for before another attempt.
+    public var retryAfter: Duration?
   }
 
   public let client: HTTPClient
   /// What terms and proven receipts are checked against; nil where the node is trusted.
   public let pin: NetworkPin?
+  /// The time for the nonces and expiries of the requests that this signs.
+  public var now: @Sendable () -> Timestamp = { Clock.wall }
 
   public init(socket: String) { self.init(client: HTTPClient(socket: socket)) }
 
@@ -78,7 +83,7 @@ public struct NodeAPI: Sendable {
     while true {
       // As in `submit`, the node should be the one to say that time is up, and what it waited for.
       let reply: HTTPReply = try await client.send(request, timeout: left + .seconds(1))
-      guard reply.status == 429, let pause = reply.retryAfter.map({ Duration.seconds(max(1, $0)) }),
+      guard [429, 503].contains(reply.status), let pause = reply.retryAfter.map({ Duration.seconds(max(1, $0)) }),
         .now + pause < deadline, (try? await Task.sleep(for: pause)) != nil
       else { return reply }
       left = max(.zero, deadline - .now)
@@ -86,16 +91,18 @@ public struct NodeAPI: Sendable {
   }
 
   /// Sends canonical bytes of a signed transaction and waits. Never throws what happened away: where the outcome is not
-  /// known, the receipt says "unknown" and the failure has exit code 4.
-  public func submit(_ bytes: [UInt8], hash: Digest, wait: Wait, timeoutSeconds: Int64) async -> Submission {
+  /// known, the receipt says "unknown" and the failure has exit code 4. `isFirstAttempt`: the bytes were just signed.
+  public func submit(
+    _ bytes: [UInt8], hash: Digest, wait: Wait, timeoutSeconds: Int64, isFirstAttempt: Bool = false
+  ) async -> Submission {
     let path = RequestPath("transactions").with("wait", wait.rawValue).with("timeout", String(timeoutSeconds))
     let request = HTTPRequest.post(path.description, contentType: "application/octet-stream", body: bytes)
     do {
       // The node should be the one to say that time is up: it knows more than a closed connection does.
       let reply = try await client.send(request, timeout: .seconds(timeoutSeconds + 2))
-      let result: Submission = Self.judge(reply, hash: hash)
-      let hasReceipt: Bool = result.failure == nil || [200, 202, 422].contains(reply.status)
-      return wait == .proven && hasReceipt ? verified(result, of: bytes, hash: hash) : result
+      let verdict = SubmissionVerdict(reply, isFirstAttempt: isFirstAttempt)
+      guard case .receipt(let receipt) = verdict else { return Self.submission(verdict, reply, hash: hash) }
+      return wait == .proven ? verified(Self.judge(receipt), of: bytes, hash: hash) : Self.judge(receipt)
     } catch {
       guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
       let failure = Self.failure(error)
@@ -119,16 +126,16 @@ public struct NodeAPI: Sendable {
       receipt: receipt, failure: CommandFailure(.failed, "rejected: \(printable(reason))", hint: hint(receipt)))
   }
 
-  private static func judge(_ reply: HTTPReply, hash: Digest) -> Submission {
-    if let receipt = JSONText.parse(JSONValue.self, reply.body)?.completedReceipt { return judge(receipt) }
-    let refusal = refusal(reply)
-    // Anything but a clear refusal may have been passed on to the validators. A proxy also answers 502 when it loses the
-    // node's reply, and a node says "stopping" also while it waits for the proof of a transaction that has executed.
-    let isLost: Bool = [500, 502, 504].contains(reply.status) || refusal.failure.code == .unreachable
-    if ["unknown", "stopping"].contains(refusal.code) || isLost || reply.status < 300 {
-      return unknown(hash, refusal.failure.message)
+  /// For a reply that is no receipt.
+  private static func submission(_ verdict: SubmissionVerdict, _ reply: HTTPReply, hash: Digest) -> Submission {
+    let (code, failure) = refusal(reply)
+    var result = Submission(receipt: receipt(hash, "rejected", code: code, failure), failure: failure)
+    if case .unknown = verdict {
+      let isPruned = failure.hint?.contains(ErrorHint.historyMissing) == true
+      result = unknown(hash, failure.message + (isPruned ? ", and this node lacks the blocks that could hold it" : ""))
     }
-    return Submission(receipt: receipt(hash, "rejected", code: refusal.code, refusal.failure), failure: refusal.failure)
+    result.retryAfter = reply.retryAfter.map { .seconds($0) }
+    return result
   }
 
   private static func hint(_ document: JSONValue) -> String? {
@@ -160,10 +167,10 @@ public struct NodeAPI: Sendable {
 
   /// What a reply other than 200 means: the node's error document, or else what a proxy's status says.
   public static func refusal(_ reply: HTTPReply) -> (code: String, failure: CommandFailure) {
-    guard let document = JSONText.parse(JSONValue.self, reply.body), let message = document["error"]?["message"]?.string
-    else { return ("http\(reply.status)", foreignRefusal(reply)) }
-    let code: String = printable(document["error"]?["code"]?.string ?? "http\(reply.status)")
-    return (code, CommandFailure(.failed, printable(message), hint: hint(document)))
+    guard let document = JSONText.parse(JSONValue.self, reply.body), let error = NodeRefusal(document) else {
+      return ("http\(reply.status)", foreignRefusal(reply))
+    }
+    return (printable(error.code), CommandFailure(.failed, printable(error.message), hint: hint(document)))
   }
 
   private static func foreignRefusal(_ reply: HTTPReply) -> CommandFailure {
@@ -172,7 +179,7 @@ public struct NodeAPI: Sendable {
     case 300..<400:
       let location: String = reply.headers["location"].map { " to \(printable(String($0.prefix(200))))" } ?? ""
       return CommandFailure(.failed, "the server redirects\(location)", hint: "give the node's final URL")
-    case 400 where String(decoding: reply.body.prefix(1024), as: UTF8.self).contains("HTTPS"):
+    case 400 where reply.asksForTLS:
       return CommandFailure(.failed, "the server expects TLS on this port", hint: "use https:// in the URL")
     case 413: return CommandFailure(.failed, "\(answered): the request is too large")
     case 429:
@@ -200,7 +207,7 @@ public struct NodeAPI: Sendable {
     case .badCertificate:
       CommandFailure(
         .unreachable, error.description, hint: "check the URL; for a private certificate authority, give --ca-file")
-    case .timedOut, .connectionLost:
+    case .timedOut, .connectionLost, .interrupted:
       CommandFailure(.unreachable, error.description, hint: "check the node's log, or try another node")
     case .tooLarge, .malformed:
       CommandFailure(.failed, error.description, hint: notANode)

@@ -72,7 +72,7 @@ public struct SealedRequest: Sendable {
     while true {
       onStage(.receipt)
       var result: NodeAPI.Submission = await source.api.submit(
-        sent.bytes, hash: sent.hash, wait: wait, timeoutSeconds: timeoutSeconds)
+        sent.bytes, hash: sent.hash, wait: wait, timeoutSeconds: timeoutSeconds, isFirstAttempt: true)
       let code: String? = result.failure == nil ? nil : result.receipt["error"]?["code"]?.string
       if code == RejectionCode.duplicateClientId.name,
         let first: Digest = earlier.map(\.hash).first(where: { $0.hex == result.receipt["duplicateOf"]?.string })

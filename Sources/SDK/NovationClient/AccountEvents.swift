@@ -85,6 +85,7 @@ public struct AccountEvents: AsyncSequence, Sendable {
       while true {
         let failure: NovationError
         var isTemporary: Bool = true
+        var requested: Duration?
         do throws(ClientError) {
           switch try await client.events(
             target, after: cursor, withPositions: true, timeout: .seconds(retries.secondsLeft))
@@ -93,11 +94,12 @@ public struct AccountEvents: AsyncSequence, Sendable {
           case .refused(let reply):
             failure = NovationError(refusal: reply)
             isTemporary = reply.status == 429 || reply.status >= 500
+            requested = reply.retryAfter.map { .seconds($0) }
           }
         } catch {
           failure = NovationError(reading: error)
         }
-        guard isTemporary, await retries.wait() else { throw failure }
+        guard isTemporary, await retries.wait(atLeast: requested) else { throw failure }
       }
     }
   }

@@ -14,8 +14,8 @@ struct Retries {
   var secondsLeft: Int64 { max(1, (deadline - .now + .milliseconds(500)).components.seconds) }
 
   /// Waits before the next attempt. False if time is up or the task was cancelled.
-  mutating func wait() async -> Bool {
-    let pause = Duration.nanoseconds(backoff.next(in: Self.pauses))
+  mutating func wait(atLeast requested: Duration? = nil) async -> Bool {
+    let pause = max(.nanoseconds(backoff.next(in: Self.pauses)), requested ?? .zero)
     guard ContinuousClock.now + pause < deadline, (try? await Task.sleep(for: pause)) != nil else { return false }
     return true
   }

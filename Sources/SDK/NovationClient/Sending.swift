@@ -16,12 +16,17 @@ extension NodeClient {
   /// arrived, every failure but `rejected` is `outcomeUnknown`, also when the task is cancelled.
   @discardableResult
   public func send(_ transaction: SignedTransaction, withProof: Bool = false) async throws(NovationError) -> Receipt {
+    try await send(transaction, withProof: withProof, isNew: false)
+  }
+
+  /// `isNew`: it was signed for this call, so only this call's attempts can have executed it.
+  func send(_ transaction: SignedTransaction, withProof: Bool, isNew: Bool) async throws(NovationError) -> Receipt {
     var retries = Retries(timeout: timeout)
     var doubt: NovationError?
     while true {
       let submission: NodeAPI.Submission = await api.submit(
         transaction.bytes, hash: transaction.digest, wait: withProof ? .proven : .final,
-        timeoutSeconds: retries.secondsLeft)
+        timeoutSeconds: retries.secondsLeft, isFirstAttempt: isNew && doubt == nil)
       // Only a repeated client id is answered with the receipt of another transaction.
       guard transaction.hasClientID || submission.receipt["transaction"]?.string == transaction.hash else {
         throw .outcomeUnknown(transaction: transaction.hash, reason: "the node sent another transaction's receipt")
@@ -35,7 +40,7 @@ extension NodeClient {
         case .refused(let code, _) where !Self.temporaryCodes.contains(code): throw doubt ?? error
         default: break
         }
-        guard await retries.wait() else { throw doubt ?? error }
+        guard await retries.wait(atLeast: submission.retryAfter) else { throw doubt ?? error }
       }
     }
   }

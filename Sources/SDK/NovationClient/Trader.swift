@@ -52,7 +52,7 @@ public struct Trader: Sendable {
   public func submit(
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
   ) async throws(NovationError) -> Receipt {
-    try await node.send(try sign(actions, mode: mode, clientID: clientID), withProof: withProof)
+    try await node.send(try sign(actions, mode: mode, clientID: clientID), withProof: withProof, isNew: true)
   }
 
   /// Sends up to 64 orders, amendments and cancels in a sealed envelope, which nobody can read until its place in the

@@ -31,9 +31,12 @@ struct SubmitOptions: ParsableArguments {
     try await NetworkTerms.load(from: api(isSealed: isSealed), timeout: timeout.timeout.duration)
   }
 
-  func submit(_ transaction: SignedTransaction) async throws(CommandFailure) -> NodeAPI.Submission {
+  func submit(_ transaction: SignedTransaction, isFirstAttempt: Bool = false) async throws(CommandFailure)
+    -> NodeAPI.Submission
+  {
     try await api().submit(
-      transaction.bytes, hash: transaction.hash, wait: wait, timeoutSeconds: timeout.timeout.value)
+      transaction.bytes, hash: transaction.hash, wait: wait, timeoutSeconds: timeout.timeout.value,
+      isFirstAttempt: isFirstAttempt)
   }
 
   /// Signs the actions and submits them: in an envelope if `seal` says so, and then in no other way.
@@ -58,7 +61,8 @@ struct SubmitOptions: ParsableArguments {
     }
     let lifetime: Int64 = timeout.timeout.value * Duration64.second
     return try await submit(
-      terms.sign(actions, key: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime))
+      terms.sign(actions, key: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime),
+      isFirstAttempt: true)
   }
 
   /// Prints the receipt, and throws what the exit code shall say. `adding`: what a command has to say beside a receipt

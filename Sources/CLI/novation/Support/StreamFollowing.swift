@@ -13,6 +13,7 @@ extension EventSubscription {
     while !Task.isCancelled {
       let failure: CommandFailure
       var isTemporary: Bool = true
+      var pause = 1
       do throws(ClientError) {
         let outcome: Outcome = try await read(
           from: client,
@@ -31,6 +32,7 @@ extension EventSubscription {
             refusal.failure.code, "the node refused the stream: \(refusal.failure.message)", hint: refusal.failure.hint)
           // A node that has just restarted may be full, or behind the last event.
           isTemporary = reply.status == 429 || reply.status >= 500
+          pause = max(pause, reply.retryAfter ?? 0)
           if refusal.code == "indexing" { isPatient = true }
         }
       } catch {
@@ -38,7 +40,7 @@ extension EventSubscription {
       }
       guard isTemporary, isPatient else { throw failure }
       trouble(failure)
-      try await Task.sleep(for: .seconds(1))
+      try await Task.sleep(for: .seconds(pause))
     }
   }
 }

@@ -11,6 +11,8 @@ public enum ClientError: Error, Equatable, Sendable, CustomStringConvertible {
   case timedOut(seconds: Int64)
   /// The connection ended before the reply did: what the request asked for may have happened.
   case connectionLost
+  /// `HTTPClient.interrupt` ended the wait: what the request asked for may have happened.
+  case interrupted
   /// The reply is larger than the limit.
   case tooLarge(limit: Int)
   /// The reply is not HTTP, or not what its path promises.
@@ -20,7 +22,7 @@ public enum ClientError: Error, Equatable, Sendable, CustomStringConvertible {
   public var mayHaveBeenSent: Bool {
     switch self {
     case .cannotConnect, .badCertificate: false
-    case .timedOut, .connectionLost, .tooLarge, .malformed: true
+    case .timedOut, .connectionLost, .interrupted, .tooLarge, .malformed: true
     }
   }
 
@@ -30,6 +32,7 @@ public enum ClientError: Error, Equatable, Sendable, CustomStringConvertible {
     case .badCertificate(let endpoint, let reason): "cannot trust \(endpoint): \(reason)"
     case .timedOut(let seconds): "no response within \(seconds) s"
     case .connectionLost: "the server closed the connection before responding"
+    case .interrupted: "the server stopped responding"
     case .tooLarge(let limit): "the response exceeds the limit of \(ByteSize.format(Int64(limit)))"
     case .malformed(let what): "the response is malformed: \(what)"
     }

@@ -1,4 +1,4 @@
-// Opens connections to one endpoint: name lookup, TCP or Unix socket, and TLS. Every failure says what to look at.
+// Opens connections to one endpoint: name lookup, TCP or Unix socket, proxy and TLS. Every failure says what to look at.
 
 import Glibc
 import Logging
@@ -12,13 +12,21 @@ import Platform
 final class Connector: Sendable {
   private let endpoint: Endpoint
   private let trustRoots: TrustRoots
+  private let proxy: Result<Proxy?, Proxy.InvalidVariable>
   private let loop: any EventLoop = MultiThreadedEventLoopGroup.singleton.next()
   private let resolver: HostResolver
 
-  init(endpoint: Endpoint, trustRoots: TrustRoots) {
+  init(endpoint: Endpoint, trustRoots: TrustRoots, environment: (String) -> String?) {
     self.endpoint = endpoint
+    proxy = Result { () throws(Proxy.InvalidVariable) in try Proxy.choose(for: endpoint, variable: environment) }
     self.trustRoots = trustRoots
     resolver = HostResolver(loop: loop, log: Logger(label: "client") { _ in SwiftLogNoOpLogHandler() })
+  }
+
+  /// The proxy that gets the requests themselves, and no tunnel.
+  var forwardingProxy: Proxy? {
+    guard let proxy = try? proxy.get(), !endpoint.usesTLS, [.http, .https].contains(proxy.kind) else { return nil }
+    return proxy
   }
 
   /// A channel that is ready for HTTP.
@@ -44,23 +52,58 @@ final class Connector: Sendable {
     }
   }
 
+  /// Directly or through the proxy.
   private func connect(to server: SocketAddressText, deadline: NIODeadline) async throws(ClientError) -> any Channel {
+    var chosen: Proxy?
     do {
-      let addresses: [SocketAddress] = try await resolve(server, deadline: deadline)
-      let connected: EventLoopFuture<any Channel> = ClientBootstrap(group: loop)
-        .resolver(ResolvedAddresses(addresses: addresses, loop: loop))
-        .connectTimeout(Self.time(until: deadline))
-        .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-        .connect(host: server.host, port: Int(server.port))
-      do {
-        return try await unlessCancelled(connected)
-      } catch {
-        connected.whenSuccess { $0.close(promise: nil) }
-        throw error
-      }
+      chosen = try proxy.get()
+      guard let chosen else { return try await dial(server, deadline: deadline) }
+      return try await connect(to: server, through: chosen, deadline: deadline)
     } catch {
-      throw .cannotConnect(endpoint, reason: Self.reason(error))
+      throw .cannotConnect(endpoint, reason: (chosen.map { "proxy \($0): " } ?? "") + Self.reason(error))
     }
+  }
+
+  private func connect(to server: SocketAddressText, through proxy: Proxy, deadline: NIODeadline) async throws
+    -> any Channel
+  {
+    let host = proxy.kind == .socks5 ? try await resolve(server, deadline: deadline).first?.ipAddress : nil
+    let target = SocketAddressText(host: host ?? server.host, port: server.port)
+    let channel = try await dial(proxy.server, deadline: deadline)
+    do {
+      if proxy.kind == .https {
+        try await secure(channel, host: proxy.server.host, context: TrustRoots.system.context(), deadline: deadline)
+      }
+      guard forwardingProxy == nil else { return channel }
+      try await unlessCancelled(
+        channel.eventLoop.flatSubmit { ProxyTunnel.open(on: channel, through: proxy, to: target, deadline: deadline) })
+      return channel
+    } catch {
+      channel.close(promise: nil)
+      throw error
+    }
+  }
+
+  private func dial(_ server: SocketAddressText, deadline: NIODeadline) async throws -> any Channel {
+    let addresses: [SocketAddress] = try await resolve(server, deadline: deadline)
+    let connected: EventLoopFuture<any Channel> = ClientBootstrap(group: loop)
+      .resolver(ResolvedAddresses(addresses: addresses, loop: loop))
+      .connectTimeout(Self.time(until: deadline))
+      .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .connect(host: server.host, port: Int(server.port))
+    do {
+      return try await unlessCancelled(connected)
+    } catch {
+      connected.whenSuccess { $0.close(promise: nil) }
+      throw error
+    }
+  }
+
+  private func secure(_ channel: any Channel, host: String, context: NIOSSLContext, deadline: NIODeadline) async throws
+  {
+    try await unlessCancelled(
+      channel.eventLoop.flatSubmit { TLSHandshake.start(on: channel, host: host, context: context, deadline: deadline) }
+    )
   }
 
   private func resolve(_ server: SocketAddressText, deadline: NIODeadline) async throws -> [SocketAddress] {
@@ -94,17 +137,14 @@ final class Connector: Sendable {
     }
     let channel: any Channel = try await connect(to: server, deadline: deadline)
     do {
-      try await unlessCancelled(
-        channel.eventLoop.flatSubmit {
-          TLSHandshake.start(on: channel, host: server.host, context: context, deadline: deadline)
-        })
+      try await secure(channel, host: server.host, context: context, deadline: deadline)
       return channel
     } catch {
       channel.close(promise: nil)
       switch error as? TLSHandshake.Failure ?? .other(Self.reason(error)) {
       case .untrusted:
         let dates: String? = await dateProblem(of: server, context: context, deadline: deadline)
-        throw .badCertificate(endpoint, reason: dates ?? "its certificate is not signed by a trusted authority")
+        throw .badCertificate(endpoint, reason: dates ?? trustRoots.refusal)
       case .wrongHost: throw .badCertificate(endpoint, reason: "its certificate is not valid for \(server.host)")
       case .notTLS: throw .cannotConnect(endpoint, reason: "the server does not use TLS on this port")
       case .closed: throw .cannotConnect(endpoint, reason: "the server closed the connection during the TLS handshake")
@@ -140,6 +180,8 @@ final class Connector: Sendable {
       return error.errnoCode == ENAMETOOLONG ? tooLong : String(cString: strerror(error.errnoCode)).lowercased()
     case SocketAddressError.unixDomainSocketPathTooLong: return tooLong
     case ChannelError.connectTimeout: return "the connection timed out"
+    case TLSHandshake.Failure.untrusted, TLSHandshake.Failure.wrongHost: return "its certificate is not trusted"
+    case is TLSHandshake.Failure: return "the TLS handshake failed"
     case is CancellationError: return "cancelled"
     default: return "\(error)"
     }

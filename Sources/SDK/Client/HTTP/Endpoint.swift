@@ -1,6 +1,6 @@
 // Where an HTTP server is: at a Unix socket, or at an http:// or https:// URL.
 
-import NIOCore
+import Glibc
 public import Platform
 
 public struct Endpoint: Sendable, Equatable, CustomStringConvertible {
@@ -69,7 +69,7 @@ public struct Endpoint: Sendable, Equatable, CustomStringConvertible {
   /// Whether traffic stays on this machine.
   public var isLoopback: Bool {
     guard case .tcp(let server, _) = address else { return true }
-    return ["localhost", "::1"].contains(server.host) || (server.host.hasPrefix("127.") && Self.isNumeric(server.host))
+    return Self.isLoopback(server.host)
   }
 
   /// The socket's path, or the URL.
@@ -81,7 +81,17 @@ public struct Endpoint: Sendable, Equatable, CustomStringConvertible {
     return server.host.contains(":") ? "[\(server.host)]" : server.host
   }
 
-  static func isNumeric(_ host: String) -> Bool { (try? SocketAddress(ipAddress: host, port: 0)) != nil }
+  static func isLoopback(_ host: String) -> Bool {
+    ["localhost", "::1"].contains(host) || (host.hasPrefix("127.") && isNumeric(host))
+  }
+
+  static func isNumeric(_ host: String) -> Bool { addressBytes(host) != nil }
+
+  /// The 4 or 16 bytes of a numeric address.
+  static func addressBytes(_ host: String) -> [UInt8]? {
+    var bytes = [UInt8](repeating: 0, count: host.contains(":") ? 16 : 4)
+    return inet_pton(bytes.count == 4 ? AF_INET : AF_INET6, host, &bytes) == 1 ? bytes : nil
+  }
 
   private static func defaultPort(_ usesTLS: Bool) -> UInt16 { usesTLS ? 443 : 80 }
 }

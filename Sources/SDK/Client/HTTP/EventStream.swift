@@ -51,7 +51,10 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
   }
 
   private func collect(_ bytes: [UInt8]) -> Bool {
-    guard (refusal?.body.count ?? 0) + bytes.count <= errorLimit else { return stop(.tooLarge(limit: errorLimit)) }
+    guard (refusal?.body.count ?? 0) + bytes.count <= errorLimit else {
+      end(reusable: false)
+      return false
+    }
     refusal?.body += bytes
     return true
   }

@@ -1,32 +1,37 @@
 // HTTP/1.1 over a Unix socket, TCP or TLS. Connections are kept and used again, one request at a time on each; as many are
-// open as requests run at once. Redirects are not followed, and bodies are not decompressed.
+// open as requests run at once. Redirects are not followed.
 
 import APIModel
 import NIOCore
 import NIOHTTP1
+import NIOHTTPCompression
 import Synchronization
 
 /// A static executable must call `Hardening.apply()` before it connects to a host name.
 public final class HTTPClient: Sendable {
   public let endpoint: Endpoint
-  /// Largest reply that is taken.
+  /// Largest body that is taken, after decompression. That of a status other than 200 is cut off instead.
   public let replyLimit: Int
   private let commonHeaders: HTTPHeaders
   private let connector: Connector
   private let idle = Mutex<[(connection: Connection, since: NIODeadline)]>([])
+  /// Those that wait for a reply.
+  private let busy: Mutex<[ObjectIdentifier: Connection]> = Mutex([:])
   /// No node ends a connection that was idle for so short a time: a write on it would be lost, and nobody knew.
   private static let keptFor = TimeAmount.seconds(5)
 
-  /// `headers` go with every request, and may replace the default `User-Agent`.
+  /// `headers` go with every request, and may replace the default `User-Agent`. `environment` may name a proxy.
   public init(
-    _ endpoint: Endpoint, trustRoots: TrustRoots = .system, headers: [String: String] = [:], replyLimit: Int = 64 << 20
+    _ endpoint: Endpoint, trustRoots: TrustRoots = .system, headers: [String: String] = [:], replyLimit: Int = 64 << 20,
+    environment: (String) -> String? = Proxy.variable
   ) {
+    connector = Connector(endpoint: endpoint, trustRoots: trustRoots, environment: environment)
     var common: HTTPHeaders = ["Host": endpoint.hostHeader, "User-Agent": "novation"]
     for (name, value) in headers.sorted(by: { $0.key < $1.key }) { common.replaceOrAdd(name: name, value: value) }
+    if let secret = connector.forwardingProxy?.authorization { common.add(name: "Proxy-Authorization", value: secret) }
     self.endpoint = endpoint
     self.replyLimit = replyLimit
     commonHeaders = common
-    connector = Connector(endpoint: endpoint, trustRoots: trustRoots)
   }
 
   public convenience init(socket: String, replyLimit: Int = 64 << 20) {
@@ -42,6 +47,16 @@ public final class HTTPClient: Sendable {
       return idle
     }
     for kept in connections { kept.connection.channel.close(promise: nil) }
+  }
+
+  /// Ends the requests that wait for a reply.
+  public func interrupt() {
+    for connection in busy.withLock({ Array($0.values) }) {
+      connection.channel.eventLoop.execute {
+        connection.handler.value.fail(.interrupted)
+        connection.channel.close(promise: nil)
+      }
+    }
   }
 
   /// Sends a request and gives its whole reply, whatever its status.
@@ -67,7 +82,7 @@ public final class HTTPClient: Sendable {
     let deadline = NIODeadline.now() + TimeAmount(timeout)
     let connection = try await connect(deadline: deadline, silenceMax: silenceMax)
     let receiver = StreamReceiver(channel: connection.channel, errorLimit: replyLimit, withPositions: withPositions)
-    var headers: HTTPHeaders = ["Accept": MediaType.eventStream]
+    var headers: HTTPHeaders = ["Accept": MediaType.eventStream, "Accept-Encoding": "identity"]
     if let lastEventID { headers.add(name: "Last-Event-ID", value: lastEventID) }
     return try await run(.get(target), headers: headers, on: connection, receiver, deadline, timeout)
   }
@@ -97,7 +112,11 @@ public final class HTTPClient: Sendable {
       connection.handler.value.fail(.timedOut(seconds: timeout.components.seconds))
       channel.close(promise: nil)
     }
-    defer { expiry.cancel() }
+    busy.withLock { $0[ObjectIdentifier(receiver)] = connection }
+    defer {
+      expiry.cancel()
+      busy.withLock { $0[ObjectIdentifier(receiver)] = nil }
+    }
     let head: HTTPRequestHead = head(of: request, headers: headers)
     channel.eventLoop.execute {
       // The expiry above may have closed the connection before anybody waited on it.
@@ -120,8 +139,9 @@ public final class HTTPClient: Sendable {
   }
 
   private func head(of request: HTTPRequest, headers: HTTPHeaders) -> HTTPRequestHead {
+    let base = connector.forwardingProxy == nil ? endpoint.basePath : endpoint.description
     var head = HTTPRequestHead(
-      version: .http1_1, method: request.method == .get ? .GET : .POST, uri: endpoint.basePath + request.target,
+      version: .http1_1, method: request.method == .get ? .GET : .POST, uri: base + request.target,
       headers: commonHeaders)
     head.headers.add(contentsOf: headers)
     if request.method == .post { head.headers.add(name: "Content-Length", value: String(request.body.count)) }
@@ -148,10 +168,12 @@ public final class HTTPClient: Sendable {
   private func connect(deadline: NIODeadline, silenceMax: Duration? = nil) async throws(ClientError) -> Connection {
     let channel: any Channel = try await connector.connect(deadline: deadline)
     do {
-      return try await channel.eventLoop.submit {
+      return try await channel.eventLoop.submit { [endpoint] in
         let pipeline: ChannelPipeline.SynchronousOperations = channel.pipeline.syncOperations
         if let silenceMax { try pipeline.addHandler(IdleStateHandler(readTimeout: TimeAmount(silenceMax))) }
         try pipeline.addHTTPClientHandlers(leftOverBytesStrategy: .dropBytes)
+        // The receiver closes the connection at its own limit, and one read inflates to at most a thousand times its size.
+        if endpoint.socketPath == nil { try pipeline.addHandler(NIOHTTPResponseDecompressor(limit: .none)) }
         let handler: ReplyHandler = ReplyHandler()
         try pipeline.addHandler(handler)
         return Connection(channel: channel, handler: NIOLoopBound(handler, eventLoop: channel.eventLoop))
@@ -191,7 +213,8 @@ private final class WholeReceiver: PromisedReceiver, @unchecked Sendable {
 
   func body(_ bytes: [UInt8]) -> Bool {
     guard reply.body.count + bytes.count <= limit else {
-      promise.fail(ClientError.tooLarge(limit: limit))
+      // The status and headers of an error matter more than its page.
+      if reply.status == 200 { promise.fail(ClientError.tooLarge(limit: limit)) } else { end(reusable: false) }
       return false
     }
     reply.body += bytes

@@ -1,6 +1,8 @@
 // One request and its reply.
 
 import NIOHTTP1
+import Platform
+public import Primitives
 
 public struct HTTPRequest: Sendable {
   public enum Method: String, Sendable { case get = "GET", post = "POST" }
@@ -39,8 +41,24 @@ public struct HTTPReply: Sendable, Equatable {
 
   public var contentType: String? { headers["content-type"] }
 
-  /// Seconds of a Retry-After header, at most a day. Nil if it is absent or a date.
-  public var retryAfter: Int? { headers["retry-after"].flatMap { UInt($0) }.map { Int(min($0, 86_400)) } }
+  /// Seconds that a Retry-After header asks for, at most a day.
+  public var retryAfter: Int? { retryAfter(now: Clock.wall) }
+
+  /// RFC 9110, section 10.2.3. A date counts from the reply's own `Date`, or else from `now`.
+  public func retryAfter(now: Timestamp) -> Int? {
+    guard let field = headers["retry-after"] else { return nil }
+    if let seconds = UInt(field) { return Int(min(seconds, 86_400)) }
+    guard let wait = Self.date(field)?.subtracting(headers["date"].flatMap(Self.date) ?? now) else { return nil }
+    return Int((min(max(wait, 0), Duration64.day) + Duration64.second - 1) / Duration64.second)
+  }
+
+  /// Such as "Sun, 06 Nov 2044 08:49:37 GMT".
+  private static func date(_ text: String) -> Timestamp? {
+    let words = text.split(separator: " ")
+    let months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(separator: " ")
+    guard words.count == 6, let month = months.firstIndex(of: words[2]) else { return nil }
+    return ISO8601.parse("\(words[3])-\(month < 9 ? "0" : "")\(month + 1)-\(words[1])T\(words[4])Z")
+  }
 }
 
 /// A path and query from segments that may hold anything.

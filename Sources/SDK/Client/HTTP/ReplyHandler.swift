@@ -2,6 +2,7 @@
 
 import NIOCore
 import NIOHTTP1
+import NIOHTTPCompression
 
 /// Who waits on a connection. Called on its event loop.
 protocol ReplyReceiver: AnyObject, Sendable {
@@ -61,7 +62,12 @@ final class ReplyHandler: ChannelInboundHandler {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    fail(error is HTTPParserError ? .malformed("not HTTP: \(error)") : .connectionLost)
+    switch error {
+    case is HTTPParserError: fail(.malformed("not HTTP: \(error)"))
+    case is NIOHTTPDecompression.DecompressionError, is NIOHTTPDecompression.ExtraDecompressionError:
+      fail(.malformed("its compressed body is damaged"))
+    default: fail(.connectionLost)
+    }
     context.close(promise: nil)
   }
 

@@ -17,10 +17,13 @@ final class TLSHandshake: ChannelInboundHandler {
   }
 
   private let host: String
+  /// Behind an https:// proxy the pipeline has two.
+  private weak var tls: NIOSSLClientHandler?
   private var promise: EventLoopPromise<Void>?
 
-  private init(host: String, promise: EventLoopPromise<Void>) {
+  private init(host: String, tls: NIOSSLClientHandler, promise: EventLoopPromise<Void>) {
     self.host = host
+    self.tls = tls
     self.promise = promise
   }
 
@@ -42,8 +45,9 @@ final class TLSHandshake: ChannelInboundHandler {
         try verify.map {
           try NIOSSLClientHandler(context: context, serverHostname: serverName, customVerificationCallback: $0)
         } ?? NIOSSLClientHandler(context: context, serverHostname: serverName)
-      try channel.pipeline.syncOperations.addHandler(TLSHandshake(host: name, promise: promise))
-      try channel.pipeline.syncOperations.addHandler(tls, position: .first)
+      let handshake = TLSHandshake(host: name, tls: tls, promise: promise)
+      try channel.pipeline.syncOperations.addHandler(handshake)
+      try channel.pipeline.syncOperations.addHandler(tls, position: .before(handshake))
     } catch {
       promise.fail(classify(error))
     }
@@ -52,8 +56,8 @@ final class TLSHandshake: ChannelInboundHandler {
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if case .handshakeCompleted = event as? TLSUserEvent {
-      let certificate: NIOSSLCertificate? = try? context.pipeline.syncOperations.nioSSL_peerCertificate()
-      finish(certificate.map(namesHost) == true ? .success(()) : .failure(Failure.wrongHost))
+      // The event goes no further: the next handshake, which may already have begun, would take it for its own.
+      return finish(tls?.peerCertificate.map(namesHost) == true ? .success(()) : .failure(Failure.wrongHost))
     }
     context.fireUserInboundEventTriggered(event)
   }
@@ -70,21 +74,27 @@ final class TLSHandshake: ChannelInboundHandler {
 
   private func finish(_ result: Result<Void, any Error>) { promise.take()?.completeWith(result) }
 
-  /// NIOSSL has checked the name, but it also accepts a common name (RFC 9525 does not) and a certificate for the address
-  /// that the name resolved to. Whoever can forge a DNS answer can get one of those.
+  /// NIOSSL's own check refuses names with an underscore, and accepts a certificate for the address that the socket is
+  /// connected to: a proxy's, or one from a forged DNS answer.
   private func namesHost(_ certificate: NIOSSLCertificate) -> Bool {
-    guard !Endpoint.isNumeric(host) else { return true }
-    let names: _SubjectAlternativeNames = certificate._subjectAlternativeNames()
-    let wildcard: String = "*" + host.drop { $0 != "." }
+    let names = certificate._subjectAlternativeNames().filter { [.dnsName, .ipAddress].contains($0.nameType) }
+    let address = Endpoint.addressBytes(host)
+    let parent = host.drop { $0 != "." }
+    let accepted = [host] + (address == nil && parent.dropFirst().contains(".") ? ["*" + parent] : [])
+    guard !names.isEmpty else {
+      // As in curl, the common name counts only without these. NIOSSL shows it only in the description.
+      let parts = certificate.description.lowercased().split(separator: ";common_name=")
+      return parts.count == 2
+        && accepted.contains { [$0 + ">", $0 + ";alternative_names=>"].contains(String(parts[1])) }
+    }
     return names.contains { name in
-      name.nameType == .dnsName
-        && [host, wildcard].contains(String(decoding: name.contents, as: UTF8.self).lowercased())
+      if let address { return name.nameType == .ipAddress && name.contents.elementsEqual(address) }
+      return name.nameType == .dnsName && accepted.contains(String(decoding: name.contents, as: UTF8.self).lowercased())
     }
   }
 
   private static func classify(_ error: any Error) -> Failure {
     if let failure = error as? Failure { return failure }
-    if error as? NIOSSLExtraError == .failedToValidateHostname { return .wrongHost }
     if error is IOError { return .closed }
     // BoringSSL's reason codes are available only as text.
     let text: String = "\(error)"

@@ -6,12 +6,16 @@ import Testing
 
 final class Nginx {
   enum Certificate {
-    /// For localhost, 127.0.0.1 and ::1.
+    /// For localhost, 127.0.0.1, ::1 and every name in novation.test.
     case good
     case expired
     case otherHost
     /// For 127.0.0.1, but for no name.
     case addressOnly
+    /// Like `good`, with other kinds of key.
+    case ed25519, p521
+    /// For localhost, without alternative names.
+    case commonName
   }
 
   static let executable: String? = {
@@ -30,6 +34,8 @@ final class Nginx {
   var url: String { "https://localhost:\(port)" }
   /// The authority that signed the server's certificate.
   var caFile: String { folder.path("ca.pem") }
+  var certificateFile: String { folder.path("fullchain.pem") }
+  var keyFile: String { folder.path("privkey.pem") }
   /// For any client command.
   var options: [String] { ["--node", url, "--ca-file", caFile] }
   var log: Comment { Comment(rawValue: folder.read("error.log")) }
@@ -84,6 +90,7 @@ final class Nginx {
       http {
         access_log off;
         gzip on;
+        gzip_types application/json;
         \(temporary.joined(separator: " "))
         include \(folder.path("novation.conf"));
       }
@@ -98,14 +105,18 @@ final class Nginx {
     }
     let names =
       switch certificate {
-      case .good, .expired: "DNS:localhost,IP:127.0.0.1,IP:::1"
+      case .good, .expired, .ed25519, .p521: "DNS:localhost,DNS:*.novation.test,IP:127.0.0.1,IP:::1"
       case .otherHost: "DNS:node.invalid"
       case .addressOnly: "IP:127.0.0.1"
+      case .commonName: "email:operator@novation.test"
       }
     let newKey = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
     folder.write("names", "subjectAltName=\(names)\n")
     try openssl("req -x509 \(newKey) -keyout ca.key -out ca.pem -subj /CN=authority -days 2")
-    try openssl("req \(newKey) -keyout privkey.pem -out request.pem -subj /CN=node")
+    let serverKey =
+      certificate == .ed25519
+      ? "-newkey ed25519 -nodes" : newKey.replacing("256", with: certificate == .p521 ? "521" : "256")
+    try openssl("req \(serverKey) -keyout privkey.pem -out request.pem -subj /CN=localhost")
     try openssl(
       "x509 -req -in request.pem -CA ca.pem -CAkey ca.key -set_serial 1 -extfile names -out fullchain.pem -days "
         + (certificate == .expired ? "0" : "2"))

@@ -40,7 +40,7 @@ import Wire
     #expect(result.receipt["status"] == "rejected")
   }
 
-  @Test(arguments: [400, 409, 413, 429, 503]) func refusalIsExitCodeOne(status: Int) async throws {
+  @Test(arguments: [400, 409, 413, 429]) func refusalIsExitCodeOne(status: Int) async throws {
     let body = #"{"error":{"code":"busy","message":"slow down","hint":"wait"}}"#
     let result = try await submit(.reply(status: status, body: body))
     #expect(result.failure == CommandFailure(.failed, "slow down", hint: "wait"))
@@ -58,6 +58,34 @@ import Wire
       let result = try await submit(answer)
       #expect(result.failure?.code == .unknown, "\(answer)")
       #expect(result.receipt["status"] == "unknown" && result.receipt["transaction"] == .string(Self.hash.hex))
+    }
+  }
+
+  @Test(arguments: [302, 400, 403, 404, 405, 408, 409, 422, 499, 500, 502, 503, 504, 520])
+  func `ANSWER-3: a gateway's own error is no refusal`(status: Int) async throws {
+    let bodies = [
+      #"{"error":{"code":\#(status),"message":"reset","status":"UNAVAILABLE"}}"#, "<html>",
+      #"{"error":{"code":"upstream","message":"reset"}}"#, #"{"status":"error","transaction":"trace-7"}"#,
+    ]
+    for body in bodies {
+      #expect(try await submit(.reply(status: status, body: body)).failure?.code == .unknown, "\(body)")
+    }
+  }
+
+  @Test(arguments: [("noLane", true), ("noQuorum", true), ("internal", false), ("later", false)])
+  func `ANSWER-3: only two codes of status 503 are refusals`(code: String, isRefusal: Bool) async throws {
+    let body = #"{"error":{"code":"\#(code)","message":"no","hint":""}}"#
+    #expect(try await submit(.reply(status: 503, body: body)).failure?.code == (isRefusal ? .failed : .unknown))
+  }
+
+  @Test func `ANSWER-3: a pruned node can refuse only a first attempt`() async throws {
+    let hint = "This node's history does not cover the transaction's validity period. If you sent it earlier, check."
+    let body = #"{"error":{"code":"expired","message":"expired","hint":"\#(hint)"}}"#
+    let server = try await TestServer { _ in .reply(status: 409, body: body) }
+    for isFirst in [true, false] {
+      let result = await NodeAPI(socket: server.socket).submit(
+        [1], hash: Self.hash, wait: .final, timeoutSeconds: 5, isFirstAttempt: isFirst)
+      #expect(result.failure?.code == (isFirst ? .failed : .unknown))
     }
   }
 

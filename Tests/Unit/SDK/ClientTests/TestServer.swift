@@ -8,7 +8,7 @@ import NIOPosix
 /// What the server does with a request.
 enum TestAnswer: Sendable {
   case reply(status: Int, type: String = "application/json", body: String, close: Bool = false)
-  case bytes([UInt8])
+  case bytes([UInt8], status: Int = 200, headers: [String: String] = [:])
   /// Pieces of a body that end with the connection still open.
   case stream([String], ends: Bool)
   /// Bytes that go out without the HTTP encoder.
@@ -22,9 +22,10 @@ enum TestAnswer: Sendable {
 final class TestServer: Sendable {
   let directory = TemporaryDirectory()
   var socket: String { directory.path + "/s" }
+  var url: String { "http://127.0.0.1:\(channel.localAddress?.port ?? 0)" }
   private let channel: any Channel
 
-  init(_ answer: @escaping @Sendable (_ request: TestRequest) -> TestAnswer) async throws {
+  init(overTCP: Bool = false, _ answer: @escaping @Sendable (_ request: TestRequest) -> TestAnswer) async throws {
     let connections = NIOLoopBoundBox.makeBoxSendingValue(0, eventLoop: MultiThreadedEventLoopGroup.singleton.any())
     channel = try await ServerBootstrap(group: connections.eventLoop)
       .childChannelInitializer { channel in
@@ -38,7 +39,8 @@ final class TestServer: Sendable {
           }
         }
       }
-      .bind(unixDomainSocketPath: directory.path + "/s").get()
+      .bind(to: overTCP ? .init(ipAddress: "127.0.0.1", port: 0) : .init(unixDomainSocketPath: directory.path + "/s"))
+      .get()
   }
 
   deinit { channel.close(promise: nil) }
@@ -84,8 +86,10 @@ private final class TestHandler: ChannelInboundHandler {
       write(body, context)
       context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
       if close { context.close(promise: nil) }
-    case .bytes(let body):
-      head(200, ["Content-Type": "application/octet-stream", "Content-Length": "\(body.count)"], context)
+    case .bytes(let body, let status, let more):
+      var headers: HTTPHeaders = ["Content-Type": "application/octet-stream", "Content-Length": "\(body.count)"]
+      headers.add(contentsOf: more.map { ($0.key, $0.value) })
+      head(status, headers, context)
       context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: body)))), promise: nil)
       context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
     case .stream(let pieces, let ends):
