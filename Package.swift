@@ -68,13 +68,14 @@ area("System") {
   module("Platform", uses: ["CLinux", "DequeModule", "Logging", "Sodium"])
   module("Storage", uses: ["CLMDB", "CZlib", "Ledger"])
   module("Networking", uses: ["NIOConcurrencyHelpers", "NIOCore", "NIOPosix", "Platform"])
+  module("HTTPServing", uses: ["Networking", "NIOHTTP1"] + httpServer)
   module("ServiceKit", uses: ["Platform", "TOMLKit"])
   tests("Platform", "Storage", "Throttle")
 }
 area("SDK") {
   module("APIModel", uses: ["ChainModel", "CommitteeKey", "Outage", "Platform"])
   module("Verifier", uses: ["APIModel"], .unoptimised)
-  module("Client", uses: ["Networking", "NIOHTTP1", "NIOSSL", "NIOTLS", "Verifier"])
+  module("Client", uses: ["Networking", "NIOHTTP1", "NIOHTTPCompression", "NIOSSL", "NIOTLS", "Verifier"])
   module("BookWallet", uses: ["Client"], .unoptimised)
   module("NovationTypes", uses: ["Platform"])
   module("NovationVerifier", uses: ["NovationTypes", "Verifier"])
@@ -83,15 +84,16 @@ area("SDK") {
 }
 area("Node") {
   module("Transport", uses: ["Channel", "Consensus", "Gossip", "Governance", "Networking"])
-  module("Node", uses: ["APIModel", "Reliability", "Replica", "ServiceKit", "Storage", "Transport"])
-  module("Server", uses: ["History", "Node", "NIOHTTP1", "ServiceLifecycle", "Stress", "Survival"] + httpServer)
+  module("Node", uses: ["APIModel", "History", "Reliability", "Replica", "ServiceKit", "Storage", "Transport"])
+  module("Server", uses: ["HTTPServing", "Node", "ServiceLifecycle", "Stress", "Survival"])
   module("Maintenance", uses: ["Client", "Node"], .unoptimised)
   tests("Node")
 }
 area("Services") {
-  module("Feeder", uses: ["Clearing", "Client", "ServiceKit", "SmileFit"] + httpServer, .unoptimised)
-  module("InterchainServices", uses: ["Client", "Segments"] + httpServer, .unoptimised)
-  tests("Feeder", "ShardServices", uses: ["BlockSimulator", "Node"])
+  module("ServiceRuntime", uses: ["Client", "HTTPServing", "ServiceKit"], .unoptimised)
+  module("Feeder", uses: ["Clearing", "ServiceRuntime", "SmileFit"], .unoptimised)
+  module("InterchainServices", uses: ["Segments", "ServiceRuntime"], .unoptimised)
+  tests("Runtime", "Feeder", "ShardServices", uses: ["BlockSimulator", "Node"])
 }
 area("Lab") {
   module("CPoll", as: .c)
@@ -143,6 +145,7 @@ let fetched: [(repository: String, version: Version, products: [String])] = [
   ("apple/swift-http-types", "1.8.0", ["HTTPTypes"]),
   ("apple/swift-log", "1.16.0", ["Logging"]),
   ("apple/swift-nio", "2.101.0", ["NIOConcurrencyHelpers", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOTLS"]),
+  ("apple/swift-nio-extras", "1.35.0", ["NIOHTTPCompression"]),
   ("apple/swift-nio-ssl", "2.37.0", ["NIOSSL"]),
   ("hummingbird-project/hummingbird", "2.28.0", ["Hummingbird", "HummingbirdCore"]),
   ("swift-server/swift-service-lifecycle", "2.13.0", ["ServiceLifecycle", "UnixSignals"]),

@@ -4,7 +4,7 @@ info:
   title: Novation node
   version: "0.3.0"
   summary: "The read, write and event API of a Novation node."
-  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Every GET route also answers HEAD. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
+  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Every GET route also answers HEAD. A request over TCP needs exactly one Host header. One with an Upgrade header is answered in HTTP/1.1, with Connection: close. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -1555,6 +1555,51 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/duties:
+    post:
+      operationId: reportDuty
+      tags: [operation]
+      summary: "Tell the node what a service on its machine needs of it (Unix socket only)"
+      description: "Shard signers and attesters send this several times a second. See DUTY-1 and DUTY-2 in docs/spec/archives.md."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name:
+                  type: string
+                  description: "A report replaces the last one of its name."
+                keepFrom:
+                  type: integer
+                  description: "The oldest block that the node must keep."
+                signedHeight:
+                  type: integer
+                  description: "The height of the shard's last signed checkpoint."
+                obstacle:
+                  type: string
+                  description: "Why the node should not stop now."
+      responses:
+        "200":
+          description: "Accepted."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Accepted"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "409":
+          $ref: "#/components/responses/Conflict"
+        "413":
+          $ref: "#/components/responses/TooLarge"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/test/observations:
     post:
       operationId: publishObservations
@@ -2089,7 +2134,7 @@ components:
           type: string
     Status:
       type: object
-      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, shares, safeToStop, warnings, consistency]
+      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, warnings, consistency]
       properties:
         chainId:
           $ref: "#/components/schemas/Hash"
@@ -2168,6 +2213,7 @@ components:
         marginNoticeEnd:
           type: string
           description: "Only while a margin notice runs: the real time from which the new maintenance margin applies."
+        # A trading listener leaves out shares, safeToStop and ledger.
         shares:
           $ref: "#/components/schemas/Shares"
         safeToStop:

@@ -13,6 +13,7 @@ has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null; }
 installed=(
   'chromium chromium the browser tests skip'
   'curl curl the test of the API manual skips'
+  'javac default-jdk-headless the test of ordinary HTTP clients skips'
   'lintian lintian the package test skips'
   'litecoind litecoind the swap test skips'
   'openssl openssl the tests that use TLS fail'

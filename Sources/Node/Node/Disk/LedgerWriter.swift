@@ -9,7 +9,7 @@ import Wire
 
 /// `commit` is confined to the one thread on which commits run.
 public final class LedgerWriter: @unchecked Sendable {
-  /// What the checkpoints that this node serves mean for its history.
+  /// What the checkpoints that this node serves, and its duties, mean for its history.
   public struct Holds: Sendable {
     /// Blocks below this are beyond `keep_blocks`.
     public var countEnd: Height?

@@ -53,6 +53,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let log: Logger
   private let secrets: SecretsFile
   private let states: StateKeeper
+  public var duties: DutyBoard { states.duties }
   private let metrics: NodeMetrics
   /// An observer's journal is made anew when it is missing, so it must never vote.
   private let mayVote: Bool

@@ -20,12 +20,14 @@ public struct ShareReport: Sendable {
   public let sharesRepaired: UInt64
   public let repairsAnswered: UInt64
   private let names: [String]
+  private let duties: DutyBoard
   private let certificateAge: Int64?
   private let areCertificatesStale: Bool
 
   public init(_ replica: Replica, _ host: ReplicaHost) {
     readiness = replica.readiness(at: Clock.monotonic)
     names = replica.members.map(\.name)
+    duties = host.duties
     sharesRepaired = replica.counters.sharesRepaired
     repairsAnswered = replica.counters.repairsAnswered
     let age: Int64? = replica.groupKey == nil ? nil : host.sinceLastCertificate
@@ -71,6 +73,9 @@ public struct ShareReport: Sendable {
 
   public var safeToStop: SafeToStopDocument {
     guard let obstacle = readiness.obstacleToStopping else {
+      if let duty = duties.obstacleToStopping(readiness, names: names) {
+        return SafeToStopDocument(safe: false, reason: duty)
+      }
       let kept: String = readiness.active == nil ? "the quorum" : "the quorum and the signing threshold"
       return SafeToStopDocument(
         safe: true, reason: readiness.own == nil ? "this node is an observer" : "the other validators keep \(kept)")

@@ -24,6 +24,7 @@ public final class StateKeeper: @unchecked Sendable {
   /// By this much the ledger may grow while a state is cut, without having to wait for the end of that.
   private static let growth = 4 << 30
 
+  let duties: DutyBoard
   private let ledger: String
   private let store: LMDBStore
   private let loop: any EventLoop
@@ -42,6 +43,7 @@ public final class StateKeeper: @unchecked Sendable {
 
   init(ledger: String, store: LMDBStore, mapSizeMax: Int, loop: any EventLoop, log: Logger) {
     self.ledger = ledger
+    duties = DutyBoard(ledger: ledger)
     self.store = store
     self.mapSizeMax = mapSizeMax
     self.loop = loop
@@ -92,9 +94,11 @@ public final class StateKeeper: @unchecked Sendable {
   /// For a ledger that ends at `last`, keeps `kept` blocks, and by age alone would begin at `ageStart`.
   func holds(last: Height, kept: UInt64?, ageStart: Height) -> LedgerWriter.Holds {
     lease.noteRetention(startingAt: max(ageStart, kept.flatMap { last.subtracting($0) } ?? 0))
+    let needed = duties.keepFrom ?? .max
+    let leased = min(shelf.historyEnd(last: last, kept: 0) ?? .max, needed)
     return LedgerWriter.Holds(
-      countEnd: kept.flatMap { shelf.historyEnd(last: last, kept: $0) },
-      leased: shelf.historyEnd(last: last, kept: 0).flatMap { $0 < last ? $0 : nil })
+      countEnd: kept.flatMap { shelf.historyEnd(last: last, kept: $0) }.map { min($0, needed) },
+      leased: leased < last ? leased : nil)
   }
 
   // MARK: Expiry (SYNC-4)
@@ -258,6 +262,8 @@ public final class StateKeeper: @unchecked Sendable {
       remove(directory: arrived)
       return nil
     }
+    let accounts = AccountHistoryFile(ledger: ledger)
+    if accounts.exists { try FileAccess.move(accounts.path, to: arrived + "/" + AccountHistoryFile.name) }
     var kept: String?
     if keepsFormer, let head = former.head, head > genesis.base {
       let path = "\(ledger)/before-\(Clock.wall / Duration64.second)"

@@ -41,7 +41,7 @@ extension APIServer {
       let interchain: InterchainStatus = InterchainStatus(replica, genesis: info.genesis)
       let warnings: [String] = [
         NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
-        outlook?.warnings ?? [], behind ? [] : interchain.warnings,
+        outlook?.warnings ?? [], host.duties.warnings, behind ? [] : interchain.warnings,
       ].flatMap { $0 }
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,

@@ -83,7 +83,7 @@ extension APIServer {
     case .final(let receipt):
       // The same bytes may have been on their way through another node: then these were executed, and only their repetition
       // was refused.
-      if receipt.mayRefuseCopy {
+      if receipt.outcome.mayRefuseCopy {
         guard let first = try await firstReceipt(input.hash, by: receipt.height) else {
           throw APIError.unknown(input.hash)
         }
@@ -92,6 +92,7 @@ extension APIServer {
       if let first = receipt.outcome.duplicateOf, let document = try await firstReceipt(first, repeatedBy: input) {
         return try await respond(document, wait: wait)
       }
+      try requireFirstUse(of: receipt.outcome, by: input.transaction)
       return try await respond(
         ReceiptDocument(receipt, of: input.transaction, underlyings: info.genesis.market.underlyings), wait: wait)
     case .queued(let pending): return JSONReply(ReceiptDocument(pending), status: .accepted)
@@ -111,13 +112,27 @@ extension APIServer {
   }
 
   /// ANSWER-1: a missing receipt proves nothing if a block that could have executed the transaction is pruned.
-  private func prunedHint(nonceTime: Timestamp) -> String? {
+  func prunedHint(nonceTime: Timestamp) -> String? {
     let earliest: Timestamp = nonceTime.subtracting(Limits.nonceAhead) ?? .min
     guard let first = try? host.store.firstHeight(), first > info.genesis.base,
       let oldest = try? host.store.block(at: first), oldest.timestamp > earliest
     else { return nil }
-    return
-      "This node's history does not cover the transaction's validity period. If you sent it earlier, check on a node with more history whether it executed before you sign a new one."
+    return ErrorHint.historyMissing
+      + " If you sent it earlier, check on a node with more history whether it executed before you sign a new one."
+  }
+
+  /// ANSWER-3: a rejection as a repetition says nothing about the request, unless this node has the blocks to look for its
+  /// first use.
+  func requireFirstUse(of outcome: TransactionOutcome, by transaction: Transaction?) throws {
+    if outcome.mayRefuseCopy, let nonce = transaction?.nonce, let hint = prunedHint(nonceTime: Nonce.time(of: nonce)) {
+      throw APIError(.serviceUnavailable, "unknown", "an earlier copy of the transaction may have executed", hint: hint)
+    }
+    guard let first = outcome.duplicateOf, transaction?.envelope == nil, try host.store.place(of: first) == nil,
+      try host.store.firstHeight() ?? 0 > info.genesis.base + 1
+    else { return }
+    throw APIError(
+      .serviceUnavailable, "unknown", "transaction \(first.hex) has used this client ID, and this node has pruned it",
+      hint: "Query that transaction on a node with more history.")
   }
 
   /// A client id was used before: what the transaction did that used it, if that asked for the same. Nil when it did not, or
@@ -295,13 +310,13 @@ extension APIError {
 
 extension Receipt {
   /// Whether `conclude` looks for an earlier receipt to answer with.
-  var mayBeRepetition: Bool { mayRefuseCopy || outcome.duplicateOf != nil }
+  var mayBeRepetition: Bool { outcome.mayRefuseCopy || outcome.duplicateOf != nil }
+}
 
+extension TransactionOutcome {
   /// Whether a copy of a transaction that executed would be refused like this. A copy that was held behind a batch can expire
   /// before its turn.
-  fileprivate var mayRefuseCopy: Bool {
-    outcome.rejection == .nonceUsed || (outcome.rejection == .expired && outcome.sealed == nil)
-  }
+  fileprivate var mayRefuseCopy: Bool { rejection == .nonceUsed || (rejection == .expired && sealed == nil) }
 }
 
 extension Transaction {

@@ -85,6 +85,7 @@ extension Route {
     Route(.post, "/v1/risk/stress") { try await $0.listener.stress.answer($0.request) },
     Route(.get, "/v1/oracle/feeds") { try await $0.api.feedList() },
     Route(.post, "/v1/oracle/lines") { try await $0.api.feed($0.request) },
+    Route(.post, "/v1/duties") { try await DutiesRoute(api: $0.api).answer($0.request) },
     Route(.post, "/v1/test/observations", .testNetworkSocket) { try await $0.api.observe($0.request) },
     Route(.get, "/", .readOnlyListener) {
       try await $0.api.dashboard($0.listener.dashboard, stress: $0.listener.stress)

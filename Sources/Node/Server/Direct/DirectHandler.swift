@@ -1,6 +1,7 @@
 // Divides the requests of one connection between `DirectService` and Hummingbird. Requests are served one at a time and
 // in order: none is taken from Hummingbird while it owes a response, and none reaches it while `DirectService` does.
 
+import HTTPServing
 import NIOCore
 import NIOHTTP1
 

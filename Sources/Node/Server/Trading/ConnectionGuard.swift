@@ -2,6 +2,7 @@
 // how long it may take to send a request.
 
 import FoundationEssentials
+import HTTPServing
 import NIOCore
 import NIOHTTP1
 import Networking
@@ -87,9 +88,4 @@ final class ConnectionGuard: ChannelInboundHandler {
     buffer.writeBytes(body)
     return buffer
   }
-}
-
-extension Channel {
-  /// Unspecified on a Unix socket.
-  var peer: IPAddress { remoteAddress?.ipAddress.flatMap { IPAddress($0) } ?? .unspecified }
 }

@@ -68,7 +68,8 @@ struct TradingListener: Sendable {
     }
     // A key without any rights must not fill the ledger with rejections. What it sent while it had them keeps its receipt.
     if let refusal, try api.host.store.place(of: hash) == nil {
-      throw APIError(.conflict, refusal.name, refusal.message, hint: refusal.hint)
+      let pruned = api.prunedHint(nonceTime: Nonce.time(of: transaction.nonce)).map { " " + $0 } ?? ""
+      throw APIError(.conflict, refusal.name, refusal.message, hint: refusal.hint + pruned)
     }
     if isObserver { try clients.admit(.forwarded, units: 1 + extra, for: client) }
   }

@@ -1,5 +1,6 @@
 // What every request to the trading listener passes: the allow-list, and its client's limits.
 
+import HTTPServing
 import HTTPTypes
 import Hummingbird
 import Logging

@@ -1,4 +1,4 @@
-// ANSWER-1 and ANSWER-2 at the API of real nodes.
+// ANSWER-1 to ANSWER-3 at the API of real nodes.
 
 import Clearing
 import Foundation
@@ -13,10 +13,33 @@ extension NetworkTests {
     private func cancellation(_ devnet: Devnet, by key: SigningKey, lifetime: Int64) throws -> [UInt8] {
       let now = Timestamp(Date().timeIntervalSince1970 * 1e9)
       var transaction = Transaction(
-        chain: try #require(Digest(hex: devnet.chain)), signer: key.publicKey, nonce: Nonce.make(time: now, random: 1),
+        chain: try #require(Digest(hex: devnet.chain)), signer: key.publicKey,
+        nonce: Nonce.make(time: now, random: UInt64(lifetime)),
         expiry: now + lifetime * Duration64.second, actions: [.cancel(.all)])
       transaction.signature = key.sign(transaction.signingBytes)
       return transaction.wireBytes
+    }
+
+    @Test func `ANSWER-3: a pruned node calls no repetition rejected`() throws {
+      let devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      try devnet.end("node0")
+      try devnet.keepFewBlocks("node0")
+      try devnet.startAll()
+      let key = try SigningKey.read(devnet.keyPath("alice"))
+      let (lasting, brief) = (
+        try cancellation(devnet, by: key, lifetime: 170), try cancellation(devnet, by: key, lifetime: 8)
+      )
+      func submit(_ bytes: [UInt8]) -> Program.Result { devnet.ask(["submit", "-"], input: Hex.encode(bytes)) }
+      let transfer = ["transfer", "--to", "bob", "--amount", "1", "--key", "alice", "--client-id", "7"]
+      for result in [submit(brief), submit(lasting), devnet.ask(transfer)] {
+        try #require(result.code == 0, result.summary)
+      }
+      let executed = devnet.api(0).height
+      try #require(Moment.wait(120) { devnet.api(0).firstHeight > executed })
+      for result in [submit(brief), submit(lasting), submit(lasting), devnet.ask(transfer)] {
+        #expect(result.code == 4 && result.json["status"].text == "unknown", result.summary)
+      }
     }
 
     @Test func answer1_answer2_nodesRefuseOnlyWhatCannotExecute() throws {

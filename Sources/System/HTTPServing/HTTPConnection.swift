@@ -1,36 +1,59 @@
 // Hummingbird's HTTP/1 channel with what it leaves to the application: the rules of `HTTPProtocolHandler`, and cancelling a
-// request whose client has left.
+// request whose client has left. Every listener of the node and of the services uses it.
 
 import HTTPTypes
-import HummingbirdCore
+public import HummingbirdCore
 import Logging
-import NIOCore
+public import NIOCore
 import NIOHTTP1
-import Networking
+public import Networking
 import Synchronization
 
-struct HTTPConnectionChannel: ServerChildChannel {
+extension HTTPServerBuilder {
+  /// - Parameters:
+  ///   - withoutHost: the answer to a request over TCP that has no `Host` header, or several.
+  ///   - prepare: adds handlers to each connection.
+  public static func guarded(
+    idleTimeout: TimeAmount, withoutHost: @escaping @Sendable () -> Response,
+    prepare: @escaping @Sendable (any Channel, HTTPProtocolHandler) throws -> Void = { _, _ in }
+  ) -> HTTPServerBuilder {
+    HTTPServerBuilder {
+      HTTPConnectionChannel(responder: $0, idleTimeout: idleTimeout, withoutHost: withoutHost, prepare: prepare)
+    }
+  }
+}
+
+private struct HTTPConnectionChannel: ServerChildChannel {
+  /// Of the first line, or of one header; of both together; and how many headers.
+  private static let heads: HTTP1Channel.Configuration.DecoderConfiguration = .init(
+    maxHeaderFieldSize: 16 << 10, maxHeaderListSize: 32 << 10, maxHeaderFieldCount: 100)
+
   private let inner: HTTP1Channel
   private let idleTimeout: TimeAmount
-  private let direct: DirectService?
-  private let prepare: @Sendable (any Channel) throws -> Void
+  private let prepare: @Sendable (any Channel, HTTPProtocolHandler) throws -> Void
 
-  /// - Parameter direct: only for connections on the replica's loop.
   init(
-    responder: @escaping HTTPChannelHandler.Responder, configuration: HTTP1Channel.Configuration,
-    idleTimeout: TimeAmount, direct: DirectService?, prepare: @escaping @Sendable (any Channel) throws -> Void
+    responder: @escaping HTTPChannelHandler.Responder, idleTimeout: TimeAmount,
+    withoutHost: @escaping @Sendable () -> Response,
+    prepare: @escaping @Sendable (any Channel, HTTPProtocolHandler) throws -> Void
   ) {
     self.prepare = prepare
     self.idleTimeout = idleTimeout
-    self.direct = direct
     inner = HTTP1Channel(
       responder: { (request, writer: consuming ResponseWriter, channel) in
+        guard request.head.authority != nil else {
+          let refusal = withoutHost()
+          return try await writer.write(response: refusal.head, body: refusal.body)
+        }
         let connection: HTTPConnection? = HTTPConnection.current
         // A POST becomes cancellable once its body is read: a client may send a transaction and leave.
         if request.method != .post { connection?.setCancellable(true) }
         defer { connection?.setCancellable(false) }
         try await responder(request, writer, channel)
-      }, configuration: configuration)
+      },
+      configuration: HTTP1Channel.Configuration(
+        additionalChannelHandlers: [DeafClientHandler(patience: idleTimeout)], idleTimeout: nil,
+        httpDecoderConfiguration: Self.heads))
   }
 
   func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
@@ -41,13 +64,13 @@ struct HTTPConnectionChannel: ServerChildChannel {
       if let probe { try pipeline.addHandler(probe, position: .first) }
       let decoder: ByteToMessageHandler<HTTPRequestDecoder> = try pipeline.handler(
         type: ByteToMessageHandler<HTTPRequestDecoder>.self)
-      let rules: HTTPProtocolHandler = HTTPProtocolHandler(
-        probe: probe, encoder: try pipeline.context(handlerType: HTTPResponseEncoder.self), idleTimeout: idleTimeout)
+      let gate = InputGate()
+      try pipeline.addHandler(gate, position: .before(decoder))
+      let rules = HTTPProtocolHandler(
+        gate: gate, probe: probe, encoder: try pipeline.context(handlerType: HTTPResponseEncoder.self),
+        idleTimeout: idleTimeout)
       try pipeline.addHandler(rules, position: .after(decoder))
-      if let direct {
-        try pipeline.addHandler(DirectHandler(service: direct, connection: rules), position: .after(rules))
-      }
-      try prepare(channel)
+      try prepare(channel, rules)
       return value
     }
   }
@@ -69,8 +92,8 @@ struct HTTPConnectionChannel: ServerChildChannel {
 }
 
 /// The connection that carries the request of the current task.
-final class HTTPConnection: Sendable {
-  @TaskLocal static var current: HTTPConnection?
+public final class HTTPConnection: Sendable {
+  @TaskLocal public static var current: HTTPConnection?
 
   private let channel: any Channel
   private let cancel: @Sendable () -> Void
@@ -82,13 +105,13 @@ final class HTTPConnection: Sendable {
     channel.closeFuture.whenComplete { [self] _ in update { $0.isClosed = true } }
   }
 
-  var peer: IPAddress { channel.peer }
+  public var peer: IPAddress { channel.peer }
 
   /// Whether the request's task is cancelled when the connection closes, or has closed already.
-  func setCancellable(_ isCancellable: Bool) { update { $0.isCancellable = isCancellable } }
+  public func setCancellable(_ isCancellable: Bool) { update { $0.isCancellable = isCancellable } }
 
   /// Sends `100 Continue` if the client waits for it.
-  func requestBody() { channel.triggerUserOutboundEvent(HTTPProtocolHandler.BodyWanted(), promise: nil) }
+  public func requestBody() { channel.triggerUserOutboundEvent(HTTPProtocolHandler.BodyWanted(), promise: nil) }
 
   private func update(_ change: (inout (isClosed: Bool, isCancellable: Bool)) -> Void) {
     let isAbandoned: Bool = state.withLock { state in
@@ -97,4 +120,9 @@ final class HTTPConnection: Sendable {
     }
     if isAbandoned { cancel() }
   }
+}
+
+extension Channel {
+  /// Unspecified on a Unix socket.
+  public var peer: IPAddress { remoteAddress?.ipAddress.flatMap { IPAddress($0) } ?? .unspecified }
 }

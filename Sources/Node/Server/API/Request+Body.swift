@@ -2,6 +2,7 @@
 // `Expect: 100-continue` is refused before it uploads anything.
 
 import APIModel
+import HTTPServing
 import HTTPTypes
 import Hummingbird
 import NIOCore

@@ -1,16 +1,15 @@
 // The rules of an HTTP/1 connection that depend on the request's version and on what was sent when: persistence and framing
 // (RFC 9112, sections 6.1 and 9), and `100 Continue` (RFC 9110, section 10.1.1). Routes see neither.
 
-import APIModel
-import NIOCore
-import NIOHTTP1
+public import NIOCore
+public import NIOHTTP1
 
 /// Sits directly behind the request decoder. Confined to the channel's event loop.
-final class HTTPProtocolHandler: ChannelDuplexHandler {
-  typealias InboundIn = HTTPServerRequestPart
-  typealias InboundOut = HTTPServerRequestPart
-  typealias OutboundIn = HTTPServerResponsePart
-  typealias OutboundOut = HTTPServerResponsePart
+public final class HTTPProtocolHandler: ChannelDuplexHandler {
+  public typealias InboundIn = HTTPServerRequestPart
+  public typealias InboundOut = HTTPServerRequestPart
+  public typealias OutboundIn = HTTPServerResponsePart
+  public typealias OutboundOut = HTTPServerResponsePart
 
   /// An outbound event: the route is about to read the request's body.
   struct BodyWanted: Sendable {}
@@ -34,6 +33,8 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
   /// Most responses are ready sooner than this, and need no probe.
   private static let probeDelay: TimeAmount = .milliseconds(100)
 
+  private let gate: InputGate
+  /// Nil on a Unix socket.
   private let probe: HalfCloseProbe?
   /// Requests without a complete response, oldest first. The channel's back pressure bounds them.
   private var exchanges: CircularBuffer<Exchange> = CircularBuffer(initialCapacity: 2)
@@ -45,60 +46,88 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
   private let idle: IdleTimer
   /// Between a request's head and its end.
   private var isReceiving: Bool = false
+  /// The request that is being received is the connection's last.
+  private var isLast: Bool = false
 
-  init(probe: HalfCloseProbe?, encoder: ChannelHandlerContext, idleTimeout: TimeAmount) {
+  init(gate: InputGate, probe: HalfCloseProbe?, encoder: ChannelHandlerContext, idleTimeout: TimeAmount) {
+    self.gate = gate
     self.probe = probe
     self.encoder = encoder
     idle = IdleTimer(timeout: idleTimeout)
   }
 
-  func handlerAdded(context: ChannelHandlerContext) {
+  public func handlerAdded(context: ChannelHandlerContext) {
     idle.start(context) { [self] in
       if case .draining = phase { false } else { exchanges.count > (isReceiving ? 1 : 0) }
     }
   }
 
-  func handlerRemoved(context: ChannelHandlerContext) {
+  public func handlerRemoved(context: ChannelHandlerContext) {
     idle.stop()
     encoder = nil
   }
 
   // MARK: Requests
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    if case .draining = phase { return }
+  public func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    let part = unwrapInboundIn(data)
+    gate.noteRequestPart()
+    if case .draining = phase {
+      // What is left of a refused body is still decoded, so that it may have any length.
+      if case .end = part { gate.shut() }
+      return
+    }
     idle.noteActivity()
-    switch unwrapInboundIn(data) {
+    switch part {
     case .head(var head):
       isReceiving = true
       let isVersion10: Bool = head.version.major < 1 || head.version == .http1_0
       // HTTP/1.0 has no interim responses, so its expectations are ignored.
       if isVersion10 { head.headers.remove(name: "Expect") }
+      if !normalise(&head, isVersion10: isVersion10) { head.headers.replaceOrAdd(name: "Connection", value: "close") }
+      isLast = !head.isKeepAlive
       exchanges.append(
         Exchange(
-          isVersion10: isVersion10, isPersistent: head.isKeepAlive,
+          isVersion10: isVersion10, isPersistent: !isLast,
           awaitsContinue: head.headers.contains(name: "Expect")))
       context.fireChannelRead(wrapInboundOut(.head(head)))
     case .body: context.fireChannelRead(data)
     case .end:
       isReceiving = false
+      if isLast { gate.shut() }
       if !exchanges.isEmpty { exchanges[exchanges.index(before: exchanges.endIndex)].awaitsContinue = false }
       context.fireChannelRead(data)
     }
   }
 
-  func channelReadComplete(context: ChannelHandlerContext) {
+  /// Leaves a `Host` header only in a request that may be served. Returns whether another request can follow.
+  private func normalise(_ head: inout HTTPRequestHead, isVersion10: Bool) -> Bool {
+    var hosts = 0
+    var wantsUpgrade = head.method == .CONNECT
+    for (name, _) in head.headers {
+      if name.utf8.count == 4, name.lowercased() == "host" { hosts += 1 }
+      if name.utf8.count == 7, name.lowercased() == "upgrade" { wantsUpgrade = true }
+    }
+    guard hosts != 1 else { return !wantsUpgrade }
+    // RFC 9112, section 3.2. A host means nothing on a Unix socket.
+    head.headers.remove(name: "Host")
+    guard probe == nil || isVersion10 && hosts == 0 else { return false }
+    head.headers.add(name: "Host", value: "localhost")
+    return !wantsUpgrade
+  }
+
+  public func channelReadComplete(context: ChannelHandlerContext) {
     if case .draining = phase { context.read() }
     context.fireChannelReadComplete()
   }
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+  public func errorCaught(context: ChannelHandlerContext, error: any Error) {
     // A client that was refused need not finish its request.
     if case .draining = phase, error is HTTPParserError { return }
     context.fireErrorCaught(error)
   }
 
-  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+  public func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if case ChannelEvent.inputClosed = event, probe != nil {
       if case .responding(isEventStream: true) = phase {
         // A comment: a client that has closed answers it with a reset, and one that only stopped sending ignores it.
@@ -114,7 +143,7 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
 
   // MARK: Responses
 
-  func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
+  public func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
     guard event is BodyWanted else { return context.triggerUserOutboundEvent(event, promise: promise) }
     guard case .waiting = phase, exchanges.first?.awaitsContinue == true else {
       promise?.succeed(())
@@ -125,7 +154,7 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
       wrapOutboundOut(.head(HTTPResponseHead(version: .http1_1, status: .continue))), promise: promise)
   }
 
-  func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+  public func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
     if case .draining = phase {
       promise?.fail(ChannelError.outputClosed)
       return
@@ -148,7 +177,7 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
   }
 
   /// Sends the encoded response to the oldest request, which must be a persistent one of HTTP/1.1.
-  func writeWhole(_ response: ByteBuffer) {
+  public func writeWhole(_ response: ByteBuffer) {
     guard let encoder, exchanges.popFirst() != nil else { return }
     let written: EventLoopPromise<Void> = encoder.eventLoop.makePromise()
     lastResponse = written.futureResult
@@ -157,7 +186,7 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
   }
 
   /// NIO closes the whole connection, and drops what is unsent, if the output is closed after the client has stopped sending.
-  func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
+  public func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
     guard mode == .output, let lastResponse else { return context.close(mode: mode, promise: promise) }
     context.flush()
     lastResponse.assumeIsolated().whenComplete { _ in context.close(mode: .output, promise: promise) }
@@ -181,7 +210,7 @@ final class HTTPProtocolHandler: ChannelDuplexHandler {
       head.headers.replaceOrAdd(name: "Connection", value: "keep-alive")
     }
     exchanges[exchanges.startIndex] = exchange
-    phase = .responding(isEventStream: !hasLength && head.headers.first(name: "Content-Type") == MediaType.eventStream)
+    phase = .responding(isEventStream: !hasLength && head.headers.first(name: "Content-Type") == "text/event-stream")
     return head
   }
 }

@@ -1,0 +1,121 @@
+// What others on this machine need of a node: blocks that it must not prune, and a shard's checkpoints that its stopping
+// would hold up (DUTY-1, DUTY-2).
+
+public import APIModel
+import Platform
+public import Primitives
+public import Replica
+import Synchronization
+
+public final class DutyBoard: Sendable {
+  /// As in `ledger/holds.json`.
+  private struct Hold: Codable, Equatable {
+    let from: Height
+    /// Of the last report that was written.
+    let renewedAt: Timestamp
+  }
+
+  private struct State {
+    var holds: [String: Hold]
+    var reports: [String: (duty: DutyDocument, at: Instant)] = [:]
+    var accountHistoryFrom: Height?
+    /// For each validator, the height since which it was voting at every report.
+    var votingSince: [Height?] = []
+    var observedAt: Instant?
+  }
+
+  public static let dutiesMax: Int = 16
+  /// A hold outlasts its service by this long.
+  private static let lease: Timestamp = Duration64.day
+  private static let renewal: Timestamp = Duration64.minute
+  private static let reportLifetime: Instant = 3 * Duration64.second
+
+  private let path: String
+  private let state: Mutex<State>
+  /// Taken before `state`, which the consensus loop reads and a slow disk must not hold.
+  private let writing: Mutex<Void> = Mutex(())
+
+  /// An unreadable file counts as empty: a running service reports again within a second.
+  public init(ledger: String) {
+    path = ledger + "/holds.json"
+    let saved = (try? FileAccess.read(path, limit: 64 << 10)).flatMap { JSONText.parse([String: Hold].self, $0) }
+    // Until the account history has said where it is.
+    state = Mutex(State(holds: saved ?? [:], accountHistoryFrom: AccountHistoryFile(ledger: ledger).exists ? 0 : nil))
+  }
+
+  /// The oldest block that somebody still needs.
+  var keepFrom: Height? { [servicesKeepFrom, state.withLock { $0.accountHistoryFrom }].compactMap { $0 }.min() }
+
+  public var servicesKeepFrom: Height? { liveHolds.values.map(\.from).min() }
+
+  private var liveHolds: [String: Hold] {
+    let now = Clock.wall
+    return state.withLock { $0.holds.filter { $0.value.renewedAt > now - Self.lease } }
+  }
+
+  public func holdForAccountHistory(from height: Height?) { state.withLock { $0.accountHistoryFrom = height } }
+
+  /// Writes the hold durably if it has changed. Returns false if there are too many duties.
+  public func take(_ duty: DutyDocument) throws -> Bool {
+    try writing.withLock { _ in
+      let (now, before) = (Clock.monotonic, liveHolds)
+      let hasRoom = state.withLock { state in
+        state.reports = state.reports.filter { now - $0.value.at < Self.reportLifetime }
+        guard Set(state.reports.keys).union(before.keys).union([duty.name]).count <= Self.dutiesMax else {
+          return false
+        }
+        state.reports[duty.name] = (duty, now)
+        return true
+      }
+      let old = before[duty.name]
+      guard hasRoom, old?.from != duty.keepFrom || old?.renewedAt ?? .max < Clock.wall - Self.renewal else {
+        return hasRoom
+      }
+      var holds = before
+      holds[duty.name] = duty.keepFrom.map { Hold(from: $0, renewedAt: Clock.wall) }
+      state.withLock { $0.holds = holds }
+      try FileAccess.write(Array(JSONText.render(holds).utf8), to: path, mode: 0o600)
+      return true
+    }
+  }
+
+  /// Call it with each report. After a gap between two calls, anybody may have been away.
+  public func observe(_ readiness: CommitteeReadiness, height: Height) {
+    let now = Clock.monotonic
+    state.withLock { state in
+      let isContinuous = state.observedAt.map { now - $0 < Self.reportLifetime } == true
+      let before = isContinuous && state.votingSince.count == readiness.voting.count ? state.votingSince : nil
+      state.votingSince = readiness.voting.indices.map {
+        readiness.isInSync && readiness.voting[$0] ? before?[$0] ?? height : nil
+      }
+      state.observedAt = now
+    }
+  }
+
+  /// DUTY-2: why this validator must not stop now, if a running service knows a reason.
+  func obstacleToStopping(_ readiness: CommitteeReadiness, names: [String]) -> String? {
+    guard let own = readiness.own else { return nil }
+    let now = Clock.monotonic
+    let (reports, since) = state.withLock { ($0.reports, $0.votingSince) }
+    for (name, report) in reports.sorted(by: { $0.key < $1.key }) where now - report.at < Self.reportLifetime {
+      if let obstacle = report.duty.obstacle { return printable("the \(name) is needed: \(obstacle)") }
+      guard let signed = report.duty.signedHeight else { continue }
+      // A validator that was away may lack blocks of the unsigned segment.
+      let lacking = names.indices.filter {
+        $0 != own && (since.indices.contains($0) ? since[$0] : nil) ?? .max > signed
+      }
+      guard names.count - 1 - lacking.count < readiness.quorum else { continue }
+      return printable(
+        "the \(name) is needed for the next checkpoint (not seen throughout since the last one: "
+          + lacking.map { names[$0] }.joined(separator: ", ") + ")")
+    }
+    return nil
+  }
+
+  /// About services that hold blocks and have stopped reporting.
+  public var warnings: [String] {
+    liveHolds.filter { $0.value.renewedAt < Clock.wall - 2 * Self.renewal }.sorted { $0.key < $1.key }.map {
+      printable("the \($0.key) has stopped reporting; blocks from \($0.value.from) are kept for it for a day")
+    }
+  }
+}

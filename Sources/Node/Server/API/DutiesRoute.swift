@@ -1,0 +1,31 @@
+// `POST /v1/duties`: a service on this machine says what it needs of the node.
+
+import APIModel
+import Hummingbird
+import NIOCore
+import Node
+import Platform
+import Replica
+
+struct DutiesRoute: Sendable {
+  private static let bodyBytesMax: Int = 1 << 10
+
+  let api: APIServer
+
+  func answer(_ request: Request) async throws -> Response {
+    let body = try await request.readBody(limit: Self.bodyBytesMax)
+    let duty: DutyDocument
+    do {
+      duty = try JSONText.read(DutyDocument.self, Array(body.readableBytesView))
+    } catch {
+      throw APIError.malformed("not a duty: \(error)", hint: "See docs/openapi.yaml.")
+    }
+    let board = api.host.duties
+    try await api.host.readSpeculative { board.observe($0.readiness(at: Clock.monotonic), height: $0.finalHeight) }
+    guard try await offLoop({ try board.take(duty) }) else {
+      throw APIError(
+        .conflict, "tooManyDuties", "this node already has \(DutyBoard.dutiesMax) duties", hint: "Use another node.")
+    }
+    return APIResponse.text("{\"accepted\":true}\n")
+  }
+}
