@@ -8,6 +8,7 @@ public import ServiceKit
 
 public struct FeederConfiguration: Sendable {
   public private(set) var socket: String = ServiceLayout(instance: nil).socket
+  private(set) var fallbackSockets: [String] = []
   public private(set) var underlyings: [String] = ["BTC", "ETH"]
   private(set) var staleAfter: Instant = 10 * Duration64.second
   private(set) var chainInterval: Instant = 10 * Duration64.second
@@ -52,6 +53,11 @@ public struct FeederConfiguration: Sendable {
     let second: Instant = Duration64.second
     return [
       .setting("node", "socket", .path(\.socket)),
+      .setting(
+        "node", "fallback_sockets",
+        .list(\.fallbackSockets, accepted: "a list of absolute paths of sockets") {
+          $0.hasPrefix("/") && $0.utf8.count <= UnixSocketPath.bytesMax && !$0.utf8.contains(0)
+        }),
       .setting("venues", "coinbase", url(\.coinbase, isOptional: true)),
       .setting("venues", "kraken", url(\.kraken, isOptional: true)),
       .setting("venues", "deribit", url(\.deribit, isOptional: false)),

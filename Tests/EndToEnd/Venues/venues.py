@@ -36,6 +36,7 @@ MODES = (
     "ok",
     "down",  # closes the connection without a reply
     "hang",  # does not reply until the mode changes
+    "slow",  # replies after two seconds
     "error",  # the venue's reply during an outage
     "limited",  # the venue's reply beyond its rate limit
     "stale",  # repeats its last reply, timestamps included
@@ -306,6 +307,8 @@ class VenueHandler(Handler):
             venue.requests += 1
         while venue.mode == "hang":
             time.sleep(0.1)
+        if venue.mode == "slow":
+            time.sleep(2)
         with world.lock:
             reply = None if venue.mode == "down" else self.reply(world, venue)
         if reply:

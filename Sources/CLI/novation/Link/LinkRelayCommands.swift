@@ -4,18 +4,16 @@ import APIModel
 import ArgumentParser
 import Clearing
 import Client
-import DevTools
 import Interchain
 import InterchainServices
 import Platform
 import Primitives
+import ServiceRuntime
 import Sodium
 import Threshold
 
 extension LinkCommand {
   struct RelayCommand: AsyncParsableCommand {
-    enum Format: String, WordArgument { case text, json }
-
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "relay", abstract: "Relay all links between two networks, or an anchor's deliveries to its shard.",
       discussion: """
@@ -27,6 +25,10 @@ extension LinkCommand {
     var from: NodeArgument
     @Option(help: ArgumentHelp("Socket or URL of a node of the other network, or of the shard.", valueName: "node"))
     var to: NodeArgument
+    @Option(help: ArgumentHelp("Another node of the network of --from; repeatable.", valueName: "node"))
+    var fromFallback: [NodeArgument] = []
+    @Option(help: ArgumentHelp("Another node of the network of --to; repeatable.", valueName: "node"))
+    var toFallback: [NodeArgument] = []
     @Option(
       help: "Key with an account on both networks, or on the shard: a file, credential:NAME or a name in the keystore.",
       completion: .file())
@@ -37,29 +39,32 @@ extension LinkCommand {
       help: ArgumentHelp("For https:// URLs: PEM certificates to trust instead of the system's.", valueName: "file"))
     var caFile: String?
     @Flag(help: "Relay what is waiting, and exit. Fails if a node is away or a link is blocked.") var once: Bool = false
-    @Flag(help: "With --once: print one JSON document.") var json: Bool = false
-    @Option(help: "Format of the log.") var logFormat: Format = .text
+    @Flag(help: "With --once or --check: print one JSON document.") var json: Bool = false
+    @OptionGroup var service: ServiceOptions
 
     func validate() throws {
       if from.endpoint == to.endpoint { throw ValidationError("--from and --to name the same node.") }
-      if json, !once { throw ValidationError("--json needs --once; to change the log format, give --log-format.") }
-      if caFile != nil, !from.endpoint.usesTLS, !to.endpoint.usesTLS {
+      if once, service.check { throw ValidationError("--check and --once cannot be combined.") }
+      if json, !once, !service.check {
+        throw ValidationError("--json needs --once or --check; to change the log format, give --log-format.")
+      }
+      if caFile != nil, !([from, to] + fromFallback + toFallback).contains(where: \.endpoint.usesTLS) {
         throw ValidationError("--ca-file needs an https:// URL.")
       }
     }
 
     func run() async throws {
-      let apis: (from: NodeAPI, to: NodeAPI) = (try from.api(caFile: caFile), try to.api(caFile: caFile))
+      let source = try NodePool("source", from.api(caFile: caFile), fallbacks: fromFallback, caFile: caFile)
+      let target = try NodePool("target", to.api(caFile: caFile), fallbacks: toFallback, caFile: caFile)
       let files: (from: LoadedKeyFile, to: LoadedKeyFile) = (
         try load(key, near: from, or: to), try load(toKey ?? key, near: to, or: from)
       )
       let first: SigningKey = try open(files.from)
       let second: SigningKey = files.to.file.publicKey == first.publicKey ? first : try open(files.to)
       let relayer: Relayer = Relayer(
-        between: RelayEnd(api: apis.from, key: first), and: RelayEnd(api: apis.to, key: second))
+        between: RelayEnd(nodes: source, key: first), and: RelayEnd(nodes: target, key: second))
       if once { return try await runOnce(relayer) }
-      let format: LogFormat = logFormat == .json ? .json : .text
-      _ = try await StopSignals.unlessStopped { try await relayer.run(logFormat: format) }
+      try await service.run(json: json, check: relayer.check) { try await relayer.run($0) }
     }
 
     /// Each of two devnets may have its own key of that name.
@@ -171,13 +176,19 @@ extension LinkCommand {
 
     private static func read(_ path: String) throws -> GroupCertificate {
       let bytes: [UInt8] = try explained { try FileAccess.read(path, limit: 1 << 20) }
-      guard let document: CertificateDocument = JSONText.parse(CertificateDocument.self, bytes),
-        let chain: Digest = Digest(hex: document.chainId), let header: Digest = Digest(hex: document.headerHash),
+      let hint = "save one with `novation query certificate --json`"
+      let document: CertificateDocument
+      do {
+        document = try JSONText.read(CertificateDocument.self, bytes)
+      } catch {
+        throw CommandFailure(.failed, "\(printable(path)) is not a certificate: \(error)", hint: hint)
+      }
+      guard let chain: Digest = Digest(hex: document.chainId), let header: Digest = Digest(hex: document.headerHash),
         let root: Digest = Digest(hex: document.stateRoot),
         let signature: Signature = Hex.decode(document.signature).flatMap({ Signature($0) })
       else {
         throw CommandFailure(
-          .failed, "\(printable(path)) is not a certificate", hint: "save one with `novation query certificate --json`")
+          .failed, "\(printable(path)) is not a certificate: a hash or the signature is malformed", hint: hint)
       }
       let statement: CertificateStatement = CertificateStatement(
         chain: chain, epoch: document.epoch, view: document.view, height: document.height, headerHash: header,

@@ -20,6 +20,7 @@ struct FeedCommand: AsyncParsableCommand {
   @Flag(help: "Ask each venue once, show the replies and exit, with 1 if any is dropped. Needs no node.")
   var once: Bool = false
   @Flag(help: "With --check or --once: print one JSON document.") var json: Bool = false
+  @OptionGroup var clock: SimulatedClockOption
 
   func validate() throws {
     if check, once { throw ValidationError("--check and --once cannot be combined.") }
@@ -32,6 +33,7 @@ struct FeedCommand: AsyncParsableCommand {
     let settings: FeederConfiguration = try explained { try FeederConfiguration.load(from: config) }
     if check { return describe(settings) }
     if once { return try await fetchOnce(settings) }
+    clock.apply()
     let process: FeederProcess = FeederProcess(settings)
     _ = try await StopSignals.unlessStopped { try await process.run() }
   }

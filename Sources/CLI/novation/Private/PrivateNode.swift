@@ -18,8 +18,8 @@ struct PrivateNodeOptions: ParsableArguments {
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
 
-  func connect() async throws -> PrivateNode {
-    try await PrivateNode(api: pin.api(socket), socket: socket, timeout: timeout.timeout, wallet: wallet.directory)
+  func connect(to api: NodeAPI? = nil) async throws -> PrivateNode {
+    try await PrivateNode(api: api ?? pin.api(socket), timeout: timeout.timeout, wallet: wallet.directory)
   }
 
   func print(_ document: [String: JSONValue], _ screen: String) {
@@ -39,12 +39,12 @@ struct PrivateNode {
   let isLocal: Bool
   private let wallet: String
 
-  init(api: NodeAPI, socket: SocketOption, timeout: Seconds, wallet: String) async throws {
+  init(api: NodeAPI, timeout: Seconds, wallet: String) async throws {
     self.api = api
     self.timeout = timeout
     self.wallet = wallet
     terms = try await NetworkTerms.load(from: api, timeout: timeout.duration)
-    isLocal = socket.socket != nil
+    isLocal = api.client.endpoint.socketPath != nil
   }
 
   func state(of book: BookID) async throws -> BookState { try await api.privateBook(book, timeout: timeout.duration) }
@@ -81,7 +81,7 @@ struct PrivateRequestOptions: ParsableArguments {
   func publicKey() throws -> PublicKey { try locator.load(key.key).file.publicKey }
 
   func connect(wallet: String = WalletFolder.standardDirectory) async throws -> PrivateNode {
-    try await PrivateNode(api: submit.api(), socket: submit.socket, timeout: submit.timeout.timeout, wallet: wallet)
+    try await PrivateNode(api: submit.api(), timeout: submit.timeout.timeout, wallet: wallet)
   }
 
   /// Prints the receipt, with what `facts` says of a request that was executed at a height. `reasons` replaces the

@@ -7,6 +7,7 @@ import Clearing
 import Client
 import Platform
 import Primitives
+import ServiceRuntime
 import Sodium
 import ZeroKnowledge
 
@@ -24,7 +25,7 @@ extension PrivateCommand {
         After an expiry, the next batch settles the seats and begins a term with the series that you name.
         """)
     @OptionGroup var book: BookArgument
-    @Option(help: "Start a batch at this interval until stopped. A failed one is reported and tried again.")
+    @Option(help: "Run as a service: start a batch at this interval. A failed one is logged and tried again.")
     var every: SpanArgument?
     @Option(help: "A series of the next term, used once the present one has settled; repeatable.")
     var series: [String] = []
@@ -35,9 +36,9 @@ extension PrivateCommand {
     @Option(help: "Also write the batch to this file, for `novation verify`.", completion: .file()) var out: String?
     @OptionGroup var key: KeyOption
     @OptionGroup var options: PrivateNodeOptions
-
-    /// After a failure, --every waits no longer than this.
-    private static let retryPause: Timestamp = 30 * Duration64.second
+    @Option(help: ArgumentHelp("With --every: socket or URL of another node; repeatable.", valueName: "node"))
+    var fallback: [NodeArgument] = []
+    @OptionGroup var service: ServiceOptions
 
     func validate() throws {
       try every?.require(in: Duration64.second...Duration64.day, "--every")
@@ -48,6 +49,9 @@ extension PrivateCommand {
         throw ValidationError("--out is \"\(out)\", but its directory does not exist.")
       }
       if fund != nil, withdraw != nil { throw ValidationError("Give either --fund or --withdraw.") }
+      if every == nil, service.check || service.metricsListen != nil || !fallback.isEmpty {
+        throw ValidationError("--check, --metrics-listen and --fallback need --every.")
+      }
       if every != nil, fund != nil || withdraw != nil {
         throw ValidationError("--fund and --withdraw apply to one batch, so they cannot be used with --every.")
       }
@@ -55,49 +59,47 @@ extension PrivateCommand {
 
     func run() async throws {
       let opened: SigningKey = try key.open(socket: options.socket.socket)
-      let node: PrivateNode = try await options.connect()
-      let state: BookState = try await node.state(of: book.number)
-      try node.member(of: book.number).requireTrusted(state)
-      try state.requireMember(opened.publicKey)
-      for seat in without { _ = try state.activeSeat(numbered: seat) }
-      let next: [InstrumentID] = try node.terms.series(series)
-      let lock: WalletLock = try node.member(of: book.number).lockForProving()
-      if let every {
-        if every.value >= state.book.terms.silence {
-          let silence: String = TimeSpan.format(state.book.terms.silence)
-          throw CommandFailure(.usage, "--every must be shorter than \(silence), after which a silent book closes")
-        }
-        try await repeatBatches(every: every.value, node, key: opened, next: next)
-      } else {
-        try await batch(node, key: opened, next: next)
-      }
+      if let every { return try await serve(every: every.value, key: opened) }
+      let node = try await options.connect()
+      try requireFit(node, try await node.state(of: book.number), key: opened)
+      let lock = try node.member(of: book.number).lockForProving()
+      try await batch(node, key: opened)
       lock.release()
     }
 
-    /// Ends only when the book is closed.
-    private func repeatBatches(
-      every interval: Timestamp, _ node: PrivateNode, key: SigningKey, next: [InstrumentID]
-    ) async throws {
-      while true {
-        var start: Instant = Clock.monotonic + interval
-        do {
-          try await batch(node, key: key, next: next)
-        } catch {
-          try (try? await node.state(of: book.number))?.requireOpen()
-          Terminal.warn(printable("\(error)"))
-          start = min(start, Clock.monotonic + Self.retryPause)
-        }
-        try await Task.sleep(for: .nanoseconds(max(0, start - Clock.monotonic)))
-        if !options.json.json { Terminal.output.line() }
+    private func requireFit(_ node: PrivateNode, _ state: BookState, key: SigningKey) throws {
+      try node.member(of: book.number).requireTrusted(state)
+      try state.requireMember(key.publicKey)
+      for seat in without { _ = try state.activeSeat(numbered: seat) }
+      _ = try node.terms.series(series)
+      if let every, every.value >= state.book.terms.silence {
+        let silence = TimeSpan.format(state.book.terms.silence)
+        throw CommandFailure(.usage, "--every must be shorter than \(silence), after which a silent book closes")
       }
     }
 
-    private func batch(_ node: PrivateNode, key: SigningKey, next: [InstrumentID]) async throws {
+    private func serve(every interval: Timestamp, key: SigningKey) async throws {
+      let first = try options.pin.api(options.socket)
+      guard first.pin != nil || fallback.allSatisfy({ $0.endpoint.socketPath != nil }) else {
+        throw CommandFailure(.usage, "a --fallback with a URL needs --group-key or --trust")
+      }
+      let prover = ProverService(
+        nodes: try NodePool("node", first, fallbacks: fallback, caFile: options.socket.trustedFile), book: book.number,
+        member: AccountID(key.publicKey), interval: interval, connect: { try await options.connect(to: $0) },
+        validate: { try requireFit($0, $1, key: key) },
+        batch: { node in
+          try await batch(node, key: key)
+          if !options.json.json { Terminal.output.line() }
+        })
+      try await service.run(json: options.json.json, check: prover.check) { try await prover.run($0) }
+    }
+
+    private func batch(_ node: PrivateNode, key: SigningKey) async throws {
       let wallet: MemberWallet = node.member(of: book.number)
       let sender: BatchSender = BatchSender(api: node.api, wallet: wallet, key: key, timeoutSeconds: node.timeout.value)
       let progress: Progress = Progress("book \(book.number)")
       defer { progress.finish() }
-      let state: BookState = try await sender.takeSheet(nextSeries: next) { _ in
+      let state: BookState = try await sender.takeSheet(nextSeries: node.terms.series(series)) { _ in
         progress.update("waiting for the previous batch")
       }
       let draft: BatchDraft = try wallet.draft(

@@ -3,15 +3,14 @@
 import APIModel
 import ArgumentParser
 import Client
-import DevTools
 import Execution
 import InterchainServices
 import Platform
+import Primitives
+import ServiceRuntime
 
 /// What all three processes take.
 struct ShardServiceOptions: ParsableArguments {
-  enum Format: String, ExpressibleByArgument, CaseIterable { case text, json }
-
   @Option(help: "Name or chain ID of the shard.") var shard: String
   @OptionGroup var key: KeyOption
   @Option(help: "Directory of the shard's archive; created if missing. One for each process.", completion: .directory)
@@ -19,15 +18,26 @@ struct ShardServiceOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Another archive of the shard to download from; repeatable.", valueName: "url"))
   var from: [String] = []
   @Option(
-    help: ArgumentHelp("Serve the archive to anybody at this address, such as 0.0.0.0:7490.", valueName: "address"))
+    help: ArgumentHelp("Serve the archive to anybody at this address, such as 0.0.0.0:7492.", valueName: "address"))
   var listen: String?
-  @Option(help: "Format of the log.") var logFormat: Format = .text
+  @Option(help: "Keep accepted segments for this long, such as 7d. (default: until a snapshot replaces them)")
+  var keep: SpanArgument?
+  @Option(
+    help: ArgumentHelp(
+      "Socket or URL of another node of the anchor, for when the first fails; repeatable.", valueName: "node"))
+  var fallback: [NodeArgument] = []
+  @OptionGroup var service: ServiceOptions
+  @Flag(help: "With --check: print one JSON document.") var json: Bool = false
 
   func validate() throws {
     if dir.isEmpty { throw ValidationError("--dir is empty, but must be a directory.") }
     if let listen, SocketAddressText(listen) == nil {
-      throw ValidationError("--listen is \"\(listen)\", but must be an address and a port, such as 0.0.0.0:7490.")
+      throw ValidationError("--listen is \"\(listen)\", but must be an address and a port, such as 0.0.0.0:7492.")
     }
+    if json, !service.check {
+      throw ValidationError("--json needs --check; to change the log format, give --log-format.")
+    }
+    try keep?.require(in: 0...3650 * Duration64.day, "--keep")
     _ = try sources()
   }
 
@@ -36,13 +46,12 @@ struct ShardServiceOptions: ParsableArguments {
   }
 
   /// Until SIGTERM or SIGINT. `socket` is the anchor's, beside which a devnet keeps its keys.
-  func run(_ role: ShardService.Role, anchor: NodeAPI, socket: String?) async throws {
-    let service: ShardService = ShardService(
-      role, shard: shard, anchor: anchor, key: try key.open(socket: socket), directory: dir,
-      listen: listen.flatMap { SocketAddressText($0) }, sources: try sources(),
-      logFormat: logFormat == .json ? .json : .text
-    )
-    _ = try await StopSignals.unlessStopped { try await service.run() }
+  func run(_ role: ShardService.Role, anchor: NodeAPI, socket: String?, caFile: String? = nil) async throws {
+    let process = ShardService(
+      role, shard: shard, anchor: try NodePool("anchor", anchor, fallbacks: fallback, caFile: caFile),
+      key: try key.open(socket: socket), directory: dir, retention: keep?.value ?? 0,
+      listen: listen.flatMap { SocketAddressText($0) }, sources: try sources())
+    try await service.run(json: json, check: process.check) { try await process.run($0) }
   }
 
   private func sources() throws -> [Endpoint] {
@@ -60,8 +69,8 @@ extension ShardCommand {
       commandName: "sign", abstract: "Build and sign a shard's checkpoints, as one of its validators.",
       discussion: """
         Executes the final blocks of the validator's node again, stores them as segments, serves those to the \
-        anchor's validators, and signs each checkpoint on the anchor. --key is the validator's identity key. With \
-        --from, it can start from another archive if the node has pruned old blocks. Runs until SIGTERM or SIGINT, \
+        anchor's validators, and signs each checkpoint on the anchor. --key is the validator's identity key. Give \
+        --from for the other signers, whose archives stand in for blocks that the node lacks. Runs until SIGTERM or SIGINT, \
         and logs to standard error.
         """)
 
@@ -69,6 +78,8 @@ extension ShardCommand {
     var socket: String = SocketOption.named ?? ServiceLayout(instance: nil).socket
     @Option(help: ArgumentHelp("Unix socket of the shard's node.", valueName: "socket"), completion: .file())
     var node: String
+    @Option(help: ArgumentHelp("Socket or URL of another node of the shard; repeatable.", valueName: "node"))
+    var nodeFallback: [NodeArgument] = []
     @Option(help: "Genesis file of the shard.", completion: .file()) var genesis: String
     @OptionGroup var options: ShardServiceOptions
 
@@ -80,8 +91,9 @@ extension ShardCommand {
     }
 
     func run() async throws {
-      let role: ShardService.Role = .signer(
-        node: NodeAPI(socket: TypedPath.expandingHome(node)), genesis: try GenesisFile.read(genesis))
+      let own = NodeAPI(socket: TypedPath.expandingHome(node))
+      let role = ShardService.Role.signer(
+        nodes: try NodePool("shard", own, fallbacks: nodeFallback, caFile: nil), genesis: try GenesisFile.read(genesis))
       try await options.run(role, anchor: NodeAPI(socket: socket), socket: socket)
     }
   }
@@ -128,7 +140,8 @@ extension ShardCommand {
 
     func run() async throws {
       try await options.run(
-        .watcher(claims: !noClaims, challengesUnjudged: challengeUnjudged), anchor: socket.api, socket: socket.socket)
+        .watcher(claims: !noClaims, challengesUnjudged: challengeUnjudged), anchor: socket.api, socket: socket.socket,
+        caFile: socket.trustedFile)
     }
   }
 

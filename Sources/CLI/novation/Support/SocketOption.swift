@@ -39,6 +39,9 @@ struct SocketOption: ParsableArguments {
     return NodeAPI(client: client)
   }
 
+  /// The PEM certificates to trust for an https:// node; nil for the system's.
+  var trustedFile: String? { caFile ?? Self.variable("NOVATION_CA_FILE").map { TypedPath.expandingHome($0) } }
+
   /// An option goes before the environment, and there NOVATION_NODE goes before NOVATION_SOCKET.
   private var url: String? { node ?? (socketPath == nil ? Self.variable("NOVATION_NODE") : nil) }
 
@@ -57,8 +60,7 @@ struct SocketOption: ParsableArguments {
       throw ValidationError("--ca-file needs --node with an https:// URL.")
     }
     guard let endpoint else { return }
-    let file: String? =
-      endpoint.usesTLS ? caFile ?? Self.variable("NOVATION_CA_FILE").map { TypedPath.expandingHome($0) } : nil
+    let file: String? = endpoint.usesTLS ? trustedFile : nil
     do throws(TrustRoots.InvalidFile) {
       let roots: TrustRoots = if let file { try TrustRoots(file: file) } else { .system }
       Self.remoteClient.withLock { $0 = HTTPClient(endpoint, trustRoots: roots) }

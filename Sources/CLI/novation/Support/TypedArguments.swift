@@ -23,6 +23,10 @@ extension Option {
   init(help: ArgumentHelp) where Value: TypedArgument { self.init(help: help, transform: Value.read) }
 
   init<Typed: TypedArgument>(help: ArgumentHelp) where Value == Typed? { self.init(help: help, transform: Typed.read) }
+
+  init<Typed: TypedArgument>(wrappedValue: [Typed], help: ArgumentHelp) where Value == [Typed] {
+    self.init(wrappedValue: wrappedValue, help: help, transform: Typed.read)
+  }
 }
 
 extension Argument {

@@ -38,7 +38,10 @@ package struct QuoteBoard: Sendable {
     switch result {
     case .failure(let fault): faults[venue] = fault
     case .success(let quote):
-      faults[venue] = quote.time.flatMap { SourceFault(staleAt: $0, now: wall, limit: staleAfter) }
+      faults[venue] = quote.time.flatMap {
+        SourceFault(
+          staleAt: $0, now: wall, limit: quote.isTimeOfLastTrade && $0 < wall ? Self.unchangedMax : staleAfter)
+      }
       guard faults[venue] == nil else { break }
       var entry: Entry = entries[venue] ?? Entry(quote: quote, askedAt: askedAt, changedAt: askedAt, moves: [])
       if quote.activity != entry.quote.activity { entry.changedAt = askedAt }

@@ -7,22 +7,24 @@ import Synchronization
 final class FeedSet: Sendable {
   private let symbols: [String]
   private let feeds: Mutex<[String: UnderlyingFeed]>
+  private let wall: @Sendable () -> Timestamp
 
-  init(_ configuration: FeederConfiguration) {
+  init(_ configuration: FeederConfiguration, wall: @escaping @Sendable () -> Timestamp) {
+    self.wall = wall
     symbols = configuration.underlyings
     feeds = Mutex(
       Dictionary(uniqueKeysWithValues: symbols.map { ($0, UnderlyingFeed(symbol: $0, configuration: configuration)) }))
   }
 
   func take(_ symbol: String, _ delivery: Delivery, askedAt: Instant) {
-    feeds.withLock { $0[symbol]?.take(delivery, askedAt: askedAt, wall: Clock.wall) }
+    feeds.withLock { $0[symbol]?.take(delivery, askedAt: askedAt, wall: wall()) }
   }
 
   func pass(list: FeedList?) -> [UnderlyingReport] {
     feeds.withLock { feeds in
       var reports: [UnderlyingReport] = []
       for symbol in symbols {
-        if let report = feeds[symbol]?.pass(list: list, now: Clock.sinceBoot, wall: Clock.wall) {
+        if let report = feeds[symbol]?.pass(list: list, now: Clock.sinceBoot, wall: wall()) {
           reports.append(report)
         }
       }
@@ -40,7 +42,7 @@ extension UnderlyingReport {
       feeds[symbol] = UnderlyingFeed(symbol: symbol, configuration: configuration)
     }
     await withTaskGroup(of: [(symbol: String, delivery: Delivery)].self) { group in
-      for poller in pollers { group.addTask { await poller.poll().deliveries } }
+      for poller in pollers { group.addTask { await poller.pollInTime() } }
       // All replies count as simultaneous: waiting for a slow venue must not make the others stale.
       for await deliveries in group {
         for (symbol, delivery) in deliveries { feeds[symbol]?.take(delivery, askedAt: 0, wall: Clock.wall) }

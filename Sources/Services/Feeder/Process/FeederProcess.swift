@@ -1,73 +1,66 @@
 // `novation oracle feed` from start to stop: polls the venues, and sends the validator their verdict twice a second.
 
 import APIModel
+import Client
 import Logging
-import NIOConcurrencyHelpers
 import Platform
 import Primitives
+import ServiceRuntime
 
 public struct FeederProcess: Sendable {
   private static let passInterval: Instant = 500 * Duration64.millisecond
+  /// Shorter troubles are not logged: venues differ for a moment, or have not answered since the start.
+  private static let patience: Instant = 2 * Duration64.second
 
   private let configuration: FeederConfiguration
   private let feeds: FeedSet
-  private let node: NodeLink
-  private let log: Logger
-  private let notifier: SystemdNotifier = SystemdNotifier()
-  private let latest: NIOLockedValueBox<FeederStatus> = NIOLockedValueBox(FeederStatus(nodeProblem: "starting"))
+  private let nodes: NodePool
+  private let runtime: ServiceRuntime
 
   public init(_ configuration: FeederConfiguration) {
-    self.configuration = configuration
-    feeds = FeedSet(configuration)
-    node = NodeLink(socket: configuration.socket)
-    let level: LogLevelSetting = LogLevelSetting(configuration.logLevel)
-    log = Logger(label: "novation") { _ in LineLogHandler(format: configuration.logFormat, level: level) }
+    let nodes = NodePool(
+      "validator", NodeAPI(socket: configuration.socket),
+      fallbacks: configuration.fallbackSockets.map(NodeAPI.init(socket:)))
+    (self.configuration, self.nodes) = (configuration, nodes)
+    feeds = FeedSet(configuration) { nodes.now }
+    runtime = ServiceRuntime(
+      "feeder", using: [nodes],
+      .init(
+        logFormat: configuration.logFormat, logLevel: configuration.logLevel,
+        metrics: SocketAddressText(configuration.metricsListen), metricsOption: "metrics.listen"))
   }
 
   /// Runs until the task is cancelled. No failure of a venue or of the node ends it.
   public func run() async throws {
     let pollers: [VenuePoller] = try VenuePoller.all(for: configuration)
-    try await withThrowingDiscardingTaskGroup { group in
-      if let address = SocketAddressText(configuration.metricsListen) {
-        group.addTask {
-          try await MetricsListener.run(at: address, log: log, onListening: { announceStart() }) {
-            latest.withLockedValue { $0 }.metrics
-          }
-        }
-      } else {
-        announceStart()
+    try await runtime.run {
+      runtime.announceStart([
+        "socket": "\(configuration.socket)", "venues": "\(configuration.venues.joined(separator: ","))",
+      ])
+      try await withThrowingDiscardingTaskGroup { group in
+        for poller in pollers { group.addTask { await poller.run(into: feeds) } }
+        try await publishUntilCancelled()
       }
-      for poller in pollers { group.addTask { await poller.run(into: feeds) } }
-      group.addTask { await publishUntilCancelled() }
     }
   }
 
-  private func announceStart() {
-    notifier.send("READY=1")
-    log.info(
-      "feeder started",
-      metadata: ["socket": "\(configuration.socket)", "venues": "\(configuration.venues.joined(separator: ","))"])
-  }
-
-  private func publishUntilCancelled() async {
-    var status: FeederStatus = FeederStatus()
-    var problems: ProblemLog = ProblemLog(log: log)
-    while !Task.isCancelled {
-      let began: Instant = Clock.monotonic
-      let (list, refusal): (FeedList?, FeedDocument.Refused?) = await pass(&status)
-      guard !Task.isCancelled else { break }
-      latest.withLockedValue { $0 = status }
-      note(status, list: list, refusal: refusal, in: &problems)
-      notifier.send("WATCHDOG=1\nSTATUS=" + status.summary, isRepeated: true)
-      try? await Task.sleep(nanoseconds: UInt64(max(0, began + Self.passInterval - Clock.monotonic)))
+  private func publishUntilCancelled() async throws {
+    var status = FeederStatus()
+    try await runtime.loop("publishing", stuckAfter: 15 * Duration64.second) {
+      let began = Clock.monotonic
+      let (list, refusal) = await pass(&status)
+      try Task.checkCancellation()
+      runtime.publish(status: status.summary, metrics: status.metrics)
+      note(status, list: list, refusal: refusal)
+      return .after(began + Self.passInterval - Clock.monotonic)
     }
-    notifier.send("STOPPING=1", isRepeated: true)
   }
 
   /// The sources are judged even while the node is away, so that continuity is not lost.
   private func pass(_ status: inout FeederStatus) async -> (FeedList?, FeedDocument.Refused?) {
     var list: FeedList?
     status.nodeProblem = nil
+    let node = NodeLink(api: nodes.api)
     do { list = try await node.list() } catch { status.nodeProblem = error.description }
     status.reports = feeds.pass(list: list)
     let lines: [JSONValue] = status.reports.flatMap(\.lines)
@@ -85,20 +78,24 @@ public struct FeederProcess: Sendable {
     }
   }
 
-  private func note(
-    _ status: FeederStatus, list: FeedList?, refusal: FeedDocument.Refused?, in problems: inout ProblemLog
-  ) {
-    let now: Instant = Clock.monotonic
-    problems.note("validator", status.nodeProblem.map { .init(reason: "takes no prices", detail: $0) }, now: now)
-    problems.note("lines", refusal.map { .init(reason: "refused as \($0.reason)", detail: $0.message) }, now: now)
+  private func note(_ status: FeederStatus, list: FeedList?, refusal: FeedDocument.Refused?) {
+    // The runtime reports a node that does not answer at all.
+    let nodeProblem = nodes.isAnswering ? status.nodeProblem : nil
+    note("prices", .duty, nodeProblem.map { .init(reason: "the validator takes no prices", detail: $0) })
+    note("lines", .external, refusal.map { .init(reason: "refused as \($0.reason)", detail: $0.message) })
     for report in status.reports {
-      problems.note(report.symbol, Self.problem(of: report, list: list), now: now)
+      note(report.symbol, report.index == nil ? .duty : .external, Self.problem(of: report, list: list))
       for source in report.sources {
-        problems.note(
-          "\(report.symbol) from \(source.name)",
-          source.fault.map { .init(reason: "dropped (\($0.reason.rawValue))", detail: $0.detail) }, now: now)
+        note(
+          "\(report.symbol) from \(source.name)", .external,
+          source.fault.map { .init(reason: "dropped (\($0.reason.rawValue))", detail: $0.detail) })
       }
     }
+  }
+
+  private func note(_ subject: String, _ kind: ServiceHealth.Kind, _ problem: ProblemLog.Problem?) {
+    guard let problem else { return runtime.health.clear(subject) }
+    runtime.health.report(subject, kind, problem.reason, detail: problem.detail, patience: Self.patience)
   }
 
   private static func problem(of report: UnderlyingReport, list: FeedList?) -> ProblemLog.Problem? {

@@ -20,7 +20,7 @@ struct FeederStatus: Sendable {
     return printable((nodeProblem.map { [$0] } ?? parts).joined(separator: "; "))
   }
 
-  var metrics: String {
+  var metrics: PrometheusText {
     var text: PrometheusText = PrometheusText()
     addSources(to: &text)
     text.add(
@@ -34,7 +34,7 @@ struct FeederStatus: Sendable {
     text.add(
       .counter("novation_feeder_lines_total", "Lines sent to the validator, by its verdict."),
       ObservationVerdict.allCases.map { ([("verdict", $0.rawValue)], Double(verdicts[$0] ?? 0)) })
-    return text.text
+    return text
   }
 
   private typealias Sample = (labels: [(String, String)], value: Double)

@@ -8,9 +8,7 @@ struct NodeLink: Sendable {
   /// Lines that wait longer would be stale.
   private static let timeout: Duration = .seconds(2)
 
-  private let api: NodeAPI
-
-  init(socket: String) { api = NodeAPI(socket: socket) }
+  let api: NodeAPI
 
   func list() async throws(CommandFailure) -> FeedList {
     let reply: HTTPReply = try await send(.get(RequestPath("oracle", "feeds").description))

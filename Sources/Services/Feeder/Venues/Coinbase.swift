@@ -16,6 +16,8 @@ enum Coinbase {
     guard let text = document["time"]?.string, let time = ISO8601.parse(text) else {
       throw SourceFault(.malformed, "the ticker has no time")
     }
-    return Quote(price: price, time: time, activity: [.number(price), .string(text)])
+    var quote = Quote(price: price, time: time, activity: [.number(price), .string(text)])
+    quote.isTimeOfLastTrade = true
+    return quote
   }
 }

@@ -16,6 +16,8 @@ package struct Quote: Equatable, Sendable {
   package var price: Double
   /// The venue's own timestamp, if it sends one.
   package var time: Timestamp?
+  /// Such a time gets old in a quiet market, while the book still moves.
+  var isTimeOfLastTrade: Bool = false
   /// The parts of the reply that change when the market does. They reveal a venue that repeats itself.
   var activity: [JSONValue]
 

@@ -1,5 +1,6 @@
 // Repeats one request to one venue. Each poller is a task of its own, so a slow venue delays no other.
 
+import Clearing
 import Client
 import Platform
 import Primitives
@@ -80,6 +81,21 @@ struct VenuePoller: Sendable {
     let deliveries: [(symbol: String, delivery: Delivery)] = symbols.map { ($0, delivery(of: $0, from: document)) }
     guard case .failure(let fault) = document else { return (deliveries, nil) }
     return (deliveries, fault)
+  }
+
+  /// Like `poll`, but drops a ticker that is too slow to stay fresh until the next reply.
+  func pollInTime() async -> [(symbol: String, delivery: Delivery)] {
+    var took: Instant = 0
+    // The first request also opens the connection.
+    for _ in 0..<2 {
+      let began = Clock.monotonic
+      let (deliveries, fault) = await poll()
+      took = Clock.monotonic - began
+      if isChain || fault != nil || took <= Limits.freshFor / 2 { return deliveries }
+    }
+    let times = [took, Limits.freshFor / 2].map(HumanText.duration)
+    let fault = SourceFault(.timeout, "too slow: a reply takes \(times[0]), and the limit is \(times[1])")
+    return symbols.map { ($0, delivery(of: $0, from: .failure(fault))) }
   }
 
   private func fetch() async -> Result<JSONValue, SourceFault> {

@@ -16,7 +16,7 @@ extension Venue {
       throw SourceFault(
         reply.status == 429 ? .limited : reported?.reason ?? .refused,
         detail.compactMap(\.self).joined(separator: ": "),
-        retryAfter: Self.retryAfter(reply, now: now) ?? reported?.retryAfter)
+        retryAfter: reply.retryAfter(now: now).map { Instant($0) * Duration64.second } ?? reported?.retryAfter)
     }
     switch parsed {
     case .success(let document): return document
@@ -32,17 +32,6 @@ extension Venue {
     }
   }
 
-  /// RFC 9110, section 10.2.3: seconds, or a date such as "Sun, 06 Nov 2044 08:49:37 GMT".
-  private static func retryAfter(_ reply: HTTPReply, now: Timestamp) -> Instant? {
-    if let seconds = reply.retryAfter { return Instant(seconds) * Duration64.second }
-    let words: [Substring] = reply.headers["retry-after"]?.split(separator: " ") ?? []
-    guard words.count == 6,
-      let midnight = ExpiryName.parse("\(words[1])\(words[2].uppercased())\(words[3].suffix(2))T00"),
-      let timeOfDay = ISO8601.parse("1970-01-01T\(words[4])Z")
-    else { return nil }
-    return (midnight + timeOfDay).subtracting(now)
-  }
-
   private func error(in document: JSONValue, now: Timestamp) -> SourceFault? {
     switch self {
     case .coinbase: Coinbase.error(in: document)
@@ -55,7 +44,7 @@ extension Venue {
 extension SourceFault {
   init(_ error: ClientError) {
     switch error {
-    case .cannotConnect, .connectionLost: self.init(.unreachable, error.description)
+    case .cannotConnect, .connectionLost, .interrupted: self.init(.unreachable, error.description)
     case .badCertificate: self.init(.certificate, error.description)
     case .timedOut: self.init(.timeout, error.description)
     case .tooLarge, .malformed: self.init(.malformed, error.description)

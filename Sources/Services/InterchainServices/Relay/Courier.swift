@@ -32,6 +32,8 @@ struct RelayPass: Sendable {
 
 /// Carries records one way. It remembers only what saves requests, so a new one can replace it at any moment.
 protocol Courier: Sendable {
+  var nodes: [RelayNode] { get }
+
   /// Reads both networks, and submits at most one transaction for each link or shard. If it `waits`, it begins when the
   /// source has a newer block than in the last pass, or after five seconds.
   mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass

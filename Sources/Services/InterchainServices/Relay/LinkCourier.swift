@@ -35,6 +35,8 @@ struct LinkCourier: Courier {
     self.target = target
   }
 
+  var nodes: [RelayNode] { [source, target] }
+
   mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass {
     let (survey, records): (CertifiedRecords, [Link?]) = try await read(after: waits ? sourceHeight : nil)
     sourceHeight = survey.height

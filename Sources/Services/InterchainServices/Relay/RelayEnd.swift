@@ -1,22 +1,23 @@
-// One of a relayer's two nodes, and what the relayer asks of it.
+// One of a relayer's two networks, and what the relayer asks of a node there.
 
 import Clearing
-public import Client
+import Client
 import Platform
 import Primitives
+public import ServiceRuntime
 public import Sodium
 
 public struct RelayEnd: Sendable {
-  let api: NodeAPI
+  let nodes: NodePool
   let key: SigningKey
 
-  /// `key` signs what is sent to this node, and needs an account on its network. It spends nothing.
-  public init(api: NodeAPI, key: SigningKey) {
-    self.api = api
+  /// `key` signs what is sent to this network, and needs an account there. It spends nothing.
+  public init(nodes: NodePool, key: SigningKey) {
+    self.nodes = nodes
     self.key = key
   }
 
-  var name: String { api.client.endpoint.description }
+  var name: String { nodes.nodes[0].client.endpoint.description }
 }
 
 /// A node that has said which network it belongs to.
@@ -31,20 +32,23 @@ struct RelayNode: Sendable {
 
   /// Of a read, and of the wait for a receipt.
   static let timeout: Duration = .seconds(5)
-  /// Longer than the wait, to allow for the relayer's clock. A request that executes late does no harm.
+  /// Longer than the wait. A request that executes late does no harm.
   private static let lifetime: Int64 = 30 * Duration64.second
 
   let end: RelayEnd
+  let api: NodeAPI
   let chain: Digest
   /// The anchor's chain, if the network is a shard.
   let anchor: Digest?
   /// The anchor's group key in the shard's genesis.
   let anchorKey: PublicKey?
 
-  var api: NodeAPI { end.api }
+  /// False once the pool has moved to another node.
+  var isCurrent: Bool { end.nodes.api.client === api.client }
 
   init(_ end: RelayEnd) async throws(CommandFailure) {
-    let genesis: JSONValue = try await end.api.read(
+    api = end.nodes.api
+    let genesis: JSONValue = try await api.read(
       RequestPath("genesis").with("consistency", "local"), timeout: Self.timeout)
     guard let chain: Digest = genesis["chainId"]?.string.flatMap({ Digest(hex: $0) }) else {
       throw NodeAPI.failure(.malformed("/v1/genesis lacks chainId"))
@@ -73,15 +77,16 @@ struct RelayNode: Sendable {
 
   func submit(_ request: PortRequest) async throws(CommandFailure) -> Answer {
     let signed: SignedTransaction = NetworkTerms(chain: chain, underlyings: [])
-      .sign([.port(request)], key: end.key, lifetime: Self.lifetime)
+      .sign([.port(request)], key: end.key, lifetime: Self.lifetime, at: api.now())
     let result: NodeAPI.Submission = await api.submit(
-      signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: Self.timeout.components.seconds)
+      signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: Self.timeout.components.seconds,
+      isFirstAttempt: true)
     guard let failure: CommandFailure = result.failure else { return .executed }
     switch result.rejection {
     case .alreadyRelayed, .limitReached, .nonceUsed: return .overtaken
     case nil, .unknownAccount, .notAuthorized, .wrongChain, .expired, .nonceOutOfWindow:
       throw CommandFailure(
-        failure.code, "\(end.name): \(failure.message)", hint: failure.code == .unknown ? nil : failure.hint)
+        failure.code, "\(api.client.endpoint): \(failure.message)", hint: failure.code == .unknown ? nil : failure.hint)
     case .some(let code): return .rejected(code)
     }
   }

@@ -4,31 +4,32 @@ import Clearing
 import Logging
 import Platform
 import Primitives
+import ServiceRuntime
 
 struct RelayLog {
   private let log: Logger
-  private var problems: ProblemLog
+  private let health: ServiceHealth
+  private let target: String
   private var known: Set<String> = []
   private var unreported: RelayTally = RelayTally()
   private var summaries: LogLimit = LogLimit(interval: 10 * Duration64.second)
 
-  init(_ log: Logger, target: String) {
-    var log: Logger = log
+  init(_ health: ServiceHealth, target: String) {
+    var log = health.log
     log[metadataKey: "to"] = "\(target)"
-    self.log = log
-    problems = ProblemLog(log: log)
-  }
-
-  mutating func note(_ failure: CommandFailure) {
-    problems.note("relaying", .init(reason: "interrupted", detail: failure.message), now: Clock.monotonic)
+    (self.log, self.health, self.target) = (log, health, target)
   }
 
   mutating func note(_ pass: RelayPass) {
     let now: Instant = Clock.monotonic
-    problems.note("relaying", nil, now: now)
     for (subject, obstacle) in pass.subjects {
       if known.insert(subject).inserted { log.info("serving \(subject)") }
-      problems.note(subject, obstacle.map { .init(reason: "blocked (\($0.name))", detail: $0.message) }, now: now)
+      guard let obstacle else {
+        health.clear("\(subject) to \(target)")
+        continue
+      }
+      // Anybody can open a link that never works, and that leaves the relayer ready.
+      health.report("\(subject) to \(target)", .external, "blocked (\(obstacle.name))", detail: obstacle.message)
     }
     unreported.add(pass.tally)
     if !counts.isEmpty, summaries.allows(at: now) { summarise() }

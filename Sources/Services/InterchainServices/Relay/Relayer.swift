@@ -5,12 +5,11 @@ import Clearing
 import Logging
 public import Platform
 import Primitives
+public import ServiceRuntime
 
 public struct Relayer: Sendable {
   /// Keeps a relayer cheap while a busy network makes blocks that hold nothing for it.
   private static let idleInterval: Int64 = 40 * Duration64.millisecond
-  /// The longest pause is well within the time for which a shard's prices stay fresh.
-  private static let retryPauses: ClosedRange<Int64> = (50 * Duration64.millisecond)...Duration64.second
   /// A succession, the packets and their answers.
   private static let roundsOfATransfer: Int = 3
 
@@ -24,17 +23,22 @@ public struct Relayer: Sendable {
   }
 
   /// Runs until the task is cancelled. Throws only if the two networks can have nothing to do with each other.
-  public func run(logFormat: LogFormat) async throws {
-    let level: LogLevelSetting = LogLevelSetting(.info)
-    let log: Logger = Logger(label: "novation") { _ in LineLogHandler(format: logFormat, level: level) }
-    SystemdNotifier().send("READY=1")
-    log.info("relayer started", metadata: ["from": "\(first.name)", "to": "\(second.name)"])
-    try await withThrowingDiscardingTaskGroup { group in
-      group.addTask { try await Self.carry(from: first, to: second, log: log) }
-      group.addTask { try await Self.carry(from: second, to: first, log: log) }
+  public func run(_ settings: ServiceRuntime.Settings) async throws {
+    let runtime = ServiceRuntime("relayer", using: [first.nodes, second.nodes], settings)
+    try await runtime.run {
+      runtime.announceStart(["from": "\(first.name)", "to": "\(second.name)"])
+      try await withThrowingDiscardingTaskGroup { group in
+        group.addTask { try await Direction(from: first, to: second, health: runtime.health).run(in: runtime) }
+        group.addTask { try await Direction(from: second, to: first, health: runtime.health).run(in: runtime) }
+      }
     }
-    SystemdNotifier().send("STOPPING=1", isRepeated: true)
-    log.info("relayer stopped")
+  }
+
+  public func check() async -> ServiceCheck {
+    await ServiceCheck([first.nodes, second.nodes]) { _ in
+      _ = try await Self.courier(from: first, to: second)
+      _ = try await Self.courier(from: second, to: first)
+    }
   }
 
   /// Relays what is waiting now, and the answers to it. Ends even under steady traffic, and at the first failure of a node.
@@ -61,33 +65,40 @@ public struct Relayer: Sendable {
     return (total, obstacles.map { "\($0.key) is blocked: \($0.value.message)" }.sorted())
   }
 
-  private static func carry(from source: RelayEnd, to target: RelayEnd, log: Logger) async throws(CommandFailure) {
-    let notifier: SystemdNotifier = SystemdNotifier()
-    var journal: RelayLog = RelayLog(log, target: target.name)
-    defer { journal.summarise() }
-    var current: (any Courier)?
-    var waits = false
-    var backoff = Backoff()
-    while !Task.isCancelled {
-      let began: Instant = Clock.monotonic
-      var pause: Int64 = 0
-      do throws(CommandFailure) {
-        if current == nil { current = try await courier(from: source, to: target) }
-        guard let pass: RelayPass = try await current?.pass(waits: waits) else { return }
+  /// One way between the two networks. Confined to the task that runs it.
+  private final class Direction {
+    private let source: RelayEnd
+    private let target: RelayEnd
+    private var journal: RelayLog
+    private var courier: (any Courier)?
+    private var waits: Bool = false
+
+    init(from source: RelayEnd, to target: RelayEnd, health: ServiceHealth) {
+      (self.source, self.target) = (source, target)
+      journal = RelayLog(health, target: target.name)
+    }
+
+    func run(in runtime: ServiceRuntime) async throws {
+      try await runtime.loop("relaying to \(target.name)", needing: [source.nodes, target.nodes], pass: pass)
+      journal.summarise()
+    }
+
+    private func pass() async throws -> ServiceRuntime.Next {
+      let began = Clock.monotonic
+      do {
+        if courier?.nodes.allSatisfy(\.isCurrent) != true {
+          courier = try await Relayer.courier(from: source, to: target)
+        }
+        guard let pass = try await courier?.pass(waits: waits) else { return .finished }
         journal.note(pass)
         waits = !pass.hasBacklog
-        backoff.reset()
-        if pass.tally.transactions == 0 { pause = began + idleInterval - Clock.monotonic }
+        return .after(pass.tally.transactions == 0 ? began + Relayer.idleInterval - Clock.monotonic : 0)
       } catch {
-        guard !Task.isCancelled else { return }
-        guard error.code != .usage else { throw error }
-        journal.note(error)
         // The node may come back with another genesis.
-        current = nil
-        pause = backoff.next(in: retryPauses)
+        courier = nil
+        guard error.code == .usage else { throw error }
+        throw ServiceRuntime.Exit(error)
       }
-      notifier.send("WATCHDOG=1", isRepeated: true)
-      if pause > 0 { try? await Task.sleep(for: .nanoseconds(pause)) }
     }
   }
 

@@ -24,6 +24,8 @@ struct ShardCourier: Courier {
     self.shard = shard
   }
 
+  var nodes: [RelayNode] { [anchor, shard] }
+
   mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass {
     if isBlocked, waits { try? await Task.sleep(for: .seconds(1)) }
     // The shard is read first, so that nothing stands between new prices and their delivery. It skips what it has.

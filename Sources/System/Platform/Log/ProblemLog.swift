@@ -4,21 +4,26 @@ public import Logging
 public import Primitives
 
 public struct ProblemLog: Sendable {
-  public struct Problem: Sendable {
-    /// A change of reason is logged; a change of detail is not.
-    var reason: String
-    var detail: String
+  public struct Problem: Sendable, Equatable {
+    /// A change of reason is logged, unless it is only in words with digits, such as times, heights and hashes.
+    public var reason: String
+    /// A change of detail is not logged.
+    public var detail: String
 
     public init(reason: String, detail: String) { (self.reason, self.detail) = (reason, detail) }
+
+    fileprivate var gist: [Substring] { reason.split(separator: " ").filter { !$0.contains(where: \.isNumber) } }
   }
 
-  /// Shorter states are not logged: a node restarts, or price sources differ for a moment.
-  private static let patience: Instant = 2 * Duration64.second
+  /// A problem that returns sooner has not ended.
+  private static let calm: Instant = 2 * Duration64.second
+  /// Between two lines about one lasting problem.
+  private static let changePause: Instant = 5 * Duration64.second
 
   private struct State {
-    var logged: String?
-    var current: String?
-    var since: Instant
+    let since: Instant
+    var logged: (gist: [Substring], at: Instant)?
+    var goneSince: Instant?
   }
 
   private let log: Logger
@@ -26,13 +31,29 @@ public struct ProblemLog: Sendable {
 
   public init(log: Logger) { self.log = log }
 
-  public mutating func note(_ subject: String, _ problem: Problem?, now: Instant) {
-    var state: State = states[subject] ?? State(since: now)
+  /// The problem is logged once its subject has been in trouble for `patience`, whatever the reasons were.
+  public mutating func note(
+    _ subject: String, _ problem: Problem?, now: Instant, level: Logger.Level = .warning, patience: Instant = 0
+  ) {
+    settle(now: now)
+    guard let problem else {
+      if states[subject]?.goneSince == nil { states[subject]?.goneSince = now }
+      return
+    }
+    var state = states[subject] ?? State(since: now)
     defer { states[subject] = state }
-    if problem?.reason != state.current { (state.current, state.since) = (problem?.reason, now) }
-    guard state.current != state.logged, now - state.since >= Self.patience else { return }
-    state.logged = state.current
-    guard let problem else { return log.notice("\(subject): recovered") }
-    log.warning("\(subject): \(problem.reason)", metadata: ["detail": "\(problem.detail)"])
+    state.goneSince = nil
+    let isDue = state.logged.map { now - $0.at >= Self.changePause && $0.gist != problem.gist }
+    guard isDue ?? (now - state.since >= patience) else { return }
+    state.logged = (problem.gist, now)
+    log.log(level: level, "\(subject): \(problem.reason)", metadata: ["detail": "\(problem.detail)"])
+  }
+
+  /// Logs the recoveries that have lasted.
+  public mutating func settle(now: Instant) {
+    for (subject, state) in states where now - (state.goneSince ?? now) >= Self.calm {
+      if state.logged != nil { log.notice("\(subject): recovered") }
+      states[subject] = nil
+    }
   }
 }

@@ -123,7 +123,7 @@ extension NetworkTests {
         node?.signal(SIGKILL, 0)
         pair.stop(victim, with: SIGKILL)
         if round == 1 { expect(pair.relayOnce(), 3, "cannot reach") }
-        if round == 2 { #expect(Moment.wait(30) { a.folder.read("survivor").contains("relaying: interrupted") }) }
+        if round == 2 { #expect(Moment.wait(30) { a.folder.read("survivor").contains(": no answer") }) }
         if let node { try #require(node.restart(0).code == 0, node.logs()) }
       }
       try #require(Moment.wait(60) { pair.isSettled }, "\(a.folder.read("survivor"))")

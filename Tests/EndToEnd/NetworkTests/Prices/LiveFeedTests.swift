@@ -17,6 +17,13 @@ extension NetworkTests {
       result.json["underlyings"][0]["sources"].list.map { $0["dropped"]["reason"].text }
     }
 
+    @Test func oneFetchDropsAVenueThatIsTooSlowToUse() throws {
+      let venues = try Venues(certificate: "none")
+      venues.set(#"{"kraken": {"mode": "slow"}}"#)
+      let result = once(venues)
+      #expect(result.code == 1 && reasons(result)[2] == "timeout" && result.output.contains("too slow"), result.summary)
+    }
+
     @Test func oneFetchShowsWhatEachVenueSays() throws {
       let venues = try Venues()
       venues.set(#"{"prices": {"BTC": 70000}, "coinbase": {"lie": 1.001}, "kraken": {"lie": 1.002}}"#)

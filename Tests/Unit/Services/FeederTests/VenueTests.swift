@@ -100,6 +100,15 @@ import Feeder
     #expect((board.reading(of: .coinbase, now: 0) == .fresh(price: 1)) == !isStale)
   }
 
+  @Test(arguments: [(Int64(12), false), (299, false), (301, true), (-11, true)])
+  func coinbaseIsUsedForFiveMinutesAfterItsLastTrade(age: Int64, isStale: Bool) throws {
+    var board = QuoteBoard(staleAfter: 10 * Duration64.second)
+    let ticker = try document(.coinbase, #"{"ask":"70001","bid":"70000","time":"2026-03-25T09:00:00Z"}"#)
+    let quote = try Venue.coinbase.quote("BTC", in: ticker)
+    let fault = board.take(.success(quote), from: .coinbase, askedAt: 0, wall: Self.now + age * Duration64.second)
+    #expect(fault?.reason == (isStale ? .stale : nil))
+  }
+
   /// Whatever a venue puts in place of a number, the feeder survives and its lines stay well formed.
   @Test func extremeValuesInAChainReachNoTrap() throws {
     let extremes = [

@@ -96,6 +96,18 @@ import Testing
     #expect(FileAccess.names(in: archive.directory).count == 10)
   }
 
+  @Test func retentionKeepsAcceptedSegmentsUntilTheyAreOld() throws {
+    let archive = try scratch.archive("a")
+    let history = try chain.history(archive)
+    try chain.fill(archive, 1...40)
+    for number in [16, 32, 40] {
+      try history.compact(
+        chain.states[number], accepted: UInt64(number), keepingSince: chain.states[number - 10].checkpoint.time)
+    }
+    #expect(archive.snapshots == [16, 32] && (17...40).allSatisfy { archive.segment(chain.id($0)) != nil })
+    #expect(archive.segment(chain.id(16)) == nil)
+  }
+
   @Test func aDamagedSnapshotReplacesNothing() throws {
     let archive = try scratch.archive("a")
     let history = try chain.history(archive)

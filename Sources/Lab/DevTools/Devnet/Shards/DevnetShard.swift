@@ -61,7 +61,8 @@ struct DevnetShard: Sendable {
     entry.signers.enumerated().map { node, address in
       duty(
         "sign", name: "signer\(node)", key: network.layout.identity(node), anchorNode: node,
-        ["--listen", address, "--node", network.layout.socket(node), "--genesis", network.layout.genesis])
+        ["--listen", address, "--node", network.layout.socket(node), "--genesis", network.layout.genesis]
+          + Self.sources(entry.signers.filter { $0 != address }))
     }
   }
 

@@ -1,5 +1,6 @@
 // Serves an archive's files, and owners' claims, to anybody (docs/spec/archives.md).
 
+import HTTPServing
 import HTTPTypes
 import Hummingbird
 import HummingbirdCore
@@ -7,6 +8,7 @@ import Logging
 import NIOCore
 public import Platform
 import Primitives
+import ServiceRuntime
 import Shards
 import Wire
 
@@ -32,12 +34,12 @@ public struct ArchiveServer: Sendable {
     async throws
   {
     let counts: ConnectionCounts = ConnectionCounts()
-    let http: HTTP1Channel.Configuration = HTTP1Channel.Configuration(
-      additionalChannelHandlers: [ConnectionGuard(counts)], idleTimeout: .seconds(15),
-      httpDecoderConfiguration: .init(maxHeaderFieldSize: 4096, maxHeaderListSize: 16 << 10, maxHeaderFieldCount: 64))
+    let http = HTTPServerBuilder.guarded(idleTimeout: .seconds(15), withoutHost: { .withoutHost }) { channel, _ in
+      counts.admit(channel)
+    }
     do {
       try await Application(
-        router: router, server: .http1(configuration: http),
+        router: router, server: http,
         configuration: ApplicationConfiguration(
           address: .hostname(address.host, port: Int(address.port)), serverName: "novation",
           availableConnectionsDelegate: MaximumAvailableConnections(Self.connectionsMax)),
@@ -57,19 +59,19 @@ public struct ArchiveServer: Sendable {
     }
     router.get("/v1/segments/:number") { request, context in
       guard let number = context.parameters.get("number", as: UInt64.self) else {
-        return Self.refusal(.badRequest, "expected a checkpoint's number")
+        return Response.line(.badRequest, "expected a checkpoint's number")
       }
       return await part(of: .segment(number), request)
     }
     router.get("/v1/claims/:owner") { _, context in
       guard let owner = context.parameters.get("owner").flatMap({ AccountID(hex: $0) }) else {
-        return Self.refusal(.badRequest, "expected an account of 64 hexadecimal digits")
+        return Response.line(.badRequest, "expected an account of 64 hexadecimal digits")
       }
       do throws(ArchiveFault) {
         let claim: ShardAction? = try await claims.claim(for: owner)
-        return claim.map { Self.answer($0.wireBytes) } ?? Self.refusal(.notFound, ClaimDesk.nothingToClaim)
+        return claim.map { Self.answer($0.wireBytes) } ?? Response.line(.notFound, ClaimDesk.nothingToClaim)
       } catch {
-        return Self.refusal(.serviceUnavailable, error.description)
+        return Response.line(.serviceUnavailable, error.description)
       }
     }
     return router
@@ -77,13 +79,13 @@ public struct ArchiveServer: Sendable {
 
   private func part(of item: ArchiveItem?, _ request: Request) async -> Response {
     guard let offset = UInt32(request.uri.queryParameters["offset"] ?? "0") else {
-      return Self.refusal(.badRequest, "offset must be a number of bytes")
+      return Response.line(.badRequest, "offset must be a number of bytes")
     }
-    guard let item, archive[item] != nil else { return Self.refusal(.notFound, "not stored") }
+    guard let item, archive[item] != nil else { return Response.line(.notFound, "not stored") }
     let bytes: [UInt8]? = await withTaskExecutorPreference(disk) {
       await Self.read(item, from: Int(offset), in: archive)
     }
-    return bytes.map(Self.answer) ?? Self.refusal(.notFound, "not stored")
+    return bytes.map(Self.answer) ?? Response.line(.notFound, "not stored")
   }
 
   /// Asynchronous, so that it runs on the preferred executor.
@@ -95,11 +97,5 @@ public struct ArchiveServer: Sendable {
     Response(
       status: .ok, headers: [.contentType: "application/octet-stream"],
       body: ResponseBody(byteBuffer: ByteBuffer(bytes: bytes)))
-  }
-
-  private static func refusal(_ status: HTTPResponse.Status, _ reason: String) -> Response {
-    Response(
-      status: status, headers: [.contentType: "text/plain; charset=utf-8"],
-      body: ResponseBody(byteBuffer: ByteBuffer(string: reason + "\n")))
   }
 }

@@ -30,6 +30,8 @@ public final class ArchiveSources: Sendable {
 
   var isEmpty: Bool { sources.withLock { $0.isEmpty } }
 
+  var endpoints: [Endpoint] { sources.withLock { $0.map(\.client.endpoint) } }
+
   func genesis(_ terms: ShardTerms) async throws -> ArchiveFile {
     try await first("the genesis") { (client: HTTPClient) in
       let file: ArchiveFile = try await self.download(RequestPath("genesis"), from: client) {
@@ -139,7 +141,7 @@ public final class ArchiveSources: Sendable {
   }
 
   /// Stops after the first part unless the header `isWanted`.
-  private func download(
+  func download(
     _ path: RequestPath, from client: HTTPClient, isWanted: (ArchiveFile.Header) -> Bool
   ) async throws -> ArchiveFile {
     var deadline: Instant = Clock.monotonic + graceTime

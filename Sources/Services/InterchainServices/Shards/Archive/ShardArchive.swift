@@ -63,6 +63,8 @@ public final class ShardArchive: Sendable {
     entries.withLock { Array($0.keys) }.sorted { ($0.number, $0.kind) < ($1.number, $1.kind) }
   }
 
+  var bytes: Int { entries.withLock { $0.values.reduce(0) { $0 + $1.size } } }
+
   /// The numbers of the snapshots, ascending.
   package var snapshots: [UInt64] {
     entries.withLock { $0.keys.filter { $0 == .snapshot($0.number) }.map(\.number) }.sorted()

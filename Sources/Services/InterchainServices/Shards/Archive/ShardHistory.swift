@@ -67,6 +67,13 @@ package struct ShardHistory: Sendable {
     }
   }
 
+  /// Runs `fetch` in the background like a download of `item`, and stores the files that it gives.
+  func download(_ item: ArchiveItem, _ fetch: @escaping @Sendable () async throws -> [ArchiveFile]) async throws {
+    try await downloads.run(item, until: Clock.monotonic + patience) { [archive, log] in
+      for file in try await fetch() { try Self.keep(file, in: archive, log: log) }
+    }
+  }
+
   private func fetchGenesis(until deadline: Instant) async throws {
     try await downloads.run(.genesis, until: deadline) { [archive, sources, terms, log] in
       try Self.keep(await sources.genesis(terms), in: archive, log: log)
@@ -90,8 +97,11 @@ package struct ShardHistory: Sendable {
   }
 
   /// Writes a snapshot of `state` when one is due, and deletes what the newest accepted snapshot replaces. The snapshot may be
-  /// ahead of `accepted`, so that no second copy of the records is needed. `isUrgent` is for an archive with a gap.
-  package func compact(_ state: ShardState?, accepted: UInt64, isUrgent: Bool = false) throws {
+  /// ahead of `accepted`, so that no second copy of the records is needed. `isUrgent` writes it even if it is not due.
+  /// Segments that end after `keepingSince` stay.
+  package func compact(
+    _ state: ShardState?, accepted: UInt64, isUrgent: Bool = false, keepingSince: Timestamp = .max
+  ) throws {
     let newest: UInt64 = archive.snapshots.last ?? 0
     if let state, newest <= accepted, state.checkpoint.number > newest,
       isUrgent || isSnapshotDue(at: state.checkpoint.number, after: newest)
@@ -100,7 +110,8 @@ package struct ShardHistory: Sendable {
       try archive.store(ArchiveFile(item, of: state.checkpoint, payload: state.records.snapshot))
       log.info("wrote \(item)", metadata: ["records": "\(state.records.count)"])
     }
-    guard let base = archive.snapshots.last(where: { $0 <= accepted }),
+    let old = archive.snapshots.filter { $0 <= accepted && archive.checkpoint($0)?.time ?? .max <= keepingSince }
+    guard let base = old.last,
       archive.items.contains(where: { $0 != .genesis && ($0.number < base || $0 == .segment(base)) })
     else { return }
     // From here on this file is the only way to the accepted state.

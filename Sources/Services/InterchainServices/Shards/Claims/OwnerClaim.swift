@@ -22,7 +22,7 @@ public struct OwnerClaim: Sendable {
   public static func fetch(
     for owner: AccountID, shard: Digest, from sources: ArchiveSources, anchor: NodeAPI, timeout: Duration
   ) async throws -> OwnerClaim? {
-    let reader: AnchorReader = AnchorReader(api: anchor, timeout: timeout)
+    let reader: AnchorReader = AnchorReader(timeout: timeout) { anchor }
     // A source that cannot be checked is not to blame for an unreachable anchor.
     _ = try await reader.view(of: shard)
     let fallback: Fallback = Fallback()

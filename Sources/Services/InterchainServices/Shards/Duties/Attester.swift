@@ -1,10 +1,12 @@
 // An anchor validator's duties: stores and attests segments (SHARD-6), judges disputes (SHARD-8), values exits (SHARD-11).
 
+import APIModel
 import Client
 import Ledger
 import Logging
 import Platform
 import Primitives
+import ServiceRuntime
 import Shards
 
 struct Attester: Duty {
@@ -17,10 +19,33 @@ struct Attester: Duty {
     await session.attempt("dispute") { try await judge(view, in: session) }
     await session.attempt("following") { try await follow(view, in: session) }
     await session.attempt("attesting") { try await attest(view, in: session) }
+    report(view, in: session)
     await session.giveNotice(view)
     await session.prepareClaims(view, state: state)
     await session.attempt("payouts") { try await votePayouts(view, in: session) }
     await session.keepArchive(view, state: state, upTo: state?.checkpoint.id)
+  }
+
+  /// Warns of a late verdict, and tells the node what the anchor's validators still owe.
+  private func report(_ view: AnchorView, in session: ShardSession) {
+    let period = view.record.terms.periods.verdict
+    let dispute = view.undecided.first.flatMap { $0.record.phase == .challenged ? $0 : nil }
+    let owed = dispute.flatMap { $0.record.verdicts.choice(of: session.anchor.publicKey) == nil ? $0 : nil }
+    session.health.watch(
+      deadline: "verdict period", left: owed.map { period &- (view.runningTime &- $0.record.disputedAt) }, of: period,
+      "checkpoint \(owed?.id.number ?? 0) lacks this validator's verdict")
+    session.watchHaltClock(view)
+    let unposted = view.undecided.first { $0.record.phase == .signed && view.record.status == .open }
+    let isLate = unposted?.record.checkpoint.map { view.time &- $0.time > view.record.terms.periods.tick } == true
+    let obstacle: String? =
+      if let owed {
+        "checkpoint \(owed.id.number) needs its verdict"
+      } else if let unposted, isLate {
+        "checkpoint \(unposted.id.number) lacks attestations"
+      } else {
+        nil
+      }
+    session.reporter.update { $0.obstacle = obstacle }
   }
 
   private mutating func follow(_ view: AnchorView, in session: ShardSession) async throws {

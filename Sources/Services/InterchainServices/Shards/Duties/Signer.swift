@@ -5,6 +5,7 @@
 // of this key, except those of this process, which it remembers.
 
 import APIModel
+import Clearing
 import Client
 import Consensus
 import Execution
@@ -12,6 +13,7 @@ import Logging
 import Platform
 import Primitives
 import Segments
+import ServiceRuntime
 import Shards
 import Sodium
 
@@ -19,33 +21,47 @@ struct Signer: Duty {
   private static let timeout: Duration = .seconds(10)
   /// While catching up, the anchor gets a turn this often.
   private static let buildingTimeMax: Instant = Duration64.second
+  /// A transaction's lifetime, and the error of an uncorrected clock.
+  private static let silence: Timestamp = (AnchorLink.lifetimeSeconds + 1) * Duration64.second
 
-  private let node: NodeAPI
+  private let nodes: NodePool
   private let genesis: Genesis
-  private let silentUntil: Timestamp = Clock.wall + (AnchorLink.lifetimeSeconds + 1) * Duration64.second
+  private var silentUntil: Timestamp?
   private var builder: SegmentBuilder?
   private var lastSent: CheckpointID?
   /// The node's blocks cannot be followed, and trying again would not change that.
   private var fault: CommandFailure?
 
-  init(node: NodeAPI, genesis: Genesis, terms: ShardTerms) throws(CommandFailure) {
+  init(nodes: NodePool, genesis: Genesis, terms: ShardTerms) throws(CommandFailure) {
     guard genesis.chain == terms.chain else {
       throw CommandFailure(
         .usage, "--genesis is of chain \(genesis.chain.hex), but shard \(terms.name) is chain \(terms.chain.hex)",
         hint: "give the shard's own genesis file")
     }
-    self.node = node
+    self.nodes = nodes
     self.genesis = genesis
   }
 
+  private var node: NodeAPI { nodes.api }
+
   mutating func pass(_ view: AnchorView, in session: ShardSession) async {
-    if [.bonding, .open].contains(view.record.status) {
-      await session.attempt("shard's node") { try await build(view, in: session) }
-      await session.attempt("signing") { try await sign(view, in: session) }
-    }
+    await idle(since: view, in: session)
+    await session.attempt("signing") { try await sign(view, in: session) }
+    session.watchHaltClock(view)
     let state: ShardState? = builder.map { ShardState(checkpoint: $0.checkpoint, records: $0.records) }
     await session.keepArchive(view, state: state, upTo: state?.checkpoint.id)
     await session.prepareClaims(view, state: state)
+  }
+
+  /// Builds, and has the node keep the blocks of every segment that is not both stored and signed.
+  mutating func idle(since view: AnchorView, in session: ShardSession) async {
+    let isRunning = [.bonding, .open].contains(view.record.status)
+    await session.attempt("building") { if isRunning, nodes.isAnswering { try await build(view, in: session) } }
+    let (built, signed) = (builder?.checkpoint.height, view.signed?.height ?? 0)
+    session.reporter.update { duty in
+      duty.keepFrom = isRunning ? min(built ?? duty.keepFrom ?? 0, signed) : nil
+      duty.signedHeight = view.record.status == .open ? signed : nil
+    }
   }
 
   // MARK: - Building
@@ -79,28 +95,31 @@ struct Signer: Duty {
     builder = nil
   }
 
-  /// Continues from the archive, after bringing it up to the last signed checkpoint if other archives have that.
+  /// Continues from the archive, after bringing it up to the node's blocks if other archives have what is missing.
   private func start(_ view: AnchorView, in session: ShardSession) async throws -> SegmentBuilder {
+    let (history, node) = (session.history, node)
     let signed: CheckpointID = view.undecided.last?.id ?? view.acceptedID
-    if session.archive.tip?.number ?? 0 < signed.number, !session.history.sources.isEmpty {
-      var download: StillDownloading?
-      await session.attempt("catching up") {
-        do {
-          try await session.history.complete(to: signed, accepted: view.accepted)
-        } catch let error as StillDownloading {
-          download = error
-        }
+    if session.archive.tip?.number ?? 0 < signed.number, !history.sources.isEmpty {
+      do {
+        try await history.complete(to: signed, accepted: view.accepted)
+      } catch  where !(error is StillDownloading) {
+        // The node may have the blocks.
+        session.log.debug("cannot catch up from other archives", metadata: ["detail": "\(error)"])
       }
-      if let download { throw download }
     }
     let tip: ShardCheckpoint = session.archive.tip ?? view.record.terms.genesisCheckpoint
-    let chain: Digest = try await NetworkTerms.load(from: node, timeout: Self.timeout).chain
-    guard chain == tip.chain else {
-      throw CommandFailure(.failed, "it is a node of chain \(chain.hex)", hint: "give a node of the shard as --node")
+    try await Self.requireChain(tip.chain, of: node)
+    let first: RawBlock?
+    do {
+      first = try await blocks(from: max(1, tip.height), limit: 1).blocks.first
+    } catch {
+      guard error.code != .unreachable, !history.sources.isEmpty else { throw error }
+      let pending = PendingSegments(after: tip, genesis: genesis, history: history, node: node)
+      try await history.download(.segment(tip.number + 1)) { try await pending.fetch() }
+      throw StillDownloading(item: .segment(tip.number + 1))
     }
-    let first: RawBlock? = try await blocks(from: max(1, tip.height), limit: 1).blocks.first
     guard first != nil || tip.number == 0 else {
-      throw CommandFailure(.unreachable, "it has not reached block \(tip.height) yet")
+      throw CommandFailure(.unreachable, "the node has not reached block \(tip.height) yet")
     }
     let builder: SegmentBuilder = try SegmentBuilder(
       genesis: genesis, records: try session.archive.state(at: tip.id).records, after: tip,
@@ -109,13 +128,20 @@ struct Signer: Duty {
     return builder
   }
 
+  static func requireChain(_ expected: Digest, of node: NodeAPI) async throws {
+    let chain = try await node.chainID(timeout: timeout)
+    guard chain == expected else {
+      throw CommandFailure(.failed, "--node is a node of chain \(chain.hex)", hint: "give a node of the shard")
+    }
+  }
+
   private func blocks(from height: Height, limit: Int) async throws(CommandFailure) -> RawBlocks {
     do {
       return try await node.rawBlocks(from: height, limit: limit, timeout: Self.timeout)
     } catch {
       guard error.code != .unreachable else { throw error }
       throw CommandFailure(
-        .failed, "it does not give block \(height): \(error.message)",
+        .failed, "the node does not give block \(height): \(error.message)",
         hint: "if the block is pruned, name another validator's archive with --from")
     }
   }
@@ -127,7 +153,7 @@ struct Signer: Duty {
       guard builder?.root == block.stateRoot else { throw SegmentFault.wrongRoot }
     } catch {
       let failure: CommandFailure = CommandFailure(
-        .failed, "its block \(block.proposal.header.height) does not follow from the archive: \(error)",
+        .failed, "the node's block \(block.proposal.header.height) does not follow from the archive: \(error)",
         hint: "nothing further is signed; run the node's release, or restart with an empty --dir")
       (builder, fault) = (nil, failure)
       throw failure
@@ -143,16 +169,25 @@ struct Signer: Duty {
 
   // MARK: - Signing
 
+  static func requireMember(_ key: PublicKey, after checkpoint: ShardCheckpoint) throws {
+    guard checkpoint.committee.contains(key) else {
+      throw CommandFailure(.failed, "this key is not in the committee", hint: "--key must be the node's identity key")
+    }
+  }
+
   private mutating func sign(_ view: AnchorView, in session: ShardSession) async throws {
     let record: ShardRecord = view.record
     let key: PublicKey = session.anchor.publicKey
-    guard record.status == .open, view.time > silentUntil,
+    if silentUntil == nil, session.anchor.nodes.isCalibrated {
+      // An earlier process may have signed by this machine's clock, if the anchor's nodes accepted that.
+      let now = session.anchor.nodes.now
+      silentUntil = max(now, min(Clock.wall, now + Limits.nonceAhead)) + Self.silence
+    }
+    guard record.status == .open, let silentUntil, view.time > silentUntil,
       view.undecided.count < ShardLimits.undecidedCheckpointsMax,
       let previous: ShardCheckpoint = view.checkpoints[record.signed.number]?.checkpoint
     else { return }
-    guard previous.committee.contains(key) else {
-      throw CommandFailure(.failed, "this key is not in the committee", hint: "--key must be the node's identity key")
-    }
+    try Self.requireMember(key, after: previous)
     let number: UInt64 = previous.number &+ 1
     guard let own: ShardCheckpoint = session.archive[.segment(number)]?.checkpoint,
       own.time <= view.time.saturatingAdding(ShardLimits.clockSkew)

@@ -4,10 +4,11 @@ import Client
 import Logging
 import Platform
 import Primitives
+import ServiceRuntime
 import Shards
 
 struct Watcher: Duty {
-  private static let stakeInterval: Instant = Duration64.minute
+  private static let stakeInterval: Instant = 5 * Duration64.second
 
   private let submitsClaims: Bool
   private let challengesUnjudged: Bool
@@ -18,10 +19,7 @@ struct Watcher: Duty {
   private var order: ReplayOrder = ReplayOrder()
   /// The oldest undecided checkpoint that is not valid. Later ones fall with it.
   private var suspect: CheckpointID?
-  /// The last checkpoint that was reported as unjudged.
-  private var late: UInt64 = 0
   private var nextStakeCheck: Instant = 0
-  private var lacksStake: Bool = false
 
   init(submitsClaims: Bool, challengesUnjudged: Bool) {
     self.submitsClaims = submitsClaims
@@ -32,6 +30,7 @@ struct Watcher: Duty {
     await session.attempt("stake") { try await checkStake(view, in: session) }
     await session.attempt("replay") { try await judge(view, in: session) }
     await session.attempt("challenge") { try await challenge(view, in: session) }
+    watchDeadline(view, session.health)
     await session.giveNotice(view)
     await session.attempt("following") {
       accepted = try await session.history.state(at: view.acceptedID, from: accepted, accepted: view.accepted)
@@ -78,21 +77,28 @@ struct Watcher: Duty {
     }
   }
 
-  /// The next checkpoint to judge, once three quarters of its challenge period are over. Reports it at one half.
-  private mutating func unjudged(_ view: AnchorView, in session: ShardSession) -> CheckpointID? {
+  /// The oldest posted checkpoint that is not known to be valid, and what is left of its challenge period.
+  private func doubtful(_ view: AnchorView) -> (id: CheckpointID, left: Timestamp)? {
     guard let (id, record) = view.undecided.first(where: { !order.isValid($0.id.number) }), record.phase == .posted
     else { return nil }
-    let period: Timestamp = view.record.terms.periods.challenge
-    let elapsed: Timestamp = view.runningTime &- record.postedAt
-    if elapsed >= period / 2, id.number > late {
-      late = id.number
-      session.log.error("checkpoint \(id.number) is not judged yet, and half of its challenge period is over")
-    }
-    return challengesUnjudged && elapsed >= period / 4 * 3 ? id : nil
+    return (id, view.record.terms.periods.challenge &- (view.runningTime &- record.postedAt))
+  }
+
+  private func watchDeadline(_ view: AnchorView, _ health: ServiceHealth) {
+    let next = doubtful(view)
+    health.watch(
+      deadline: "challenge period", left: next?.left, of: view.record.terms.periods.challenge,
+      "checkpoint \(next?.id.number ?? 0) is not \(next?.id == suspect ? "challenged" : "judged") yet")
+  }
+
+  /// The next checkpoint to judge, once three quarters of its challenge period are over.
+  private func unjudged(_ view: AnchorView) -> CheckpointID? {
+    guard challengesUnjudged, let (id, left) = doubtful(view) else { return nil }
+    return left <= view.record.terms.periods.challenge / 4 ? id : nil
   }
 
   private mutating func challenge(_ view: AnchorView, in session: ShardSession) async throws {
-    guard let target: CheckpointID = suspect ?? unjudged(view, in: session),
+    guard let target: CheckpointID = suspect ?? unjudged(view),
       view.checkpoints[target.number]?.phase == .posted, try await session.anchor.send(.challenge(target))
     else { return }
     session.log.notice(
@@ -101,29 +107,14 @@ struct Watcher: Duty {
   }
 
   private mutating func checkStake(_ view: AnchorView, in session: ShardSession) async throws {
-    guard Clock.monotonic >= nextStakeCheck, suspect == nil, [.bonding, .open].contains(view.record.status) else {
-      return
-    }
-    let account: AccountID = AccountID(session.anchor.publicKey)
-    var free: Amount = 0
-    do {
-      let document: JSONValue = try await session.anchor.reader.document(RequestPath("accounts", account.hex))
-      let limits: [String] = [document["balances"]?["USD"], document["margin"]?["excess"]].compactMap { $0?.string }
-      free = limits.compactMap { Decimal.parse($0, scale: Decimal.moneyScale) }.min() ?? 0
-    } catch let failure as CommandFailure where failure.code == .failed {
-      // The account does not exist.
-    }
-    let stake: Amount = view.record.terms.stake
-    if free < stake, !lacksStake {
-      session.log.warning(
-        "this key cannot pay the stake of a challenge; fund its account on the anchor",
-        metadata: [
-          "account": "\(account.hex)", "free": "\(Decimal.format(free, scale: Decimal.moneyScale))",
-          "stake": "\(Decimal.format(stake, scale: Decimal.moneyScale))",
-        ])
-    } else if free >= stake, lacksStake {
-      session.log.notice("this key can pay the stake now")
-    }
-    (lacksStake, nextStakeCheck) = (free < stake, Clock.monotonic + Self.stakeInterval)
+    guard Clock.monotonic >= nextStakeCheck, suspect == nil else { return }
+    try await Self.watchStake(view.record, session.anchor, session.health)
+    nextStakeCheck = Clock.monotonic + Self.stakeInterval
+  }
+
+  static func watchStake(_ record: ShardRecord, _ anchor: AnchorLink, _ health: ServiceHealth) async throws {
+    guard record.status.isActive else { return health.clear("funds") }
+    try await anchor.nodes.watchFunds(
+      of: AccountID(anchor.publicKey), needed: record.terms.stake, for: "the stake of a challenge", health)
   }
 }

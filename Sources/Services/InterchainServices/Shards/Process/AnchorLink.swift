@@ -4,6 +4,7 @@ import Clearing
 import Client
 import Platform
 import Primitives
+import ServiceRuntime
 import Shards
 import Sodium
 import Synchronization
@@ -17,13 +18,15 @@ final class AnchorLink: Sendable {
   /// A transaction cannot execute later than this after it was signed.
   static let lifetimeSeconds: Int64 = 5
 
+  let nodes: NodePool
   let reader: AnchorReader
   private let key: SigningKey
   /// Read again after a failure, because the anchor may have resumed under a new genesis.
   private let chain: Mutex<Digest?> = Mutex(nil)
 
-  init(api: NodeAPI, key: SigningKey) {
-    reader = AnchorReader(api: api)
+  init(nodes: NodePool, key: SigningKey) {
+    self.nodes = nodes
+    reader = AnchorReader { nodes.api }
     self.key = key
   }
 
@@ -43,7 +46,7 @@ final class AnchorLink: Sendable {
 
   private func chainID() async throws -> Digest {
     if let known = chain.withLock({ $0 }) { return known }
-    let id: Digest = try await NetworkTerms.load(from: reader.api, timeout: .seconds(10)).chain
+    let id: Digest = try await reader.api.chainID(timeout: .seconds(10))
     chain.withLock { $0 = id }
     return id
   }

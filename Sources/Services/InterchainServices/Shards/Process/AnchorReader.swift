@@ -22,6 +22,11 @@ struct AnchorView: Sendable {
 
   var accepted: UInt64 { acceptedID.number }
 
+  /// The newest checkpoint that a quorum has signed, or that of the genesis.
+  var signed: ShardCheckpoint? {
+    record.signed.number == 0 ? record.terms.genesisCheckpoint : checkpoints[record.signed.number]?.checkpoint
+  }
+
   /// Signed, posted and challenged checkpoints, ascending.
   var undecided: [(id: CheckpointID, record: CheckpointRecord)] {
     checkpoints.sorted { $0.key < $1.key }.compactMap { (_, record: CheckpointRecord) in
@@ -37,17 +42,19 @@ final class AnchorReader: Sendable {
   /// Keeps an answer of the largest messages below a node's limit.
   private static let namesPerRequest: Int = 512
 
-  let api: NodeAPI
+  private let node: @Sendable () -> NodeAPI
   private let timeout: Duration
   /// No answer is older than this height, so a process sees its own transactions.
   private let heightMin: Atomic<Height> = Atomic(0)
   /// The checkpoints of the last view, which the next one most likely has too.
   private let lastRange: Mutex<ClosedRange<UInt64>> = Mutex(0...1)
 
-  init(api: NodeAPI, timeout: Duration = .seconds(10)) {
-    self.api = api
+  init(timeout: Duration = .seconds(10), node: @escaping @Sendable () -> NodeAPI) {
+    self.node = node
     self.timeout = timeout
   }
+
+  var api: NodeAPI { node() }
 
   func saw(_ height: Height) { heightMin.max(height, ordering: .relaxed) }
 

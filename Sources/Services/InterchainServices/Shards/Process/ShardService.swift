@@ -1,18 +1,21 @@
 // `novation shard sign`, `attest` and `watch` from start to stop.
 
+import APIModel
 public import Client
 public import Execution
 import Interchain
 import Logging
 public import Platform
-import Primitives
+public import Primitives
+import ServiceKit
+public import ServiceRuntime
 import Shards
 public import Sodium
 
 public struct ShardService: Sendable {
   public enum Role: Sendable {
-    /// `node` is a node of the shard.
-    case signer(node: NodeAPI, genesis: Genesis)
+    /// `nodes` are the shard's.
+    case signer(nodes: NodePool, genesis: Genesis)
     case attester
     /// `claims`: also submits every owner's claims. `challengesUnjudged`: also challenges what it cannot judge in time.
     case watcher(claims: Bool, challengesUnjudged: Bool)
@@ -26,130 +29,198 @@ public struct ShardService: Sendable {
     }
   }
 
+  /// Loading or following a large state takes minutes.
+  private static let passTimeMax: Instant = 10 * Duration64.minute
+
   private let role: Role
   private let shard: String
   private let anchor: AnchorLink
   private let directory: String
+  private let retention: Timestamp
   private let address: SocketAddressText?
   private let sources: ArchiveSources
-  private let log: Logger
-  private let notifier: SystemdNotifier = SystemdNotifier()
 
-  /// `shard` is a name or a chain id.
+  /// `shard` is a name or a chain id. Accepted segments stay in `directory` for `retention`.
   public init(
-    _ role: Role, shard: String, anchor: NodeAPI, key: SigningKey, directory: String, listen: SocketAddressText?,
-    sources: [Endpoint], logFormat: LogFormat
+    _ role: Role, shard: String, anchor: NodePool, key: SigningKey, directory: String, retention: Timestamp,
+    listen: SocketAddressText?, sources: [Endpoint]
   ) {
-    self.role = role
-    self.shard = shard
-    self.anchor = AnchorLink(api: anchor, key: key)
-    self.directory = directory
-    address = listen
+    (self.role, self.shard, self.directory, self.retention, address) = (role, shard, directory, retention, listen)
+    self.anchor = AnchorLink(nodes: anchor, key: key)
     self.sources = ArchiveSources(sources)
-    let level: LogLevelSetting = LogLevelSetting(.info)
-    log = Logger(label: "novation") { _ in LineLogHandler(format: logFormat, level: level) }
+  }
+
+  private var pools: [NodePool] {
+    guard case .signer(let nodes, _) = role else { return [anchor.nodes] }
+    return [anchor.nodes, nodes]
   }
 
   /// Runs until the task is cancelled. Only a mistake in the arguments ends it, never a node or a source.
-  public func run() async throws {
-    let archive: ShardArchive = try ShardArchive(directory: directory) { [log] (item: ArchiveItem, reason: String) in
-      log.warning("\(item) is damaged and will be replaced", metadata: ["detail": "\(reason)"])
+  public func run(_ settings: ServiceRuntime.Settings) async throws {
+    let runtime = ServiceRuntime(role.name, using: pools, settings)
+    let archive = try ShardArchive(directory: directory) { (item: ArchiveItem, reason: String) in
+      runtime.log.warning("\(item) is damaged and will be replaced", metadata: ["detail": "\(reason)"])
     }
-    let claims: ClaimDesk = ClaimDesk(archive)
-    try await withThrowingDiscardingTaskGroup { group in
-      if let address {
-        group.addTask {
-          try await ArchiveServer(archive, claims: claims).run(at: address) { (port: UInt16) in
-            announceStart(["listen": "\(SocketAddressText(host: address.host, port: port))"])
+    let claims = ClaimDesk(archive)
+    let fields: Logger.Metadata = ["shard": "\(shard)", "dir": "\(directory)", "key": "\(anchor.publicKey.hex)"]
+    let reporter = DutyReporter(firstReport(archive))
+    try await runtime.run {
+      try await withThrowingDiscardingTaskGroup { group in
+        if let address {
+          group.addTask {
+            try await ArchiveServer(archive, claims: claims).run(at: address) { (port: UInt16) in
+              let bound = SocketAddressText(host: address.host, port: port)
+              runtime.announceStart(fields.merging(["listen": "\(bound)"]) { $1 })
+            }
           }
+        } else {
+          runtime.announceStart(fields)
         }
-      } else {
-        announceStart([:])
+        switch role {
+        case .signer(let nodes, _): group.addTask { await reporter.run(to: nodes) }
+        case .attester: group.addTask { await reporter.run(to: anchor.nodes) }
+        case .watcher: break
+        }
+        group.addTask(executorPreference: BlockingExecutor(role.name)) {
+          try await work(on: archive, claims: claims, reporter: reporter, in: runtime)
+        }
       }
-      group.addTask(executorPreference: BlockingExecutor(role.name)) { try await work(on: archive, claims: claims) }
     }
-    log.info("\(role.name) stopped")
   }
 
-  private func announceStart(_ fields: Logger.Metadata) {
-    notifier.send("READY=1")
-    let common: Logger.Metadata = ["shard": "\(shard)", "dir": "\(directory)", "key": "\(anchor.publicKey.hex)"]
-    log.info("\(role.name) started", metadata: common.merging(fields) { $1 })
+  public func check() async -> ServiceCheck {
+    await ServiceCheck(pools) { health in
+      let terms = try await admittedTerms()
+      try requireOwn(ShardArchive(reading: directory), terms)
+      _ = try makeDuty(terms)
+      await checkSources(terms, health)
+      try await checkKey(try await anchor.reader.view(of: terms.chain), health)
+    }
   }
 
-  private func work(on archive: ShardArchive, claims: ClaimDesk) async throws {
-    defer { notifier.send("STOPPING=1", isRepeated: true) }
-    guard let terms: ShardTerms = try await awaitTerms() else { return }
-    if let other = archive.items.first(where: { archive[$0]?.checkpoint.chain != terms.chain }),
-      (try? archive.file(other)) != nil
-    {
-      throw CommandFailure(.failed, "\(directory) is the archive of another shard", hint: "give another --dir")
+  /// A signer holds its node's blocks even before the anchor answers.
+  private func firstReport(_ archive: ShardArchive) -> DutyDocument {
+    let name = "\(role.name) of shard \(shard)"
+    guard case .signer = role else { return DutyDocument(name: name) }
+    return DutyDocument(name: name, keepFrom: archive.tip?.height ?? 0, signedHeight: 0)
+  }
+
+  private func work(on archive: ShardArchive, claims: ClaimDesk, reporter: DutyReporter, in runtime: ServiceRuntime)
+    async throws
+  {
+    var found: ShardTerms?
+    try await runtime.loop("admission", needing: [anchor.nodes]) {
+      found = try await admittedTerms()
+      return .finished
     }
-    let history: ShardHistory = ShardHistory(
-      archive: archive, sources: sources, terms: terms, log: log, patience: 250 * Duration64.millisecond)
-    let session: ShardSession = ShardSession(anchor: anchor, history: history, claims: claims)
-    var duty: any Duty =
-      switch role {
-      case .signer(let node, let genesis): try Signer(node: node, genesis: genesis, terms: terms)
-      case .attester: Attester()
-      case .watcher(let claims, let challengesUnjudged):
-        Watcher(submitsClaims: claims, challengesUnjudged: challengesUnjudged)
-      }
-    var last: ShardRecord?
-    while !Task.isCancelled {
+    guard let terms = found else { return }
+    try requireOwn(archive, terms)
+    let history = ShardHistory(
+      archive: archive, sources: sources, terms: terms, log: runtime.log, patience: 250 * Duration64.millisecond)
+    let session = ShardSession(
+      anchor: anchor, history: history, claims: claims, health: runtime.health, reporter: reporter, retention: retention
+    )
+    var duty = try makeDuty(terms)
+    var last: AnchorView?
+    try await runtime.loop("duty", stuckAfter: Self.passTimeMax) {
       var view: AnchorView?
-      await session.attempt("anchor") { view = try await anchor.reader.view(of: terms.chain) }
-      if let view {
-        report(view.record, after: last)
-        last = view.record
-        await duty.pass(view, in: session)
+      await session.attempt("shard's records") {
+        if anchor.nodes.isAnswering { view = try await anchor.reader.view(of: terms.chain) }
       }
-      try? await Task.sleep(nanoseconds: UInt64(session.interval))
+      if let view {
+        report(view.record, after: last?.record, archive, in: runtime)
+        last = view
+        await duty.pass(view, in: session)
+      } else if let last {
+        await duty.idle(since: last, in: session)
+      }
+      return .after(session.interval)
     }
   }
 
-  private func report(_ record: ShardRecord, after last: ShardRecord?) {
+  private func makeDuty(_ terms: ShardTerms) throws -> any Duty {
+    switch role {
+    case .signer(let nodes, let genesis): try Signer(nodes: nodes, genesis: genesis, terms: terms)
+    case .attester: Attester()
+    case .watcher(let claims, let challengesUnjudged):
+      Watcher(submitsClaims: claims, challengesUnjudged: challengesUnjudged)
+    }
+  }
+
+  private func requireOwn(_ archive: ShardArchive, _ terms: ShardTerms) throws {
+    guard let other = archive.items.first(where: { archive[$0]?.checkpoint.chain != terms.chain }),
+      (try? archive.file(other)) != nil
+    else { return }
+    throw CommandFailure(.failed, "\(directory) is the archive of another shard", hint: "give another --dir")
+  }
+
+  private func report(
+    _ record: ShardRecord, after last: ShardRecord?, _ archive: ShardArchive, in runtime: ServiceRuntime
+  ) {
     let status: String = "\(record.status)" + (record.closure.map { " (\($0))" } ?? "")
     if record.status != last?.status {
-      log.notice(
+      runtime.log.notice(
         "shard \(record.terms.name) is \(status)",
         metadata: ["signed": "\(record.signed.number)", "accepted": "\(record.accepted.number)"])
     }
-    guard record.status != last?.status || record.signed != last?.signed || record.accepted != last?.accepted else {
-      return
-    }
-    notifier.send(
-      "STATUS=\(status); checkpoint \(record.signed.number) signed, \(record.accepted.number) accepted",
-      isRepeated: true)
+    var metrics = PrometheusText()
+    metrics.add(
+      .gauge("novation_service_checkpoint", "The newest checkpoint in each phase, as this service sees it."),
+      [("signed", record.signed), ("posted", record.posted), ("accepted", record.accepted)].map {
+        ([("phase", $0)], Double($1.number))
+      })
+    metrics.add(.gauge("novation_service_archive_bytes", "Size of the archive's files."), Double(archive.bytes))
+    runtime.publish(
+      status: "\(status); checkpoint \(record.signed.number) signed, \(record.accepted.number) accepted",
+      metrics: metrics)
   }
 
-  /// Waits for the anchor's node, and for the admission of a shard that is registered. Nil if cancelled.
-  private func awaitTerms() async throws -> ShardTerms? {
-    var problems: ProblemLog = ProblemLog(log: log)
-    while !Task.isCancelled {
-      var isUnknown: Bool = false
-      do {
-        let listed: ShardDirectory = try await anchor.reader.read([.shardDirectory])[0] ?? ShardDirectory()
-        if let id = listed.shard(named: shard),
-          let record: ShardRecord = try await anchor.reader.read([.shard(id)])[0]
-        {
-          return record.terms
+  /// Ends the service unless the shard is admitted or registered.
+  private func admittedTerms() async throws -> ShardTerms {
+    let listed: ShardDirectory = try await anchor.reader.read([.shardDirectory])[0] ?? ShardDirectory()
+    if let id = listed.shard(named: shard), let record: ShardRecord = try await anchor.reader.read([.shard(id)])[0] {
+      return record.terms
+    }
+    let proposals: [ShardProposal?] = try await anchor.reader.read(listed.proposals.map { .shardProposal($0.id) })
+    // A proposal that is gone may just have been admitted, and a node that is catching up may not know the shard yet.
+    let isExpected: Bool = proposals.contains {
+      $0.map { $0.terms.name == shard || $0.terms.chain == Digest(hex: shard) } ?? true
+    }
+    guard !isExpected, try await anchor.reader.document(RequestPath("status"))["syncing"] != true else {
+      throw CommandFailure(.failed, "the anchor has not admitted the shard yet")
+    }
+    throw ServiceRuntime.Exit(
+      CommandFailure(.failed, "the anchor has no shard \"\(printable(shard))\"", hint: "see `novation shard status`"))
+  }
+
+  // MARK: - Checks
+
+  private func checkSources(_ terms: ShardTerms, _ health: ServiceHealth) async {
+    await withDiscardingTaskGroup { group in
+      for endpoint in sources.endpoints {
+        group.addTask {
+          do {
+            _ = try await ArchiveSources([endpoint], graceTime: .seconds(3)).genesis(terms)
+            health.clear("archive \(endpoint)")
+          } catch {
+            health.report("archive \(endpoint)", .external, "unusable", detail: "\(error)")
+          }
         }
-        let proposals: [ShardProposal?] = try await anchor.reader.read(listed.proposals.map { .shardProposal($0.id) })
-        // A proposal that is gone may just have been admitted, and a node that is catching up may not know the shard yet.
-        let isExpected: Bool = proposals.contains {
-          $0.map { $0.terms.name == shard || $0.terms.chain == Digest(hex: shard) } ?? true
-        }
-        isUnknown = try await isExpected ? false : anchor.reader.document(RequestPath("status"))["syncing"] != true
-        throw CommandFailure(.failed, "it has not admitted the shard yet")
-      } catch  where !isUnknown {
-        problems.note("anchor", ProblemLog.Problem(error), now: Clock.monotonic)
-        try? await Task.sleep(for: .milliseconds(500))
-      } catch {
-        throw CommandFailure(
-          .failed, "the anchor has no shard \"\(printable(shard))\"", hint: "see `novation shard status`")
       }
     }
-    return nil
+  }
+
+  private func checkKey(_ view: AnchorView, _ health: ServiceHealth) async throws {
+    switch role {
+    case .signer(let nodes, _):
+      try await Signer.requireChain(view.record.id, of: nodes.api)
+      try Signer.requireMember(anchor.publicKey, after: view.signed ?? view.record.terms.genesisCheckpoint)
+    case .attester:
+      let members = try await anchor.reader.document(RequestPath("validators"))["validators"]?.array ?? []
+      guard members.contains(where: { $0["publicKey"]?.string == anchor.publicKey.hex }) else {
+        throw CommandFailure(.failed, "this key is not a validator of the anchor")
+      }
+    case .watcher: try await Watcher.watchStake(view.record, anchor, health)
+    }
   }
 }

@@ -1,16 +1,24 @@
 // What the three services have in common once they know their shard: the steps that each takes, and how a step fails.
 
+import APIModel
 import Interchain
 import Ledger
 import Logging
 import Platform
 import Primitives
 import Segments
+import ServiceRuntime
 import Shards
 
 /// One service's part. A pass does what the anchor's records call for now; nothing but the archive outlives the process.
 protocol Duty {
   mutating func pass(_ view: AnchorView, in session: ShardSession) async
+  /// In place of a pass while the anchor cannot be read. `view` is the last one.
+  mutating func idle(since view: AnchorView, in session: ShardSession) async
+}
+
+extension Duty {
+  mutating func idle(since view: AnchorView, in session: ShardSession) async {}
 }
 
 final class ShardSession {
@@ -20,12 +28,15 @@ final class ShardSession {
   let anchor: AnchorLink
   let history: ShardHistory
   let claims: ClaimDesk
+  let health: ServiceHealth
+  let reporter: DutyReporter
   /// Between two passes.
   let interval: Instant
   /// Once the shard is valued. Never differs from a root that the anchor has adopted.
   private(set) var payouts: PayoutTree?
 
-  private var problems: ProblemLog
+  /// How long accepted segments stay in the archive.
+  private let retention: Timestamp
   private var pauses: [String: (backoff: Backoff, until: Instant)] = [:]
   private var nextAudit: Instant = 0
   private var audits: Int = 0
@@ -34,11 +45,12 @@ final class ShardSession {
   private var nextNotice: Instant = 0
   private var valuation: PayoutTree?
 
-  init(anchor: AnchorLink, history: ShardHistory, claims: ClaimDesk) {
-    self.anchor = anchor
-    self.history = history
-    self.claims = claims
-    problems = ProblemLog(log: history.log)
+  init(
+    anchor: AnchorLink, history: ShardHistory, claims: ClaimDesk, health: ServiceHealth, reporter: DutyReporter,
+    retention: Timestamp
+  ) {
+    (self.anchor, self.history, self.claims) = (anchor, history, claims)
+    (self.health, self.reporter, self.retention) = (health, reporter, retention)
     let periods: ShardPeriods = history.terms.periods
     interval = min(max(min(periods.segment, periods.challenge) / 8, 50 * Duration64.millisecond), Duration64.second)
   }
@@ -52,15 +64,15 @@ final class ShardSession {
     do {
       try await step()
       pauses[subject] = nil
-      problems.note(subject, nil, now: Clock.monotonic)
+      health.clear(subject)
     } catch let download as StillDownloading {
-      problems.note(subject, ProblemLog.Problem(reason: download.description, detail: "waiting"), now: Clock.monotonic)
+      health.report(subject, .external, download.description, detail: "waiting", patience: 2 * Duration64.second)
     } catch {
       guard !Task.isCancelled else { return }
       var backoff = pauses[subject]?.backoff ?? Backoff()
       let length = backoff.next(in: interval / 2...4 * interval)
       pauses[subject] = (backoff, Clock.monotonic + length)
-      problems.note(subject, ProblemLog.Problem(error), now: Clock.monotonic)
+      health.report(subject, error)
     }
   }
 
@@ -69,8 +81,13 @@ final class ShardSession {
   /// Compacts and audits the archive. `state` is the newest that the service has in memory.
   func keepArchive(_ view: AnchorView, state: ShardState?, upTo newest: CheckpointID?) async {
     await attempt("archive") {
-      if compacted?.state != state?.checkpoint.number || compacted?.accepted != view.accepted {
-        try history.compact(state, accepted: view.accepted, isUrgent: hasGap)
+      if compacted?.state != state?.checkpoint.number || compacted?.accepted != view.accepted
+        || Clock.monotonic >= nextAudit
+      {
+        // Nothing is added to the archive of a closed shard, so it shrinks to one snapshot.
+        let isFinal = !view.record.status.isActive && state?.checkpoint.id == view.acceptedID
+        try history.compact(
+          state, accepted: view.accepted, isUrgent: hasGap || isFinal, keepingSince: view.time - retention)
         compacted = (state?.checkpoint.number, view.accepted)
       }
       guard Clock.monotonic >= nextAudit || hasGap, let newest else { return }
@@ -135,6 +152,14 @@ final class ShardSession {
 
   // MARK: - Notices
 
+  /// Warns when half of the halt period is gone, after which the shard closes.
+  func watchHaltClock(_ view: AnchorView) {
+    let left = view.record.status == .open ? view.record.haltClock.timeLeft(at: view.runningTime) : nil
+    health.watch(
+      deadline: "halt clock", left: left, of: view.record.terms.periods.halt,
+      "the shard closes unless a posted checkpoint answers its messages")
+  }
+
   /// SHARD-10: starts the halt clock once a message is a tick later than a checkpoint should have covered it.
   func giveNotice(_ view: AnchorView) async {
     await attempt("notice") {
@@ -145,19 +170,5 @@ final class ShardSession {
       }
       nextNotice = Clock.monotonic + view.record.terms.periods.tick / 2
     }
-  }
-}
-
-extension ProblemLog.Problem {
-  /// The first clause is the reason, and a change in the rest is not logged again.
-  init(_ error: any Error) {
-    let text: String = "\(error)"
-    let reason: Substring = text.prefix { $0 != "(" }
-    let detail: Substring = text.dropFirst(reason.count + 1)
-    guard reason.hasSuffix(" "), detail.hasSuffix(")") else {
-      self.init(reason: text, detail: "will retry")
-      return
-    }
-    self.init(reason: String(reason.dropLast()), detail: String(detail.dropLast()))
   }
 }

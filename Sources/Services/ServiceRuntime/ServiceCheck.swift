@@ -1,0 +1,64 @@
+// `--check`: what a service would find if it started now. It binds, locks and sends nothing, so it can run beside the service.
+
+import Logging
+public import Platform
+import Primitives
+
+public struct ServiceCheck: Sendable {
+  /// Long enough to see a few blocks of an idle network.
+  private static let probingMax: Instant = 6 * Duration64.second
+
+  public let findings: [ServiceHealth.Finding]
+
+  /// Probes the nodes. If all networks answer, `duties` reports what is special to the service.
+  public init(_ pools: [NodePool], duties: (ServiceHealth) async throws -> Void) async {
+    let health = ServiceHealth(log: Logger(label: "check") { _ in SwiftLogNoOpLogHandler() })
+    let progress = Progress("checking")
+    defer { progress.finish() }
+    await withDiscardingTaskGroup { group in
+      defer { group.cancelAll() }
+      for pool in pools { group.addTask { await pool.monitor(health) } }
+      let deadline = Clock.monotonic + Self.probingMax
+      while !pools.allSatisfy(\.isSettled), Clock.monotonic < deadline {
+        progress.update("waiting for the nodes' next blocks")
+        try? await Task.sleep(for: .milliseconds(50))
+      }
+    }
+    for pool in pools where pool.condition == nil { health.report(pool.name, .node, "no answer", detail: "timed out") }
+    do {
+      if pools.allSatisfy(\.isAnswering) {
+        progress.update("checking the duties")
+        try await duties(health)
+        health.clear("duties")
+      }
+    } catch {
+      health.report("duties", .duty, (error as? CommandFailure)?.message ?? "\(error)", detail: "")
+    }
+    findings = health.findings
+  }
+
+  public var document: JSONValue {
+    let checks: [JSONValue] = findings.map { finding in
+      let problem: JSONValue? = finding.problem.map {
+        ["kind": .string($0.kind.rawValue), "reason": .string($0.reason), "detail": .string($0.detail)]
+      }
+      return ["subject": .string(finding.subject), "problem": problem ?? .null]
+    }
+    return ["ready": .bool(failure == nil), "checks": .array(checks)]
+  }
+
+  public var lines: [String] {
+    findings.map { finding in
+      let problem = finding.problem.map { $0.reason + ($0.detail.isEmpty ? "" : " (\($0.detail))") }
+      return printable("\(finding.subject): \(problem ?? "ok")")
+    }
+  }
+
+  /// Nil if nothing is wrong.
+  public var failure: CommandFailure? {
+    let kinds = findings.compactMap { $0.problem?.kind }
+    guard !kinds.isEmpty else { return nil }
+    return CommandFailure(
+      kinds.contains(.node) ? .unreachable : .failed, "\(kinds.count) of \(findings.count) checks failed")
+  }
+}
