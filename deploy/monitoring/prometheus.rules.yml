@@ -304,3 +304,60 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has dropped {{ $labels.source }} for {{ $labels.underlying }}"
+
+  # Scrape the --metrics-listen address of each relayer, prover, signer, attester and watcher as the job `novation-service`.
+  # The rules on novation_service_problems cover feeders too.
+  - name: novation-service
+    rules:
+      - alert: NovationServiceDown
+        expr: up{job="novation-service"} == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The service {{ $labels.instance }} is not responding"
+      - alert: NovationServiceWithoutNode
+        expr: novation_service_problems{kind="node"} > 0
+        for: 30s
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} reaches no node"
+      - alert: NovationServiceStaleView
+        expr: novation_service_problems{kind="stale"} > 0
+        for: 30s
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} has no node with the newest state"
+      - alert: NovationServiceFailing
+        expr: novation_service_problems{kind="duty"} > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} cannot do its duty; see its log"
+      - alert: NovationServiceDeadline
+        expr: novation_service_problems{kind="deadline"} > 0
+        labels: { severity: page }
+        annotations:
+          summary: "Half of the time for a duty of {{ $labels.instance }} is gone"
+      - alert: NovationServiceLowFunds
+        expr: novation_service_problems{kind="funds"} > 0
+        labels: { severity: page }
+        annotations:
+          summary: "The key of {{ $labels.instance }} cannot pay for its duty"
+      - alert: NovationServiceClockSkew
+        expr: novation_service_problems{kind="clock"} > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the chain's"
+      - alert: NovationServiceNodeUnusable
+        expr: novation_service_problems{kind="fallback"} > 0
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "One of the nodes of {{ $labels.instance }} is down or stale"
+      - alert: NovationServicePartlyBlocked
+        expr: novation_service_problems{kind="external",job="novation-service"} > 0
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} cannot serve a link or reach a source; see its log"

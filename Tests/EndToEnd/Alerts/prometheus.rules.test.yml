@@ -827,3 +827,111 @@ tests:
             exp_annotations:
               summary: "a holds up blocks to verify the batches of private books"
               description: "Its processors are overloaded, or a book's spacing is too short for the book's size."
+
+  - name: a service misses one scrape, and later goes down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="novation-service",instance="a"}', values: '1 0 1 1 0x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServiceDown, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServiceDown
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service, instance: a }
+            exp_annotations: { summary: "The service a is not responding" }
+
+  - name: a service has a lasting problem of kind node
+    interval: 1m
+    input_series:
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="node"}', values: '0 1 0 0 1x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServiceWithoutNode, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServiceWithoutNode
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service, instance: a, kind: node }
+            exp_annotations: { summary: "a reaches no node" }
+
+  - name: a service has a lasting problem of kind stale
+    interval: 1m
+    input_series:
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="stale"}', values: '0 1 0 0 1x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServiceStaleView, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServiceStaleView
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service, instance: a, kind: stale }
+            exp_annotations: { summary: "a has no node with the newest state" }
+
+  - name: a service has a lasting problem of kind duty
+    interval: 1m
+    input_series:
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="duty"}', values: '0 1 0 0 1x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServiceFailing, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServiceFailing
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service, instance: a, kind: duty }
+            exp_annotations: { summary: "a cannot do its duty; see its log" }
+
+  - name: a service has a lasting problem of kind deadline
+    interval: 1m
+    input_series:
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="deadline"}', values: '0 0 0 0 1x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServiceDeadline, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServiceDeadline
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service, instance: a, kind: deadline }
+            exp_annotations: { summary: "Half of the time for a duty of a is gone" }
+
+  - name: a service has a lasting problem of kind funds
+    interval: 1m
+    input_series:
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="funds"}', values: '0 0 0 0 1x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServiceLowFunds, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServiceLowFunds
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service, instance: a, kind: funds }
+            exp_annotations: { summary: "The key of a cannot pay for its duty" }
+
+  - name: a service has a lasting problem of kind clock
+    interval: 1m
+    input_series:
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="clock"}', values: '0 1 0 0 1x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServiceClockSkew, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServiceClockSkew
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation-service, instance: a, kind: clock }
+            exp_annotations: { summary: "The clock of a differs from the chain's" }
+
+  - name: a service has a lasting problem of kind fallback
+    interval: 1m
+    input_series:
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="fallback"}', values: '0 1 0 0 1x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServiceNodeUnusable, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServiceNodeUnusable
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation-service, instance: a, kind: fallback }
+            exp_annotations: { summary: "One of the nodes of a is down or stale" }
+
+  - name: a service has a lasting problem of kind external
+    interval: 1m
+    input_series:
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="external"}', values: '0 1 0 0 1x15' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationServicePartlyBlocked, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationServicePartlyBlocked
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation-service, instance: a, kind: external }
+            exp_annotations: { summary: "a cannot serve a link or reach a source; see its log" }

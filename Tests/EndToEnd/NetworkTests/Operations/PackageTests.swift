@@ -23,8 +23,23 @@ extension NetworkTests {
     private static let units = [
       "novation.service", "novation@.service", "novation-backup.service", "novation-backup@.service",
       "novation-oracle.service", "novation-relay@.service", "novation-shard-sign@.service",
-      "novation-shard-attest@.service", "novation-watch@.service",
+      "novation-shard-attest@.service", "novation-watch@.service", "novation-prove@.service",
     ]
+
+    @Test(arguments: units.dropFirst(4)) func aServiceIsWatchedLimitedAndAlwaysRestarted(_ unit: String) {
+      let text = Package.text("systemd/\(unit)")
+      for line in ["Type=notify", "WatchdogSec=", "MemoryMax=", "Restart=always", "StartLimitIntervalSec=0"] {
+        #expect(text.contains("\n" + line), "\(line)")
+      }
+    }
+
+    @Test func noTwoSamplesListenOnOnePort() throws {
+      let samples = try FileManager.default.contentsOfDirectory(atPath: Package.path("deploy/examples"))
+      let ports = samples.filter { $0 != "nginx.conf" }.flatMap { sample in
+        Set(Package.text("deploy/examples/\(sample)").matches(of: /listen\b.*?[01]:(\d+)/).map(\.1))
+      }
+      #expect(ports.count >= 8 && Set(ports).count == ports.count, "\(ports)")
+    }
 
     @Test(.enabled(if: access(analyze, X_OK) == 0, "no systemd-analyze on this machine"), arguments: units)
     func theSandboxIsTight(_ unit: String) throws {
