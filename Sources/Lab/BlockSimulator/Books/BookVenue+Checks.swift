@@ -67,8 +67,10 @@ extension BookVenue {
         isTornUp = isTornUp || turn.stage == .tearUp
       }
       let pool: PlainAccount = before.market[book.pool]
+      // Another's default can take the member's share earlier in the block.
+      let isCut = block.events.contains { if case .waterfall(_, _, book.pool, _) = $0.kind { true } else { false } }
       require(
-        !isTornUp || equity <= reserved || pool.isInLiquidation, "ZK-13",
+        !isTornUp || equity <= reserved || pool.isInLiquidation || isCut, "ZK-13",
         "pool \(book.number) was torn up although the member's share was \(equity - reserved)")
       guard market[book.pool].lots != pool.lots else { continue }
       guard market.prices(of: book.series) != nil else { continue }

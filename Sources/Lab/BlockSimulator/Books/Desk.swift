@@ -54,7 +54,7 @@ final class Desk {
   /// A batch that is not yet sent, and one that is.
   var delayed: Submission?
   var submitted: Submission?
-  /// A month of time decay in one block has hit its pool.
+  /// A month of time decay in one block has hit its pool, or a settlement price from false rounds of version 2.
   var hasDecayed: Bool = false
   /// What each seat that has left the totals was worth then, less what it has been paid since.
   private var due: [SeatNumber: Int128] = [:]
@@ -118,6 +118,7 @@ final class Desk {
       if conduct == .diligent, venue.site.lacksPrices(member) { venue.run.count(.commitsWithoutMemberPrices) }
     case .batchRefused: finishBatch(refusal: event.reason)
     case .paid: due[event.seat]? -= Int128(event.amount)
+    case .termSettled: if isUnprotected, !venue.network.feeders.falsePrices.isEmpty { hasDecayed = true }
     case .remainderPaid:
       hasPaidRemainder = true
       venue.count(.remaindersPaid)

@@ -54,6 +54,7 @@ extension PlainMarket {
     if let feed = house.oracle().feeds.first { (index, priceRange) = (feed.price, feed.priceRange) }
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry) {
       prices[expiry] = try? house.prices(of: series)
+      if expiry - house.marketTime(at: time) > Limits.settlementWindow { forwards[expiry] = prices[expiry]?.forward }
     }
     hasFreshTerm = prices.values.contains(where: \.isUsable) || Self.isAnyUsable(in: house)
     accounts = Self.accounts(of: house)

@@ -34,6 +34,8 @@ public struct PlainMarket: Sendable {
   public var time: Timestamp = 0
   public var completedRound: Bool = false
   public var index: Price = 0
+  /// By expiry, before its settlement window. Deltas are measured against these, and later against the index.
+  public var forwards: [Timestamp: Price] = [:]
   /// Whether any expiry has the prices for a sheet.
   public var hasFreshTerm: Bool = true
   public var rules: ProtocolRules = .newest
@@ -80,7 +82,8 @@ public struct PlainMarket: Sendable {
     let account: PlainAccount = self[id]
     guard let series = account.lots.isEmpty ? [] : prices(of: Array(account.lots.keys))?.series else { return nil }
     func up(_ millionths: Int128) -> Int128 { (millionths + 999_999) / 1_000_000 }
-    func moved(_ move: Int64) -> Int128 { (Int128(index) * Int128(1_000_000 + move) / 1_000_000 + 500) / 1_000 }
+    let spot = series.first.flatMap { forwards[$0.instrument.expiry] } ?? index
+    func moved(_ move: Int64) -> Int128 { (Int128(spot) * Int128(1_000_000 + move) / 1_000_000 + 500) / 1_000 }
     var (equity, delta, shortLots, haircut): (Int128, Int128, Int128, Int128) = (account.netCash, 0, 0, 0)
     var changes: [Int128] = Array(repeating: 0, count: 40)
     for risk in series {
