@@ -35,6 +35,8 @@ paths:
             "text/html; charset=utf-8":
               schema:
                 type: string
+        "404":
+          $ref: "#/components/responses/NotFound"
         "429":
           $ref: "#/components/responses/SlowDown"
         "500":
@@ -741,6 +743,8 @@ paths:
                 $ref: "#/components/schemas/Refusal"
         "400":
           $ref: "#/components/responses/Malformed"
+        "403":
+          $ref: "#/components/responses/OperatorOnly"
         "429":
           $ref: "#/components/responses/SlowDown"
         "500":
@@ -782,6 +786,8 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Tuning"
+        "403":
+          $ref: "#/components/responses/OperatorOnly"
         "429":
           $ref: "#/components/responses/SlowDown"
         "500":
@@ -1520,6 +1526,8 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/FeedList"
+        "404":
+          $ref: "#/components/responses/NotFound"
         "429":
           $ref: "#/components/responses/SlowDown"
         "500":
@@ -1644,6 +1652,8 @@ paths:
             "text/plain; version=0.0.4; charset=utf-8":
               schema:
                 type: string
+        "403":
+          $ref: "#/components/responses/OperatorOnly"
         "429":
           $ref: "#/components/responses/SlowDown"
         "500":
@@ -4692,6 +4702,8 @@ components:
       type: object
       required: [marketTime, protocolVersion, underlyings]
       properties:
+        time:
+          $ref: "#/components/schemas/Time"
         marketTime:
           $ref: "#/components/schemas/Time"
         protocolVersion:

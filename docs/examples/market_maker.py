@@ -159,8 +159,10 @@ class Node:
     def classify(path: str, failure: urllib.error.HTTPError) -> Exception:
         text: str = failure.read(300).decode(errors="replace")
         message: str = f"{path}: HTTP {failure.code} {text!r}"
+        # A proxy may give these in place of a lost receipt.
+        is_lost: bool = path.startswith("/v1/transactions") and failure.code in (403, 404, 405) and '"code"' not in text
         # 409 is a transaction that expired on its way; the next one may not.
-        if failure.code not in (409, 429) and failure.code < 500:
+        if failure.code not in (409, 429) and failure.code < 500 and not is_lost:
             return Refused(message)
         wait: str = failure.headers.get("Retry-After", "")
         return Unavailable(message, min(int(wait), 10) if wait.isdecimal() else 0.5)

@@ -89,7 +89,7 @@ public enum Backup {
       let database = NodeHome.databasePath(ledger: directory)
       let accounts = AccountHistoryCopy(from: node.configuration.node.home + "/ledger", to: directory, node)
       // First, so that the copy of the ledger has every block after it.
-      let indexed = accounts.make(progress)
+      let indexed = node.configuration.api.accountHistory == .off ? nil : accounts.make(progress)
       if let indexed { accounts.waitForBlock(indexed, in: source) }
       if history {
         try source.copy(to: database) { progress("copying: \(DiskSpace.text($0)) written") }
@@ -101,7 +101,9 @@ public enum Backup {
         }
       }
       // If the node pruned faster, a later copy continues from blocks that a restored node fetches.
-      if let indexed, try firstHeight(of: directory, node: node) > indexed + 1 { accounts.make(progress) }
+      if let indexed, node.genesis.isFetchable, try firstHeight(of: directory, node: node) > indexed + 1 {
+        accounts.make(progress)
+      }
     } catch {
       remove(directory)
       throw error

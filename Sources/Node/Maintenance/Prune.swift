@@ -3,6 +3,7 @@
 
 import Execution
 import Glibc
+import History
 import Ledger
 import Node
 import Platform
@@ -62,11 +63,11 @@ public enum Prune {
     // The block of the newest certificate proves the state to others.
     let certified = try store.latestCertificate()?.height ?? head
     let policy: RetentionPolicy = keep.map { RetentionPolicy(blocks: $0) } ?? RetentionPolicy(settings)
-    let indexed = try? AccountHistoryFile(ledger: ledger).height(chain: node.genesis.chain)
-    let needed = [
-      node.configuration.api.accountHistory == .off ? nil : indexed.map { $0 + 1 },
-      DutyBoard(ledger: ledger).servicesKeepFrom,
-    ].compactMap { $0 }.filter { $0 >= oldest }
+    let indexed = try? AccountHistoryFile(ledger: ledger).coverage(chain: node.genesis.chain)?.height
+    let continues = node.configuration.api.accountHistory != .off && indexed ?? 0 >= oldest.subtracting(1) ?? 0
+    let needed = [continues ? indexed.map { $0 + 1 } : nil, DutyBoard(ledger: ledger).servicesKeepFrom].compactMap {
+      $0
+    }
     let first = max(oldest, min(certified, needed.min() ?? .max, try firstKept(by: policy, in: store, progress)))
     var report = PruneReport()
     report.forgotten = first - oldest

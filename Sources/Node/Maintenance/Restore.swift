@@ -2,6 +2,7 @@
 
 import Execution
 import Glibc
+import History
 import Ledger
 import Node
 import Platform
@@ -51,7 +52,7 @@ extension Backup {
         try examineJoined(fresh, found, node, progress)
       }
       try node.checkMapSize(ledger: fresh)
-      restoreAccountHistory(from: directory, present: ledger, into: fresh, node, progress)
+      restoreAccountHistory(from: directory, at: found.height, present: ledger, into: fresh, node, progress)
     } catch {
       remove(fresh)
       throw error
@@ -89,12 +90,17 @@ extension Backup {
     }
   }
 
-  /// The node's own file is better if it is newer, but only where peers supply the blocks that it already covers.
+  /// The node's own file is better if it is newer and goes back as far. A file that is ahead of the ledger serves only where
+  /// peers supply the blocks that it covers.
   private static func restoreAccountHistory(
-    from backup: String, present ledger: String, into fresh: String, _ node: NodeSetup, _ progress: (String) -> Void
+    from backup: String, at height: Height, present ledger: String, into fresh: String, _ node: NodeSetup,
+    _ progress: (String) -> Void
   ) {
-    let heights = [backup, ledger].map { (try? AccountHistoryFile(ledger: $0).height(chain: node.genesis.chain)) ?? 0 }
-    for source in node.genesis.isFetchable && heights[1] > heights[0] ? [ledger, backup] : [backup] {
+    let saved = try? AccountHistoryFile(ledger: backup).coverage(chain: node.genesis.chain)
+    let own = try? AccountHistoryFile(ledger: ledger).coverage(chain: node.genesis.chain)
+    let isOwnBetter = own.map { $0.height > saved?.height ?? 0 && $0.start <= saved?.start ?? .max } == true
+    for (source, last) in (isOwnBetter ? [(ledger, own?.height)] : []) + [(backup, saved?.height)]
+    where node.genesis.isFetchable || last ?? 0 <= height {
       if AccountHistoryCopy(from: source, to: fresh, node, isAtRest: true).make(progress) != nil { return }
     }
   }

@@ -28,6 +28,8 @@ public struct FeedListDocument: Codable, Sendable {
     }
   }
 
+  /// The node's clock, by which it judges lines. Released nodes leave it out.
+  public var time: String?
   public var marketTime: String
   public var protocolVersion: UInt32
   public var underlyings: [Underlying]

@@ -101,7 +101,9 @@ public struct NodeAPI: Sendable {
       // The node should be the one to say that time is up: it knows more than a closed connection does.
       let reply = try await client.send(request, timeout: .seconds(timeoutSeconds + 2))
       let verdict = SubmissionVerdict(reply, isFirstAttempt: isFirstAttempt)
-      guard case .receipt(let receipt) = verdict else { return Self.submission(verdict, reply, hash: hash) }
+      guard case .receipt(let receipt) = verdict else {
+        return Self.submission(verdict, reply, hash: hash, isFirstAttempt: isFirstAttempt)
+      }
       return wait == .proven ? verified(Self.judge(receipt), of: bytes, hash: hash) : Self.judge(receipt)
     } catch {
       guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
@@ -127,12 +129,16 @@ public struct NodeAPI: Sendable {
   }
 
   /// For a reply that is no receipt.
-  private static func submission(_ verdict: SubmissionVerdict, _ reply: HTTPReply, hash: Digest) -> Submission {
+  private static func submission(_ verdict: SubmissionVerdict, _ reply: HTTPReply, hash: Digest, isFirstAttempt: Bool)
+    -> Submission
+  {
     let (code, failure) = refusal(reply)
     var result = Submission(receipt: receipt(hash, "rejected", code: code, failure), failure: failure)
     if case .unknown = verdict {
       let isPruned = failure.hint?.contains(ErrorHint.historyMissing) == true
       result = unknown(hash, failure.message + (isPruned ? ", and this node lacks the blocks that could hold it" : ""))
+    } else if !isFirstAttempt, reply.status != 400, code != "expired" {
+      result.failure?.hint = HumanText.advise("if you sent it before, that attempt may still execute", failure.hint)
     }
     result.retryAfter = reply.retryAfter.map { .seconds($0) }
     return result
@@ -148,8 +154,8 @@ public struct NodeAPI: Sendable {
     let failure = CommandFailure(
       .unknown, "outcome unknown: \(reason)",
       hint: """
-        check with `novation query transaction \(hash.hex)`; for 3 minutes it is safe to retry with the same \
-        client ID
+        check with `novation query transaction \(hash.hex)`; if it had a client ID, it is safe to \
+        retry with that for 3 minutes
         """)
     return Submission(receipt: receipt(hash, "unknown", code: "unknown", failure), failure: failure)
   }
@@ -170,7 +176,8 @@ public struct NodeAPI: Sendable {
     guard let document = JSONText.parse(JSONValue.self, reply.body), let error = NodeRefusal(document) else {
       return ("http\(reply.status)", foreignRefusal(reply))
     }
-    return (printable(error.code), CommandFailure(.failed, printable(error.message), hint: hint(document)))
+    let exit: CommandFailure.Code = error.code == "unknown" ? .unknown : .failed
+    return (printable(error.code), CommandFailure(exit, printable(error.message), hint: hint(document)))
   }
 
   private static func foreignRefusal(_ reply: HTTPReply) -> CommandFailure {

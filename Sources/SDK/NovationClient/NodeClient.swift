@@ -94,6 +94,9 @@ public struct NodeClient: Sendable {
         fields.has("height") ? try Receipt(fields, document: document) : nil
       }
     } catch {
+      if case .refused("unknown", let reason) = error {
+        throw .outcomeUnknown(transaction: transaction, reason: reason)
+      }
       guard case .refused("notFound", _) = error else { throw error }
       return nil
     }

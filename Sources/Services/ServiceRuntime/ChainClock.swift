@@ -9,6 +9,8 @@ package struct ChainClock: Sendable {
   private static let slowMax: Int64 = 2 * Duration64.second
   /// Larger, because finality and polling make a correct clock seem fast.
   private static let fastMax: Int64 = 3 * Duration64.second
+  /// Within the window of nonces, with room for the estimate's error.
+  private static let signingAheadMax: Int64 = 25 * Duration64.second
   /// Long enough to outlast a spell of slow finality.
   private static let window: Instant = 10 * Duration64.minute
   /// A block that is first seen after a longer gap may be old.
@@ -26,8 +28,8 @@ package struct ChainClock: Sendable {
   package var isCalibrated: Bool { sightings >= Self.sightingsNeeded }
 
   package mutating func note(blockTime: Timestamp, at now: Instant) {
-    defer { last = (max(blockTime, last?.blockTime ?? 0), now) }
-    guard blockTime > last?.blockTime ?? 0 else { return }
+    defer { last = (blockTime, now) }
+    guard blockTime > 0, blockTime != last?.blockTime else { return }
     if let last, now - last.at <= Self.gapMax { sightings = min(sightings + 1, Self.sightingsNeeded) }
     offsets.removeAll { $0.offset <= blockTime - now || now - $0.at > Self.window }
     offsets.append((blockTime - now, now))
@@ -46,5 +48,12 @@ package struct ChainClock: Sendable {
   /// The machine's time, which is more precise, unless it is wrong.
   package func time(wall: Timestamp, at now: Instant) -> Timestamp {
     wall.subtracting(error(wall: wall, at: now) ?? 0) ?? wall
+  }
+
+  /// A node judges a transaction by its own clock, which may be this machine's. So a fast clock is corrected only as far as
+  /// the chain requires.
+  package func signingTime(wall: Timestamp, at now: Instant) -> Timestamp {
+    let chain = time(wall: wall, at: now)
+    return min(max(chain, wall), chain.saturatingAdding(Self.signingAheadMax))
   }
 }

@@ -22,6 +22,8 @@ package struct NodeChoice: Sendable {
     /// Nil before the first probe.
     var condition: Condition?
     var chain: Digest?
+    /// The chain that it reported before.
+    var left: Digest?
     var height: Height = 0
     var advancedAt: Instant = 0
     var liveSince: Instant = 0
@@ -53,9 +55,11 @@ package struct NodeChoice: Sendable {
   }
 
   private mutating func judge(_ index: Int, chain reported: Digest, height: Height, at now: Instant) -> Condition {
-    // A node that changes its chain has resumed under a new genesis. Otherwise the first node decides.
+    // The first node decides. A fallback that resumes under a new genesis is followed once no other node is live.
     let isNew = nodes[index].chain != reported
-    if chain == nil || isNew && (index == 0 || nodes[index].chain == chain) { chain = reported }
+    if isNew { nodes[index].left = nodes[index].chain }
+    let isAlone = !nodes.indices.contains { $0 != index && nodes[$0].condition == .live }
+    if chain == nil || isNew && index == 0 || nodes[index].left == chain && isAlone { chain = reported }
     if isNew || height != nodes[index].height { (nodes[index].height, nodes[index].advancedAt) = (height, now) }
     nodes[index].chain = reported
     guard reported == chain else { return .stale("it belongs to another network, chain \(reported.hex)") }

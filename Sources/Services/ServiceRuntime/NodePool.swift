@@ -9,6 +9,14 @@ import ServiceKit
 import Synchronization
 
 public final class NodePool: Sendable {
+  private struct State {
+    var choice: NodeChoice
+    /// One for each node, so that a fallback cannot set the time while another node is in use.
+    var clocks: [ChainClock]
+
+    var clock: ChainClock { clocks[choice.current] }
+  }
+
   private static let probeInterval: Duration = .milliseconds(700)
   /// While the node is away, or the clock is not calibrated.
   private static let quickProbeInterval: Duration = .milliseconds(200)
@@ -18,22 +26,24 @@ public final class NodePool: Sendable {
   public let name: String
   /// In order of preference.
   public let nodes: [NodeAPI]
-  private let state: Mutex<(choice: NodeChoice, clock: ChainClock)>
+  private let state: Mutex<State>
 
   public init(_ name: String, _ first: NodeAPI, fallbacks: [NodeAPI] = []) {
     self.name = name
     nodes = [first] + fallbacks
-    state = Mutex((NodeChoice(count: nodes.count), ChainClock()))
+    state = Mutex(State(choice: NodeChoice(count: nodes.count), clocks: nodes.map { _ in ChainClock() }))
   }
 
-  /// The best node at this moment. It signs by the chain's time.
+  /// The best node at this moment. It signs by `signingTime`.
   public var api: NodeAPI {
     var api = nodes[state.withLock { $0.choice.current }]
-    api.now = { self.now }
+    api.now = { self.signingTime }
     return api
   }
 
   public var now: Timestamp { state.withLock { $0.clock.time(wall: Clock.wall, at: Clock.sinceBoot) } }
+
+  public var signingTime: Timestamp { state.withLock { $0.clock.signingTime(wall: Clock.wall, at: Clock.sinceBoot) } }
 
   /// Whether `now` is known to be within seconds of the chain's time.
   public var isCalibrated: Bool { state.withLock { $0.clock.isCalibrated } }
@@ -66,7 +76,8 @@ public final class NodePool: Sendable {
       let (probe, time) = await Self.probe(nodes[index], chain: &chain)
       guard !Task.isCancelled else { return }
       note(probe, time: time, of: index, health)
-      try? await Task.sleep(for: time != nil && isCalibrated ? Self.probeInterval : Self.quickProbeInterval)
+      let isKnown = time != nil && state.withLock { $0.clocks[index].isCalibrated }
+      try? await Task.sleep(for: isKnown ? Self.probeInterval : Self.quickProbeInterval)
     }
   }
 
@@ -88,8 +99,8 @@ public final class NodePool: Sendable {
       let before = state.choice
       state.choice.note(probe, of: index, at: Clock.monotonic)
       let choice = state.choice
-      if choice.chain != before.chain { state.clock = ChainClock() }
-      if let time, choice.conditions[index] == .live { state.clock.note(blockTime: time, at: Clock.sinceBoot) }
+      if choice.chain != before.chain { state.clocks = nodes.map { _ in ChainClock() } }
+      if let time, choice.conditions[index] == .live { state.clocks[index].note(blockTime: time, at: Clock.sinceBoot) }
       report(choice, to: health)
       report(clockError: state.clock.error(wall: Clock.wall, at: Clock.sinceBoot), to: health)
       guard choice.current != before.current else { return }
@@ -126,7 +137,7 @@ public final class NodePool: Sendable {
     var live: [(labels: [(String, String)], value: Double)] = []
     var skews = live
     for pool in pools {
-      let (choice, clock) = pool.state.withLock { $0 }
+      let (choice, clock) = pool.state.withLock { ($0.choice, $0.clock) }
       for (node, condition) in zip(pool.nodes, choice.conditions) {
         live.append(([("network", pool.name), ("node", "\(node.client.endpoint)")], condition == .live ? 1 : 0))
       }

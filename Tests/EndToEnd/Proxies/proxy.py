@@ -4,6 +4,7 @@ It wants the user "trader" with the password "p@ss", sends every host name to 12
 """
 
 import base64
+import ipaddress
 import select
 import socket
 import socketserver
@@ -27,7 +28,10 @@ class Handler(socketserver.BaseRequestHandler):
         login = (self.take(self.take(2)[1]), self.take(self.take(1)[0]))
         self.request.sendall(b"\1\0" if login == (b"trader", b"p@ss") else b"\1\1")
         kind = self.take(4)[3]
-        host = self.take(self.take(1)[0]).decode() if kind == 3 else self.take(4 if kind == 1 else 16).hex()
+        if kind == 3:
+            host = self.take(self.take(1)[0]).decode()
+        else:
+            host = str(ipaddress.ip_address(self.take(4 if kind == 1 else 16)))
         port = int.from_bytes(self.take(2))
         self.request.sendall(b"\5\0\0\1" + bytes(6))
         return host, port, b""

@@ -73,7 +73,12 @@ extension LinkCommand {
         link: id, peerChain: peer.chain, peerKey: peer.groupKey, recipient: recipient, amount: cash,
         positions: positions,
         lifetime: try lifetime(), feeMax: try feeMax(over: record, charge: charge))
-      let submission: NodeAPI.Submission = try await signer.submit(.send(transfer), clientID: clientId)
+      var submission: NodeAPI.Submission = try await signer.submit(.send(transfer), clientID: clientId)
+      if let first = submission.receipt["duplicateOf"]?.string {
+        submission.failure = CommandFailure(
+          .unknown, "an earlier transaction has used this client ID",
+          hint: "do not send it again; see `novation link wait \(printable(first))`")
+      }
       guard submission.failure == nil, !signing.submit.noWait else {
         return try await signer.report(submission) {
           advice(on: $0, record, time: time, charge: charge, parcel: parcel)
@@ -163,7 +168,12 @@ extension LinkCommand {
     func run() async throws {
       let (api, patience): (NodeAPI, Duration) = (socket.api, timeout.timeout.duration)
       let deadline: ContinuousClock.Instant = .now + patience
-      let receipt: JSONValue = try await api.read(RequestPath("transactions", transaction), timeout: patience)
+      let receipt = try await PacketWatch.read(RequestPath("transactions", transaction), at: api, timeout: patience)
+      if let first = receipt["duplicateOf"]?.string {
+        throw CommandFailure(
+          .unknown, "this transaction repeated the client ID of an earlier one",
+          hint: "see `novation link wait \(printable(first))`")
+      }
       if let reason: String = receipt["error"]?["message"]?.string {
         throw CommandFailure(.failed, "nothing was sent, because the transaction was rejected: \(printable(reason))")
       }

@@ -31,14 +31,14 @@ struct PacketWatch {
     let path: RequestPath = RequestPath("events").with("from", String(height)).with("to", String(height))
       .with("account", sender?.hex).with("types", "transfer,packetSent")
     let deadline: ContinuousClock.Instant = .now + timeout
-    var page: JSONValue = try await api.read(path, timeout: timeout)
+    var page: JSONValue = try await Self.read(path, at: api, timeout: timeout)
     // A receipt can come before its block is in the node's ledger.
     while Height(page.text("to")) ?? 0 < height {
       guard .now < deadline else {
         throw CommandFailure(.unknown, "block \(height) is not in the node's ledger yet")
       }
       try? await Task.sleep(for: .milliseconds(20))
-      page = try await api.read(path, timeout: timeout)
+      page = try await Self.read(path, at: api, timeout: timeout)
     }
     let events: [JSONValue] = page["events"]?.array ?? []
     guard let place: Int = events.firstIndex(where: { $0["interchain"]?.text("detail") == hash }),
@@ -49,6 +49,15 @@ struct PacketWatch {
     (transaction, self.link, self.number, searchFrom) = (hash, link, number, height)
     charge = Decimal.parse(sent.text("amount"), scale: Decimal.moneyScale) ?? 0
     escrowed = 0 &- (Decimal.parse(payment?.text("amount") ?? "", scale: Decimal.moneyScale) ?? 0)
+  }
+
+  /// Exit code 1 would say that the money is back, which a node's failure to answer does not show.
+  static func read(_ path: RequestPath, at api: NodeAPI, timeout: Duration) async throws(CommandFailure) -> JSONValue {
+    do {
+      return try await api.read(path, timeout: timeout)
+    } catch {
+      throw error.code == .failed ? CommandFailure(.unknown, error.message, hint: error.hint) : error
+    }
   }
 
   /// Waits for the settlement, also across a restart of the node.

@@ -87,8 +87,8 @@ struct ProposalOptions: ParsableArguments {
     guard !dryRun else { return forecast(change, document, try await signing.refusal(of: action)) }
     if needsNode { try await waitForNode(action) }
     try await signing.decide(action)
-    let present = try await validators()
-    let number = present["changes"]?.array?.last?.text("id") ?? ""
+    // The proposal stands even if this read fails.
+    guard let number = try? await validators()["changes"]?.array?.last?.text("id") else { return }
     let count = document["validators"]?.array?.count ?? 0
     signing.next(
       """

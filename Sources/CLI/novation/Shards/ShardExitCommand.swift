@@ -69,8 +69,13 @@ extension ShardCommand {
       let claim: OwnerClaim? = try await newestClaim(for: payee, of: id, accepted: before.shard.accepted, anchor: api)
       var transaction: String?
       if let claim, claim.unpaid > 0 { transaction = try await submit(claim.action) }
-      let after: ShardDocument = try await api.shard(
-        id.hex, owner: payee, timeout: signing.duration)
+      let after: ShardDocument
+      do throws(CommandFailure) {
+        after = try await api.shard(id.hex, owner: payee, timeout: signing.duration)
+      } catch {
+        guard let transaction else { throw error }
+        throw CommandFailure(.unknown, "claim \(transaction) was sent, but its result cannot be read: \(error.message)")
+      }
       let (earlier, paid): (Amount, Amount) = (Self.paid(before), Self.paid(after))
       let document: Document = Document(
         shard: id.hex, state: after.shard.state, owner: payee.hex, transaction: transaction,

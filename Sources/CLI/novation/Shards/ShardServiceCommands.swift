@@ -24,7 +24,8 @@ struct ShardServiceOptions: ParsableArguments {
   var keep: SpanArgument?
   @Option(
     help: ArgumentHelp(
-      "Socket or URL of another node of the anchor, for when the first fails; repeatable.", valueName: "node"))
+      "Another node of the anchor, for when the first fails; repeatable. Only a watcher may give a URL.",
+      valueName: "node"))
   var fallback: [NodeArgument] = []
   @OptionGroup var service: ServiceOptions
   @Flag(help: "With --check: print one JSON document.") var json: Bool = false
@@ -43,6 +44,13 @@ struct ShardServiceOptions: ParsableArguments {
 
   func requireSource(_ whose: String) throws {
     if from.isEmpty { throw ValidationError("Give --from with the URL of \(whose).") }
+  }
+
+  /// A validator signs what its nodes say, so it must not take that from another machine.
+  func requireSockets(_ others: [NodeArgument] = []) throws {
+    for node in fallback + others where try node.api(caFile: nil).client.endpoint.socketPath == nil {
+      throw ValidationError("A validator's fallback nodes must be Unix sockets.")
+    }
   }
 
   /// Until SIGTERM or SIGINT. `socket` is the anchor's, beside which a devnet keeps its keys.
@@ -78,7 +86,7 @@ extension ShardCommand {
     var socket: String = SocketOption.named ?? ServiceLayout(instance: nil).socket
     @Option(help: ArgumentHelp("Unix socket of the shard's node.", valueName: "socket"), completion: .file())
     var node: String
-    @Option(help: ArgumentHelp("Socket or URL of another node of the shard; repeatable.", valueName: "node"))
+    @Option(help: ArgumentHelp("Unix socket of another node of the shard; repeatable.", valueName: "socket"))
     var nodeFallback: [NodeArgument] = []
     @Option(help: "Genesis file of the shard.", completion: .file()) var genesis: String
     @OptionGroup var options: ShardServiceOptions
@@ -87,6 +95,7 @@ extension ShardCommand {
       if [socket, node].contains(where: { $0.contains("://") }) {
         throw ValidationError("--socket and --node take the path of a Unix socket here.")
       }
+      try options.requireSockets(nodeFallback)
       if options.listen == nil { throw ValidationError("Give --listen: the anchor's validators download from there.") }
     }
 
@@ -112,6 +121,7 @@ extension ShardCommand {
 
     func validate() throws {
       try options.requireSource("a signer's archive")
+      try options.requireSockets()
       if options.listen == nil { throw ValidationError("Give --listen: watchers and owners download from there.") }
     }
 

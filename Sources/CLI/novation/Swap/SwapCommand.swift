@@ -74,6 +74,7 @@ struct SwapCommand: AsyncParsableCommand {
         return
       }
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+      if signing.submit.noWait { throw ValidationError("--amount and --no-wait cannot be used together.") }
       if signing.submit.pin.given == nil {
         throw ValidationError("With --amount, give the network's key with --group-key or --trust.")
       }
@@ -97,9 +98,12 @@ struct SwapCommand: AsyncParsableCommand {
       let recipient: AccountID = try to.map { try locator.account($0) } ?? signing.account()
       let terms = SwapTerms(
         recipient: recipient, amount: amount.value, atLeast: atLeast ?? "1h",
-        hint: "nothing was sent; keep the secret to yourself")
+        hint: "this command sent nothing; keep the secret to yourself")
       let api = try signing.submit.api()
       let proven = try await terms.prove(hash, of: owner, api: api, timeout: signing.duration)
+      // The node has the secret from here on, and must not be believed about the payment.
+      var signing = signing
+      signing.submit.proven = true
       try await signing.send { _ in
         // Last of all, because the key's password prompt can take any time.
         try terms.check(proven, at: Clock.wall)
@@ -112,7 +116,7 @@ struct SwapCommand: AsyncParsableCommand {
       guard locks.contains(where: { $0.hash == hash }) else {
         throw CommandFailure(
           .failed, "the payer has no open lock for this secret, whose hash is \(hash.hex)",
-          hint: "nothing was sent; `novation swap list` shows the open locks")
+          hint: "this command sent nothing, but an earlier claim may have settled it; see `novation swap list`")
       }
     }
   }

@@ -29,12 +29,24 @@ public struct AccountHistoryFile: Sendable {
     return target
   }
 
-  /// The last block that it has; nil without a file of this chain. Nobody may be writing it.
-  public func height(chain: Digest) throws(StoreError) -> Height? {
+  private var parkedPath: String { ledger + "/" + Self.name }
+
+  /// Moves the file out of the database's directory, before that is replaced.
+  func park() throws(FileError) {
+    if exists { try FileAccess.move(path, to: parkedPath) }
+  }
+
+  /// Call it at every start, once the database's directory exists.
+  func unpark() throws(FileError) {
+    if !exists, FileAccess.exists(parkedPath) { try FileAccess.move(parkedPath, to: path) }
+  }
+
+  /// Nil without a file of this chain. Nobody may be writing it.
+  public func coverage(chain: Digest) throws(StoreError) -> HistoryCoverage? {
     guard exists else { return nil }
     let file = try IndexFile(reading: path, isAtRest: true)
     defer { file.close() }
-    return try AccountHistory(opening: file, chain: chain)?.coverage.height
+    return try AccountHistory(opening: file, chain: chain)?.coverage
   }
 
   /// Copies one consistent state, reads the copy back, and returns its height. `isAtRest`: no node is writing the file.
@@ -46,7 +58,7 @@ public struct AccountHistoryFile: Sendable {
     defer { source.close() }
     try FileAccess.makeDirectory(FilePaths.directory(of: other.path), mode: 0o700)
     try source.copy(to: other.path, wrote: wrote)
-    return try other.height(chain: chain)
+    return try other.coverage(chain: chain)?.height
   }
 }
 

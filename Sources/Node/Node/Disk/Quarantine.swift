@@ -35,6 +35,7 @@ public enum Quarantine {
       )
     }
     let path = "\(ledger)/\(prefix)\(second)"
+    try AccountHistoryFile(ledger: ledger).park()
     try FileAccess.move(database, to: path)
     return path
   }

@@ -13,6 +13,8 @@ public final class DutyBoard: Sendable {
     let from: Height
     /// Of the last report that was written.
     let renewedAt: Timestamp
+    /// When `from` last changed.
+    let movedAt: Timestamp
   }
 
   private struct State {
@@ -28,6 +30,7 @@ public final class DutyBoard: Sendable {
   /// A hold outlasts its service by this long.
   private static let lease: Timestamp = Duration64.day
   private static let renewal: Timestamp = Duration64.minute
+  private static let standstillMax: Timestamp = 10 * Duration64.minute
   private static let reportLifetime: Instant = 3 * Duration64.second
 
   private let path: String
@@ -72,7 +75,9 @@ public final class DutyBoard: Sendable {
         return hasRoom
       }
       var holds = before
-      holds[duty.name] = duty.keepFrom.map { Hold(from: $0, renewedAt: Clock.wall) }
+      holds[duty.name] = duty.keepFrom.map {
+        Hold(from: $0, renewedAt: Clock.wall, movedAt: old?.from == $0 ? old?.movedAt ?? 0 : Clock.wall)
+      }
       state.withLock { $0.holds = holds }
       try FileAccess.write(Array(JSONText.render(holds).utf8), to: path, mode: 0o600)
       return true
@@ -112,10 +117,10 @@ public final class DutyBoard: Sendable {
     return nil
   }
 
-  /// About services that hold blocks and have stopped reporting.
+  /// About services that have held the same block for long.
   public var warnings: [String] {
-    liveHolds.filter { $0.value.renewedAt < Clock.wall - 2 * Self.renewal }.sorted { $0.key < $1.key }.map {
-      printable("the \($0.key) has stopped reporting; blocks from \($0.value.from) are kept for it for a day")
+    liveHolds.filter { $0.value.movedAt < Clock.wall - Self.standstillMax }.sorted { $0.key < $1.key }.map {
+      printable("the \($0.key) makes no progress; blocks from \($0.value.from) are kept for it")
     }
   }
 }

@@ -42,6 +42,7 @@ struct LedgerOpening {
         metadata: ["damage": "\(error.message)", "aside": "\(path)"])
       (store, state) = try openState(ledger, genesis, settings, newestVersion)
     }
+    try AccountHistoryFile(ledger: ledger).unpark()
     if state.clearing.nextProtocolVersion > newestVersion, let upgrade = state.clearing.upgrade(beyond: newestVersion) {
       throw StoreError(.otherFormat, upgrade.haltReason(on: newestVersion))
     }

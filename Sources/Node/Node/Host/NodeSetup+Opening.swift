@@ -82,7 +82,10 @@ extension NodeSetup {
     _ opened: LedgerOpening, identity: SigningKey, life: Life, kept: ShareKeeper, judge: BatchJudge, _ log: Logger
   ) -> Replica {
     var settings = ReplicaSettings()
-    settings.catchUpBy = configuration.ledger.history == .full ? .stateIfNeeded : .whicheverIsFaster
+    // The account history cannot continue over skipped blocks.
+    let keepsAccounts =
+      configuration.api.accountHistory != .off && AccountHistoryFile(ledger: configuration.node.home + "/ledger").exists
+    settings.catchUpBy = configuration.ledger.history == .full || keepsAccounts ? .stateIfNeeded : .whicheverIsFaster
     settings.groupKey = PublicKey(hex: configuration.ledger.groupKey)
     settings.consensus.heartbeat = configuration.consensus.heartbeat
     settings.consensus.delayMin = configuration.consensus.minimumDelay

@@ -262,8 +262,7 @@ public final class StateKeeper: @unchecked Sendable {
       remove(directory: arrived)
       return nil
     }
-    let accounts = AccountHistoryFile(ledger: ledger)
-    if accounts.exists { try FileAccess.move(accounts.path, to: arrived + "/" + AccountHistoryFile.name) }
+    try AccountHistoryFile(ledger: ledger).park()
     var kept: String?
     if keepsFormer, let head = former.head, head > genesis.base {
       let path = "\(ledger)/before-\(Clock.wall / Duration64.second)"

@@ -26,6 +26,7 @@ extension FeedListDocument {
           expiries: expiries))
     }
     self.init(marketTime: ISO8601.format(marketTime), protocolVersion: rules.version, underlyings: entries)
+    time = ISO8601.format(now)
   }
 
   private static func money(_ price: Price) -> String { Decimal.format(price, scale: Decimal.moneyScale) }

@@ -43,7 +43,12 @@ extension APIServer {
 
   func submit(_ bytes: [UInt8], _ input: TransactionInput, wait: Wait, timeout: Int64) async throws -> JSONReply {
     // ANSWER-1: what has executed gets its receipt, however late it comes again.
-    if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
+    if input.signatureValid, let known = try storedReceipt(input.hash) {
+      guard let first = known.duplicateOf.flatMap({ Digest(hex: $0) }) else {
+        return try await respond(known, wait: wait)
+      }
+      return try await respond(try await firstReceipt(first, repeatedBy: input) ?? known, wait: wait)
+    }
     // An envelope that has joined the queue gets its receipt whether or not it has expired since.
     if let pending = try await pendingEnvelope(input) {
       if wait == .accepted || wait == .queued { return try await conclude(.queued(pending), of: input, wait: wait) }
@@ -64,7 +69,7 @@ extension APIServer {
       let isQueued: Bool = try storedEnvelope(input.hash) != nil
       if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
       if try await mayExecute(input, after: ledgerTime) || isQueued { throw APIError.unknown(input.hash) }
-      throw error
+      throw Self.noting(ledgerTime, in: error, of: input.transaction)
     }
     if wait == .accepted {
       switch await host.hand(bytes, input, timeout: Self.submitTimeout) {
@@ -111,14 +116,25 @@ extension APIServer {
     return try await host.readSpeculative { $0.mayExecute(hash) }
   }
 
+  /// ANSWER-3: a node whose ledger ends before the expiry cannot know what became of an earlier attempt.
+  private static func noting(_ ledgerTime: Timestamp, in error: any Error, of transaction: Transaction?) -> any Error {
+    guard let refusal = error as? APIError, refusal.code == "expired", ledgerTime <= transaction?.expiry ?? .min,
+      !refusal.hint.contains(ErrorHint.historyMissing)
+    else { return error }
+    return APIError(refusal.status, refusal.code, refusal.message, hint: historyMissingHint)
+  }
+
+  private static let historyMissingHint: String =
+    ErrorHint.historyMissing
+    + " If you sent it earlier, check on a node with more history whether it executed before you sign a new one."
+
   /// ANSWER-1: a missing receipt proves nothing if a block that could have executed the transaction is pruned.
   func prunedHint(nonceTime: Timestamp) -> String? {
     let earliest: Timestamp = nonceTime.subtracting(Limits.nonceAhead) ?? .min
     guard let first = try? host.store.firstHeight(), first > info.genesis.base,
       let oldest = try? host.store.block(at: first), oldest.timestamp > earliest
     else { return nil }
-    return ErrorHint.historyMissing
-      + " If you sent it earlier, check on a node with more history whether it executed before you sign a new one."
+    return Self.historyMissingHint
   }
 
   /// ANSWER-3: a rejection as a repetition says nothing about the request, unless this node has the blocks to look for its
@@ -127,11 +143,11 @@ extension APIServer {
     if outcome.mayRefuseCopy, let nonce = transaction?.nonce, let hint = prunedHint(nonceTime: Nonce.time(of: nonce)) {
       throw APIError(.serviceUnavailable, "unknown", "an earlier copy of the transaction may have executed", hint: hint)
     }
-    guard let first = outcome.duplicateOf, transaction?.envelope == nil, try host.store.place(of: first) == nil,
-      try host.store.firstHeight() ?? 0 > info.genesis.base + 1
+    guard let first = outcome.duplicateOf, transaction?.envelope == nil, try host.store.place(of: first) == nil
     else { return }
     throw APIError(
-      .serviceUnavailable, "unknown", "transaction \(first.hex) has used this client ID, and this node has pruned it",
+      .serviceUnavailable, "unknown",
+      "transaction \(first.hex) has used this client ID, and this node's ledger lacks it",
       hint: "Query that transaction on a node with more history.")
   }
 
@@ -316,7 +332,9 @@ extension Receipt {
 extension TransactionOutcome {
   /// Whether a copy of a transaction that executed would be refused like this. A copy that was held behind a batch can expire
   /// before its turn.
-  fileprivate var mayRefuseCopy: Bool { rejection == .nonceUsed || (rejection == .expired && sealed == nil) }
+  fileprivate var mayRefuseCopy: Bool {
+    rejection == .nonceUsed || rejection == .nonceOutOfWindow || (rejection == .expired && sealed == nil)
+  }
 }
 
 extension Transaction {

@@ -77,15 +77,15 @@ final class TLSHandshake: ChannelInboundHandler {
   /// NIOSSL's own check refuses names with an underscore, and accepts a certificate for the address that the socket is
   /// connected to: a proxy's, or one from a forged DNS answer.
   private func namesHost(_ certificate: NIOSSLCertificate) -> Bool {
-    let names = certificate._subjectAlternativeNames().filter { [.dnsName, .ipAddress].contains($0.nameType) }
+    let names = certificate._subjectAlternativeNames()
     let address = Endpoint.addressBytes(host)
     let parent = host.drop { $0 != "." }
     let accepted = [host] + (address == nil && parent.dropFirst().contains(".") ? ["*" + parent] : [])
     guard !names.isEmpty else {
-      // As in curl, the common name counts only without these. NIOSSL shows it only in the description.
-      let parts = certificate.description.lowercased().split(separator: ";common_name=")
-      return parts.count == 2
-        && accepted.contains { [$0 + ">", $0 + ";alternative_names=>"].contains(String(parts[1])) }
+      // The common name counts only without alternative names. NIOSSL shows it only in the description.
+      let parts = certificate.description.lowercased().split(
+        separator: ";common_name=", omittingEmptySubsequences: false)
+      return parts.count == 2 && accepted.contains { parts[1] == $0 + ">" }
     }
     return names.contains { name in
       if let address { return name.nameType == .ipAddress && name.contents.elementsEqual(address) }

@@ -7,6 +7,7 @@ import Synchronization
 final class FeedSet: Sendable {
   private let symbols: [String]
   private let feeds: Mutex<[String: UnderlyingFeed]>
+  /// For the times that venues report. Lines carry the validator's time instead.
   private let wall: @Sendable () -> Timestamp
 
   init(_ configuration: FeederConfiguration, wall: @escaping @Sendable () -> Timestamp) {
@@ -24,7 +25,7 @@ final class FeedSet: Sendable {
     feeds.withLock { feeds in
       var reports: [UnderlyingReport] = []
       for symbol in symbols {
-        if let report = feeds[symbol]?.pass(list: list, now: Clock.sinceBoot, wall: wall()) {
+        if let report = feeds[symbol]?.pass(list: list, now: Clock.sinceBoot, wall: list?.time ?? Clock.wall) {
           reports.append(report)
         }
       }

@@ -108,10 +108,10 @@ final class Nginx {
       case .good, .expired, .ed25519, .p521: "DNS:localhost,DNS:*.novation.test,IP:127.0.0.1,IP:::1"
       case .otherHost: "DNS:node.invalid"
       case .addressOnly: "IP:127.0.0.1"
-      case .commonName: "email:operator@novation.test"
+      case .commonName: ""
       }
     let newKey = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
-    folder.write("names", "subjectAltName=\(names)\n")
+    folder.write("names", names.isEmpty ? "basicConstraints=CA:FALSE\n" : "subjectAltName=\(names)\n")
     try openssl("req -x509 \(newKey) -keyout ca.key -out ca.pem -subj /CN=authority -days 2")
     let serverKey =
       certificate == .ed25519

@@ -20,6 +20,7 @@ import Testing
     let (now, wall) = (5 * Self.second, Self.start + (5 + error) * Self.second)
     #expect(clock.error(wall: wall, at: now) == error * Self.second)
     #expect(clock.time(wall: wall, at: now) == Self.start + now)
+    #expect(clock.signingTime(wall: wall, at: now) == Self.start + now + min(max(0, error), 25) * Self.second)
   }
 
   @Test func anIdleChainDoesNotMakeTheClockSeemFast() {

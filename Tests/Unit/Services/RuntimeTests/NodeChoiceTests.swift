@@ -50,6 +50,14 @@ import Testing
     #expect(choice.current == 0 && choice.chain == chain && choice.conditions[1] != .live)
   }
 
+  @Test func aFallbackThatChangesItsChainDoesNotDisplaceALiveNode() {
+    var choice = NodeChoice(count: 2)
+    for index in 0..<2 { note(&choice, .current(chain: chain, height: 9), of: index, second: 0) }
+    note(&choice, .current(chain: other, height: 10), of: 1, second: 1)
+    note(&choice, .current(chain: chain, height: 10), of: 0, second: 1)
+    #expect(choice.current == 0 && choice.chain == chain && choice.conditions[0] == .live)
+  }
+
   @Test func aResumedNetworkIsFollowed() {
     var choice = NodeChoice(count: 2)
     for index in 0..<2 { note(&choice, .current(chain: chain, height: 9), of: index, second: 0) }

@@ -40,7 +40,7 @@ struct Attester: Duty {
     let obstacle: String? =
       if let owed {
         "checkpoint \(owed.id.number) needs its verdict"
-      } else if let unposted, isLate {
+      } else if let unposted, isLate, session.archive.segment(unposted.id) != nil {
         "checkpoint \(unposted.id.number) lacks attestations"
       } else {
         nil

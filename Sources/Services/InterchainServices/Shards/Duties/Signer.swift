@@ -181,7 +181,7 @@ struct Signer: Duty {
     if silentUntil == nil, session.anchor.nodes.isCalibrated {
       // An earlier process may have signed by this machine's clock, if the anchor's nodes accepted that.
       let now = session.anchor.nodes.now
-      silentUntil = max(now, min(Clock.wall, now + Limits.nonceAhead)) + Self.silence
+      silentUntil = max(now, min(Clock.wall, now.saturatingAdding(Limits.nonceAhead))).saturatingAdding(Self.silence)
     }
     guard record.status == .open, let silentUntil, view.time > silentUntil,
       view.undecided.count < ShardLimits.undecidedCheckpointsMax,

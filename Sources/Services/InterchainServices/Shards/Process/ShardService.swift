@@ -98,11 +98,11 @@ public struct ShardService: Sendable {
     }
   }
 
-  /// A signer holds its node's blocks even before the anchor answers.
+  /// A signer that has run before holds its node's blocks even before the anchor answers.
   private func firstReport(_ archive: ShardArchive) -> DutyDocument {
     let name = "\(role.name) of shard \(shard)"
     guard case .signer = role else { return DutyDocument(name: name) }
-    return DutyDocument(name: name, keepFrom: archive.tip?.height ?? 0, signedHeight: 0)
+    return DutyDocument(name: name, keepFrom: archive.tip?.height, signedHeight: 0)
   }
 
   private func work(on archive: ShardArchive, claims: ClaimDesk, reporter: DutyReporter, in runtime: ServiceRuntime)

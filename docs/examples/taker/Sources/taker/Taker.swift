@@ -43,6 +43,7 @@ import NovationVerifier
       print(String(decoding: try encoder.encode(report), as: UTF8.self))
     } catch {
       FileHandle.standardError.write(Data("taker: \(error)\n".utf8))
+      if case NovationError.outcomeUnknown = error { exit(4) }
       exit(1)
     }
   }
