@@ -14,7 +14,7 @@ extension NetworkTests {
       let now = Timestamp(Date().timeIntervalSince1970 * 1e9)
       var transaction = Transaction(
         chain: try #require(Digest(hex: devnet.chain)), signer: key.publicKey,
-        nonce: Nonce.make(time: now, random: UInt64(lifetime)),
+        nonce: Nonce.make(time: now, random: lifetime.magnitude),
         expiry: now + lifetime * Duration64.second, actions: [.cancel(.all)])
       transaction.signature = key.sign(transaction.signingBytes)
       return transaction.wireBytes
