@@ -186,10 +186,14 @@ final class LinkTraffic {
     }
     let holdings: [AccountID: Holdings] = Holdings.read(route.source.network.executor.clearing.tables)
     let isCollected = parcels.allSatisfy { account, parcel in
-      // An owner in a margin call may be unable to take positions. It gets their cash after the last expiry.
-      let isCalled = parcel.owner.flatMap { route.source.network.house.tables.accounts[AccountKey($0)]?.marginCall }
-      return holdings[account] == Holdings()
-        || run.options.windsDown && isCalled == true && holdings[account]?.lots.isEmpty == false
+      guard holdings[account] != Holdings() else { return true }
+      // An owner may lack the margin to take positions. It gets their cash after the last expiry.
+      guard run.options.windsDown, holdings[account]?.lots.isEmpty == false, let owner = parcel.owner else {
+        return false
+      }
+      var house = route.source.network.house
+      let excess = [owner, account].map { house.account($0)?.margin.excess ?? 0 }
+      return house.tables.accounts[AccountKey(owner)]?.marginCall == true || excess[0] + excess[1] < 0
     }
     return isCollected ? nil : ("LINK-7", "a parcel cannot be collected")
   }

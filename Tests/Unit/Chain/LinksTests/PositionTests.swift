@@ -205,9 +205,12 @@ import Wire
     let pair = LinkedPair()
     let ether = try #require(InstrumentID(underlying: 1, kind: .future, expiry: pair.a.market.future.expiry, strike: 0))
     let future = [lots(10_000, ether)]
+    #expect(
+      pair.a.send(.list([Listing(instrument: ether, tick: SimulatedMarket.tick, lot: 1)]), by: pair.a.authority) == nil)
+    pair.a.advance(by: 2 * Duration64.second)
     pair.acquire(future)
     #expect(pair.a.trade(pair.a.market.future, lots: 40_000, buyer: pair.dealer, seller: pair.bob) == nil)
-    #expect(pair.send(dollars(13_000), future) == nil)
+    #expect(pair.send(dollars(10_000), future) == nil)
     let parcel = try parcel(pair)
     pair.relay(from: pair.a, to: pair.b)
     pair.a.indexPrices[0] = dollars(230_000)

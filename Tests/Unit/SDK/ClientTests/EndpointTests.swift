@@ -31,7 +31,7 @@ import Testing
   }
 
   @Test(
-    arguments: [("3", 3), ("-1", nil), ("99999999999", 86_400), ("Wed, 21 Oct 2026 07:28:00 GMT", nil)]
+    arguments: [("3", 3), ("-1", nil), ("99999999999", 86_400), ("Wed, 21 Oct 2015 07:28:00 GMT", 0)]
       as [(String, Int?)])
   func retryAfterIsBounded(field: String, seconds: Int?) {
     #expect(HTTPReply(status: 429, headers: ["retry-after": field]).retryAfter == seconds)

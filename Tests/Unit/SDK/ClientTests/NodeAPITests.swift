@@ -43,7 +43,8 @@ import Wire
   @Test(arguments: [400, 409, 413, 429]) func refusalIsExitCodeOne(status: Int) async throws {
     let body = #"{"error":{"code":"busy","message":"slow down","hint":"wait"}}"#
     let result = try await submit(.reply(status: status, body: body))
-    #expect(result.failure == CommandFailure(.failed, "slow down", hint: "wait"))
+    let earlier = status == 400 ? "" : "if you sent it before, that attempt may still execute; "
+    #expect(result.failure == CommandFailure(.failed, "slow down", hint: earlier + "wait"))
     #expect(result.receipt["status"] == "rejected" && result.receipt["error"]?["code"] == "busy")
   }
 

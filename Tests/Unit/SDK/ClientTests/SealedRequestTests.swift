@@ -60,7 +60,7 @@ private final class ScriptedNode: Sendable {
       if let keys = step.keys { script.keys = keys.flatMap { [$0, $0] } }
       return step
     }
-    let error: JSONValue = step.code.map { ["code": .string($0), "message": "No."] } ?? .null
+    let error: JSONValue = step.code.map { ["code": .string($0), "message": "No.", "hint": ""] } ?? .null
     // Without a state, a change of key is the node's own refusal and not a receipt.
     if step.code == "sealKeyChanged", step.state == nil {
       return .reply(status: 409, body: JSONText.render(["error": error] as JSONValue))

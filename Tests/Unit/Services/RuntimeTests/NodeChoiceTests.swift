@@ -3,7 +3,8 @@ import ServiceRuntime
 import Testing
 
 @Suite struct NodeChoiceTests {
-  private let (chain, other) = (Digest(words: (1, 0, 0, 0)), Digest(words: (2, 0, 0, 0)))
+  private let chain = Digest(words: (1, 0, 0, 0))
+  private let other = Digest(words: (2, 0, 0, 0))
 
   private func note(_ choice: inout NodeChoice, _ probe: NodeChoice.Probe, of index: Int, second: Int64) {
     choice.note(probe, of: index, at: second * Duration64.second)
