@@ -32,12 +32,14 @@ test-mutants: ## check that the tests catch every bug that is compiled in on pur
 test-upgrade: ## upgrade a network of the last release to this checkout, under load
 	@deploy/dev/test-upgrade.sh $(ARGS)
 
-test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, four hosts (root)
+test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, every service, four hosts (root)
 	@Tests/EndToEnd/System/test-systemd.sh
+	@Tests/EndToEnd/System/test-services.sh
 	@Tests/EndToEnd/System/test-hosts.sh
 
-soak: ## four validators with retention under load for 30 minutes, with a kill, a pause or a lost disk every minute
+soak: ## 30 minutes of validators under load, then 30 of all services, each with a fault every minute
 	@deploy/dev/soak.sh
+	@deploy/dev/soak.sh services
 
 campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
 	@deploy/dev/campaign.sh

@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
-# Four validators with retention under load, with a fault every minute (docs/spec/testing.md). `--help` lists the options.
+# Networks under load, with a fault every minute (docs/spec/testing.md). `--help` lists the options.
+#
+#   deploy/dev/soak.sh             four validators with retention
+#   deploy/dev/soak.sh services    an anchor, a shard, a link, a private book and feeders
 #
 # Without --executable it builds this checkout. Paths are relative to the repository.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -13,8 +16,13 @@ done
 [ -n "$python" ] || refuse "needs Python 3.11 or newer with PyNaCl: apt-get install python3-nacl"
 command -v setpriv >/dev/null || refuse "needs setpriv: apt-get install util-linux"
 
+script=soak.py
+if [ "${1:-}" = services ]; then
+  script=services.py
+  shift
+fi
 case " $* " in
   *" --executable"[\ =]* | *" --help "* | *" -h "*) ;;
   *) deploy/build.sh ;;
 esac
-PYTHONPATH=Tests/Compatibility/Release exec "$python" -B Tests/EndToEnd/Soak/soak.py "$@"
+PYTHONPATH=Tests/Compatibility/Release exec "$python" -B "Tests/EndToEnd/Soak/$script" "$@"

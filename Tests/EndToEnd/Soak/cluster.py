@@ -2,24 +2,20 @@
 
 import json
 import re
-import signal
-import subprocess
 import time
 from collections.abc import Mapping
 from pathlib import Path
 
-from network import Failure, Key, Node, Program, require
+from child import Child
+from network import Key, Node, Program
 
 
-class Validator(Node):
-    def __init__(self, home: Path, program: Program, market_seed: int) -> None:
-        super().__init__(home)
-        self.program = program
-        self.log = home / "log"
-        self.process: subprocess.Popen[bytes] | None = None
+class Validator(Node, Child):
+    def __init__(self, home: Path, program: Program, *options: object) -> None:
+        Node.__init__(self, home)
+        Child.__init__(self, home.name, program, ["start", "--config", self.config, *options], home / "log")
         # When it last recovered from a fault, in monotonic seconds; infinite during a fault.
         self.healthy_since = float("inf")
-        self._market_seed = market_seed
 
     @property
     def is_healthy(self) -> bool:
@@ -33,46 +29,6 @@ class Validator(Node):
             text = text.replace("\n[ledger]\n", f"\n[ledger]\n{name} = {json.dumps(value)}\n")
         self.config.write_text(text)
         self.program.run("start", "--config", self.config, "--check")
-
-    def start(self) -> None:
-        """Call this on the main thread: the kernel kills the node when the calling thread ends, however it ends."""
-        node = [self.program.path, "start", "--config", self.config, "--synthetic-seed", self._market_seed]
-        with self.log.open("ab") as log:
-            self.process = subprocess.Popen(
-                ["setpriv", "--pdeathsig", "KILL", *map(str, node)],
-                env=self.program.environment,
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-                start_new_session=True,
-            )
-
-    def send(self, number: signal.Signals) -> None:
-        if self.process is not None:
-            self.process.send_signal(number)
-
-    def kill(self) -> None:
-        self.send(signal.SIGKILL)
-        if self.process is not None:
-            self.process.wait()
-        self.process = None
-
-    def terminate(self) -> None:
-        """Stops it as a service manager does, and expects a clean exit."""
-        if self.process is None:
-            return
-        self.process.terminate()
-        try:
-            code = self.process.wait(30)
-        except subprocess.TimeoutExpired:
-            raise Failure(f"{self.name} still runs 30 s after SIGTERM") from None
-        self.process = None
-        require(code == 0, f"{self.name} exited with {code} after SIGTERM")
-
-    def check_running(self) -> None:
-        if self.process is not None and (code := self.process.poll()) is not None:
-            last = self.log.read_text(errors="replace").splitlines()[-5:]
-            raise Failure("\n".join([f"{self.name} exited by itself with {code}:", *last]))
 
     def has_stored(self, height: int) -> bool:
         return bool(self.status().get("storedHeight", -1) >= height)
@@ -93,7 +49,9 @@ class Cluster:
             )
         finally:
             program.attempt("devnet", "down", "--dir", folder)
-        self.validators = [Validator(folder / f"node{number}", program, seed) for number in range(4)]
+        self.validators = [
+            Validator(folder / f"node{number}", program, "--synthetic-seed", seed) for number in range(4)
+        ]
         # Never restarted, so that a leak has the whole run to show.
         self.survivor = self.validators[0]
 

@@ -4,7 +4,7 @@ A restart hides a leak, so one validator, the survivor, is only ever paused, and
 anew after each fault; they must stay at or below the levels of the first half.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from judges import Point, Verdict, excess, largest_rise, level, peak, trend
@@ -62,6 +62,22 @@ def judge_memory(usage: Mapping[str, Usage], survivor: str, seconds: float) -> l
             measured = excess(level(used.memory, half, seconds), baseline)
         limit = tolerance * (baseline or 0) if half >= CACHE_FILL_SECONDS else None
         verdicts.append(Verdict(f"  second half, {name}: {what}", measured, limit, "MiB"))
+    return verdicts
+
+
+def judge_process_memory(memory: Mapping[str, list[Point]], survivors: Container[str], seconds: float) -> list[Verdict]:
+    """For processes of different kinds: each is held against its own peak in the first half."""
+    half = seconds / 2
+    verdicts = []
+    for name, series in memory.items():
+        baseline = peak(series, 0, half)
+        if name in survivors:
+            what, measured, tolerance = "growth", trend(series, half, seconds), MEMORY_TOLERANCE
+        else:
+            what, tolerance = "median above it", RESTARTED_MEMORY_TOLERANCE
+            measured = excess(level(series, half, seconds), baseline)
+        limit = tolerance * (baseline or 0) if half >= CACHE_FILL_SECONDS else None
+        verdicts.append(Verdict(f"{name}, peak {baseline or 0:.0f} MiB: second half's {what}", measured, limit, "MiB"))
     return verdicts
 
 

@@ -7,13 +7,7 @@ import argparse
 import contextlib
 import math
 import random
-import secrets
-import shlex
-import shutil
-import signal
-import subprocess
 import sys
-import tempfile
 import time
 from pathlib import Path
 
@@ -21,7 +15,8 @@ from audit import Audit
 from cluster import Cluster
 from faults import Fault, Injector, schedule
 from flatness import judge_flatness
-from judges import Point, Verdict, table
+from harness import Harness
+from judges import Point, Verdict
 from load import Load
 from monitors import CertificateWatch, UsageSampler
 from network import Failure, Program, say, wait
@@ -185,58 +180,14 @@ def run(options: argparse.Namespace, scratch: Path, verdicts: list[Verdict]) -> 
         verdicts += soak.judge_end_state()
 
 
-def parse_options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="deploy/dev/soak.sh", description=__doc__.splitlines()[0])
-    add = parser.add_argument
-    add("--executable", type=Path, default=Path(".build/novation"), help="default: build this checkout")
-    add("--minutes", type=float, default=30, help="length of the run (default: 30)")
-    add("--interval", type=float, default=60, help="seconds from one fault to the next (default: 60)")
-    add("--rate", type=float, default=40, help="transactions a second (default: 40)")
-    add("--seed", type=int, default=secrets.randbelow(10**6), help="of faults, load and prices (default: random)")
-    add("--keep-seconds", type=int, default=300, help="the validators' ledger.keep_age (default: 300)")
-    add("--keep-blocks", type=int, help="retain this many blocks instead; they should cover --keep-seconds")
-    add("--keep-files", action="store_true", help="keep logs, ledgers and samples of a run that passes, too")
-    options = parser.parse_args()
-    for name, least, most in [
-        ("minutes", 1, 10_000),
-        ("interval", 10, options.minutes * 60),
-        ("rate", 1, 1000),
-        ("seed", 0, 2**63),
-        ("keep_seconds", 60, 86_400),
-    ]:
-        if not least <= (value := getattr(options, name)) <= most:
-            parser.error(f"--{name.replace('_', '-')} is {value:g}, but must be from {least:g} to {most:g}")
-    if shutil.which(options.executable.resolve()) is None:
-        parser.error(f"{options.executable} is not an executable")
-    return options
-
-
 def main() -> int:
-    options = parse_options()
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, signal.default_int_handler)
-    scratch = Path(tempfile.mkdtemp(prefix="novation-soak-"))
-    say(f"{options.minutes:g} minutes at {options.rate:g} transactions a second, seed {options.seed}, in {scratch}")
-    verdicts: list[Verdict] = []
-    failure = ""
-    try:
-        run(options, scratch, verdicts)
-    except (Failure, subprocess.TimeoutExpired) as error:
-        failure = str(error)
-    except KeyboardInterrupt:
-        failure = "interrupted"
-    if verdicts:
-        print(f"\n{table(verdicts)}\n")
-    if failure or not all(verdict.passed for verdict in verdicts):
-        say(f"FAILED: {failure or 'see the table'}")
-        say(f"logs are in {scratch}/net/node*/log, samples in {scratch}/usage.csv")
-        repeated = sys.argv[1:] if "--seed" in sys.argv else [*sys.argv[1:], "--seed", str(options.seed)]
-        say(f"the same faults again: {shlex.join(['deploy/dev/soak.sh', *repeated])}")
-        return 1
-    if not options.keep_files:
-        shutil.rmtree(scratch)
-    say("passed")
-    return 0
+    harness = Harness("deploy/dev/soak.sh", __doc__)
+    harness.add_number("--rate", 40.0, 1, 1000, "transactions a second")
+    harness.add_number("--keep-seconds", 300, 60, 86_400, "the validators' ledger.keep_age")
+    harness.parser.add_argument(
+        "--keep-blocks", type=int, help="retain this many blocks instead; they should cover --keep-seconds"
+    )
+    return harness.conduct(run)
 
 
 if __name__ == "__main__":
