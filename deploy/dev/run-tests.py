@@ -42,6 +42,8 @@ LONGEST: tuple[str, ...] = (
     "/RunbookTests",
     "/TurnoverTests",
     "/CareTests",
+    "/ReopenTests",
+    "/ServiceRuntimeTests",
     "/CrashTests",
     "/StateSyncTests",
     "/UpgradeTests",

@@ -114,7 +114,8 @@ class Deployment:
 
     def start(self, keep_seconds: int) -> None:
         for validator in self.validators:
-            validator.configure(account_history="always")
+            text = validator.config.read_text()
+            validator.config.write_text(text.replace("\n[api]\n", '\n[api]\naccount_history = "always"\n'))
             validator.set_ledger_options({"history": "pruned", "keep_age": f"{keep_seconds}s"})
         # The services come first, and must wait for their nodes.
         for child in reversed(self.children):

@@ -10,7 +10,7 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       let port = try #require(devnet.document["nodes"][0]["listener"].text.split(separator: ":").last)
       let notReadOnly: Set = [
-        "/v1/transactions", "/v1/margin/what-if", "/v1/records", "/v1/oracle/feeds", "/v1/oracle/lines",
+        "/v1/transactions", "/v1/margin/what-if", "/v1/records", "/v1/oracle/feeds", "/v1/oracle/lines", "/v1/duties",
         "/v1/test/observations", "/v1/risk/stress",
       ]
       let paths = try OpenAPI().document["paths"]

@@ -144,7 +144,7 @@ extension NetworkTests {
       #expect(try await bob.submit([.cancelAll()]).orders.count == 1)
     }
 
-    @Test(arguments: [[502, 429], [504, 400], [429], [400]])
+    @Test(arguments: [[502, 429], [504, 400], [429], [413], [403]])
     func aRefusalCountsOnlyIfNoEarlierAttemptCanHaveArrived(statuses: [Int]) async throws {
       let remaining = Mutex(statuses)
       let proxy = try RecordingProxy(to: devnet.api(0)) { request, forward in
@@ -155,8 +155,8 @@ extension NetworkTests {
       let node = try await NodeClient(.socket(proxy.socket), timeout: .seconds(2))
       let signed = try await trader("bob").sign([.cancelAll()])
       switch await failure({ try await node.send(signed) }) {
-      case .outcomeUnknown(let hash, _): #expect(statuses[0] >= 500 && hash == signed.hash)
-      case .refused(let code, _): #expect(code == "http\(statuses[0])" && statuses.count == 1)
+      case .outcomeUnknown(let hash, _): #expect([403, 502, 504].contains(statuses[0]) && hash == signed.hash)
+      case .refused(let code, _): #expect(code == "http\(statuses[0])" && [413, 429].contains(statuses[0]))
       default: throw Unexpected()
       }
     }
