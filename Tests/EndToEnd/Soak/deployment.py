@@ -166,7 +166,7 @@ class Deployment:
         ask("private", "admit", 0, "--client", CLIENT, "--key", MEMBER)
         ask("private", "deposit", 0, "--amount", 500_000, "--key", CLIENT)
         node = ("--socket", self.anchor.validators[2].socket)
-        self._add("prover", MEMBER, "private", "prove", 0, "--every", "20s", "--wallet", self.wallets / MEMBER, *node)
+        self._add("prover", MEMBER, "private", "prove", 0, "--every", "30s", "--wallet", self.wallets / MEMBER, *node)
 
     def shard_status(self) -> Any:
         return self.anchor.ask("shard", "status", *SHARD)

@@ -18,6 +18,8 @@ from network import require, wait
 
 # RestartSec of the units.
 RESTART_SECONDS = 2
+# A problem that returns sooner counts as the same one, and is not logged again.
+CALM_SECONDS = 5
 
 
 class Kind(enum.Enum):
@@ -88,6 +90,7 @@ class Disturber:
             self._disturb_service(fault.victim, fault)
         for line in self.lines:
             wait(line.description, line.has_appeared, 30)
+        self._watch(CALM_SECONDS)
 
     def _watch(self, seconds: float) -> None:
         deadline = time.monotonic() + seconds
