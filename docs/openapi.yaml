@@ -1568,7 +1568,7 @@ paths:
       operationId: reportDuty
       tags: [operation]
       summary: "Tell the node what a service on its machine needs of it (Unix socket only)"
-      description: "Shard signers and attesters send this several times a second. See DUTY-1 and DUTY-2 in docs/spec/archives.md."
+      description: "Shard signers and attesters send this several times a second. See SERVICE-1 and SERVICE-2 in docs/spec/archives.md."
       requestBody:
         required: true
         content:

@@ -1,5 +1,5 @@
 // What others on this machine need of a node: blocks that it must not prune, and a shard's checkpoints that its stopping
-// would hold up (DUTY-1, DUTY-2).
+// would hold up (SERVICE-1, SERVICE-2).
 
 public import APIModel
 import Platform
@@ -97,7 +97,7 @@ public final class DutyBoard: Sendable {
     }
   }
 
-  /// DUTY-2: why this validator must not stop now, if a running service knows a reason.
+  /// SERVICE-2: why this validator must not stop now, if a running service knows a reason.
   func obstacleToStopping(_ readiness: CommitteeReadiness, names: [String]) -> String? {
     guard let own = readiness.own else { return nil }
     let now = Clock.monotonic

@@ -11,7 +11,7 @@ extension NetworkTests {
       API(socket: "\(devnet.directory)/shard0/node\(number)/novation.sock")
     }
 
-    @Test func `DUTY-1: a pruned node keeps what its signer needs while the anchor or the signer is down`() throws {
+    @Test func `SERVICE-1: a pruned node keeps what its signer needs while the anchor or the signer is down`() throws {
       let devnet = try Devnet(["--validators", "1", "--shards", "1"], nodes: 1)
       defer { devnet.tearDown() }
       let shard = node(0, devnet)
@@ -40,7 +40,7 @@ extension NetworkTests {
       #expect(devnet.shard["state"].text == "open" && devnet.shard["signed"].integer > built + 2)
     }
 
-    @Test func `DUTY-2: two validators that restore snapshots within one segment keep signing`() throws {
+    @Test func `SERVICE-2: two validators that restore snapshots within one segment keep signing`() throws {
       let devnet = try Devnet(
         ["--validators", "1", "--shards", "1", "--shard-validators", "4", "--segment-period", "45s"]
           + ["--halt-period", "10m"], nodes: 1, seconds: 120)
