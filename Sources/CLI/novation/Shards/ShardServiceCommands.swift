@@ -48,7 +48,7 @@ struct ShardServiceOptions: ParsableArguments {
 
   /// A validator signs what its nodes say, so it must not take that from another machine.
   func requireSockets(_ others: [NodeArgument] = []) throws {
-    for node in fallback + others where try node.api(caFile: nil).client.endpoint.socketPath == nil {
+    for node in fallback + others where node.endpoint.socketPath == nil {
       throw ValidationError("A validator's fallback nodes must be Unix sockets.")
     }
   }
