@@ -47,6 +47,7 @@ public struct Model: Sendable {
     fund(SystemAccount.insurance.id, genesis.liquidation.insurance)
     fund(SystemAccount.houseCapital.id, genesis.liquidation.houseCapital)
     for listing in genesis.listings { try? list(listing) }
+    for rule in genesis.listingRules { try? setListingRule(rule) }
     state.events = []
     state.nextEvent = 1
     state.timestamp = genesis.time

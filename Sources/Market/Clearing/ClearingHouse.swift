@@ -120,6 +120,7 @@ public struct ClearingHouse: Sendable {
     credit(number(of: .insurance), genesis.liquidation.insurance)
     credit(number(of: .houseCapital), genesis.liquidation.houseCapital)
     for listing in genesis.listings { try? list(listing) }
+    for rule in genesis.listingRules { try? setListingRule(rule) }
     block.events.removeAll()
     totals.nextEvent = 1
     totals.timestamp = genesis.time

@@ -118,6 +118,11 @@ public struct MarketGenesis: Hashable, Sendable {
   public var custody: CustodyTerms?
   /// SHARD-1: nil unless the network is a shard.
   public var anchor: AnchorTerms?
+  /// LIST-1: the rules in force from the first block, ascending by underlying.
+  public var listingRules: [ListingRule] = []
+
+  /// The first protocol version whose genesis may have listing rules.
+  public static let listingRulesSince: ProtocolVersion = 3
 
   public init(
     network: String, time: Timestamp, clockStart: Timestamp? = nil, clockRate: Int64 = 1,
@@ -148,7 +153,11 @@ public struct MarketGenesis: Hashable, Sendable {
 extension MarketGenesis: WireCodable {
   public func encode(to writer: inout WireWriter) {
     // No network is without a name, so an empty one in front says that terms of custody follow at the end.
-    // Two say the same of an anchor, which excludes custody.
+    // Two say the same of an anchor, which excludes custody. Three announce listing rules, which precede all of that.
+    if !listingRules.isEmpty {
+      for _ in 0..<3 { writer.write("") }
+      writer.write(listingRules)
+    }
     for _ in 0..<(anchor != nil ? 2 : custody != nil ? 1 : 0) { writer.write("") }
     writer.write(network)
     writer.write(time)
@@ -168,9 +177,13 @@ extension MarketGenesis: WireCodable {
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
-    let first = try reader.readString(limit: 64)
-    let second: String = first.isEmpty ? try reader.readString(limit: 64) : first
-    network = second.isEmpty ? try reader.readString(limit: 64) : second
+    var marks: Int
+    (network, marks) = try Self.readName(from: &reader)
+    if network.isEmpty {
+      listingRules = try reader.readArray(limit: Limits.maxUnderlyings)
+      (network, marks) = try Self.readName(from: &reader)
+      guard !listingRules.isEmpty else { throw reader.invalid("empty list of listing rules") }
+    }
     time = try reader.read()
     clockStart = try reader.read()
     clockRate = try reader.read()
@@ -184,8 +197,17 @@ extension MarketGenesis: WireCodable {
     fees = try FeeSchedule(from: &reader)
     liquidation = try LiquidationParameters(from: &reader)
     trading = try TradingRules(from: &reader)
-    custody = first.isEmpty && !second.isEmpty ? try CustodyTerms(from: &reader) : nil
-    anchor = second.isEmpty ? try AnchorTerms(from: &reader) : nil
+    custody = marks == 1 ? try CustodyTerms(from: &reader) : nil
+    anchor = marks == 2 ? try AnchorTerms(from: &reader) : nil
+  }
+
+  /// A name, and the number of empty ones before it, which is at most two.
+  private static func readName(from reader: inout WireReader) throws(WireError) -> (name: String, marks: Int) {
+    for marks in 0..<2 {
+      let name = try reader.readString(limit: 64)
+      if !name.isEmpty { return (name, marks) }
+    }
+    return (try reader.readString(limit: 64), 2)
   }
 
   /// What is wrong with it, as a sentence; nil if nothing is. The engine starts only from a genesis without fault.
@@ -216,7 +238,7 @@ extension MarketGenesis: WireCodable {
       return "validator \(key) appears twice"
     }
     return faultInListings() ?? risk.fault() ?? fees.fault() ?? liquidation.fault() ?? trading.fault()
-      ?? custody?.fault() ?? faultInMoney() ?? faultInShard()
+      ?? custody?.fault() ?? faultInMoney() ?? faultInShard() ?? faultInListingRules()
   }
 
   private func faultInShard() -> String? {
@@ -242,6 +264,19 @@ extension MarketGenesis: WireCodable {
         return "instrument \(name) has an invalid tick, lot or strike, or expires before the market clock starts"
       }
       if !seen.insert(listing.instrument).inserted { return "instrument \(name) is listed twice" }
+    }
+    return nil
+  }
+
+  private func faultInListingRules() -> String? {
+    for (place, rule) in listingRules.enumerated() {
+      if anchor != nil { return "a shard takes its instruments from its anchor: remove the listing rules" }
+      guard Int(rule.underlying) < underlyings.count else { return "a listing rule refers to an unknown underlying" }
+      let name = "the listing rule of \(underlyings[Int(rule.underlying)].symbol)"
+      if rule.isEmpty || !rule.isAcceptable { return "\(name) describes no instruments that can be listed" }
+      if place > 0, listingRules[place - 1].underlying >= rule.underlying {
+        return "\(name) is repeated or out of order"
+      }
     }
     return nil
   }
