@@ -85,8 +85,11 @@ public struct Differential {
   }
 
   /// With `isSealing`, the validators turn sealed orders on as soon as the version allows it.
-  public init(seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false) {
-    let (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
+  public init(
+    seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, listingRules: [ListingRule] = []
+  ) {
+    var (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
+    genesis.listingRules = listingRules
     generator = Generator(seed: seed, cast: cast, regime: regime)
     if isSealing { generator.sealer = Sealer(seed: seed) }
     detours = SeededRandom(seed: seed).stream(2)

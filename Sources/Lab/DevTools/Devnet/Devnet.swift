@@ -153,10 +153,9 @@ public struct Devnet: Sendable {
       name: "devnet", network: "test", time: ISO8601.format(now), clockStart: ISO8601.format(start),
       clockRate: options.clockRate, underlyings: SyntheticUnderlying.standard.map(\.symbol), validators: validators,
       custodian: keys[DevnetLayout.custodian]?.hex ?? "", listingAuthority: keys[DevnetLayout.authority]?.hex ?? "",
-      accounts: funded, instruments: [], risk: options.isProtected ? .init(surfaceMovePpm: 150_000) : nil, fees: nil,
-      liquidation: options.isProtected ? funds : nil,
-      keys: options.epochBlocks.map { .init(epochBlocks: $0) }, trading: options.isProtected ? bands : nil,
-      protocolVersion: options.protocolVersion)
+      accounts: funded, instruments: [], liquidation: options.isProtected ? funds : nil,
+      keys: options.epochBlocks.map { .init(epochBlocks: $0) }, protocolVersion: options.protocolVersion)
+    if options.isProtected { file.protectPrices() }
     // EPOCH-1: a length that was given in blocks has no minimum in time, even where it equals the default.
     if options.epochBlocks != nil, ProtocolRules(version: options.protocolVersion).epochsHaveMinimumLength {
       file.parameters = [Parameter.epochSeconds.name: 0]
@@ -224,10 +223,6 @@ public struct Devnet: Sendable {
     for node in nodes.dropFirst() { try store.copy(to: NodeHome.databasePath(ledger: layout.ledger(node))) }
   }
 
-  /// B1, B2: an order that would trade far from the mark calls a short auction; one priced far beyond it is refused as a slip.
-  private static let bands = GenesisFile.Trading(
-    limitOfMarkPpm: 300_000, limitOfIndexPpm: 50_000, bandOfMarkPpm: 50_000, bandOfIndexPpm: 25_000,
-    volatilityAuctionSeconds: 5)
   /// LIQ-9: what stands before the members' shares when somebody cannot pay.
   private static let funds = GenesisFile.Liquidation(insurance: "100000", houseCapital: "5000")
 

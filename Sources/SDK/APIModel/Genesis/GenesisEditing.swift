@@ -74,6 +74,7 @@ extension GenesisFile {
     file.protocolVersion = nil
     file.parameters = nil
     file.sealing = nil
+    file.listingRules = nil
     file.resume = Resume(
       chain: point.chain.hex, height: point.height, block: point.block.hex, timestamp: point.timestamp,
       stateRoot: point.stateRoot.hex, groupKey: point.groupKey == .zero ? nil : point.groupKey.hex,
@@ -83,7 +84,7 @@ extension GenesisFile {
   }
 
   /// Checks everything but that there are validators, which a genesis in the making lacks.
-  private func checkUnfinished() throws(GenesisError) {
+  public func checkUnfinished() throws(GenesisError) {
     var probe = self
     if probe.validators.isEmpty {
       // Any key will do that is a point of the curve: the base point of RFC 8032.
@@ -108,6 +109,9 @@ extension GenesisFile {
     if let custody { facts.add("funding sources", custody.sources.joined(separator: " ")) }
     facts.add("listing authority", listingAuthority)
     facts.add("instruments", String(instruments.count))
+    facts.add("listing rules", listingRules?.map(\.underlying).joined(separator: " "))
+    facts.add("insurance fund", liquidation?.insurance.map { "\(HumanText.decimal($0)) USD" })
+    facts.add("house capital", liquidation?.houseCapital.map { "\(HumanText.decimal($0)) USD" })
     if resume == nil { facts.add("protocol version", String(protocolVersion ?? 1)) }
     if sealing != nil || parameters?["sealing"] == 1 { facts.add("sealed orders", "enabled") }
     facts.add("chain id", chainText)

@@ -251,6 +251,8 @@ public struct GenesisFile: Codable, Sendable {
   public var listingAuthority: String
   public var accounts: [Funded]
   public var instruments: [Instrument]
+  /// LIST-1; from protocol version 3.
+  public var listingRules: [ListingRuleDocument]?
   public var risk: Risk?
   public var fees: Fees?
   public var liquidation: Liquidation?
@@ -329,6 +331,8 @@ public struct GenesisFile: Codable, Sendable {
       network: network, time: time, clockStart: start, clockRate: clockRate ?? 1, underlyings: terms,
       custodian: custodian, listingAuthority: authority, validators: nodes.map(\.key))
     market.listings = try listings(terms)
+    for entry in listingRules ?? [] { market.listingRules.append(try entry.rule(underlyings: terms)) }
+    market.listingRules.sort { $0.underlying < $1.underlying }
     market.accounts = try funds()
     if let risk {
       market.risk.priceRange = risk.priceRangePpm ?? market.risk.priceRange
@@ -519,10 +523,13 @@ public struct GenesisFile: Codable, Sendable {
   }
 
   /// The genesis that a file describes; what is wrong with it is said with path and, where it is one value, line.
-  public static func read(_ path: String) throws(GenesisError) -> Genesis {
+  public static func read(_ path: String) throws(GenesisError) -> Genesis { try readWithDocument(path).genesis }
+
+  public static func readWithDocument(_ path: String) throws(GenesisError) -> (document: GenesisFile, genesis: Genesis)
+  {
     let file = try load(path)
     do throws(GenesisError) {
-      return try file.genesis()
+      return (file, try file.genesis())
     } catch {
       let bytes = TextEncoding.utf8((try? FileAccess.read(path, limit: bytesMax)) ?? [])
       throw GenesisError("\(path)\(line(of: error.value, in: bytes)): \(error)")

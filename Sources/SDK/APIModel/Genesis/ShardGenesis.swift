@@ -14,7 +14,7 @@ extension GenesisFile {
     file.anchor = Anchor(chain: try genesis().chain.hex, groupKey: groupKey.hex)
     file.name = name
     (file.validators, file.accounts, file.instruments) = ([], [], [])
-    (file.custody, file.resume) = (nil, nil)
+    (file.custody, file.resume, file.listingRules) = (nil, nil, nil)
     file.liquidation?.insurance = nil
     file.liquidation?.houseCapital = nil
     file.protocolVersion = version
