@@ -71,7 +71,7 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(help: "Seed of the synthetic market. (default: 1)") var seed: UInt64?
     @Option(help: "Accounts to create at genesis, for testing a large state; 600 bytes each. (default: 0)")
     var accounts: Int?
-    @Flag(help: "List no instruments at genesis.") var noInstruments = false
+    @Flag(help: "List no instruments, and set no listing rules.") var noInstruments = false
     @Flag(help: "Do not enable sealed orders on a new network.") var noSealing: Bool = false
     @Flag(help: "Disable the asynchronous fallback on a new network.") var noFallback: Bool = false
     @Flag(help: "Enable production safeguards: price bands, fitted volatility surfaces and an insurance fund.")
@@ -122,12 +122,13 @@ struct DevnetCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-      var devnet = try explained { try Devnet.exists(at: directory.dir) ? existing() : create() }
+      let isNew = !Devnet.exists(at: directory.dir)
+      var devnet = try explained { try isNew ? create() : existing() }
       let alreadyRunning = devnet.runningCount
       if alreadyRunning == devnet.nodeCount, DevnetShards(of: devnet).areAllRunning {
         Terminal.error.line("the network in \(devnet.layout.directory) is already running")
       } else {
-        try await start(&devnet)
+        try await start(&devnet, isNew: isNew)
       }
       if json { Terminal.output.line(JSONText.render(devnet.document)) }
       for node in devnet.document.nodes where !json {
@@ -193,12 +194,13 @@ struct DevnetCommand: AsyncParsableCommand {
       return try Devnet.create(at: directory.dir, options: options)
     }
 
-    private func start(_ devnet: inout Devnet) async throws {
+    private func start(_ devnet: inout Devnet, isNew: Bool) async throws {
       let progress = Progress("starting")
       defer { progress.finish() }
       do {
         try devnet.startAll()
         try await devnet.waitReady(timeoutSeconds: devnet.startSeconds) { progress.update($0) }
+        if isNew { try await devnet.setListingRules() }
         guard devnet.document.shardPlan != nil else { return }
         let isDone: Bool? = try await StopSignals.unlessStopped { [devnet] in
           var shards: DevnetShards = DevnetShards(of: devnet)

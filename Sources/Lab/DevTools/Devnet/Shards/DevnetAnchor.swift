@@ -18,9 +18,9 @@ struct DevnetAnchor: Sendable {
   let network: Devnet
   let api: NodeAPI
 
-  init(_ network: Devnet) {
+  init(_ network: Devnet, node: Int = 0) {
     self.network = network
-    api = NodeAPI(socket: network.layout.socket(0))
+    api = NodeAPI(socket: network.layout.socket(node))
   }
 
   func document(of shard: DevnetShard) async throws -> ShardDocument {
@@ -58,7 +58,7 @@ struct DevnetAnchor: Sendable {
       key: Devnet.openKey(at: network.layout.keys.path(of: DevnetLayout.custodian)), ignoring: [.duplicateReference])
   }
 
-  private func send(_ action: Action, key: SigningKey, ignoring: [RejectionCode]) async throws {
+  func send(_ action: Action, key: SigningKey, ignoring: [RejectionCode]) async throws {
     try Task.checkCancellation()
     let seconds: Int64 = Self.timeout.components.seconds
     let signed: SignedTransaction = NetworkTerms(chain: Digest(hex: network.document.chainId) ?? .zero, underlyings: [])
