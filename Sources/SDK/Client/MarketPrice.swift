@@ -8,7 +8,7 @@ public import Primitives
 extension NodeAPI {
   /// The price of a market order of an account for an instrument or combo, measured from the best price that others offer: an
   /// order of its owner trades with none of the owner's own (rule 13). `protection`: the largest part of the best price by
-  /// which it may be worse, in 1e-6. Throws where there is nobody to trade with.
+  /// which it may be worse, in 1e-6. Throws where there is nobody to trade with, or only far from the mark.
   public func marketPrice(
     _ side: Side, _ instrument: InstrumentID, for account: AccountID, protection: Int64, terms: NetworkTerms,
     timeout: Duration
@@ -16,20 +16,22 @@ extension NodeAPI {
     let name = InstrumentName.format(instrument, underlyings: terms.underlyings)
     let own = try await orders(ofOwnerOf: account, timeout)
     var offers = [try await best(side, name, besides: own, timeout)].compactMap { $0 }
-    let tick: Price?
+    let book: JSONValue
+    var legs: [JSONValue] = []
     if instrument.isCombo {
-      let combo = try await combo(name, timeout)
-      if let implied = try await implied(side, combo, besides: own, timeout) { offers.append(implied) }
-      tick = combo.price("tick")
+      book = try await combo(name, timeout)
+      if let implied = try await implied(side, book, besides: own, timeout) { offers.append(implied) }
+      for leg in book["legs"]?.array ?? [] { legs.append(try await listed(leg["instrument"]?.string ?? "", timeout)) }
     } else {
-      tick = try await read(RequestPath("instruments", name), timeout: timeout)["instrument"]?.price("tick")
+      book = try await listed(name, timeout)
     }
     guard let best = side == .buy ? offers.min() : offers.max() else {
       throw CommandFailure(
         .failed, "\(name) has no \(side == .buy ? "asks" : "bids") from other accounts",
         hint: "place a limit order with --price instead")
     }
-    return Self.marketPrice(side, best: best, protection: protection, tick: max(1, tick ?? 1))
+    try MarkDistance.check(best, for: side, in: book, instruments: legs)
+    return Self.marketPrice(side, best: best, protection: protection, tick: max(1, book.price("tick") ?? 1))
   }
 
   /// The price of a sealed market order. It comes from the lists of all instruments and all combos, so the requests do not
@@ -52,6 +54,7 @@ extension NodeAPI {
       throw CommandFailure(
         .failed, "\(name) has no \(side == .buy ? "asks" : "bids")", hint: "place a limit order with --price instead")
     }
+    try MarkDistance.check(best, for: side, in: book, instruments: books)
     return Self.marketPrice(side, best: best, protection: protection, tick: max(1, book.price("tick") ?? 1))
   }
 
@@ -88,6 +91,10 @@ extension NodeAPI {
     return orders.first { !own.contains($0["order"]?.string ?? "") }?.price("price")
   }
 
+  private func listed(_ name: String, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
+    try await read(RequestPath("instruments", name), timeout: timeout)["instrument"] ?? .null
+  }
+
   private func combo(_ name: String, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
     let combos = try await read(RequestPath("combos"), timeout: timeout)["combos"]?.array ?? []
     guard let combo = combos.first(where: { $0["name"]?.string == name }) else {
@@ -110,6 +117,32 @@ extension NodeAPI {
       sum = sum.saturatingAdding(price)
     }
     return sum
+  }
+}
+
+/// How much worse than the mark the best price may be for a market order. Its protection counts from that price, and so
+/// does not help against a lone absurd offer.
+private enum MarkDistance {
+  /// `instruments` has the legs of a combo, whose tolerances add up. A book without a mark takes no orders anyway.
+  static func check(_ best: Price, for side: Side, in book: JSONValue, instruments: [JSONValue]) throws(CommandFailure)
+  {
+    guard let mark = book.price("markPrice") else { return }
+    let most =
+      book["legs"]?.array?.reduce(0) { (sum: Int128, leg: JSONValue) in
+        let instrument = instruments.first { $0["name"] == leg["instrument"] } ?? .null
+        return sum + abs(Int128(Int16(clamping: leg["ratio"]?.integer ?? 0))) * tolerance(instrument)
+      } ?? tolerance(book)
+    guard (Int128(best) - Int128(mark)) * (side == .buy ? 1 : -1) > most else { return }
+    let prices = [best, mark].map { HumanText.decimal(Decimal.format($0, scale: Decimal.moneyScale)) }
+    throw CommandFailure(
+      .failed, "the best \(side == .buy ? "ask" : "bid"), \(prices[0]), is far from the mark of \(prices[1])",
+      hint: "to trade there, give --price with --time-in-force ioc")
+  }
+
+  /// Half the mark, but from 0.2 % to 5 % of the index, and at least two ticks.
+  private static func tolerance(_ instrument: JSONValue) -> Int128 {
+    let values = ["markPrice", "index", "tick"].map { Int128(instrument.price($0) ?? 0) }
+    return max(min(max(values[0] / 2, values[1] / 500), values[1] / 20), 2 * values[2])
   }
 }
 

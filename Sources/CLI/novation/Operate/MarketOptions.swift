@@ -7,7 +7,7 @@ import Platform
 import Primitives
 
 struct MarketOptions: ParsableArguments {
-  @Flag(help: "Trade immediately at the best available prices instead of --price; any remainder is cancelled.")
+  @Flag(help: "Trade at the best prices instead of --price, unless they are far from the mark; any rest is cancelled.")
   var market = false
   @Option(
     help: "With --market: maximum slippage from the best price of other accounts, with a % sign. (default: 1%)",
