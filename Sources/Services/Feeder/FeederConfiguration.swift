@@ -1,5 +1,6 @@
 // The configuration file of `novation oracle feed`.
 
+import Clearing
 import Client
 import NIOCore
 import Platform
@@ -10,6 +11,8 @@ public struct FeederConfiguration: Sendable {
   public private(set) var socket: String = ServiceLayout(instance: nil).socket
   private(set) var fallbackSockets: [String] = []
   public private(set) var underlyings: [String] = ["BTC", "ETH"]
+  /// Of the standard underlyings, and of the others that `underlyings` names.
+  private var symbols: [VenueSymbols] = VenueSymbols.standard
   private(set) var staleAfter: Instant = 10 * Duration64.second
   private(set) var chainInterval: Instant = 10 * Duration64.second
   private(set) var chainAgeMax: Instant = 10 * Duration64.minute
@@ -33,6 +36,26 @@ public struct FeederConfiguration: Sendable {
   /// The names of those venues.
   public var venues: [String] { endpoints.keys.sorted().map(\.rawValue) }
 
+  func symbols(of underlying: String) -> VenueSymbols {
+    symbols.first { $0.underlying == underlying } ?? VenueSymbols(underlying: underlying)
+  }
+
+  /// The enabled venues that quote an underlying.
+  func venues(of underlying: String) -> [Venue] {
+    endpoints.keys.sorted().filter { symbols(of: underlying).ticker(at: $0) != nil }
+  }
+
+  /// What `novation init` writes for the validator at `socket`.
+  public static func text(socket: String) -> String {
+    """
+    # Configuration of `novation oracle feed`. /usr/share/doc/novation/oracle.toml explains every setting.
+
+    [node]
+    socket = \(JSONText.render(JSONValue.string(socket)))
+
+    """
+  }
+
   /// Relative paths in the file start at its directory. All problems are reported at once.
   public static func load(from path: String) throws(ConfigurationError) -> FeederConfiguration {
     try parse(try TOMLSource.read(path), file: path)
@@ -40,7 +63,13 @@ public struct FeederConfiguration: Sendable {
 
   /// Reads `text`; `file` is its path, for messages and relative paths.
   public static func parse(_ text: String, file: String) throws(ConfigurationError) -> FeederConfiguration {
-    var reader: SettingsReader<Self> = try SettingsReader(text, file: file, settings: settings, defaults: Self())
+    // The list of underlyings decides which sections there are, so it is read first.
+    var defaults = Self()
+    let named = try SettingsReader(text, file: file, settings: settings, defaults: defaults).configuration.underlyings
+    for name in named.prefix(Limits.maxUnderlyings) where !defaults.symbols.contains(where: { $0.underlying == name }) {
+      defaults.symbols.append(VenueSymbols(underlying: name))
+    }
+    var reader = try SettingsReader(text, file: file, settings: settings + defaults.symbolSettings, defaults: defaults)
     if reader.problems.isEmpty {
       reader.configuration.resolvePaths(in: FilePaths.directory(of: FilePaths.absolute(file)))
       for (key, message) in reader.configuration.conflicts { reader.refuse(key, message) }
@@ -62,7 +91,9 @@ public struct FeederConfiguration: Sendable {
       .setting("venues", "kraken", url(\.kraken, isOptional: true)),
       .setting("venues", "deribit", url(\.deribit, isOptional: false)),
       .setting("venues", "ca_file", .optionalPath(\.caFile)),
-      .setting("index", "underlyings", .subset(\.underlyings, choices: ["BTC", "ETH"])),
+      .setting(
+        "index", "underlyings",
+        .list(\.underlyings, accepted: "a list of symbols such as \"BTC\"", isAccepted: InstrumentName.isSymbol)),
       .setting(
         "index", "tolerance",
         .text(\.toleranceText, accepted: "a percentage from \"0.05%\" to \"5%\"") { fraction($0) != nil }),
@@ -77,6 +108,20 @@ public struct FeederConfiguration: Sendable {
       .setting("log", "level", .choice(\.logLevel)),
       .setting("log", "format", .choice(\.logFormat)),
     ]
+  }
+
+  private var symbolSettings: [Setting<Self>] {
+    symbols.indices.flatMap { (index: Int) -> [Setting<Self>] in
+      let places: [(name: String, place: Setting<Self>.Place<String>)] = [
+        ("coinbase", \.symbols[index].coinbase), ("kraken", \.symbols[index].kraken),
+        ("deribit_index", \.symbols[index].deribitIndex), ("deribit_options", \.symbols[index].deribitOptions),
+      ]
+      return places.map {
+        .setting(
+          symbols[index].underlying, $0.name,
+          .text($0.place, accepted: "up to 32 letters, digits, '-' or '_'", isAccepted: VenueSymbols.isSymbol))
+      }
+    }
   }
 
   /// Anyone on the path could forge prices that arrive over plain HTTP.
@@ -110,6 +155,8 @@ public struct FeederConfiguration: Sendable {
     }
     if endpoints.count < 2 {
       found.append((["venues", "kraken"], "an index needs a second venue beside Deribit: set coinbase or kraken"))
+    } else if let fault = underlyingsFault {
+      found.append((["index", "underlyings"], fault))
     }
     if chainAgeMax < 2 * chainInterval {
       found.append(
@@ -125,6 +172,15 @@ public struct FeederConfiguration: Sendable {
       found.append((["venues", "ca_file"], "\(error)"))
     }
     return found
+  }
+
+  private var underlyingsFault: String? {
+    guard (1...Limits.maxUnderlyings).contains(underlyings.count), Set(underlyings).count == underlyings.count else {
+      return "expected 1 to \(Limits.maxUnderlyings) underlyings, each at most once"
+    }
+    return underlyings.first {
+      venues(of: $0).count < 2 || symbols(of: $0).deribitIndex.isEmpty || symbols(of: $0).deribitOptions.isEmpty
+    }.map { "\($0) needs a section [\($0)] with deribit_index, deribit_options, and coinbase or kraken" }
   }
 
   func trustRoots() throws -> TrustRoots { caFile.isEmpty ? .system : try TrustRoots(file: caFile) }

@@ -29,7 +29,7 @@ package struct UnderlyingFeed: Sendable {
 
   package init(symbol: String, configuration: FeederConfiguration) {
     self.symbol = symbol
-    venues = configuration.endpoints.keys.sorted()
+    venues = configuration.venues(of: symbol)
     staleAfter = configuration.staleAfter
     board = QuoteBoard(staleAfter: configuration.staleAfter)
     judge = IndexJudge(tolerance: configuration.tolerance)

@@ -85,7 +85,7 @@ class Reply:
 class World:
     def __init__(self) -> None:
         self.lock = threading.Lock()
-        self.prices: dict[str, float] = {"BTC": 100_000.0, "ETH": 3_500.0}
+        self.prices: dict[str, float] = {"BTC": 100_000.0, "ETH": 3_500.0, "SOL": 150.0}
         self.market = Market()
         self.venues = {name: Venue() for name in ("coinbase", "kraken", "deribit")}
         self.last: dict[tuple[str, str], Reply] = {}
@@ -151,7 +151,7 @@ def kraken(world: World, venue: Venue, path: str, query: Query) -> Reply:
         return document(200, {"error": ["EService:Unavailable"]})
     if path != "/0/public/Ticker":
         return document(404, {"error": ["EGeneral:Unknown method"]})
-    pairs = {"XBTUSD": ("BTC", "XXBTZUSD"), "ETHUSD": ("ETH", "XETHZUSD")}
+    pairs = {"XBTUSD": ("BTC", "XXBTZUSD"), "ETHUSD": ("ETH", "XETHZUSD"), "SOLUSD": ("SOL", "SOLUSD")}
     result = {}
     for pair in query.get("pair", [",".join(pairs)])[0].split(","):
         if pair not in pairs:
@@ -186,9 +186,9 @@ def deribit(world: World, venue: Venue, path: str, query: Query) -> Reply:
         return envelope(503, "error", {"code": 11051, "message": "system_maintenance"})
     method = path.removeprefix("/api/v2/public/")
     if method == "get_index_price":
-        symbol = query.get("index_name", [""])[0].removesuffix("_usd").upper()
+        symbol = query.get("index_name", [""])[0].removesuffix("_usd").removesuffix("_usdc").upper()
     elif method == "get_book_summary_by_currency":
-        symbol = query.get("currency", [""])[0]
+        symbol = {"BTC": "BTC", "ETH": "ETH", "USDC": "SOL"}.get(query.get("currency", [""])[0], "")
     else:
         return envelope(400, "error", {"code": -32601, "message": "Method not found"})
     if symbol not in world.prices:
@@ -214,12 +214,15 @@ def expiries(market: Market, now: datetime) -> list[datetime]:
 def chain(market: Market, symbol: str, spot: float, index: float) -> list[dict[str, object]]:
     """Options with 17 strikes out to four standard deviations. The highest strike has no mark yet."""
     now = datetime.now(UTC) + timedelta(seconds=market.clock_ahead)
+    # Such options settle in USDC, and are marked in it.
+    is_linear = symbol == "SOL"
+    prefix = f"{symbol}_USDC" if is_linear else symbol
     rows: list[dict[str, object]] = []
     for expiry in expiries(market, now):
         years = (expiry - now).total_seconds() / YEAR
         forward = spot * math.exp(market.carry * years)
         deviation = market.volatility * math.sqrt(years)
-        name = f"{symbol}-{expiry.day}{MONTHS[expiry.month - 1]}{expiry:%y}"
+        name = f"{prefix}-{expiry.day}{MONTHS[expiry.month - 1]}{expiry:%y}"
         strikes = sorted({max(1, round(forward * math.exp(step / 2 * deviation))) for step in range(-8, 9)})
         for strike in strikes:
             z = math.log(strike / forward) / deviation
@@ -237,7 +240,7 @@ def chain(market: Market, symbol: str, spot: float, index: float) -> list[dict[s
                         "underlying_price": round(forward, 2),
                         "estimated_delivery_price": index,
                         "interest_rate": 0.0,
-                        "mark_price": round(value / forward, 8) if is_marked else None,
+                        "mark_price": round(value / (1 if is_linear else forward), 8) if is_marked else None,
                         "mark_iv": round(100 * volatility, 2) if is_marked else None,
                         "open_interest": 0.0,
                         "volume": 0.0,

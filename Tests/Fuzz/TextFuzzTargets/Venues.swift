@@ -34,7 +34,8 @@ extension FuzzTarget {
       let reply = HTTPReply(
         status: Int(String(decoding: parts[0], as: UTF8.self)) ?? 200,
         headers: ["retry-after": String(decoding: parts[1], as: UTF8.self)], body: Array(parts[2]))
-      let quote = Result { () throws(SourceFault) in try venue.quote("BTC", in: venue.document(in: reply, now: now)) }
+      let quote = Result { () throws(SourceFault) in try venue.quote("XBTUSD", in: venue.document(in: reply, now: now))
+      }
       if case .failure(let fault) = quote {
         var backoff = Backoff()
         precondition((1...Duration64.hour).contains(fault.pause(&backoff)), "a venue is flooded or silenced")
@@ -76,7 +77,7 @@ private enum Honest {
 
   static let quotes: [Delivery] = zip([Venue.coinbase, .kraken, .deribit], [coinbase, kraken, deribit]).map {
     (venue: Venue, text: String) in
-    .quote(venue, .success(sure { try venue.quote("BTC", in: JSONText.read(JSONValue.self, Array(text.utf8))) }))
+    .quote(venue, .success(sure { try venue.quote("XBTUSD", in: JSONText.read(JSONValue.self, Array(text.utf8))) }))
   }
 
   /// Three strikes with both marks, which imply a forward, and a later expiry.

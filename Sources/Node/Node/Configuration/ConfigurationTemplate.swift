@@ -46,7 +46,7 @@ extension NodeConfiguration {
     case .text(let place, _, _), .path(let place), .optionalPath(let place), .secret(let place, _):
       quoted(self[keyPath: place])
     case .choice(_, let get, _): quoted(get(self))
-    case .subset(let place, _), .list(let place, _, _):
+    case .list(let place, _, _):
       "[" + self[keyPath: place].map(quoted).joined(separator: ", ") + "]"
     case .integer(let place, _): String(self[keyPath: place])
     case .size(let place, _): quoted(ByteSize.format(self[keyPath: place]))

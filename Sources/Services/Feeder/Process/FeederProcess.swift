@@ -84,7 +84,8 @@ public struct FeederProcess: Sendable {
     note("prices", .duty, nodeProblem.map { .init(reason: "the validator takes no prices", detail: $0) })
     note("lines", .external, refusal.map { .init(reason: "refused as \($0.reason)", detail: $0.message) })
     for report in status.reports {
-      note(report.symbol, report.index == nil ? .duty : .external, Self.problem(of: report, list: list))
+      let isAwaited = list.map { $0.underlyings[report.symbol] == nil } ?? false
+      note(report.symbol, report.index == nil && !isAwaited ? .duty : .external, Self.problem(of: report, list: list))
       for source in report.sources {
         note(
           "\(report.symbol) from \(source.name)", .external,
@@ -100,7 +101,7 @@ public struct FeederProcess: Sendable {
 
   private static func problem(of report: UnderlyingReport, list: FeedList?) -> ProblemLog.Problem? {
     if let list, list.underlyings[report.symbol] == nil {
-      return .init(reason: "not an underlying of this network", detail: "remove it from index.underlyings")
+      return .init(reason: "not an underlying of this network", detail: "it is fed as soon as the validators add it")
     }
     guard report.index != nil else { return .init(reason: "no index", detail: "the venues are missing or disagree") }
     guard report.unpriced > 0 else { return nil }

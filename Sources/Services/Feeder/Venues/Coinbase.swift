@@ -4,7 +4,7 @@ import Platform
 import Primitives
 
 enum Coinbase {
-  static func tickerTarget(_ symbol: String) -> String { "/products/\(symbol)-USD/ticker" }
+  static func tickerTarget(_ product: String) -> String { "/products/\(product)/ticker" }
 
   static func error(in document: JSONValue) -> SourceFault? {
     document["message"]?.string.map { SourceFault(.refused, $0) }

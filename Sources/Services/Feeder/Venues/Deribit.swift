@@ -35,12 +35,11 @@ package struct OptionChain: Sendable {
 package enum Deribit {
   private static let tooManyRequests: Int64 = 10_028
 
-  static func indexTarget(_ symbol: String) -> String {
-    "/api/v2/public/get_index_price?index_name=\(symbol.lowercased())_usd"
-  }
+  static func indexTarget(_ name: String) -> String { "/api/v2/public/get_index_price?index_name=\(name)" }
 
+  /// Options are listed under the currency in which they settle: BTC for BTC, and USDC for SOL_USDC.
   static func chainTarget(_ symbol: String) -> String {
-    "/api/v2/public/get_book_summary_by_currency?currency=\(symbol)&kind=option"
+    "/api/v2/public/get_book_summary_by_currency?currency=\(symbol.split(separator: "_").last ?? "")&kind=option"
   }
 
   static func error(in document: JSONValue) -> SourceFault? {
@@ -93,16 +92,18 @@ package enum Deribit {
     init?(_ entry: JSONValue, symbol: String) {
       let name: [Substring] = entry["instrument_name"]?.string?.split(separator: "-") ?? []
       guard name.count == 4, name[0] == symbol, name[3] == "C" || name[3] == "P",
-        let expiry = ExpiryName.parse(String(name[1])), let strike = Quote.price(.string(String(name[2]))),
+        let expiry = ExpiryName.parse(String(name[1])),
+        // A strike of 0.625 is written 0d625.
+        let strike = Quote.price(.string(String(name[2].map { $0 == "d" ? "." : $0 }))),
         let forward = Quote.price(entry["underlying_price"]), let percentage = entry["mark_iv"]?.double,
         Self.percentages.contains(percentage)
       else { return nil }
       self.expiry = expiry
       self.forward = forward
-      // Marks are in units of the underlying.
+      // Marks are in the currency of settlement: the underlying, or a dollar coin.
       option = ChainQuote(
         strike: strike, isCall: name[3] == "C", volatility: percentage / 100,
-        mark: entry["mark_price"]?.double.map { $0 * forward })
+        mark: entry["mark_price"]?.double.map { symbol.contains("_") ? $0 : $0 * forward })
       index = Quote.price(entry["estimated_delivery_price"])
       time = entry["creation_timestamp"]?.integer?.multiplied(by: Duration64.millisecond)
     }

@@ -5,9 +5,7 @@ import Primitives
 
 enum Kraken {
   /// One request for all pairs, because Kraken allows about one a second.
-  static func tickerTarget(_ symbols: [String]) -> String {
-    "/0/public/Ticker?pair=" + symbols.map { asset($0) + "USD" }.joined(separator: ",")
-  }
+  static func tickerTarget(_ pairs: [String]) -> String { "/0/public/Ticker?pair=" + pairs.joined(separator: ",") }
 
   /// An entry that starts with W is only a warning.
   static func error(in document: JSONValue, now: Timestamp) -> SourceFault? {
@@ -23,15 +21,13 @@ enum Kraken {
   }
 
   /// The ticker has no timestamp. Its best bid and ask with their sizes, last trade, volume and trade count show activity.
-  static func quote(_ symbol: String, in document: JSONValue) throws(SourceFault) -> Quote {
+  static func quote(_ pair: String, in document: JSONValue) throws(SourceFault) -> Quote {
     guard let result = document["result"] else { throw SourceFault(.malformed, "the reply has no result") }
     // Older pairs are answered under another name than the one that was asked for: XBTUSD as XXBTZUSD.
-    guard let ticker = result["X\(asset(symbol))ZUSD"] ?? result["\(asset(symbol))USD"] else {
-      throw SourceFault(.empty, "the reply has no ticker for \(symbol)")
+    guard let ticker = result["X\(pair.dropLast(3))Z\(pair.suffix(3))"] ?? result[pair] else {
+      throw SourceFault(.empty, "the reply has no ticker for \(pair)")
     }
     let price: Double = try Quote.mid(bid: ticker["b"]?.array?.first, ask: ticker["a"]?.array?.first)
     return Quote(price: price, time: nil, activity: ["a", "b", "c", "v", "t"].compactMap { ticker[$0] })
   }
-
-  private static func asset(_ symbol: String) -> String { symbol == "BTC" ? "XBT" : symbol }
 }

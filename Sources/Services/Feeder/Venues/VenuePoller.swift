@@ -24,7 +24,7 @@ final class VenueConnection: Sendable {
 
 struct VenuePoller: Sendable {
   private let connection: VenueConnection
-  private let symbols: [String]
+  private let symbols: [VenueSymbols]
   private let target: String
   private let isChain: Bool
   private let interval: Instant
@@ -32,20 +32,24 @@ struct VenuePoller: Sendable {
   /// One request a second for each ticker. That is Kraken's limit, and a fifth or less of the others'.
   static func all(for configuration: FeederConfiguration) throws -> [VenuePoller] {
     let trustRoots: TrustRoots = try configuration.trustRoots()
-    let underlyings: [String] = configuration.underlyings
     return configuration.endpoints.flatMap { (venue: Venue, endpoint: Endpoint) -> [VenuePoller] in
       let connection: VenueConnection = VenueConnection(venue, at: endpoint, trustRoots: trustRoots)
-      func poller(_ symbols: [String], _ target: String, isChain: Bool = false) -> VenuePoller {
+      let underlyings = configuration.underlyings.map(configuration.symbols).filter { $0.ticker(at: venue) != nil }
+      func poller(_ symbols: [VenueSymbols], _ target: String, isChain: Bool = false) -> VenuePoller {
         VenuePoller(
           connection: connection, symbols: symbols, target: target, isChain: isChain,
           interval: isChain ? configuration.chainInterval : Duration64.second)
       }
       switch venue {
-      case .coinbase: return underlyings.map { poller([$0], Coinbase.tickerTarget($0)) }
-      case .kraken: return [poller(underlyings, Kraken.tickerTarget(underlyings))]
+      case .coinbase: return underlyings.map { poller([$0], Coinbase.tickerTarget($0.coinbase)) }
+      case .kraken:
+        return underlyings.isEmpty ? [] : [poller(underlyings, Kraken.tickerTarget(underlyings.map(\.kraken)))]
       case .deribit:
         return underlyings.flatMap {
-          [poller([$0], Deribit.indexTarget($0)), poller([$0], Deribit.chainTarget($0), isChain: true)]
+          [
+            poller([$0], Deribit.indexTarget($0.deribitIndex)),
+            poller([$0], Deribit.chainTarget($0.deribitOptions), isChain: true),
+          ]
         }
       }
     }
@@ -78,7 +82,9 @@ struct VenuePoller: Sendable {
   /// Sends the request once. There is a fault if it brought no document.
   func poll() async -> (deliveries: [(symbol: String, delivery: Delivery)], fault: SourceFault?) {
     let document: Result<JSONValue, SourceFault> = await fetch()
-    let deliveries: [(symbol: String, delivery: Delivery)] = symbols.map { ($0, delivery(of: $0, from: document)) }
+    let deliveries: [(symbol: String, delivery: Delivery)] = symbols.map {
+      ($0.underlying, delivery(of: $0, from: document))
+    }
     guard case .failure(let fault) = document else { return (deliveries, nil) }
     return (deliveries, fault)
   }
@@ -95,7 +101,7 @@ struct VenuePoller: Sendable {
     }
     let times = [took, Limits.freshFor / 2].map(HumanText.duration)
     let fault = SourceFault(.timeout, "too slow: a reply takes \(times[0]), and the limit is \(times[1])")
-    return symbols.map { ($0, delivery(of: $0, from: .failure(fault))) }
+    return symbols.map { ($0.underlying, delivery(of: $0, from: .failure(fault))) }
   }
 
   private func fetch() async -> Result<JSONValue, SourceFault> {
@@ -109,8 +115,9 @@ struct VenuePoller: Sendable {
     return Result { () throws(SourceFault) in try connection.venue.document(in: reply, now: Clock.wall) }
   }
 
-  private func delivery(of symbol: String, from document: Result<JSONValue, SourceFault>) -> Delivery {
+  private func delivery(of symbols: VenueSymbols, from document: Result<JSONValue, SourceFault>) -> Delivery {
     let venue: Venue = connection.venue
+    let symbol = isChain ? symbols.deribitOptions : symbols.ticker(at: venue) ?? ""
     return isChain
       ? .chain(Result { () throws(SourceFault) in try Deribit.chain(symbol, in: document.get()) })
       : .quote(venue, Result { () throws(SourceFault) in try venue.quote(symbol, in: document.get()) })

@@ -24,6 +24,7 @@ extension Venue {
     }
   }
 
+  /// `symbol` is the venue's own.
   package func quote(_ symbol: String, in document: JSONValue) throws(SourceFault) -> Quote {
     switch self {
     case .coinbase: try Coinbase.quote(in: document)

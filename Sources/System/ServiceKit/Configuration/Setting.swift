@@ -28,8 +28,6 @@ public struct Setting<Configuration> {
     /// A path or `credential:NAME`; may be empty where `optional`.
     case secret(Place<String>, optional: Bool)
     case choice(choices: [String], get: (Configuration) -> String, set: (inout Configuration, String) -> Void)
-    /// One or more of the choices, each at most once.
-    case subset(Place<[String]>, choices: [String])
     /// Possibly empty.
     case list(Place<[String]>, accepted: String, isAccepted: (String) -> Bool)
     case integer(Place<Int64>, ClosedRange<Int64>)
@@ -64,8 +62,6 @@ extension Setting.Kind {
     case .optionalPath: "a path of at most 4095 bytes, or \"\" for none"
     case .secret(_, let optional): "a path or \"credential:NAME\"" + (optional ? ", or \"\"" : "")
     case .choice(let choices, _, _): choices.map { "\"\($0)\"" }.joined(separator: " or ")
-    case .subset(_, let choices):
-      "a list of one or more of " + choices.map { "\"\($0)\"" }.joined(separator: ", ") + ", each at most once"
     case .integer(_, let range): "an integer from \(range.lowerBound) to \(range.upperBound)"
     case .size(_, let range):
       "a size from \"\(ByteSize.format(range.lowerBound))\" to \"\(ByteSize.format(range.upperBound))\""

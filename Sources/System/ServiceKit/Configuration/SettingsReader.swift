@@ -91,11 +91,6 @@ public struct SettingsReader<Configuration> {
       guard let text = value.string, choices.contains(text) else { return false }
       set(&configuration, text)
       return true
-    case .subset(let place, let choices):
-      guard let list = value.array else { return false }
-      let chosen: [String] = list.compactMap(\.string).filter(choices.contains)
-      configuration[keyPath: place] = chosen
-      return !chosen.isEmpty && Set(chosen).count == list.count
     case .list(let place, _, let isAccepted):
       guard let list = value.array else { return false }
       configuration[keyPath: place] = list.compactMap(\.string).filter(isAccepted)
@@ -139,9 +134,6 @@ public struct SettingsReader<Configuration> {
   private func culprit(in value: SettingValue, _ kind: Setting<Configuration>.Kind)
     -> SettingValue
   {
-    if case .subset(_, let choices) = kind, let list = value.array {
-      return list.first { !choices.contains($0.string ?? "") } ?? value
-    }
     if case .list(_, _, let isAccepted) = kind, let list = value.array {
       return list.first { $0.string.map(isAccepted) != true } ?? value
     }

@@ -39,7 +39,7 @@ import Feeder
       """
       [index]
       tolerance = 0.5
-      underlyings = ["BTC", "DOGE"]
+      underlyings = ["BTC", "doge"]
       [chain]
       interval = "1s"
       maxage = "1m"
@@ -48,10 +48,10 @@ import Feeder
     #expect(
       found == [
         #"/etc/o.toml:2: index.tolerance: expected a percentage from "0.05%" to "5%", found a floating-point number"#,
-        #"/etc/o.toml:3: index.underlyings: expected a list of one or more of "BTC", "ETH", each at most once, found "DOGE""#,
+        #"/etc/o.toml:3: index.underlyings: expected a list of symbols such as "BTC", found "doge""#,
         #"/etc/o.toml:5: chain.interval: expected a duration from "2s" to "1m", found "1s""#,
         "/etc/o.toml:6: chain.maxage: unknown key; [chain] accepts interval, max_age",
-        "/etc/o.toml:7: feeds: unknown section; expected one of [node] [venues] [index] [chain] [metrics] [log]",
+        "/etc/o.toml:7: feeds: unknown section; expected one of [node] [venues] [index] [chain] [metrics] [log] [BTC] [ETH]",
       ])
   }
 
@@ -59,6 +59,7 @@ import Feeder
     #"venues.kraken = "http://kraken.invalid""#, #"venues.kraken = "kraken.invalid""#, #"venues.deribit = """#,
     #"venues = { kraken = "", coinbase = "" }"#, #"venues.ca_file = "missing.pem""#, #"index.tolerance = "0.5""#,
     #"index.tolerance = "50%""#, "index.underlyings = []", #"index.underlyings = ["BTC", "BTC"]"#,
+    #"index.underlyings = ["SOL"]"#, #"BTC.kraken = "XBT/USD""#, #"SOL.kraken = "SOLUSD""#,
     #"chain.max_age = "15s""#, #"metrics.listen = "7481""#, #"node.socket = "\#(String(repeating: "x", count: 200))""#,
   ]) func isRefused(_ line: String) {
     let found = problems("\n" + line)

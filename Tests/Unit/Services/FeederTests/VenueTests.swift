@@ -18,7 +18,7 @@ import Feeder
   private func fault(_ venue: Venue, _ body: String, status: Int = 200, headers: [String: String] = [:]) -> SourceFault?
   {
     do {
-      _ = try venue.quote("BTC", in: document(venue, body, status: status, headers: headers))
+      _ = try venue.quote("XBTUSD", in: document(venue, body, status: status, headers: headers))
       return nil
     } catch {
       return error
@@ -37,7 +37,8 @@ import Feeder
        "ETHUSD":{"a":["2000.5","1","1.0"],"b":["1999.5","1","1.0"]}}}
       """)
     #expect(
-      try Venue.kraken.quote("BTC", in: kraken).price == 70_001 && Venue.kraken.quote("ETH", in: kraken).price == 2_000)
+      try Venue.kraken.quote("XBTUSD", in: kraken).price == 70_001
+        && Venue.kraken.quote("ETHUSD", in: kraken).price == 2_000)
 
     let deribit = #"{"jsonrpc":"2.0","result":{"index_price":7.0001e4},"usOut":1774429200000000,"testnet":false}"#
     let index = try Venue.deribit.quote("BTC", in: document(.deribit, deribit))
@@ -164,5 +165,9 @@ import Feeder
     #expect(chain.expiries.map { ExpiryName.format($0.time) } == ["27MAR26", "3APR26"])
     #expect(chain.expiries.first?.options == [ChainQuote(strike: 65_000, isCall: false, volatility: 0.6, mark: 701)])
     #expect(throws: SourceFault.self) { try Deribit.chain("BTC", in: ["result": []]) }
+    // Options that settle in USDC are marked in it.
+    let linear = try document(.deribit, #"{"result":[\#(rows[1]),\#(row("XRP_USDC-27MAR26-0d625-P", "60"))]}"#)
+    let option = try Deribit.chain("XRP_USDC", in: linear).expiries.first?.options
+    #expect(option == [ChainQuote(strike: 0.625, isCall: false, volatility: 0.6, mark: 0.01)])
   }
 }
