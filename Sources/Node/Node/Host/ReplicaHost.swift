@@ -96,6 +96,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private(set) var clockLead: Int64?
   private var faultLines = LogLimit()
   private var knownUpgrade: Upgrade?
+  private var removals: RemovalLog = RemovalLog()
   private var stress: (at: Instant, loss: Amount)?
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
@@ -533,6 +534,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)
     tellUpgrade()
+    removals.update(from: replica.clearing, to: log)
     onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
   }

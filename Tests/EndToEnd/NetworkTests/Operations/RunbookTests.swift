@@ -23,6 +23,8 @@ extension NetworkTests {
       #expect(haveShares, book.logs())
       let replaced = try book.run(3).output
       #expect(replaced.contains(/spare +active/) && replaced.contains(/node3 +resting/), "\(replaced)")
+      let removal = /a validator was removed.*(silent|leader|late|no prices).*node3/
+      #expect(Moment.wait(10) { book.log("node0").contains(removal) }, book.logs())
       // How far it has got since depends on the machine.
       let back = try book.run(4).output
       #expect(back.contains(/standby +(in cooldown|signals readiness|ready)/), "\(back)")
