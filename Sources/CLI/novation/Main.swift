@@ -53,7 +53,7 @@ struct Novation: AsyncParsableCommand {
         name: "Operate",
         subcommands: [
           InitCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self, AttestCommand.self,
-          OracleCommand.self, TuneCommand.self, RiskCommand.self,
+          InstrumentCommand.self, OracleCommand.self, TuneCommand.self, RiskCommand.self,
         ]),
       CommandGroup(
         name: "Maintenance",

@@ -61,6 +61,13 @@ struct VolatilityArgument: TypedArgument {
   }
 }
 
+/// A share in 1e-6, written with a % sign.
+struct PercentArgument: TypedArgument {
+  let value: Int64
+
+  init(typed text: String) throws(TypedValueError) { value = try TypedDecimal.percentage(text, scale: 6) }
+}
+
 /// An instant. A date alone is its midnight UTC.
 struct TimeArgument: TypedArgument {
   let value: Timestamp
