@@ -3,6 +3,7 @@
 import APIModel
 import ArgumentParser
 import Clearing
+import Client
 import Execution
 import Governance
 import Platform
@@ -15,11 +16,16 @@ struct GenesisCommand: ParsableCommand {
       Create the file, add each validator's public key and address and any funded accounts, check it, and give \
       the same file to every node. Its hash is the chain ID, so any difference defines a different network.
       """,
-    subcommands: [Create.self, Add.self, Show.self, Check.self, GenesisResume.self])
+    subcommands: [Create.self, Add.self, Show.self, Check.self, GenesisInstall.self, GenesisResume.self])
+
+  static func warn(about file: GenesisFile) {
+    guard let warning = file.safeguardWarning else { return }
+    Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)
+  }
 
   struct Create: ParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "create", abstract: "Create a genesis file with no validators.")
+      commandName: "create", abstract: "Create a genesis file; with validators, print its chain ID.")
 
     @Argument(help: "File to write.") var file: String
     @Option(help: "Name of the network.") var name: String
@@ -30,8 +36,19 @@ struct GenesisCommand: ParsableCommand {
     @Option(name: .customLong("underlying"), help: "Symbol of an underlying; repeat for more.") var underlyings:
       [String] =
         ["BTC", "ETH"]
-    @Option(help: "Public key authorised to credit deposits.") var custodian: String
-    @Option(help: "Public key authorised to list instruments.") var listingAuthority: String
+    @Option(help: "Who credits deposits: a public key, or a name in the keystore.") var custodian: String
+    @Option(help: "Who lists instruments: a public key, or a name in the keystore.") var listingAuthority: String
+    @Option(
+      name: .customLong("validator"),
+      help: ArgumentHelp("A validator as NAME=PUBLICKEY@HOST:PORT; repeat for more.", valueName: "validator"),
+      transform: Self.validator)
+    var validators: [GenesisFile.Validator] = []
+    @Flag(help: "Set the recommended price limits, trading band, surface checks and listing rules.")
+    var protected: Bool = false
+    @Option(help: ArgumentHelp("Opening balance of the insurance fund; the custodian must hold it.", valueName: "usd"))
+    var insurance: MoneyArgument?
+    @Option(help: ArgumentHelp("Opening capital of the house; the custodian must hold it.", valueName: "usd"))
+    var houseCapital: MoneyArgument?
     @Flag(help: "Enable sealed orders.") var sealing: Bool = false
     @Option(
       help: ArgumentHelp("With --sealing: fee for each 256 bytes of an envelope. (default: 0.01)", valueName: "usd"))
@@ -41,6 +58,20 @@ struct GenesisCommand: ParsableCommand {
     @Flag(help: "Replace an existing file.") var force = false
 
     func validate() throws { _ = try sealingTerms() }
+
+    @Sendable private static func validator(_ text: String) throws -> GenesisFile.Validator {
+      guard let at = text.lastIndex(of: "@"), let equals = text[..<at].lastIndex(of: "=") else {
+        throw ValidationError("Expected NAME=PUBLICKEY@HOST:PORT.")
+      }
+      return GenesisFile.Validator(
+        name: String(text[..<equals]), key: String(text[equals..<at].dropFirst()),
+        address: String(text[at...].dropFirst()))
+    }
+
+    /// What is neither a public key nor the name of one is refused with the rest of the genesis.
+    private static func publicKey(_ text: String) -> String {
+      PublicKey(hex: text) == nil ? (try? KeyLocator(socket: nil).load(text))?.file.publicKey.hex ?? text : text
+    }
 
     private func sealingTerms() throws -> GenesisFile.Sealing? {
       guard sealing else {
@@ -72,10 +103,22 @@ struct GenesisCommand: ParsableCommand {
         var created = try GenesisFile.create(
           name: name, network: network, time: time?.value ?? Clock.wall / second * second,
           clockStart: clockStart?.value, clockRate: clockRate, underlyings: underlyings.map { $0.uppercased() },
-          custodian: custodian, listingAuthority: listingAuthority)
+          custodian: Self.publicKey(custodian), listingAuthority: Self.publicKey(listingAuthority))
         created.sealing = try sealingTerms()
+        if protected {
+          created.protectPrices()
+          created.listingRules = created.underlyings.map(ListingRuleDocument.recommended)
+        }
+        if insurance != nil || houseCapital != nil {
+          created.liquidation = .init(insurance: insurance?.description, houseCapital: houseCapital?.description)
+        }
+        try created.checkUnfinished()
+        for validator in validators { try created.add(validator) }
         try created.save(to: file, replacing: force)
+        GenesisCommand.warn(about: created)
+        if !validators.isEmpty { Terminal.output.line(try created.genesis().chain.hex) }
       }
+      guard validators.isEmpty else { return }
       Terminal.error.line(
         "created \(printable(file)); add validators with `novation genesis add \(printable(file)) ...`")
     }
@@ -130,6 +173,7 @@ struct GenesisCommand: ParsableCommand {
 
     func run() throws {
       let genesis = try explained { try GenesisFile.load(file) }
+      defer { GenesisCommand.warn(about: genesis) }
       if json {
         Terminal.output.line(genesis.render())
       } else {
@@ -152,11 +196,12 @@ struct GenesisCommand: ParsableCommand {
     }
 
     func run() throws {
-      let genesis = try explained { try GenesisFile.read(file) }
+      let (document, genesis) = try explained { try GenesisFile.readWithDocument(file) }
       let id = genesis.chain.hex
       if let chain, chain.lowercased() != id {
         throw CommandFailure(.failed, "\(file) is the genesis of chain \(id), not of \(chain)")
       }
+      GenesisCommand.warn(about: document)
       Terminal.output.line(
         json
           ? JSONText.render(Document(chainId: id, name: genesis.name, validators: genesis.validators.count)) : id)

@@ -1,6 +1,7 @@
 // `novation init`: a node's key and configuration, ready to edit.
 
 import ArgumentParser
+import Feeder
 import Node
 import Platform
 import Primitives
@@ -10,8 +11,9 @@ struct InitCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "init", abstract: "Create a node's identity key, configuration and empty ledger.",
     discussion: """
-      Existing files are never replaced. Give the printed public key to whoever builds the genesis. If there is \
-      no terminal to prompt for a password, one is generated and stored next to the key, readable only by its \
+      Existing files are never replaced. Give the printed public key to whoever builds the genesis. A validator \
+      also gets oracle.toml, the configuration of its price feeder. With --generate-password, or without a \
+      terminal to prompt on, a password is generated and stored next to the key, readable only by its \
       owner. With --service, the files go where the systemd units expect them: the configuration and encrypted \
       key in /etc/novation, and the ledger in /var/lib/novation.
       """)
@@ -25,6 +27,8 @@ struct InitCommand: ParsableCommand {
   @Option(help: "validator or observer.") var role = Role.validator
   @Option(help: "Address to listen on for peers.") var listen = "0.0.0.0:7470"
   @Flag(help: "Store the key unencrypted; for test networks only.") var unencrypted = false
+  @Flag(help: "Generate the key's password file, so that the node starts without a prompt.")
+  var generatePassword: Bool = false
   @OptionGroup var password: PasswordOption
   @OptionGroup var json: JSONFlag
 
@@ -44,6 +48,9 @@ struct InitCommand: ParsableCommand {
       throw ValidationError("--service generates its own password: omit --unencrypted and --password-file.")
     }
     if SocketAddressText(listen) == nil { throw ValidationError("--listen is \"\(listen)\", but must be host:port.") }
+    if generatePassword, unencrypted || password.passwordFile != nil {
+      throw ValidationError("--generate-password cannot be used with --unencrypted or --password-file.")
+    }
     if unencrypted && password.passwordFile != nil {
       throw ValidationError("--unencrypted and --password-file cannot be used together.")
     }
@@ -61,7 +68,9 @@ struct InitCommand: ParsableCommand {
     if unencrypted {
       try store.add(KeyFile.clear(key, name: name))
     } else {
-      if password.passwordFile == nil, !Password.canAsk { made = "\(store.directory)/\(name).password" }
+      if password.passwordFile == nil, generatePassword || !Password.canAsk {
+        made = "\(store.directory)/\(name).password"
+      }
       try FileAccess.makeDirectory(store.directory, mode: 0o700)
       try store.add(KeyFile.sealed(key, name: name, password: try made.map(Password.make) ?? password.new()))
     }
@@ -69,9 +78,13 @@ struct InitCommand: ParsableCommand {
     var configuration = configuration(home, keyPath: store.path(of: name))
     if let made { configuration.identity.passwordFile = made }
     try FileAccess.write(Array(configuration.documentedText().utf8), to: path, mode: 0o600, isNew: true)
+    if role == .validator, !FileAccess.exists(home + "/oracle.toml") {
+      let text = FeederConfiguration.text(socket: "novation.sock")
+      try FileAccess.write(Array(text.utf8), to: home + "/oracle.toml", mode: 0o600, isNew: true)
+    }
     report(
       home: home, configuration: path, identity: store.path(of: name), password: made, key.publicKey,
-      next: "put the network's genesis at \(home)/genesis.json, then `novation start --config \(path)`")
+      next: "`novation genesis install FILE --home \(home)`, then `novation start --config \(path)`")
   }
 
   private func makeService() throws {
@@ -82,10 +95,17 @@ struct InitCommand: ParsableCommand {
     layout.complete(&configuration)
     let key = SigningKey.generate()
     try explained { try layout.make(key, name: name, configuration: configuration) }
+    // Instances have no feeder unit of their own.
+    let feeder = ServiceLayout.directory + "/oracle.toml"
+    let isFed = role == .validator && instance == nil
+    if isFed, !FileAccess.exists(feeder) {
+      try explained { try ServiceLayout.share(FeederConfiguration.text(socket: layout.socket), at: feeder) }
+    }
     report(
       home: layout.home, configuration: layout.configuration, identity: layout.identity, password: layout.password,
       key.publicKey,
-      next: "put the network's genesis at \(layout.genesis), then `systemctl enable --now \(layout.unit)`")
+      next: "`novation genesis install FILE --service`, then `systemctl enable --now \(layout.unit)"
+        + (isFed ? " novation-oracle`" : "`"))
   }
 
   private func configuration(_ home: String, keyPath: String) -> NodeConfiguration {

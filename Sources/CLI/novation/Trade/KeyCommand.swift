@@ -42,12 +42,12 @@ struct KeyCommand: AsyncParsableCommand {
     }
 
     /// Seals the key under a new password, or not, and adds it.
-    func add(_ key: SigningKey, name: String, unencrypted: Bool, password: PasswordOption) throws {
+    func add(_ key: SigningKey, name: String, unencrypted: Bool, password: PasswordOption) throws -> KeyFile {
       let file =
         unencrypted
         ? KeyFile.clear(key, name: name) : try KeyFile.sealed(key, name: name, password: try password.new())
       try store.add(file)
-      print(file, path: store.path(of: name))
+      return file
     }
   }
 
@@ -65,19 +65,31 @@ struct KeyCommand: AsyncParsableCommand {
   }
 
   struct New: ParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "new", abstract: "Generate a key.")
-    @Argument(help: "Key name.") var name: String
+    static let configuration = CommandConfiguration(commandName: "new", abstract: "Generate one or more keys.")
+    @Argument(help: ArgumentHelp("Key names.", valueName: "name")) var names: [String]
     @Flag(help: "Store the key unencrypted; for test networks only.") var unencrypted = false
     @OptionGroup var password: PasswordOption
     @OptionGroup var options: StoreOptions
 
-    func validate() throws { try KeyCommand.check(name: name) }
+    func validate() throws {
+      for name in names { try KeyCommand.check(name: name) }
+      if Set(names).count < names.count { throw ValidationError("Give each name only once.") }
+    }
+
     func run() throws {
-      guard !FileAccess.exists(options.store.path(of: name)) else {
+      if let name = names.first(where: { FileAccess.exists(options.store.path(of: $0)) }) {
         throw CommandFailure(
           .failed, "key \"\(name)\" already exists in \(options.store.directory)", hint: "choose another name")
       }
-      try options.add(.generate(), name: name, unencrypted: unencrypted, password: password)
+      let isList = names.count > 1 && options.json.json
+      var documents: [JSONValue] = []
+      for name in names {
+        if names.count > 1, !unencrypted, password.passwordFile == nil { Terminal.error.line("Key \"\(name)\":") }
+        let file = try options.add(.generate(), name: name, unencrypted: unencrypted, password: password)
+        documents.append(KeyCommand.document(file, path: options.store.path(of: name)))
+        if !isList { options.print(file, path: options.store.path(of: name)) }
+      }
+      if isList { Terminal.output.line(JSONText.render(["keys": .array(documents)] as JSONValue)) }
     }
   }
 
@@ -160,7 +172,8 @@ struct KeyCommand: AsyncParsableCommand {
         old.passwordFile = fromPasswordFile
         key = try parsed.open(password: try old.existing(for: parsed.name))
       }
-      try options.add(key, name: name, unencrypted: unencrypted, password: password)
+      let added = try options.add(key, name: name, unencrypted: unencrypted, password: password)
+      options.print(added, path: options.store.path(of: name))
     }
   }
 

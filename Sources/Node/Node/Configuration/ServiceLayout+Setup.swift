@@ -18,9 +18,7 @@ extension ServiceLayout {
   /// Makes key, password, configuration and empty ledger, each with the owner and mode the unit needs. Nothing that exists
   /// is replaced. Needs root.
   public func make(_ key: SigningKey, name: String, configuration: NodeConfiguration) throws {
-    guard geteuid() == 0, let (user, group) = SystemAccounts.user(Self.account) else {
-      throw NodeError("this needs root and the account \"\(Self.account)\": install the package first, then use sudo")
-    }
+    let (user, group) = try Self.serviceAccount()
     for path in [self.configuration, identity, password, home + "/ledger"] where FileAccess.exists(path) {
       throw NodeError("\(path) already exists and was not replaced; move it away or choose another instance name")
     }
@@ -34,8 +32,20 @@ extension ServiceLayout {
     for path in [Self.state, home, home + "/ledger", NodeHome.journalPath(ledger: home + "/ledger")] {
       chown(path, user, group)
     }
-    try FileAccess.write(
-      Array(configuration.documentedText().utf8), to: self.configuration, mode: 0o640, isNew: true)
-    chown(self.configuration, 0, group)
+    try Self.share(configuration.documentedText(), at: self.configuration)
+  }
+
+  /// Writes a new file that root owns and the services can read. Needs root.
+  public static func share(_ text: String, at path: String) throws {
+    let (_, group) = try serviceAccount()
+    try FileAccess.write(Array(text.utf8), to: path, mode: 0o640, isNew: true)
+    chown(path, 0, group)
+  }
+
+  private static func serviceAccount() throws -> (user: uid_t, group: gid_t) {
+    guard geteuid() == 0, let (user, group) = SystemAccounts.user(account) else {
+      throw NodeError("this needs root and the account \"\(account)\": install the package first, then use sudo")
+    }
+    return (user, group)
   }
 }

@@ -75,7 +75,12 @@ public struct NodeSetup: Sendable {
     let passwordFile = configuration.identity.passwordFile
     return try loaded.open { () throws(KeyError) in
       guard let source = SecretSource(passwordFile) else {
-        return try Password.prompt("Password of \(loaded.path): ", otherwise: "set identity.password_file")
+        do throws(KeyError) {
+          return try Password.prompt("Password of \(loaded.path): ")
+        } catch {
+          // A process in the background has a terminal, and reads nothing from it.
+          throw KeyError(error.message, hint: "set identity.password_file in \(configurationPath)")
+        }
       }
       return try Password.read(from: source.forService(of: configurationPath))
     }
