@@ -86,7 +86,7 @@ runbook() {
   script=$(awk -v mark="<!-- runbook: $name -->" \
     '$0 == mark { found = 1; next } /^```/ && found { found++; next } found == 3 { exit } found == 2' docs/*.md docs/spec/*.md)
   [ -n "$script" ] || refuse "the manual has no runbook \"$name\""
-  printf 'sudo() { "$@"; }\n%s\n' "$script" | inside env "$@" bash -euo pipefail 2>&1
+  printf 'sudo() { "$@"; }\nssh() { shift; "$@"; }\n%s\n' "$script" | inside env "$@" bash -euo pipefail 2>&1
 }
 
 now() { date +%s%N; }

@@ -44,23 +44,34 @@ for host in 0 1 2 3; do
   inside dpkg -i "/packages/${package##*/}" >>"$log" 2>&1
   keys+=("$(runbook host-init | public)")
   [ ${#keys[$host]} -eq 64 ] || refuse "${names[$host]} printed no public key"
+  # The feeder gets local venues, in the host's own network.
+  nsenter --target "$leader" --net python3 Tests/EndToEnd/Venues/venues.py --certificate none \
+    --dir "${machines[$host]}/root/venues" >>"$log" 2>&1 &
+  containers+=("$!")
+  until_true 30 test -e "${machines[$host]}/root/venues/venues.json"
+  {
+    echo '[venues]'
+    grep -oE '"(coinbase|kraken|deribit)": "[^"]*"' "${machines[$host]}/root/venues/venues.json" | sed 's/:/ =/'
+  } >>"${machines[$host]}/etc/novation/oracle.toml"
 done
 on 0
-custodian=$(inside novation key new custodian --unencrypted | sed -n 's/^account *//p')
-listing=$(inside novation key new listing --unencrypted | sed -n 's/^account *//p')
-chain=$(runbook genesis "ALPHA=${keys[0]}" "BETA=${keys[1]}" "GAMMA=${keys[2]}" "DELTA=${keys[3]}" \
-  "CUSTODIAN=$custodian" "LISTING=$listing" | tail -n 1)
+# The page's command would ask for passwords.
+inside novation key new custodian listing --unencrypted >>"$log"
+chain=$(runbook genesis "ALPHA=${keys[0]}" "BETA=${keys[1]}" "GAMMA=${keys[2]}" "DELTA=${keys[3]}" | tail -n 1)
 say "chain $chain"
 for host in 0 1 2 3; do
   on "$host"
   [ "$host" -eq 0 ] || cp "${machines[0]}/root/genesis.json" "${machines[$host]}/root/genesis.json"
-  runbook host-start "CHAIN=$chain" | sed "s/^/    ${names[$host]}: /" | grep -E 'role|warning|error' || true
+  expect "${names[$host]}'s chain" "$(runbook host-genesis "HOST=${names[$host]}" "CHAIN=$chain")" "$chain"
+  runbook host-start
 done
 for host in 0 1 2 3; do
   on "$host"
   until_true 30 in_sync 3
   until_true 20 above 2
 done
+has_instruments() { inside novation query instrument --json | grep -c '"ETH-'; }
+until_true 30 has_instruments
 say "the network of four hosts makes blocks $(since "$began") after the first installation began"
 
 say "delta loses its power"

@@ -53,6 +53,27 @@ extension NetworkTests {
       try page.expect("Pin the group key", /BTC-22APR26 .*cancelled/)
     }
 
+    @Test func theMarketPageBooksListsAndHalts() throws {
+      let page = try ManualPage(
+        following: "docs/running-a-market.md",
+        adding: """
+          novation query withdrawals --json | tr -d ' \\n'
+          novation query listing-rules --json | tr -d ' \\n'
+          order="novation order place --instrument BTC-22APR26-200000-C --quantity 1"
+          $order --side sell --price 60000 --key bob
+          if $order --side buy --market --key alice; then exit 1; fi
+          $order --side buy --price 60000 --time-in-force ioc --key alice
+          """)
+      try page.expect("Withdrawals", /1 .* 300\b/)
+      try page.expect("Halt and resume", /state +halted/)
+      try page.expect("Halt and resume", /"withdrawals":\[\]/)
+      // The devnet's own rules, of which the page changed that of BTC.
+      try page.expect("Halt and resume", /"stepPpm":50000,"strikes":5,"tick":"5.0+","underlying":"BTC","weeks":4/)
+      try page.expect("Halt and resume", /"underlying":"ETH","weeks":2/)
+      try page.expect("Halt and resume", /the best ask, 60000, is far from the mark/)
+      try page.expect("Halt and resume", /BTC-22APR26-200000-C +buy +1 +0 +filled/)
+    }
+
     @Test func theReplayPageInfersUnitsAndTrades() throws {
       let page = try ManualPage(following: "docs/replay.md")
       try page.expect("Run a replay", /mark_price in USD/)

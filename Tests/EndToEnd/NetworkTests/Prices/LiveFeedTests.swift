@@ -47,6 +47,17 @@ extension NetworkTests {
       #expect(table.code == 1 && table.output.contains(/BTC +kraken +7\d+\.\d\d +9\.9\d+ % +outlier/), table.summary)
     }
 
+    @Test func theManualsThirdUnderlyingIsPricedByEveryVenue() throws {
+      let venues = try Venues(certificate: "none")
+      let sections = try #require(Package.text("docs/live-prices.md").firstMatch(of: /(?s)```toml\n(\[index\].*?)```/))
+        .1
+      let configuration = venues.configuration(socket: "none.sock", more: String(sections))
+      let result = Program.run(["oracle", "feed", "--once", "--json", "--config", configuration])
+      let third = result.json["underlyings"][2]
+      #expect(result.code == 0 && third["name"].text == "SOL" && third["sources"].list.count == 4, result.summary)
+      #expect(abs((Double(third["index"].text) ?? 0) - 150) < 0.1 && third["chainExpiries"].integer > 3, result.summary)
+    }
+
     @Test(arguments: ["other-host", "expired", "other-ca", "good"]) func aBadCertificateGivesNoPrice(_ kind: String)
       throws
     {
@@ -94,9 +105,7 @@ extension NetworkTests {
       let network = try MainNetwork(validators: 1, underlyings: ["BTC", "ETH"], traders: [])
       try network.start()
       let feeder = try RunningFeeder(venues, socket: network.socket(0), more: "[chain]\ninterval = \"2s\"")
-      let manual = Package.text("docs/running-a-node.md")
-      let rule = try #require(manual.firstMatch(of: /(?s)novation submit - --key listing <<END\n(.*?)\nEND/)).1
-      let listed = network.run(["submit", "-", "--key", network.key("listing")], input: String(rule))
+      let listed = network.run(["instrument", "rule", "BTC", "--months", "0", "--key", network.key("listing")])
       try #require(listed.code == 0, listed.summary)
       try expectMarks(network, price: 70_000, feeder)
 

@@ -45,17 +45,24 @@ final class Venues {
       """
       [node]
       socket = "\(socket)"
-      [venues]
-      coinbase = "\(places["coinbase"].text)"
-      kraken = "\(places["kraken"].text)"
-      deribit = "\(places["deribit"].text)"
-      ca_file = "\(trustsCA ? places["ca"].text : "")"
+      \(section(trustsCA: trustsCA))
       [metrics]
       listen = "\(metricsPort.map { "127.0.0.1:\($0)" } ?? "")"
       \(more)
 
       """)
     return folder.path(name)
+  }
+
+  /// The part of a configuration that names these servers.
+  func section(trustsCA: Bool = true) -> String {
+    """
+    [venues]
+    coinbase = "\(places["coinbase"].text)"
+    kraken = "\(places["kraken"].text)"
+    deribit = "\(places["deribit"].text)"
+    ca_file = "\(trustsCA ? places["ca"].text : "")"
+    """
   }
 
   var controlPort: Int { Int(places["control"].text.split(separator: ":").last ?? "") ?? 0 }
