@@ -65,7 +65,7 @@ extension NetworkTests {
           $order --side buy --price 60000 --time-in-force ioc --key alice
           """)
       try page.expect("Withdrawals", /1 .* 300\b/)
-      try page.expect("Halt and resume", /state +halted/)
+      try page.expect("Halt and resume", /BTC-22APR26-200000-C +halted/)
       try page.expect("Halt and resume", /"withdrawals":\[\]/)
       // The devnet's own rules, of which the page changed that of BTC.
       try page.expect("Halt and resume", /"stepPpm":50000,"strikes":5,"tick":"5.0+","underlying":"BTC","weeks":4/)
