@@ -15,6 +15,16 @@ extension Diagnosis {
     if let finding = Self.clock(in: status), let place = findings.firstIndex(where: { $0.check == "clock" }) {
       findings[place] = finding
     }
+    marketWarnings = status["marketWarnings"]?.array?.compactMap(\.string) ?? []
+    if let underlyings = status["underlyings"]?.array { findings.append(market(underlyings)) }
+  }
+
+  private func market(_ underlyings: [JSONValue]) -> Finding {
+    let detail = underlyings.map { "\($0["name"]?.string ?? "") \($0["condition"]?.string ?? "")" }.joined(
+      separator: ", ")
+    guard !marketWarnings.isEmpty else { return Finding(check: "market", state: .fine, detail: detail) }
+    return Finding(
+      check: "market", state: .warning, detail: detail, advice: "See \"The market has stopped\" in docs/recovery.md.")
   }
 
   /// CLOCK-1, CLOCK-3: the ledger shows neither a jump that the node ignores, nor a block that is only notarised.

@@ -29,15 +29,18 @@ public struct Finding: Sendable, Encodable {
 public struct Diagnosis: Sendable, Encodable {
   public var home: String
   public var findings: [Finding] = []
+  /// Why underlyings cannot be traded, as a running node says. They leave the node itself healthy.
+  public var marketWarnings: [String] = []
   /// Nothing keeps the node from starting and voting.
   public var healthy: Bool { !findings.contains { $0.state == .bad } }
 
-  private enum CodingKeys: String, CodingKey { case home, findings, healthy }
+  private enum CodingKeys: String, CodingKey { case home, findings, marketWarnings, healthy }
 
   public func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: CodingKeys.self)
     try container.encode(home, forKey: .home)
     try container.encode(findings, forKey: .findings)
+    try container.encode(marketWarnings, forKey: .marketWarnings)
     try container.encode(healthy, forKey: .healthy)
   }
 }

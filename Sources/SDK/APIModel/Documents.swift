@@ -200,6 +200,10 @@ public struct StatusDocument: Codable, Sendable {
   public var fallback: FallbackDocument?
   /// Absent unless the network has links or shards, or is a shard.
   public var interchain: InterchainStatus?
+  /// Absent in the answers of releases before 0.3.0, like `marketWarnings`.
+  public var underlyings: [UnderlyingStatus]?
+  /// Why underlyings cannot be traded, the worst first. `warnings` is about the node, and does not repeat these.
+  public var marketWarnings: [String]?
   public var warnings: [String]
   /// Always "local": a node says this of itself.
   public var consistency: String
@@ -213,7 +217,8 @@ public struct StatusDocument: Codable, Sendable {
     upgrade: Upgrade? = nil, marginNoticeEnd: String? = nil,
     shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
     ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
-    interchain: InterchainStatus? = nil, warnings: [String], consistency: String
+    interchain: InterchainStatus? = nil, underlyings: [UnderlyingStatus]? = nil, marketWarnings: [String]? = nil,
+    warnings: [String], consistency: String
   ) {
     self.chainId = chainId
     self.name = name
@@ -251,6 +256,8 @@ public struct StatusDocument: Codable, Sendable {
     self.sealing = sealing
     self.fallback = fallback
     self.interchain = interchain
+    self.underlyings = underlyings
+    self.marketWarnings = marketWarnings
     self.warnings = warnings
     self.consistency = consistency
   }

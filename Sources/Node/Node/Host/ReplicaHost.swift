@@ -85,6 +85,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public let clock: NodeClock
   public let probes: ProbeDriver
   public let forecaster: Forecaster
+  public let market: MarketWatch = MarketWatch()
   public var finality: LatencyWindow { submissions.finality }
   public var reliability: ReliabilityWindow { submissions.reliability }
   public private(set) var recent = RecentEvents()

@@ -39,6 +39,7 @@ extension APIServer {
       let sealing: SealingReport = SealingReport(replica, host)
       let fallback: FallbackReport = FallbackReport(replica, host)
       let interchain: InterchainStatus = InterchainStatus(replica, genesis: info.genesis)
+      let market = host.market.report(replica, host)
       let warnings: [String] = [
         NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
         outlook?.warnings ?? [], host.duties.warnings, behind ? [] : interchain.warnings,
@@ -73,8 +74,8 @@ extension APIServer {
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
         marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) },
         shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
-        fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain, warnings: warnings,
-        consistency: "local")
+        fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain,
+        underlyings: market.underlyings, marketWarnings: market.warnings, warnings: warnings, consistency: "local")
     }
   }
 

@@ -34,6 +34,7 @@ enum DashboardAssets {
     .key-met{height:10px;background:var(--bar);opacity:.4}.key-failed{height:10px;background:var(--bad)}
     .key-empty{border-top:3px dotted var(--soft)}#waterfall svg{height:256px}#waterfall text{font-size:12px;fill:var(--ink)}
     a{color:var(--s0)}code{font-size:12px;overflow-wrap:anywhere}footer{color:var(--soft);font-size:12px}
+    #halts ul{color:var(--bad);border:2px solid;font-size:16px;font-weight:600;list-style:none;padding:10px 14px}
     .lost #state{display:none}.lost main{filter:grayscale(1)}.lost #live{color:var(--bad);font-weight:600;
     border:1px solid;border-radius:6px;padding:2px 8px;display:inline-block}
     .iv{background:var(--bg)}.chain th,.chain td{padding:3px 6px}h1,.warnings{overflow-wrap:anywhere}
@@ -71,7 +72,7 @@ enum DashboardAssets {
     async function refresh(){if(busy||document.hidden||!due&&Date.now()-tried<5000)return;busy=true;due=false;tried=Date.now();
     try{const r=await fetch('/',{cache:'no-store',signal:AbortSignal.timeout(5000)});if(!r.ok)throw 0;
     const text=await r.text(),page=new DOMParser().parseFromString(text.slice(text.indexOf('<body>')),'text/html');
-    for(const id of ['state','warnings','tiles','interchain','foot'])swap(document.getElementById(id),page.getElementById(id));
+    for(const id of ['halts','state','warnings','tiles','interchain','foot'])swap(document.getElementById(id),page.getElementById(id));
     for(const old of document.querySelectorAll('section'))swap(old,page.getElementById(old.id));
     reachable=true;updated=new Date()}catch{reachable=false}busy=false;show()}
     function swap(old,fresh){if(!old||!fresh)return;for(const d of fresh.querySelectorAll('details')){

@@ -28,8 +28,10 @@ struct DashboardPage {
       <meta name=viewport content="width=device-width, initial-scale=1"><meta name=color-scheme content="light dark">
       <noscript><meta http-equiv=refresh content=5></noscript>
       <style nonce=\(nonce)>\(DashboardAssets.style)</style></head><body>
+      \(Self.alerts(status.marketWarnings ?? [], id: "halts"))
       <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p></header>
-      <main>\(warnings)\(tiles)\(DashboardInterchain(status: status.interchain, links: data.links).html)
+      <main>\(Self.alerts(status.warnings, id: "warnings"))
+      \(tiles)\(DashboardInterchain(status: status.interchain, links: data.links).html)
       \(reliability)
       <div class=two>\(HTML.section("finality", "Time to finality of blocks", DashboardCharts.histogram(data.finality)))
       \(HTML.section("validators", "Validators", validators))</div>
@@ -54,9 +56,9 @@ struct DashboardPage {
       + "<span id=live class=quiet role=status></span>"
   }
 
-  private var warnings: String {
-    let list = data.status.warnings.map { "<li>\(escaped($0))</li>" }.joined()
-    return "<div id=warnings>" + (list.isEmpty ? "" : "<ul class=warnings role=alert>\(list)</ul>") + "</div>"
+  private static func alerts(_ sentences: [String], id: String) -> String {
+    let list = sentences.map { "<li>\(escaped($0))</li>" }.joined()
+    return "<div id=\(id)>" + (list.isEmpty ? "" : "<ul class=warnings role=alert>\(list)</ul>") + "</div>"
   }
 
   private var tiles: String {

@@ -49,6 +49,7 @@ struct Heartbeat: Service {
       var shareLog: ShareLog = ShareLog()
       var sealingLog: SealingLog = SealingLog()
       var fallbackLog: FallbackLog = FallbackLog()
+      var marketLog = MarketLog()
       var trimmer: HeapTrimmer = HeapTrimmer()
       while !Task.isCancelled {
         if !isReadySent { isReadySent = notifier.send(ready, isRepeated: true) }
@@ -60,6 +61,9 @@ struct Heartbeat: Service {
         }
         if let report = try? await host.readSpeculative({ [host] in FallbackReport($0, host) }) {
           fallbackLog.note(report, in: log)
+        }
+        if let report = try? await host.readSpeculative({ [host] in host.market.report($0, host) }) {
+          marketLog.note(report, in: log)
         }
         if let vitality = try? await host.vitality() {
           notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line, isRepeated: true)
