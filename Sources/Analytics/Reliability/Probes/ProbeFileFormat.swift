@@ -29,6 +29,7 @@ public struct ProbeFileFormat: Sendable {
   private static let spanBytes: Int = 12
   private static let resultBytes: Int = 7
   private static let busyFlag: UInt8 = 0x80
+  private static let closedFlag: UInt8 = 0x40
 
   private let owner: [UInt8]
 
@@ -48,7 +49,8 @@ public struct ProbeFileFormat: Sendable {
     var results: WireWriter = WireWriter(capacity: held.count * Self.resultBytes)
     for second in held {
       let result: ProbeResult? = log[second]
-      results.write((result?.outcome.rawValue ?? 0) | (result?.isBusy == true ? Self.busyFlag : 0))
+      let flags = (result?.isBusy == true ? Self.busyFlag : 0) | (result?.isMarketClosed == true ? Self.closedFlag : 0)
+      results.write((result?.outcome.rawValue ?? 0) | flags)
       results.write(result?.millisecond ?? 0)
       results.write(result?.microseconds ?? 0)
     }
@@ -94,12 +96,13 @@ public struct ProbeFileFormat: Sendable {
     let millisecond: UInt16 = try reader.read()
     let microseconds: UInt32 = try reader.read()
     guard kind != 0 else { return nil }
-    guard let outcome: ProbeOutcome = ProbeOutcome(rawValue: kind & ~busyFlag), millisecond < 1_000 else {
+    guard let outcome = ProbeOutcome(rawValue: kind & ~(busyFlag | closedFlag)), millisecond < 1_000 else {
       throw reader.invalid("probe result")
     }
     return ProbeResult(
       outcome, offset: Int64(millisecond) * Duration64.millisecond,
-      latency: Int64(microseconds) * Duration64.microsecond, isBusy: kind & busyFlag != 0)
+      latency: Int64(microseconds) * Duration64.microsecond, isBusy: kind & busyFlag != 0,
+      isMarketClosed: kind & closedFlag != 0)
   }
 
   private static func withChecksum(_ bytes: [UInt8]) -> [UInt8] {

@@ -26,7 +26,7 @@ public enum ProbeOutcome: UInt8, CaseIterable, Sendable {
   public var isSuccess: Bool { self == .measured || self == .carried }
 }
 
-/// One second's probe, in eight bytes.
+/// One second's probe, in nine bytes.
 public struct ProbeResult: Equatable, Sendable {
   /// From the scheduled instant to execution. Zero unless the outcome is a success.
   let microseconds: UInt32
@@ -35,13 +35,18 @@ public struct ProbeResult: Equatable, Sendable {
   public let outcome: ProbeOutcome
   /// Whether clients' transactions were being finalised in this second.
   public let isBusy: Bool
+  /// DSR-10: whether the market took no new risk at the scheduled instant.
+  public let isMarketClosed: Bool
 
   /// Times are in nanoseconds, and are clamped to what the fields hold.
-  public init(_ outcome: ProbeOutcome, offset: Int64 = 0, latency: Int64 = 0, isBusy: Bool = false) {
+  public init(
+    _ outcome: ProbeOutcome, offset: Int64 = 0, latency: Int64 = 0, isBusy: Bool = false, isMarketClosed: Bool = false
+  ) {
     microseconds = outcome.isSuccess ? UInt32(clamping: latency / Duration64.microsecond) : 0
     millisecond = UInt16(min(max(offset / Duration64.millisecond, 0), 999))
     self.outcome = outcome
     self.isBusy = isBusy
+    self.isMarketClosed = isMarketClosed
   }
 
   /// Nanoseconds from the start of the second to the scheduled instant.
@@ -49,4 +54,6 @@ public struct ProbeResult: Equatable, Sendable {
 
   /// Nanoseconds from the scheduled instant until the probe was final and executed. Nil stands for infinity.
   public var latency: Int64? { outcome.isSuccess ? Int64(microseconds) * Duration64.microsecond : nil }
+
+  func isFinal(within deadline: Int64) -> Bool { latency.map { $0 <= deadline } ?? false }
 }

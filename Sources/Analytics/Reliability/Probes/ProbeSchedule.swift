@@ -17,6 +17,8 @@ public struct ProbeSchedule: Sendable {
     public var acceptsOrders: Bool = true
     /// A quorum is connected, and the node is not catching up.
     public var isCurrent: Bool = true
+    /// DSR-10. Only `tick` reads it.
+    public var isMarketClosed: Bool = false
 
     public init() {}
   }
@@ -34,10 +36,11 @@ public struct ProbeSchedule: Sendable {
 
     let slot: ProbeInstants.Slot
     let isBusy: Bool
+    let isMarketClosed: Bool
     var state: State
 
     func result(_ outcome: ProbeOutcome, latency: Int64 = 0) -> ProbeResult {
-      ProbeResult(outcome, offset: slot.offset, latency: latency, isBusy: isBusy)
+      ProbeResult(outcome, offset: slot.offset, latency: latency, isBusy: isBusy, isMarketClosed: isMarketClosed)
     }
   }
 
@@ -102,7 +105,8 @@ public struct ProbeSchedule: Sendable {
         recorder.settle(ProbeResult(.refused, offset: slot.offset, isBusy: isBusy(at: now)), at: slot.second)
         mayCarry = false
       } else if let state: OpenSecond.State = begin(slot, at: now, conditions, send: send) {
-        open.append(OpenSecond(slot: slot, isBusy: isBusy(at: now), state: state))
+        open.append(
+          OpenSecond(slot: slot, isBusy: isBusy(at: now), isMarketClosed: conditions.isMarketClosed, state: state))
         noteOpen(open.count - 1)
       }
       plan(slot.second + 1, at: now)

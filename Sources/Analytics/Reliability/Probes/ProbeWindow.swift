@@ -4,7 +4,7 @@ import Primitives
 
 /// DSR(T) over one window.
 public struct DeadlineShare: Equatable, Sendable {
-  /// Probes that were final within the deadline, of those whose deadline has passed.
+  /// Probes that were final within the deadline, of those that are a second old.
   public let within: Int
   public let judged: Int
   /// The longest run of probes that failed the deadline, in seconds.
@@ -20,6 +20,9 @@ public struct ProbeWindow: Sendable {
   /// DSR-2: however smoothly they went, the probes of this many seconds count as one sample.
   public static let secondsPerSample: Int = 60
 
+  /// DSR-10: an order that takes longer outlives the price that it was based on.
+  public static let tradingDeadline: Int64 = 3 * Duration64.second
+
   /// The span that was asked for. The log may cover less of it.
   public let span: Range<UnixSecond>
   let first: UnixSecond
@@ -34,13 +37,18 @@ public struct ProbeWindow: Sendable {
 
   public func count(of outcome: ProbeOutcome) -> Int { results.count { $0?.outcome == outcome } }
 
-  /// DSR(T) for a deadline in nanoseconds. A probe is judged only once the deadline has passed, whether or not it is final,
-  /// so that quick probes are not counted before slow ones. Nil if none can be judged.
-  public func share(within deadline: Int64) -> DeadlineShare? {
+  /// DSR(T) for a deadline in nanoseconds. Every deadline judges the same probes, those that are a second old, so the share
+  /// never falls as the deadline grows. One that is still pending has missed them all. Nil if none can be judged.
+  public func share(within deadline: Int64) -> DeadlineShare? { share { $0.isFinal(within: deadline) } }
+
+  /// DSR-10: the share of time in which one could trade.
+  public var tradable: DeadlineShare? { share { !$0.isMarketClosed && $0.isFinal(within: Self.tradingDeadline) } }
+
+  private func share(where succeeds: (ProbeResult) -> Bool) -> DeadlineShare? {
     var (within, judged, run, longest): (Int, Int, Int, Int) = (0, 0, 0, 0)
-    forEach(olderThan: deadline) { (result: ProbeResult) in
+    forEachJudged { (result: ProbeResult) in
       judged += 1
-      let isWithin: Bool = result.latency.map { $0 <= deadline } ?? false
+      let isWithin = succeeds(result)
       within += isWithin ? 1 : 0
       run = isWithin ? 0 : run + 1
       longest = max(longest, run)
@@ -55,7 +63,7 @@ public struct ProbeWindow: Sendable {
   public var latencies: LatencyDistribution {
     var finite: [Int64] = []
     var infinite: Int = 0
-    forEach(olderThan: Duration64.second) { (result: ProbeResult) in
+    forEachJudged { (result: ProbeResult) in
       if let latency: Int64 = result.latency { finite.append(latency) } else { infinite += 1 }
     }
     return LatencyDistribution(finite: finite, infinite: infinite)
@@ -79,9 +87,9 @@ public struct ProbeWindow: Sendable {
     (first + Int64(index)) * Duration64.second + result.offset
   }
 
-  private func forEach(olderThan age: Int64, _ body: (ProbeResult) -> Void) {
+  private func forEachJudged(_ body: (ProbeResult) -> Void) {
     for index in results.indices {
-      guard let result: ProbeResult = results[index], now - instant(of: result, at: index) >= age else { continue }
+      guard let result = results[index], now - instant(of: result, at: index) >= Duration64.second else { continue }
       body(result)
     }
   }

@@ -36,6 +36,7 @@ struct ReliabilityView {
     var facts: [(String, String?)] = []
     if let window: JSONValue = report["probeWindow"], window.object != nil {
       facts += [
+        ("tradable", window.millionths("tradableShare").map { ReliabilityText.percent($0) + " of the time" }),
         ("probes", Self.outcomes(window)), ("latency", Self.quantiles(window["latency"])),
         ("last 24 h", timeline),
         ("", timeline == nil ? nil : ". all within 1 s  ! some missed  # over 1 % missed  _ no data"),

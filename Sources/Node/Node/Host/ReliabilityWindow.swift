@@ -15,7 +15,7 @@ public struct ReliabilityWindow: Sendable {
     public fileprivate(set) var proven: Int64?
   }
 
-  /// How many were done within a time, of those that have had that time.
+  /// How many were done within a time, of those that are old enough to be judged.
   public struct Count: Sendable, Equatable {
     public var within = 0
     public var of = 0
@@ -84,11 +84,12 @@ public struct ReliabilityWindow: Sendable {
 }
 
 extension [ReliabilityWindow.Sample] {
-  /// One that is not done counts against the node from the deadline on, and not before: what came within `deadline` of
-  /// `now` has not had its time and is left out, done or not, so that the quick ones are not counted first.
+  /// Every deadline judges the same samples, so the share never falls as the deadline grows. Those of the last second are
+  /// left out, done or not, so that the quick ones are not counted first; of a window under two seconds, its newer half.
   public func count(within deadline: Int64, at now: Instant, _ taken: (Element) -> Int64?) -> ReliabilityWindow.Count {
     var count = ReliabilityWindow.Count()
-    for sample in self where now - sample.accepted >= deadline {
+    let span = now - (lazy.map(\.accepted).min() ?? now)
+    for sample in self where now - sample.accepted >= Swift.min(Duration64.second, span / 2) {
       count.of += 1
       if let taken = taken(sample), taken <= deadline { count.within += 1 }
     }

@@ -95,7 +95,9 @@ public final class ProbeDriver {
     guard let host else { return }
     let now: Instant = Clock.sinceBoot
     schedule.recorder.followWallClock(Clock.wall, at: now)
-    schedule.tick(at: now, conditions(of: host)) {
+    var conditions = conditions(of: host)
+    conditions.isMarketClosed = !host.withReplica { host.market.report($0, host).isOpen }
+    schedule.tick(at: now, conditions) {
       let bytes: [UInt8] = ProbeMarker.encode(number: SecureRandom.uint64())
       return host.submitProbe(
         bytes,

@@ -36,7 +36,15 @@ struct ReliabilityCurve {
 
   var html: String {
     let summary: String = "<p id=summary class=lead>\(escaped(report.summary))</p>"
-    return observed.isEmpty ? summary : summary + chart + legend + table
+    return observed.isEmpty ? summary : summary + chart + legend + tradable + table
+  }
+
+  private var tradable: String {
+    guard let window = report.probeWindow, let share = Decimal.parse(window.tradableShare ?? "", scale: 6) else {
+      return ""
+    }
+    return "<p id=tradable>Tradable: <b>\(ReliabilityText.percent(share))</b> of the last "
+      + "\(ReliabilityText.span(window.seconds))</p>"
   }
 
   private var chart: String {

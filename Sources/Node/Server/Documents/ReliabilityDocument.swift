@@ -15,7 +15,7 @@ public struct ReliabilityDocument: Codable, Sendable {
 
   public struct Deadline: Codable, Sendable {
     public var milliseconds: Int64
-    /// Transactions that have had this time.
+    /// Transactions that are old enough to be judged; the same for every deadline.
     public var samples: Int
     public var final: Share
     public var proven: Share
@@ -112,7 +112,7 @@ public struct ReliabilityDocument: Codable, Sendable {
     public var concentration: [GroupCounts]
   }
 
-  /// One sentence for people. Its wording may change.
+  /// The result in words. Its wording may change.
   public var summary: String
   /// Empty on an observer.
   public var probes: [ProbeDeadline] = []
@@ -165,6 +165,8 @@ extension ReliabilityDocument {
     public var outcomes: Outcomes
     /// How long probes have now failed without a break.
     public var failingSeconds: Int64
+    /// DSR-10: the share of time in which one could trade, from 0 to 1; null before the first probe.
+    @Nullable public var tradableShare: String?
     /// A quantile that falls on a failed probe is infinite, and null. The whole object is null before the first probe.
     @Nullable public var latency: Quantiles?
   }

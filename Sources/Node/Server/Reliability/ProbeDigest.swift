@@ -14,6 +14,8 @@ public enum ReliabilityPeriod: String, CaseIterable, Sendable {
 /// Making one sorts the window's latencies and passes over it once for each standard deadline.
 public struct ProbeDigest: Sendable {
   public let totals: ReliabilityDocument.ProbeTotals
+  /// DSR-10, in millionths.
+  let tradable: Int64?
   private let window: ProbeWindow
   private let standard: [ReliabilityDocument.ProbeDeadline]
 
@@ -21,12 +23,14 @@ public struct ProbeDigest: Sendable {
     let window: ProbeWindow = log.window(last: period.seconds)
     let latencies: LatencyDistribution = window.latencies
     self.window = window
+    tradable = window.tradable?.interval.share
     standard = ReliabilityQuery.standardDeadlines.map { ReliabilityDocument.ProbeDeadline(milliseconds: $0, window) }
     totals = ReliabilityDocument.ProbeTotals(
       name: period.rawValue,
       seconds: log.isEmpty ? 0 : max(0, window.span.upperBound - max(window.span.lowerBound, log.seconds.lowerBound)),
       samples: window.count, outcomes: ReliabilityDocument.Outcomes(window),
       failingSeconds: (log.failingFor ?? 0) / Duration64.second,
+      tradableShare: tradable.map { Decimal.format($0, scale: 6) },
       latency: latencies.count == 0 ? nil : ReliabilityDocument.Quantiles(latencies))
   }
 
@@ -36,13 +40,14 @@ public struct ProbeDigest: Sendable {
       ?? ReliabilityDocument.ProbeDeadline(milliseconds: milliseconds, window)
   }
 
-  /// The report's opening sentence, about `target` milliseconds or a deadline that suits the results.
-  public func summary(target: Int64?) -> String {
+  /// The report's opening sentence, about `target` milliseconds or a deadline that suits the results. `closure` says why
+  /// the market is closed now.
+  public func summary(target: Int64?, closure: String? = nil) -> String {
     let deadlines: [ReliabilityDocument.ProbeDeadline] = target.map { [deadline(milliseconds: $0)] } ?? standard
     let points: [ReliabilityText.Point] = deadlines.compactMap { .init(milliseconds: $0.milliseconds, share: $0.share) }
     return ReliabilityText.summary(
       ReliabilityText.headline(of: points, target: target), probedFor: totals.seconds,
-      failingFor: totals.failingSeconds)
+      failingFor: totals.failingSeconds, tradable: tradable, closure: closure)
   }
 }
 

@@ -72,6 +72,9 @@ struct ReliabilityMetrics: Sendable {
     text.add(
       .gauge("novation_reliability_window_seconds", "How much of the window this validator has probed."),
       digests.map { ([("window", $0.totals.name)], Double($0.totals.seconds)) })
+    text.add(
+      .gauge("novation_tradable_ratio", "Share of the window in which one could trade through this validator."),
+      digests.compactMap { digest in digest.tradable.map { ([("window", digest.totals.name)], Double($0) / 1e6) } })
   }
 
   private func shares(_ value: (ReliabilityDocument.ProbeDeadline) -> String?) -> [Sample] {

@@ -16,6 +16,9 @@ struct ReliabilitySnapshot: Sendable {
   let accepted: ReliabilityWindow
   let blocks: ReliabilityDocument.Blocks
   let structure: ReliabilityDocument.Structure
+  /// Why the market is closed now, and when it last was.
+  let closure: String?
+  let closedAt: Instant?
   let height: Height
   let stateRoot: Digest
   let now: Instant = Clock.monotonic
@@ -32,6 +35,8 @@ struct ReliabilitySnapshot: Sendable {
       fast: statistics.fastFinals, viewsEntered: statistics.viewsEntered, viewsSkipped: statistics.viewsNullified)
     structure = ReliabilityDocument.Structure(
       replica.committee, replica.members, reached: host.connectedPeers + (isValidator ? 1 : 0))
+    closure = host.market.report(replica, host).closure
+    closedAt = host.market.closedAt
     height = replica.finalHeight
     stateRoot = replica.finalRoot
   }
@@ -49,7 +54,7 @@ actor ReliabilityReporter {
     var document: ReliabilityDocument = Self.clientReport(query, snapshot)
     guard let log: ProbeLog = snapshot.probes else { return document }
     let digest: ProbeDigest = digest(of: log, period: query.period)
-    document.summary = digest.summary(target: query.target)
+    document.summary = digest.summary(target: query.target, closure: snapshot.closure)
     document.probes = query.deadlines.map(digest.deadline(milliseconds:))
     document.probeWindow = digest.totals
     document.timeline = timeline(of: log)
@@ -87,9 +92,13 @@ actor ReliabilityReporter {
     let points: [ReliabilityText.Point] = deadlines.filter {
       $0.milliseconds == query.target || ReliabilityQuery.standardDeadlines.contains($0.milliseconds)
     }.compactMap { .init(milliseconds: $0.milliseconds, share: $0.final.share) }
+    let closedAgo = snapshot.closedAt.flatMap { closedAt in
+      samples.contains { $0.accepted <= closedAt } ? (snapshot.now - closedAt) / Duration64.second : nil
+    }
+    let finality = ReliabilityText.summary(
+      ReliabilityText.headline(of: points, target: query.target), acceptedIn: window.seconds)
     return ReliabilityDocument(
-      summary: ReliabilityText.summary(
-        ReliabilityText.headline(of: points, target: query.target), acceptedIn: window.seconds),
+      summary: ReliabilityText.interruption(closure: snapshot.closure, secondsAgo: closedAgo) + finality,
       probeWindow: nil, timeline: nil, predictionError: nil, deadlines: deadlines,
       final: .init(samples.compactMap(\.final)), proven: .init(samples.compactMap(\.proven)), window: window,
       blocks: snapshot.blocks, structure: snapshot.structure, height: snapshot.height,

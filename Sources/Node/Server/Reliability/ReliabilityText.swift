@@ -31,8 +31,26 @@ public enum ReliabilityText {
     return points.first { $0.share * 100 >= best * 99 }
   }
 
-  /// The sentence of a validator, from probes that cover the last `seconds`.
-  public static func summary(_ point: Point?, probedFor seconds: Int64, failingFor failingSeconds: Int64) -> String {
+  /// The summary of a validator, from probes that cover the last `seconds`. An order is final even when a halted market
+  /// rejects it, so finality comes first only if it claims no more than `tradable`, or if orders are failing.
+  static func summary(
+    _ point: Point?, probedFor seconds: Int64, failingFor failingSeconds: Int64, tradable: Int64?, closure: String?
+  ) -> String {
+    var sentences = closure.map { [$0 + "."] } ?? []
+    if let point, let tradable, tradable < point.share {
+      sentences.append("Trading was possible for \(percent(tradable)) of the last \(span(seconds)).")
+    }
+    let finality = summary(point, probedFor: seconds, failingFor: failingSeconds)
+    sentences.insert(finality, at: failingSeconds >= outageSeconds ? 0 : sentences.count)
+    return sentences.joined(separator: " ")
+  }
+
+  /// What precedes the summary of a node without probes, if the market is closed or was `secondsAgo`.
+  static func interruption(closure: String?, secondsAgo: Int64?) -> String {
+    closure.map { $0 + ". " } ?? secondsAgo.map { "Trading was interrupted until \(duration(max(1, $0))) ago. " } ?? ""
+  }
+
+  private static func summary(_ point: Point?, probedFor seconds: Int64, failingFor failingSeconds: Int64) -> String {
     guard seconds > 0 else { return "There is no result yet: probes start when this validator sees a final block." }
     guard let point else { return "There is no result yet: this validator has probed for only \(duration(seconds))." }
     let result: String = "were final within \(deadline(point.milliseconds)) in the last \(span(seconds))."
