@@ -16,8 +16,10 @@ extension RejectionCode {
       "Move the price closer to the mark (`novation query instrument NAME`), or wait for the next price update."
     case .unknownOrder:
       "`novation order list NAME` shows the open orders. A filled order appears in its transaction's receipt."
-    case .stalePrice, .noMark, .degradedSurface:
-      "Wait for the next price update; orders that reduce a position are still accepted."
+    case .stalePrice:
+      "Orders can always be cancelled, but reducing orders also stop after 10 s without a price. `novation status` shows whether the market is halted, and why."
+    case .noMark: "Wait for the instrument's first price; `novation status` shows whether the validators are fed."
+    case .degradedSurface: "Wait for the next price update; orders that reduce a position are still accepted."
     case .tooLarge: "Reduce the size. For a delegated key, the delegation's notional limit also applies."
     case .notAuthorized:
       "Sign with the account's own key or a delegated key. Open a sub-account with `novation account sub open` before using it."

@@ -10,8 +10,9 @@ struct DoctorCommand: AsyncParsableCommand {
     commandName: "doctor", abstract: "Diagnose why a node cannot start or vote, and check for corruption.",
     discussion: """
       Checks the configuration, genesis, key file, disk, every ledger checksum and root, the latest certificate, \
-      the group key share, the journal and the clock. It changes nothing. On a running node it skips the journal. \
-      Fails if the node could not start or vote, or if the ledger is corrupt.
+      the group key share, the journal and the clock. It changes nothing. On a running node it skips the journal, \
+      and warns first of any underlying that cannot be traded. Fails if the node could not start or vote, or if the \
+      ledger is corrupt.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
@@ -47,7 +48,8 @@ struct DoctorCommand: AsyncParsableCommand {
         }
       table.add(["\(finding.check)", .init(finding.state.rawValue, colour), .init(finding.detail)])
     }
-    var text = table.render(style: style)
+    let market = MarketWarnings(diagnosis.marketWarnings).render(style)
+    var text = market + (market.isEmpty ? "" : "\n") + table.render(style: style)
     let advice = diagnosis.findings.compactMap { finding in finding.advice.map { "\(finding.check): \($0)" } }
     if !advice.isEmpty { text += "\nWhat to do:\n" + advice.map { "  \(printable($0))\n" }.joined() }
     return text

@@ -159,7 +159,7 @@ enum ValidatorView {
 
   private static func facts(_ document: JSONValue) -> Facts {
     var facts = Facts()
-    facts.add("epoch, view", "\(document.text("epoch")), \(document.text("view"))")
+    facts.add("committee, view", "\(document.text("epoch")), \(document.text("view"))")
     facts.add(
       "quorums",
       "\(document.text("quorum")), fast \(document.text("fastQuorum")); tolerates \(document.text("faulty")) faulty, "

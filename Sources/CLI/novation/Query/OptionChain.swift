@@ -8,6 +8,8 @@ import Primitives
 struct OptionChain {
   let instruments: JSONValue
   let oracle: JSONValue
+  /// Why the underlying cannot be traded.
+  let warnings: [String]
 
   /// One expiry, or all of them.
   func document(_ underlying: String, expiry wanted: String?) throws -> JSONValue {
@@ -15,6 +17,7 @@ struct OptionChain {
       $0.text("underlying") == underlying && $0.text("kind") != "future" && $0.text("state") != "settled"
     }
     guard let feed = oracle["underlyings"]?.array?.first(where: { $0.text("name") == underlying }) else {
+      if let warning = warnings.first { throw CommandFailure(.failed, printable(warning)) }
       throw CommandFailure(
         .failed, "no prices for the underlying \(printable(underlying))",
         hint: "check the name with `novation query oracle`; a new network needs a price feeder")
@@ -30,6 +33,7 @@ struct OptionChain {
       "underlying": .string(underlying), "index": .string(feed.text("index")),
       "marketTime": .string(oracle.text("marketTime")), "height": oracle["height"] ?? .null,
       "stateRoot": oracle["stateRoot"] ?? .null, "consistency": oracle["consistency"] ?? .null,
+      "marketWarnings": .array(warnings.map(JSONValue.string)),
       "expiries": .array(expiries.map { slice(of: byExpiry[$0] ?? [], expiry: $0, feed: feed) }),
     ]
   }

@@ -7,7 +7,8 @@ enum OptionChainView {
   private static let titles: [String] = ["BID", "ASK", "MARK", "IV %", "OI", "DELTA", "VEGA", "THETA"]
 
   static func render(_ chain: JSONValue, _ style: Style) -> String {
-    var text: String =
+    var text = MarketWarnings(status: chain).render(style)
+    text +=
       style(.bold, printable(chain.text("underlying"))) + "  index " + printable(HumanText.decimal(chain.text("index")))
       + style(.dim, "  at height \(chain["height"]?.integer ?? 0), local") + "\n"
     for expiry in chain["expiries"]?.array ?? [] {

@@ -215,7 +215,9 @@ struct QueryCommand: AsyncParsableCommand {
       commandName: "oracle", abstract: "Show index prices and implied volatility surfaces.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      query.print(try await query.read(RequestPath("oracle")), MarketView.oracle)
+      let oracle = try await query.read(RequestPath("oracle"))
+      let market = query.json.json ? MarketWarnings([]) : await MarketWarnings(asking: query.socket.api)
+      query.print(oracle) { market.render($1) + MarketView.oracle($0, $1) }
     }
   }
 }

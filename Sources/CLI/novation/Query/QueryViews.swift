@@ -315,7 +315,7 @@ enum MarketView {
       text += style(.dim, "confidence \(confidence)  range \(range)") + "\n"
       text += expiries(underlying["expiries"]?.array ?? [], style) + "\n"
     }
-    return text
+    return text.isEmpty ? "No prices yet.\n" : text
   }
 
   private static func expiries(_ expiries: [JSONValue], _ style: Style) -> String {

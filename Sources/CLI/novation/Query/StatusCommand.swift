@@ -23,8 +23,9 @@ struct StatusCommand: AsyncParsableCommand {
 
 enum StatusView {
   static func render(_ status: JSONValue, style: Style) -> String {
-    let warnings = (status["warnings"]?.array ?? []).map {
-      style(.yellow, "warning:") + " " + printable($0.scalarText ?? "") + "\n"
+    var warnings = MarketWarnings(status: status).render(style)
+    for warning in status["warnings"]?.array ?? [] {
+      warnings += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
     var facts = Facts()
     let network = [status.text("name"), status.text("network")].filter { !$0.isEmpty }.joined(separator: ", ")
@@ -50,7 +51,7 @@ enum StatusView {
     facts.add("protocol", version(status))
     facts.add("margin notice", status["marginNoticeEnd"]?.string.map { "new maintenance margin from \($0)" })
     facts.add("uptime", status["uptimeSeconds"]?.integer.map(uptime))
-    return warnings.joined() + (warnings.isEmpty ? "" : "\n") + facts.render(style: style)
+    return warnings + (warnings.isEmpty ? "" : "\n") + facts.render(style: style)
   }
 
   /// Nil for a node of a release that does not tell.

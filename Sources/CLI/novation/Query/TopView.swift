@@ -37,7 +37,8 @@ struct TopView {
 
   func render(_ size: (rows: Int, columns: Int), style: Style) -> String {
     guard let look = looks.last else { return "" }
-    var text = head(look.status, style) + "\n" + rates(style) + "\n" + validators(look, style)
+    var text = MarketWarnings(status: look.status).render(style)
+    text += head(look.status, style) + "\n" + rates(style) + "\n" + validators(look, style)
     // Before the market's figures, which a short screen cuts off.
     for warning in look.status["warnings"]?.array ?? [] {
       text += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"

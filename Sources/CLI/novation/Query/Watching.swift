@@ -108,7 +108,8 @@ struct ChainCommand: AsyncParsableCommand {
     try await options.run({
       let instruments = try await options.read(RequestPath("instruments").with("underlying", underlying))
       let oracle = try await options.read(RequestPath("oracle"))
-      return try OptionChain(instruments: instruments, oracle: oracle).document(
+      let market = await MarketWarnings(asking: options.socket.api, underlying: underlying.uppercased())
+      return try OptionChain(instruments: instruments, oracle: oracle, warnings: market.sentences).document(
         underlying.uppercased(), expiry: expiry?.uppercased())
     }) { OptionChainView.render($0, $1) }
   }

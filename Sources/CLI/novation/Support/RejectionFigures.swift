@@ -49,6 +49,11 @@ struct RejectionFigures {
         return nil
       }
       return "The amount is \(Self.money(amount)) USD, and the balance is \(HumanText.decimal(balance))."
+    case .stalePrice, .noMark, .instrumentNotOpen:
+      let place = order.map { Int($0.instrument.underlying) }
+      let symbol = terms.underlyings.enumerated().first { $0.offset == place }?.element.symbol
+      let sentences = await MarketWarnings(asking: api, underlying: symbol).sentences
+      return sentences.isEmpty ? nil : sentences.map { $0 + "." }.joined(separator: " ")
     default: return nil
     }
   }
