@@ -2144,7 +2144,7 @@ components:
           type: string
     Status:
       type: object
-      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, warnings, consistency]
+      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, underlyings, marketWarnings, warnings, consistency]
       properties:
         chainId:
           $ref: "#/components/schemas/Hash"
@@ -2160,6 +2160,7 @@ components:
           type: integer
         epoch:
           type: integer
+          description: "The epoch of the key shares that sign. /v1/validators uses this key for the committee's number."
         stateRoot:
           $ref: "#/components/schemas/Hash"
         groupKey:
@@ -2241,6 +2242,15 @@ components:
           oneOf:
             - $ref: "#/components/schemas/Upgrade"
             - type: "null"
+        underlyings:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnderlyingStatus"
+        marketWarnings:
+          type: array
+          description: "Why underlyings cannot be traded, the worst first; empty while all are open. The wording may change."
+          items:
+            type: string
         warnings:
           type: array
           items:
@@ -2248,6 +2258,25 @@ components:
         consistency:
           type: string
           description: "Always local, because the node describes itself."
+    UnderlyingStatus:
+      type: object
+      description: "Whether an underlying can be traded now. Its prices age here even while no block comes."
+      required: [name, condition, priceAgeSeconds, fedValidators, warning]
+      properties:
+        name:
+          type: string
+        condition:
+          type: string
+          description: "open, unpriced, disputed, stale or halted; unknown on a node with old prices that is starting or catching up."
+        priceAgeSeconds:
+          type: [integer, "null"]
+          description: "Age of the index, or of the oldest unusable expiry's prices while the index is usable. Null without a price."
+        fedValidators:
+          type: [integer, "null"]
+          description: "Validators that published that price in the last three rounds. Null on a shard."
+        warning:
+          type: ["string", "null"]
+          description: "One sentence for people, with the likely cause. Null while the underlying is open."
     Fallback:
       type: object
       description: "The asynchronous fallback, in which validators elect each leader by coin. Absent in the answers of a version 1 release."
@@ -4853,7 +4882,7 @@ components:
       properties:
         summary:
           type: string
-          description: "One sentence for people; its wording may change."
+          description: "The result in words, which leads with any outage or halt; its wording may change."
         probes:
           type: array
           items:
@@ -4918,7 +4947,7 @@ components:
           description: "The seconds probed, divided by the larger of 60 and twice the longest run of failures."
     ProbeWindow:
       type: object
-      required: [name, seconds, samples, outcomes, failingSeconds, latency]
+      required: [name, seconds, samples, outcomes, failingSeconds, tradableShare, latency]
       properties:
         name:
           type: string
@@ -4933,6 +4962,9 @@ components:
         failingSeconds:
           type: integer
           description: "How long probes have now failed without a break."
+        tradableShare:
+          type: ["string", "null"]
+          description: "The share of time in which the market was open and a probe was final within 3 s, as a decimal from 0 to 1. Null before the first probe."
         latency:
           oneOf:
             - $ref: "#/components/schemas/LatencyQuantiles"
@@ -5052,7 +5084,7 @@ components:
           type: integer
         samples:
           type: integer
-          description: "Transactions that were accepted at least this long ago."
+          description: "Transactions that are old enough to be judged; the same for every deadline."
         final:
           $ref: "#/components/schemas/ReliabilityShare"
         proven:
