@@ -110,7 +110,8 @@ extension NetworkTests {
       for answer in answers { #expect(described.problems("get", "/v1/reliability", answer) == []) }
       let (hour, day) = (answers[0].json, answers[1].json)
       #expect(
-        hour["summary"].text.contains(/^(8\d|90)(\.\d)? % of orders were final within \d+ m?s in the last hour\.$/))
+        hour["summary"].text.contains(
+          /(^|\. )(8\d|90)(\.\d)? % of orders were final within \d+ m?s in the last hour\.$/))
       #expect(day["summary"].text.contains(/^48\.\d % of orders were final within 20 ms in the last 20 h( \d min)?\.$/))
       #expect(day["probes"].list.map { $0["milliseconds"].integer } == [10, 20, 50, 100, 250, 500, 1000])
       #expect(hour["probes"][5].keys == ["milliseconds", "share", "low", "high", "effectiveSamples"])
@@ -141,6 +142,7 @@ extension NetworkTests {
       let share = try #require(page.value("novation_reliability_ratio", ["window": "24h", "deadline": "0.05"]))
       let low = try #require(page.value("novation_reliability_low_ratio", ["window": "24h", "deadline": "0.05"]))
       #expect(share > 0.96 && share < 0.971 && low < 0.9)
+      #expect((0.96..<0.971).contains(page.value("novation_tradable_ratio", ["window": "24h"]) ?? 0))
       #expect(page.value("novation_reliability_window_seconds", ["window": "1h"]) == 3600)
       let final = page.sum("novation_probes_total") { ["measured", "carried"].contains($0["outcome"]) }
       #expect(final < 1000 && page.value("novation_probe_seconds_count") != nil, "counted since start")
@@ -151,8 +153,9 @@ extension NetworkTests {
     private func expectTheScreen(_ devnet: Devnet) throws {
       let shown = devnet.run(["reliability", "--window", "24h", "--target", "59999", "--socket", devnet.socket(0)])
       #expect(shown.code == 0, shown.summary)
-      #expect(
-        shown.output.contains(/^9[67](\.\d)? % of orders were final within 59,999 ms in the last 20 h/), shown.summary)
+      let words = shown.output.replacing("\n", with: " ")
+      #expect(words.contains(/9[67](\.\d)? % of orders were final within 59,999 ms in the last 20 h/), shown.summary)
+      #expect(shown.output.contains(/\ntradable +9[67](\.\d)? % of the time/), shown.summary)
       #expect(shown.output.contains(/\nlast 24 h +_{7,8}\.+[!#]+\.+[!#]/), shown.summary)
       #expect(shown.output.contains(/1,8\d\d\s+while\s+this\s+node\s+was\s+down/), shown.summary)
       expectAScreen(shown.output)
@@ -171,7 +174,8 @@ extension NetworkTests {
       #expect(
         Moment.wait(10) {
           shown = devnet.run(["reliability", "--socket", devnet.socket(observer)]).output
-          return shown.contains("% of the transactions that this node accepted") && shown.contains("1 from clients")
+          return shown.replacing("\n", with: " ").contains("% of the transactions that this node accepted")
+            && shown.contains("1 from clients")
         }, "\(shown)")
       expectAScreen(shown)
       let page = try Exposition(devnet.api(observer).get("/metrics").body)

@@ -66,6 +66,8 @@ final class MainNetwork {
     }
   }
 
+  func kill(_ node: Int) { nodes[node].send(SIGKILL) }
+
   /// Runs a client command with `--json` on a node's socket.
   func run(_ arguments: [String], node: Int = 0, input: String? = nil) -> Program.Result {
     Program.run(arguments + ["--socket", socket(node), "--json"], input: input)

@@ -8,7 +8,9 @@ import Testing
 
   /// A file with one appended record, the length before it, and the logs before and after.
   private func sample() -> (bytes: [UInt8], whole: Int, before: ProbeLog, after: ProbeLog) {
-    let results = ProbeOutcome.allCases.map { ProbeResult($0, offset: 999_000_000, latency: 4_321_000, isBusy: true) }
+    let results = ProbeOutcome.allCases.map {
+      ProbeResult($0, offset: 999_000_000, latency: 4_321_000, isBusy: true, isMarketClosed: $0.isSuccess)
+    }
     let before = ProbeLog(first: start, results: results + [nil, ProbeResult(.pending)])
     let after = ProbeLog(first: start, results: results + [nil, ProbeResult(.measured, latency: .max), results[0]])
     let whole = format.encode(before)

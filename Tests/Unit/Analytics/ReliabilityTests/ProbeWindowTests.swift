@@ -52,14 +52,26 @@ import Testing
     #expect(coveredIfIndependent * 100 <= days * 40)
   }
 
-  @Test func dsr1_aProbeIsJudgedOnlyOnceItsDeadlineHasPassed() throws {
-    let log = ProbeLog(
-      first: Self.start, results: [Self.quick, ProbeResult(.pending), Self.quick, ProbeResult(.pending)])
-    let counts = [1, 2, 3, 4].map { seconds in
-      log.window(last: 3_600).share(within: seconds * Duration64.second).map { [$0.within, $0.judged] }
+  @Test func dsr1_aProbeIsJudgedOnlyOnceItIsASecondOld() {
+    let young = ProbeResult(.measured, offset: 500 * Self.ms, latency: Self.ms)
+    let window = ProbeLog(first: Self.start, results: [Self.quick, ProbeResult(.pending), young]).window(last: 60)
+    for deadline in [10 * Self.ms, Duration64.minute] {
+      #expect(window.share(within: deadline).map { [$0.within, $0.judged] } == [1, 2])
     }
-    #expect(counts == [[2, 4], [2, 3], [1, 2], [1, 1]])
-    #expect(log.window(last: 3_600).share(within: 5 * Duration64.second) == nil)
+  }
+
+  @Test func dsr1_theShareNeverFallsAsTheDeadlineGrows() {
+    for seed in 0..<300 as Range<UInt64> {
+      var random = SeededRandom(seed: seed)
+      let results = (0..<2 + random.below(60)).map { _ in
+        ProbeResult(
+          random.below(8) == 0 ? ProbeOutcome.allCases[Int(random.below(7))] : .measured,
+          offset: Int64(random.below(1_000)) * Self.ms, latency: Self.ms << random.below(random.below(13) + 1))
+      }
+      let window = ProbeLog(first: Self.start, results: results).window(last: 3_600)
+      let shares = (0..<17).compactMap { window.share(within: Self.ms << $0)?.interval.share }
+      #expect(shares.count == 17 && shares == shares.sorted(), "seed \(seed)")
+    }
   }
 
   @Test func dsr1_failuresAreInfiniteInQuantiles() {

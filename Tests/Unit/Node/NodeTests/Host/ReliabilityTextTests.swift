@@ -48,7 +48,19 @@ import Testing
       summary(Self.probes(725, milliseconds: 200), .day)
         == "100 % of orders were final within 250 ms in the last 12 min 5 s.")
     #expect(summary([]).hasPrefix("There is no result yet"))
-    #expect(summary(Self.probes(5, milliseconds: 3), target: 60_000).hasPrefix("There is no result yet"))
+    let young = ProbeResult(.measured, offset: 500 * Duration64.millisecond)
+    #expect(summary([young]).hasPrefix("There is no result yet"))
+  }
+
+  @Test func dsr10_aHaltComesBeforeFlawlessFinality() {
+    let rejected = ProbeResult(.measured, latency: 3 * Duration64.millisecond, isMarketClosed: true)
+    let results = Self.probes(3_528, milliseconds: 3) + Array(repeating: rejected, count: 72)
+    let past =
+      "Trading was possible for 98 % of the last hour. 100 % of orders were final within 10 ms in the last hour."
+    #expect(summary(results) == past)
+    let digest = ProbeDigest(ProbeLog(first: 1_800_000_000, results: results), period: .hour)
+    #expect(digest.summary(target: nil, closure: "BTC is halted") == "BTC is halted. " + past)
+    #expect(digest.totals.tradableShare == "0.980000")
   }
 
   @Test func anOutageComesFirst() {

@@ -30,7 +30,24 @@ import Testing
     window.finalize(2, height: 1, at: 96 * Self.ms)
     let now = 100 * Self.ms
     #expect(window.accepted.count(within: 100 * Self.ms, at: now, \.final) == .init(within: 0, of: 1))
-    #expect(window.accepted.count(within: 5 * Self.ms, at: now, \.final) == .init(within: 1, of: 2))
+    #expect(window.accepted.count(within: 5 * Self.ms, at: now, \.final) == .init(within: 0, of: 1))
+  }
+
+  @Test func theShareNeverFallsAsTheDeadlineGrows() {
+    for seed in 0..<300 as Range<UInt64> {
+      var random = SeededRandom(seed: seed)
+      var window = ReliabilityWindow()
+      let now = Self.ms << (4 + random.below(10))
+      for ticket in 0...random.below(40) {
+        let accepted = Int64(random.below(UInt64(now)))
+        let final = accepted + Self.ms << random.below(random.below(13) + 1)
+        window.accept(ticket, isOwn: false, at: accepted)
+        if final <= now { window.finalize(ticket, height: 1, at: final) }
+      }
+      let counts = (0..<17).map { window.accepted.count(within: Self.ms << $0, at: now, \.final) }
+      let shares = counts.compactMap { BinomialInterval($0.within, of: $0.of)?.share }
+      #expect(shares.count == 17 && shares == shares.sorted(), "seed \(seed)")
+    }
   }
 
   @Test func aRefusalIsNoPromise() {
