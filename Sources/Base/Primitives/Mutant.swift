@@ -96,6 +96,8 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case withdrawalIgnoresHeaderTime, dutyNeedsPrices, doubtCountsAsAge, outageGraceIgnored, shardKeepsOwnHistory
   case missedCommitteeRefused, clockJumpFollowed, expiryInGapSettlesAtOnce, periodCountsBlocksOnly
   case portWorkUncharged, blockedBookClockRuns
+  // Market governance.
+  case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

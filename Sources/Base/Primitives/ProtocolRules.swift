@@ -123,4 +123,8 @@ public let newestProtocolVersion: ProtocolVersion = 3
   @inlinable public var chargesPortWork: Bool { includes(3) }
   /// ZK-15: a book's deadlines run only while its member can meet them.
   @inlinable public var pausesBlockedBooks: Bool { includes(3) }
+  /// GOV-1 to GOV-9, KEY-1: a quorum changes the market, and delegated keys can end at a time.
+  @inlinable public var governsMarket: Bool { includes(3) }
+  /// LIST-1: a genesis can have listing rules.
+  @inlinable public var foundsWithListingRules: Bool { includes(3) }
 }

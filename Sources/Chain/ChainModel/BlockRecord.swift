@@ -31,7 +31,7 @@ public struct BlockRecord: TableRecord {
   public var receiptsRoot: Digest
   /// `BlockEvents.hash` of its events, and through it of those of all blocks before.
   public var events: Digest
-  /// What the numbers of underlyings in all records and receipts stand for; the same for ever.
+  /// What the numbers of underlyings in all records and receipts stand for. The list only grows (GOV-4).
   public var underlyings: [UnderlyingTerms]
 
   public init(

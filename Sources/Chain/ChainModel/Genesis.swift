@@ -165,9 +165,9 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     if resume != nil, !market.accounts.isEmpty || !market.listings.isEmpty {
       return "a resumed chain takes its accounts and instruments from the exported state: remove them"
     }
-    if !market.listingRules.isEmpty, !ProtocolRules(version: version).includes(MarketGenesis.listingRulesSince) {
+    if !market.listingRules.isEmpty, !ProtocolRules(version: version).foundsWithListingRules {
       return resume == nil
-        ? "listing rules need protocol version \(MarketGenesis.listingRulesSince), but the genesis has version \(version)"
+        ? "listing rules need protocol version 3, but the genesis has version \(version)"
         : "a resumed chain takes its listing rules from the exported state: remove them"
     }
     if market.anchor != nil, !ProtocolRules(version: version).connectsNetworks {

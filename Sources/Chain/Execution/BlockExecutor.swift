@@ -61,7 +61,8 @@ public struct BlockExecutor: Sendable {
     let receipts: [[UInt8]] = result.outcomes.map { $0.wireBytes }
     system.keepRecentRoots(above: block.header.executedHeight, parentRoot: tree.root, under: clearing.rules)
     let events: [UInt8] = system.seal(
-      height: height, timestamp: timestamp, receipts: receipts, events: result.events, into: &result.changes)
+      height: height, timestamp: timestamp, receipts: receipts, events: result.events,
+      underlyings: clearing.terms.underlyings, into: &result.changes)
     tree.update(result.changes)
     undoableBlocks += 1
     nextProtocolVersion = clearing.nextProtocolVersion

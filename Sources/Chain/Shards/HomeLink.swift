@@ -52,7 +52,7 @@ extension HomeLink {
   public mutating func run(
     _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
   ) throws(Rejection) {
-    guard let anchor = house.terms.anchor else { throw Rejection(.wrongPeer) }
+    guard let anchor = house.genesis.anchor else { throw Rejection(.wrongPeer) }
     guard request.system == .delivery else {
       guard case .sendHome(let amount) = try request.decode(ShardAction.self) else { throw Rejection(.notOnShard) }
       return try sendHome(amount, from: sender.account, house: house)

@@ -134,11 +134,15 @@ extension ShardRegistry {
 
   /// SHARD-12: it changes with the bulletin, so both describe the same rounds.
   private mutating func updateHistory(isNeeded: Bool, house: HousePort) {
-    if !isNeeded {
+    guard isNeeded else {
       histories.remove(SingletonKey())
-    } else if histories.count == 0 || house.hasNewPrices, let history = house.priceHistory {
-      histories.put(history, for: SingletonKey())
+      return
     }
+    let stored = house.hasNewPrices ? nil : histories[SingletonKey()]
+    guard var history = stored ?? house.priceHistory else { return }
+    // GOV-8: a listing must not reach a shard before its underlying.
+    history.amendments = house.sharedAmendments
+    if stored == nil || stored?.amendments != history.amendments { histories.put(history, for: SingletonKey()) }
   }
 
   /// Votes that were too few may be a quorum of a new committee, in which nobody would vote again.

@@ -11,6 +11,8 @@ public import Primitives
 
 public struct ClearingHouse: Sendable {
   public let genesis: MarketGenesis
+  /// What a quorum can change is read from here, never from the genesis. Derived from the tables.
+  public internal(set) var terms: MarketTerms
   /// The chain that transactions must be signed for.
   public let chain: Digest
   public internal(set) var tables = ClearingTables()
@@ -62,7 +64,8 @@ public struct ClearingHouse: Sendable {
     tables.governance = ValidatorGovernance(initialParameters: parameters)
     self.genesis = genesis
     self.chain = chain
-    live = LiveState(genesis)
+    terms = MarketTerms(genesis)
+    live = LiveState(terms)
   }
 
   /// Every table, in ascending order of number.

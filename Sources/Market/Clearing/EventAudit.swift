@@ -15,7 +15,9 @@ extension ClearingHouse {
     // One that gave way to another after it had traded is not known any more.
     let retired = Set(events.compactMap { if case .comboRetired(let combo) = $0.kind { combo } else { nil } })
     let movers = Set(events.flatMap { Self.moves($0).map(\.key.account) })
-    for event in events {
+    // What happened before new terms cannot be held against them.
+    let amended = events.last { $0.kind.tag == .marketChange }?.sequence ?? 0
+    for event in events where event.sequence > amended {
       switch event.kind {
       case .trade(let trade): note(18, event, feeFault(trade))
       case .comboTrade(let trade):
@@ -40,7 +42,7 @@ extension ClearingHouse {
   /// INV-18: the house never pays for a trade, and the premium's cap holds.
   private func feeFault(_ trade: TradeEvent) -> String? {
     let premium = Int128(trade.price) * Int128(trade.quantity) / Int128(Limits.pricePerLot)
-    let cap = premium * Int128(genesis.fees.premiumCap) / Self.million
+    let cap = premium * Int128(terms.fees.premiumCap) / Self.million
     if Int128(trade.takerFee) + Int128(trade.makerFee) < 0 { return "trade \(trade.trade) costs the house" }
     guard trade.instrument.kind?.isOption == true, Int128(max(trade.takerFee, trade.makerFee)) > cap else { return nil }
     return "the fee of trade \(trade.trade) is above the cap"

@@ -10,6 +10,7 @@ extension ClearingHouse {
     var found: [Violation] = []
     // Marks are those of now since the last price.
     var priced: UInt64 = 0
+    let amended = events.last { $0.kind.tag == .marketChange }?.sequence ?? 0
     var auctions: [InstrumentID: UInt64] = [:]
     for event in events {
       if case .price = event.kind { priced = event.sequence }
@@ -20,7 +21,7 @@ extension ClearingHouse {
       if case .book(let change) = event.kind { prices[change.order] = change.price }
       guard case .trade(let trade) = event.kind, let record = tables.instruments[trade.instrument] else { continue }
       var fault = trade.quantity.isMultiple(of: record.lot) ? nil : "trade \(trade.trade) is not in whole lots"
-      if event.sequence > auctions[trade.instrument] ?? 0 {
+      if event.sequence > max(amended, auctions[trade.instrument] ?? 0) {
         fault = fault ?? self.fault(trade, restingAt: prices[trade.makerOrder], isMarked: event.sequence > priced)
       }
       if let fault { found.append(Violation(invariant: 7, detail: "event \(event.sequence): \(fault)")) }
@@ -31,14 +32,14 @@ extension ClearingHouse {
   private func fault(_ trade: TradeEvent, restingAt price: Price?, isMarked: Bool) -> String? {
     if let price, price != trade.price { return "trade \(trade.trade) is not at the price of its maker" }
     guard let number = live.instrumentNumbers[trade.instrument] else { return nil }
-    if isMarked, genesis.trading.hasBand, !tradeBand(number).contains(trade.price) {
+    if isMarked, terms.trading.hasBand, !tradeBand(number).contains(trade.price) {
       return "trade \(trade.trade) is outside the band"
     }
     let instrument = live.instruments[Int(number)]
     let isBuy = trade.takerSide == .buy
     for level in (isBuy ? instrument.asks : instrument.bids).levels.reversed() {
       let isBetter = isBuy ? level.price < trade.price : level.price > trade.price
-      guard isBetter || level.price == trade.price && !genesis.trading.hasShares else { return nil }
+      guard isBetter || level.price == trade.price && !terms.trading.hasShares else { return nil }
       // An order's place in time is never before its number, so what is before that of the other one was there first.
       if let first = level.orders[level.start...].first, first.priority < trade.makerOrder {
         return "trade \(trade.trade) passed over order \(first.id)"

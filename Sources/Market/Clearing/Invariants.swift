@@ -216,7 +216,7 @@ extension ClearingHouse {
   /// INV-4: who owes is in liquidation, and the house acts on it. INV-22: nobody is in it for ever, but who holds nothing any
   /// more and owes what nobody can pay (STAGE-9).
   private mutating func checkDebtors() -> [Violation] {
-    guard genesis.liquidation.isOn else { return [] }
+    guard terms.liquidation.isOn else { return [] }
     var found: [Violation] = []
     tables.liquidations.forEach { key, _, record in
       let turns = UInt64(record.turns) + UInt64(record.insolventTurns)

@@ -12,6 +12,13 @@ public struct UnderlyingTerms: Hashable, Sendable, WireCodable {
   public init(from reader: inout WireReader) throws(WireError) { symbol = try reader.readString(limit: 8) }
 }
 
+extension [UnderlyingTerms] {
+  /// A question mark for an underlying that is newer than this list.
+  public func symbol(of underlying: UnderlyingID) -> String {
+    Int(underlying) < count ? self[Int(underlying)].symbol : "?"
+  }
+}
+
 public struct FundedAccount: Hashable, Sendable, WireCodable {
   public var account: AccountID
   public var amount: Amount
@@ -120,9 +127,6 @@ public struct MarketGenesis: Hashable, Sendable {
   public var anchor: AnchorTerms?
   /// LIST-1: the rules in force from the first block, ascending by underlying.
   public var listingRules: [ListingRule] = []
-
-  /// The first protocol version whose genesis may have listing rules.
-  public static let listingRulesSince: ProtocolVersion = 3
 
   public init(
     network: String, time: Timestamp, clockStart: Timestamp? = nil, clockRate: Int64 = 1,

@@ -58,6 +58,9 @@ public struct ValidatorGovernance: StateTables {
       + standbys.all.filter { $0.approvedAt != nil }.map(\.validator.key)
   }
 
+  /// In the order of proposing. The engine enacts or refuses each, and then calls `finishMarketChange`.
+  public var decidedMarketChanges: [(id: ChangeID, change: MarketChange)] { changes.decidedMarketChanges }
+
   /// The version that executes the block after the one at `height`.
   public func version(after height: Height) -> ProtocolVersion {
     guard let upgrade = changes.upgrade, upgrade.from <= height &+ 1 else { return protocolState.rules.version }
@@ -157,6 +160,8 @@ public struct ValidatorGovernance: StateTables {
       validatorSet.startEvidencePeriod(at: context.time)
     }
   }
+
+  public mutating func finishMarketChange(_ id: ChangeID) { changes.drop(id) }
 
   /// H6, J7: scores the observations of a completed round. Pass each returned offence to `punish`.
   public mutating func judge(_ round: IndexRound) -> [OffenceKey] {

@@ -24,8 +24,17 @@ struct ProfitTracker {
   mutating func read(_ events: [Event], orders: OrderTracker) throws(StoreError) -> [(account: AccountID, fill: Fill)] {
     defer { (fills, takers) = ([], [:]) }
     let transferred: Set<UInt64> = Self.transferMoves(in: events)
+    var liquidated: Set<AccountID> = []
+    for event in events {
+      if case .liquidation(let turn) = event.kind { liquidated.insert(turn.account) }
+      if case .liquidationEnded(let account) = event.kind { liquidated.insert(account) }
+    }
     for (place, event) in events.enumerated() {
       switch event.kind {
+      // GOV-6: a gift. A liquidation's payments have its event in the same block.
+      case .transfer(let payer, to: SystemAccount.insurance.id, let amount)
+      where !payer.isReserved && !liquidated.contains(payer):
+        try move(amount, from: payer, to: SystemAccount.insurance.id, as: \.transfers)
       // A link's or shard's fee passes straight through the escrow.
       case .transfer(from: .escrow, to: SystemAccount.insurance.id, let fee) where place > 0:
         guard case .transfer(let payer, to: .escrow, _) = events[place - 1].kind else { break }

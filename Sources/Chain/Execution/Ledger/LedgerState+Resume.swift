@@ -40,6 +40,11 @@ extension LedgerState {
       }
       kept.append(record)
     }
+    guard state.resumeAmendments() else {
+      throw StoreError(
+        .otherChain, "The genesis contradicts the underlyings or parameters that the validators had set.",
+        advice: "Keep the former genesis's values, and change them by a proposal once the network runs.")
+    }
     state.rebuildIndices()
     state.resume(with: genesis.members, at: genesis.base, into: &kept)
     var fresh = SystemState(genesis: genesis, chain: genesis.chain, scheme: scheme)

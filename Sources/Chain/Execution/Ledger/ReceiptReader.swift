@@ -23,6 +23,7 @@ public struct ReceiptReader: Sendable {
   private let store: any LedgerStore
   private let underlyings: [UnderlyingTerms]
 
+  /// `underlyings` are those of the genesis.
   public init(store: any LedgerStore, underlyings: [UnderlyingTerms]) {
     self.store = store
     self.underlyings = underlyings
@@ -77,6 +78,9 @@ public struct ReceiptReader: Sendable {
       let block = try store.block(at: place.height), let events = try store.events(at: place.height),
       index < block.receipts.count, let recordPath = Self.paths(of: block)?.record
     else { return nil }
+    let amendments = try store.record(table: ClearingTable.amendments, key: SingletonKey().wireBytes)
+      .flatMap { try? WireReader.decode(MarketAmendments.self, from: $0) }
+    let underlyings = amendments?.underlyings(after: underlyings, at: place.height) ?? underlyings
     let record = BlockRecord(
       height: place.height, receipts: UInt32(truncatingIfNeeded: block.receipts.count),
       receiptsRoot: ReceiptTree.root(block.receipts), events: BlockEvents.hash(of: events), underlyings: underlyings)

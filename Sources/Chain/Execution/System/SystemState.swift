@@ -11,7 +11,7 @@ public import Sodium
 public import Threshold
 import Wire
 
-/// The tables, in ascending order of number, above those of the clearing house.
+/// The tables, in ascending order of number. Those below 64, and 74, are the clearing house's.
 public struct SystemTables: StateTables {
   public var blocks = Table<SystemKey, BlockRecord>(id: BlockRecord.table, limit: 1)
   public var keys = Table<SystemKey, KeyScheduleRecord>(id: TableID(65), limit: 1)
@@ -156,7 +156,8 @@ public struct SystemState: Sendable {
 
   /// Last of a block: keeps the root of its receipts, and binds its events to those before. Gives the link's bytes.
   public mutating func seal(
-    height: Height, timestamp: Timestamp, receipts: [[UInt8]], events: [Event], into changes: inout [RecordChange]
+    height: Height, timestamp: Timestamp, receipts: [[UInt8]], events: [Event], underlyings: [UnderlyingTerms],
+    into changes: inout [RecordChange]
   ) -> [UInt8] {
     let link = BlockEvents(
       timestamp: timestamp, previous: tables.blocks[SystemKey()]?.events ?? .zero, events: events

@@ -109,8 +109,10 @@ struct Outbox: StateTables {
   private static func charge(forParcel portfolio: NetPortfolio, lifetime: Int64, house: HousePort) throws(Rejection)
     -> Amount
   {
-    let expiryMin: Timestamp = house.marketTime.saturatingAdding(lifetime.multiplied(by: house.terms.clockRate) ?? .max)
-      .saturatingAdding(LinkLimits.expiryDistanceMin)
+    let expiryMin: Timestamp = house.marketTime.saturatingAdding(
+      lifetime.multiplied(by: house.genesis.clockRate) ?? .max
+    )
+    .saturatingAdding(LinkLimits.expiryDistanceMin)
     guard portfolio.positions.allSatisfy({ $0.instrument.expiry >= expiryMin }) else { throw Rejection(.badTime) }
     let value: Appraisal = try house.appraise(portfolio)
     guard value.equity >= Parcel.equityMin(initialMargin: value.initialMargin) else {

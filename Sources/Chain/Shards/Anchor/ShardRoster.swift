@@ -56,7 +56,7 @@ struct ShardRoster: StateTables {
     -> ShardRecord?
   {
     let electorate: Set<PublicKey> = try block.requireValidator(key)
-    guard terms.fault(isTestNetwork: block.house.terms.network == "test") == nil, terms.chain != block.house.chain
+    guard terms.fault(isTestNetwork: block.house.genesis.network == "test") == nil, terms.chain != block.house.chain
     else { throw Rejection(.badTerms) }
     if let obstacle = obstacle(to: terms) { throw Rejection(obstacle) }
     let hash: Digest = terms.hash

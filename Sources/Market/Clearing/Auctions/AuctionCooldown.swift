@@ -11,7 +11,7 @@ extension ClearingHouse {
   /// Called when an auction ends, which no transaction does.
   mutating func beginCooldown(_ id: InstrumentID, after reason: AuctionReason) {
     guard rules.coolsDownAfterAuctions, reason == .volatility, !Mutant.has(.auctionHeldForFree) else { return }
-    let span: Timestamp = genesis.trading.volatilityAuction * parameter(.auctionCooldownFactor)
+    let span: Timestamp = terms.trading.volatilityAuction * parameter(.auctionCooldownFactor)
     tables.cooldowns.put(CooldownRecord(until: totals.timestamp.saturatingAdding(span)), for: id)
   }
 

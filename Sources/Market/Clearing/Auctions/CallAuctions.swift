@@ -20,9 +20,9 @@ extension ClearingHouse {
 
   private func auctionSpan(_ reason: AuctionReason) -> Timestamp {
     switch reason {
-    case .opening: genesis.trading.openingAuction
-    case .volatility: genesis.trading.volatilityAuction
-    case .outage, .called: genesis.trading.outageAuction
+    case .opening: terms.trading.openingAuction
+    case .volatility: terms.trading.volatilityAuction
+    case .outage, .called: terms.trading.outageAuction
     }
   }
 
@@ -39,7 +39,7 @@ extension ClearingHouse {
 
   /// PHASE-4: after more than 60 s without prices of a feed, what stands on it trades again through an auction.
   mutating func callAfterOutage(of feed: FeedKey, since last: Timestamp, until now: Timestamp) {
-    guard genesis.trading.outageAuction > 0, now - last > Limits.haltAfter else { return }
+    guard terms.trading.outageAuction > 0, now - last > Limits.haltAfter else { return }
     for group in live.groups
     where group.key.underlying == feed.underlying && (feed.expiry == 0 || group.key.expiry == feed.expiry) {
       for number in group.instruments.sorted(by: { live.instruments[Int($0)].id < live.instruments[Int($1)].id })

@@ -6,15 +6,15 @@ import Primitives
 extension ClearingHouse {
   /// B2: prices at which the book may trade.
   func tradeBand(_ number: Int32) -> ClosedRange<Price> {
-    let rules = genesis.trading
+    let rules = terms.trading
     let (mark, width) = self.width(number, rules.bandOfMark, rules.bandOfIndex, rules.bandOfVolatility)
     return max(0, mark - width)...(mark + width)
   }
 
   /// B1: an order may not pay, or take, worse than this.
   func isWithinLimit(_ order: PlaceOrder, _ number: Int32) -> Bool {
-    guard genesis.trading.hasLimit, live.instruments[Int(number)].mark != nil else { return true }
-    let rules = genesis.trading
+    guard terms.trading.hasLimit, live.instruments[Int(number)].mark != nil else { return true }
+    let rules = terms.trading
     let (mark, width) = self.width(number, rules.limitOfMark, rules.limitOfIndex, rules.limitOfVolatility)
     return order.side == .buy ? order.price <= mark + width : order.price >= mark - width
   }

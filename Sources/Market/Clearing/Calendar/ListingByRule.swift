@@ -13,7 +13,7 @@ import Primitives
 extension ClearingHouse {
   /// LIST-1
   mutating func setListingRule(_ rule: ListingRule) throws(Rejection) {
-    guard Int(rule.underlying) < genesis.underlyings.count, rule.isEmpty || rule.isAcceptable else {
+    guard Int(rule.underlying) < terms.underlyings.count, rule.isEmpty || rule.isAcceptable else {
       throw Rejection(.badTerms)
     }
     if rule.isEmpty {

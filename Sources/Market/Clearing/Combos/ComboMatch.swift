@@ -90,7 +90,7 @@ extension ClearingHouse {
     var missing = price / Limits.pricePerLot
     for (leg, mark) in zip(legs, prices) { missing -= leg.ratio * mark }
     // The single legs, then all, then the single ones for what the others cannot divide: as far as each may trade, then beyond.
-    for pass in (genesis.trading.hasBand ? 0 : 3)..<6 {
+    for pass in (terms.trading.hasBand ? 0 : 3)..<6 {
       for place in legs.indices where missing != 0 && (pass % 3 == 1 || legs[place].ratio.magnitude == 1) {
         let ratio = legs[place].ratio
         var (least, most) = (0 as Price, highest)
@@ -118,7 +118,7 @@ extension ClearingHouse {
   }
 
   func areInBand(_ legs: [LiveCombo.Leg], _ prices: [Price]) -> Bool {
-    guard genesis.trading.hasBand else { return true }
+    guard terms.trading.hasBand else { return true }
     return zip(legs, prices).allSatisfy { tradeBand($0.number).contains($1) }
   }
 
@@ -192,7 +192,7 @@ extension ClearingHouse {
       lots = min(lots, room / Int64(leg.ratio.magnitude))
     }
     lots -= lots % tables.instruments.read(slot: live.instruments[Int(taker.instrument)].slot) { max(1, $0.lot) }
-    guard lots > 0, genesis.trading.hasBand else { return lots }
+    guard lots > 0, terms.trading.hasBand else { return lots }
     return areInBand(legs, legs.map { bestPrice($0, taker.side, comboLimits) ?? 0 }) ? lots : 0
   }
 

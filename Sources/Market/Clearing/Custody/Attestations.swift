@@ -37,7 +37,7 @@ extension ClearingHouse {
 
   /// Whether it can be true and is still open.
   private func judge(_ word: Attestation) throws(Rejection) {
-    guard let custody = genesis.custody else { throw Rejection(.notAuthorized) }
+    guard let custody = terms.custody else { throw Rejection(.notAuthorized) }
     switch word {
     case .deposit(let source, let number, _, let amount):
       guard Int(source) < custody.sources.count, number > 0 else { throw Rejection(.unknownSource) }

@@ -24,7 +24,7 @@ extension ClearingHouse {
     _ amount: Amount, to destination: [UInt8], source: SourceID, account: Int32
   ) throws(Rejection) {
     guard destination.count <= Limits.maxDestination else { throw Rejection(.malformed) }
-    guard Int(source) < genesis.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
+    guard Int(source) < terms.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
     try requireFree(amount, account)
     // Gains can be more than all that came in, as long as nobody has paid for what the losing side lacks.
     let held = -Int128(cash(.external)) - Int128(cash(.withdrawals))
@@ -52,7 +52,7 @@ extension ClearingHouse {
   /// CUSTODY-6: at the beginning of a block, those whose time has come, in its order. The first that a day cannot take
   /// is the first of the next day.
   mutating func authoriseWithdrawals() {
-    guard let custody = genesis.custody else { return }
+    guard let custody = terms.custody else { return }
     var last: UInt64 = 0
     while let entry = live.withdrawals.next(until: totals.timestamp) {
       let (due, number) = (entry.time, entry.order)
@@ -86,7 +86,7 @@ extension ClearingHouse {
   /// between the two moves just past the header's, so that the next ordinary block decides on it before any transaction.
   mutating func postponeWithdrawals(past headerTime: Timestamp) {
     guard headerTime > totals.timestamp, rules.withdrawalsFollowHeaderTime, !Mutant.has(.withdrawalIgnoresHeaderTime),
-      let custody = genesis.custody
+      let custody = terms.custody
     else { return }
     let from = min(headerTime, .max - CustodyTerms.maxSpan - 1) + 1
     while let entry = live.withdrawals.next(until: from - 1) {
@@ -144,7 +144,7 @@ extension ClearingHouse {
   private mutating func payable(
     _ amount: Amount, of owner: AccountID
   ) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
-    guard let custody = genesis.custody else { return (totals.timestamp, .max) }
+    guard let custody = terms.custody else { return (totals.timestamp, .max) }
     guard Int128(amount) >= leastWithdrawal(under: custody) else { throw Rejection(.tooSmall) }
     // Both are at most 1e18.
     let own = outflow(owner).amount(on: today) + amount
@@ -170,7 +170,7 @@ extension ClearingHouse {
   private mutating func countOut(_ amount: Amount, of id: AccountID) {
     var record = outflow(id)
     record.open &+= 1
-    if genesis.custody != nil { (record.amount, record.day) = (record.amount(on: today) + amount, today) }
+    if terms.custody != nil { (record.amount, record.day) = (record.amount(on: today) + amount, today) }
     tables.outflows.put(record, for: AccountKey(id))
   }
 
@@ -178,7 +178,7 @@ extension ClearingHouse {
   private mutating func countClosed(_ back: Amount, since time: Timestamp?, of id: AccountID) {
     var record = outflow(id)
     record.open &-= 1
-    if genesis.custody != nil, let time, record.day == Self.day(of: time) { record.amount &-= back }
+    if terms.custody != nil, let time, record.day == Self.day(of: time) { record.amount &-= back }
     if record.open == 0, record.amount(on: today) == 0 {
       tables.outflows.remove(AccountKey(id))
     } else {

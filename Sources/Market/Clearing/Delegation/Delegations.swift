@@ -1,23 +1,38 @@
 // Giving a key to somebody, or something, that trades for an account, and taking it back.
 
+import Governance
 import Ledger
-import Primitives
+public import Primitives
 
 extension ClearingHouse {
   /// K1: gives a key, or changes what it may do. What has ended makes room.
-  mutating func delegate(_ terms: Delegation, account: Int32) throws(Rejection) {
+  mutating func delegate(_ terms: Delegation, expiresAt: Timestamp?, account: Int32) throws(Rejection) {
     let id = live.accounts[Int(account)].id
-    guard terms.isAcceptable(underlyings: genesis.underlyings.count), AccountID(terms.key) != id,
+    guard terms.isAcceptable(underlyings: self.terms.underlyings.count), AccountID(terms.key) != id,
       AccountID(terms.key) != ownerID(of: id),
       !SystemAccount.isReserved(AccountID(terms.key))
     else { throw Rejection(.badTerms) }
-    guard terms.until >= totals.height else { throw Rejection(.badTime) }
+    guard terms.until >= totals.height, expiresAt ?? .max > totals.timestamp else { throw Rejection(.badTime) }
     noteDelegations(of: id)
-    var delegations = self.delegations(of: id).filter { $0.key != terms.key && $0.until >= totals.height }
+    var delegations = validDelegations(of: id).filter { $0.key != terms.key }
     guard delegations.count < Limits.maxDelegations else { throw Rejection(.limitReached) }
     delegations.append(terms)
     delegations.sort { $0.key < $1.key }
     tables.delegations.put(DelegationsRecord(delegations: delegations), for: AccountKey(id))
+    setExpiry(expiresAt, of: terms.key, among: delegations, of: id)
+  }
+
+  /// KEY-1: times are kept only for keys that the account has.
+  private mutating func setExpiry(_ time: Timestamp?, of key: PublicKey, among kept: [Delegation], of id: AccountID) {
+    guard time != nil || tables.keyExpiries.contains(AccountKey(id)) else { return }
+    var record = tables.keyExpiries[AccountKey(id)] ?? KeyExpiriesRecord()
+    record.times[key] = time
+    record.times = record.times.filter { key, _ in kept.contains { $0.key == key } }
+    if record.times.isEmpty {
+      tables.keyExpiries.remove(AccountKey(id))
+    } else {
+      tables.keyExpiries.put(record, for: AccountKey(id))
+    }
   }
 
   /// K5: from the next transaction on the key counts for nothing. Its orders stay.
@@ -27,6 +42,7 @@ extension ClearingHouse {
     guard let place = delegations.firstIndex(where: { $0.key == key }) else { throw Rejection(.unknownKey) }
     noteDelegations(of: id)
     delegations.remove(at: place)
+    setExpiry(nil, of: key, among: delegations, of: id)
     if delegations.isEmpty {
       tables.delegations.remove(AccountKey(id))
     } else {
@@ -34,26 +50,33 @@ extension ClearingHouse {
     }
   }
 
-  func delegations(of id: AccountID) -> [Delegation] { tables.delegations[AccountKey(id)]?.delegations ?? [] }
+  private func delegations(of id: AccountID) -> [Delegation] { tables.delegations[AccountKey(id)]?.delegations ?? [] }
+
+  /// Those that have not ended, by height or by time.
+  public func validDelegations(of id: AccountID) -> [Delegation] { delegations(of: id).filter { isValid($0, of: id) } }
+
+  private func isValid(_ terms: Delegation, of id: AccountID) -> Bool {
+    guard terms.until >= totals.height else { return false }
+    return tables.keyExpiries.count == 0 || Mutant.has(.keyOutlivesExpiry)
+      || tables.keyExpiries[AccountKey(id)]?.times[terms.key] ?? .max > totals.timestamp
+  }
 
   /// K1, K4: by what right `signer` signs for an account that is not its own; nil where it has none.
   func delegation(of id: AccountID, to signer: PublicKey) -> Delegation? {
-    delegations(of: id).first { $0.key == signer && $0.until >= totals.height }
+    delegations(of: id).first { $0.key == signer && isValid($0, of: id) }
   }
 
   /// RFQ-3: what counted at the beginning of the block.
   private mutating func noteDelegations(of id: AccountID) {
-    if block.earlierDelegations[id] == nil { block.earlierDelegations[id] = delegations(of: id) }
+    if block.earlierDelegations[id] == nil { block.earlierDelegations[id] = validDelegations(of: id) }
   }
 
   /// RFQ-2: whether the signer may bind the maker to all of the quote. A key that is revoked in the block still has:
   /// else a maker could take a quote back in front of the taker.
   func permit(_ quote: FirmQuote) throws(Rejection) {
     guard ownerID(of: quote.maker) != AccountID(quote.signer) else { return }
-    let all = block.earlierDelegations[quote.maker] ?? delegations(of: quote.maker)
-    guard let terms = all.first(where: { $0.key == quote.signer && $0.until >= totals.height }) else {
-      throw Rejection(.notAuthorized)
-    }
+    let all = block.earlierDelegations[quote.maker] ?? validDelegations(of: quote.maker)
+    guard let terms = all.first(where: { $0.key == quote.signer }) else { throw Rejection(.notAuthorized) }
     try permitTrade(quote.legs, quote.quantity, terms)
   }
 

@@ -16,9 +16,9 @@ extension ClearingHouse {
   }
 
   private func rates(of account: Int32) -> FeeRates {
-    guard !genesis.fees.tiers.isEmpty else { return genesis.fees.rates(ofTier: 0) }
+    guard !terms.fees.tiers.isEmpty else { return terms.fees.rates(ofTier: 0) }
     let (day, tier) = tables.accounts.read(slot: ownerSlot(account)) { ($0.tradingDay, $0.feeTier) }
-    return genesis.fees.rates(ofTier: day == today ? Int(tier) : genesis.fees.tier(at: turnover(account).before))
+    return terms.fees.rates(ofTier: day == today ? Int(tier) : terms.fees.tier(at: turnover(account).before))
   }
 
   private func ownerSlot(_ account: Int32) -> Int32 { live.accounts[Int(owner(account))].slot }
@@ -29,7 +29,7 @@ extension ClearingHouse {
     var days = tables.turnovers[tables.accounts.key(at: slot)]?.days ?? []
     let last = tables.accounts.read(slot: slot) { TurnoverRecord.Day(day: $0.tradingDay, amount: $0.turnover) }
     if last.day != today, last.amount > 0 { days.append(last) }
-    days.removeAll { Int64($0.day) + genesis.fees.days < Int64(today) }
+    days.removeAll { Int64($0.day) + terms.fees.days < Int64(today) }
     return (days, days.reduce(0) { $0.saturatingAdding($1.amount) })
   }
 
@@ -37,12 +37,12 @@ extension ClearingHouse {
   /// that are worth nothing would buy the best tier for nothing. So would auctions, which anybody can call (B2) and in which
   /// two makers of a tier trade without a fee.
   mutating func countTurnover(_ deal: Deal) {
-    guard !genesis.fees.tiers.isEmpty, !deal.isAuction else { return }
+    guard !terms.fees.tiers.isEmpty, !deal.isAuction else { return }
     let place = Int(deal.instrument)
     let index = Int128(live.index[live.instruments[place].underlying])
     var turnover = index * Int128(deal.lots) / Int128(Limits.lotsPerContract)
-    if live.instruments[place].kind.isOption, genesis.fees.taker > 0 {
-      turnover = min(turnover, Int128(deal.premium) * Int128(genesis.fees.premiumCap) / Int128(genesis.fees.taker))
+    if live.instruments[place].kind.isOption, terms.fees.taker > 0 {
+      turnover = min(turnover, Int128(deal.premium) * Int128(terms.fees.premiumCap) / Int128(terms.fees.taker))
     }
     let amount = Int64(clamping: turnover)
     for account in [deal.taker, deal.maker] {
@@ -60,16 +60,28 @@ extension ClearingHouse {
     } else {
       tables.turnovers.put(TurnoverRecord(days: past.days), for: key)
     }
-    let (day, tier) = (today, UInt8(truncatingIfNeeded: genesis.fees.tier(at: past.before)))
+    let (day, tier) = (today, UInt8(truncatingIfNeeded: terms.fees.tier(at: past.before)))
     tables.accounts.update(slot: slot) { ($0.tradingDay, $0.feeTier, $0.turnover) = (day, tier, 0) }
+  }
+
+  /// GOV-3: those who have traded today get their tiers under the new schedule.
+  mutating func refreshFeeTiers() {
+    guard !terms.fees.tiers.isEmpty else { return }
+    let day = today
+    for number in 0..<Int32(clamping: totals.nextAccount) {
+      let slot = live.accounts[Int(number)].slot
+      guard tables.accounts.read(slot: slot, { $0.tradingDay == day }) else { continue }
+      let tier = UInt8(truncatingIfNeeded: terms.fees.tier(at: turnover(number).before))
+      tables.accounts.update(slot: slot) { $0.feeTier = tier }
+    }
   }
 
   func feeView(_ account: Int32) -> FeeView {
     let (day, traded) = tables.accounts.read(slot: ownerSlot(account)) { ($0.tradingDay, $0.turnover) }
     let before = turnover(account).before
-    let tier = genesis.fees.tier(at: before)
+    let tier = terms.fees.tier(at: before)
     return FeeView(
-      tier: tier, rates: genesis.fees.rates(ofTier: tier), turnover: before, today: day == today ? traded : 0)
+      tier: tier, rates: terms.fees.rates(ofTier: tier), turnover: before, today: day == today ? traded : 0)
   }
 
   /// Another house's account becomes one here, as its own owner.

@@ -56,6 +56,7 @@ extension ClearingHouse {
   // MARK: Actions
 
   mutating func propose(_ change: ValidatorChange, signer: PublicKey, account: Int32) throws(Rejection) {
+    try check(change, signer, account)
     let sender: ActionSender = sender(signer, account)
     var context: GovernanceContext = governanceContext
     do { try tables.governance.propose(change, by: sender, in: &context) } catch { throw Rejection(governance: error) }
@@ -63,8 +64,16 @@ extension ClearingHouse {
   }
 
   mutating func approve(_ id: ChangeID, signer: PublicKey, account: Int32) throws(Rejection) {
+    try check(tables.governance.changes[id]?.change, signer, account)
     let (sender, context): (ActionSender, GovernanceContext) = (sender(signer, account), governanceContext)
     do { try tables.governance.approve(id, by: sender, in: context) } catch { throw Rejection(governance: error) }
+  }
+
+  /// Governance cannot read a market change.
+  private func check(_ change: ValidatorChange?, _ signer: PublicKey, _ account: Int32) throws(Rejection) {
+    guard let change = change?.market else { return }
+    _ = try placeOfMember(signer, account)
+    if let fault = fault(of: change) { throw Rejection(fault.code) }
   }
 
   mutating func withdraw(_ id: ChangeID, signer: PublicKey, account: Int32) throws(Rejection) {
@@ -129,8 +138,8 @@ extension ClearingHouse {
 
   private var governanceContext: GovernanceContext {
     GovernanceContext(
-      height: totals.height, time: block.time, canChangeValidators: canChangeValidators, custodian: genesis.custodian,
-      listingAuthority: genesis.listingAuthority, nextChange: totals.nextChange)
+      height: totals.height, time: block.time, canChangeValidators: canChangeValidators, custodian: terms.custodian,
+      listingAuthority: terms.listingAuthority, nextChange: totals.nextChange)
   }
 
   private func sender(_ signer: PublicKey, _ account: Int32) -> ActionSender {

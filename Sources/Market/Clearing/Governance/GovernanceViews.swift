@@ -44,6 +44,9 @@ extension ClearingHouse {
     } catch { return error.code }
   }
 
+  /// Why a market change would be refused if its turn came now. For a payout it goes through all holdings.
+  public func refusal(of change: MarketChange) -> MarketChangeFault? { fault(of: change) ?? faultInCover(of: change) }
+
   // MARK: Protocol
 
   /// VER-1: of the open block, or of the last one.

@@ -8,7 +8,7 @@ extension ClearingHouse {
   /// LIQ-6: what taking all positions pays now. With equity left a share of the maintenance margin that grows with the
   /// turns, never more than the equity; without, the insurance fund's offer (DEFAULT-2).
   func reward(_ debtor: Int32, _ record: LiquidationRecord, _ state: Requirement) -> Amount {
-    let rules = genesis.liquidation
+    let rules = terms.liquidation
     let margin = Int128(max(0, state.maintenance))
     if isExcused(debtor, state) { return 0 }
     if state.equity < 0 {
@@ -25,7 +25,7 @@ extension ClearingHouse {
   /// The share of the positions, in parts per million, whose sale cures the account: all of them if it has no equity.
   func curingShare(_ state: Requirement, reward: Amount) -> Int64 {
     guard state.equity >= 0, !state.isOnSale else { return 1_000_000 }
-    let goal = Int128(state.maintenance) * Int128(genesis.liquidation.buffer) / Self.million
+    let goal = Int128(state.maintenance) * Int128(terms.liquidation.buffer) / Self.million
     let (missing, gained) = (goal - Int128(state.equity), goal - Int128(reward))
     guard gained > 0 else { return 1_000_000 }
     return Int64(clamping: min(Self.million, max(1, (missing * Self.million + gained - 1) / gained)))
@@ -33,7 +33,7 @@ extension ClearingHouse {
 
   /// LIQ-7: a bid takes its share at once if the bidder's margin carries it.
   mutating func bid(_ bid: LiquidationBid, account: Int32) throws(Rejection) {
-    guard genesis.liquidation.isOn, let debtor = accountNumber(bid.account), debtor != account,
+    guard terms.liquidation.isOn, let debtor = accountNumber(bid.account), debtor != account,
       let record = progress(of: debtor),
       record.stage.rawValue >= LiquidationStage.auction.rawValue, !holdsNothing(debtor)
     else { throw Rejection(.notInLiquidation) }
@@ -96,7 +96,7 @@ extension ClearingHouse {
 
   /// LIQ-6: what the insurance fund still pays for positions in this block.
   private var drawable: Amount {
-    let limit = Int128(max(0, cash(.insurance))) * Int128(genesis.liquidation.drawShare) / Self.million
+    let limit = Int128(max(0, cash(.insurance))) * Int128(terms.liquidation.drawShare) / Self.million
     return Int64(clamping: max(0, limit - Int128(block.drawn)))
   }
 
@@ -198,7 +198,7 @@ extension ClearingHouse {
     var providers = capacities(of: backstop.filter { $0.account != debtor })
     let offered = providers.reduce(Int128(0)) { $0 + Int128($1.capacity) }
     guard offered > 0 else { return }
-    let rules = genesis.liquidation
+    let rules = terms.liquidation
     let most = min(Int128(state.equity), Int128(ownMargin(debtor, state)) * Int128(rules.discountEnd) / Self.million)
     var reward = Int64(clamping: most)
     // Without equity the insurance fund pays, to all the same: who owns both sides of a default would empty it otherwise.
@@ -282,7 +282,7 @@ extension ClearingHouse {
     for (account, limit) in backstop {
       let state = requirement(account)
       let called = tables.accounts.read(slot: live.accounts[Int(account)].slot) { $0.marginCall }
-      let share = Int128(state.equity) * Int128(genesis.liquidation.backstopShare) / Self.million
+      let share = Int128(state.equity) * Int128(terms.liquidation.backstopShare) / Self.million
       let capacity = min(Int128(limit), share, Int128(state.excess))
       if !called, capacity > 0 { found.append((account, Int64(clamping: capacity))) }
     }

@@ -41,7 +41,7 @@ extension ClearingHouse {
   /// The positions that lose most in the worst scenario of their underlying.
   private mutating func worstInstruments(_ account: Int32) -> [Int32] {
     var losses: [(loss: Int64, id: InstrumentID, number: Int32)] = []
-    for underlying in genesis.underlyings.indices {
+    for underlying in terms.underlyings.indices {
       guard live.margin.entry(account, underlying) != nil else { continue }
       let entry = builtEntry(account, underlying)
       let worst = live.margin.worstSlot(of: entry)
@@ -106,7 +106,7 @@ extension ClearingHouse {
     if state.equity < terms.limit {
       // DEFAULT-2. Rule 24 does not judge these orders, so they can count on the cap of an option's fee (rule 16).
       if live.instruments[Int(number)].kind.isOption {
-        fee = min(fee, MarginRates.share(Int128(mark + band / Limits.pricePerLot), genesis.fees.premiumCap))
+        fee = min(fee, MarginRates.share(Int128(mark + band / Limits.pricePerLot), self.terms.fees.premiumCap))
       }
       terms.offer = max(terms.offer, state.equity)
       return [(-held, affordable(-held, terms), true), (lots, affordable(lots, terms), true)]
@@ -120,7 +120,7 @@ extension ClearingHouse {
 
   /// A fifth of the position, or 100,000 USD of the index, or what is there. In whole lots of the instrument.
   private func sliceLots(_ number: Int32, _ held: Quantity) -> Quantity {
-    let rules = genesis.liquidation
+    let rules = terms.liquidation
     let index = max(1, live.index[live.instruments[Int(number)].underlying] / Limits.lotsPerContract)
     let share = Int128(held.magnitude) * Int128(rules.sliceShare) / Self.million
     let amount = Int128(rules.sliceAmount / index)
@@ -144,7 +144,7 @@ extension ClearingHouse {
   }
 
   private func band(_ number: Int32) -> Price {
-    let rules = genesis.liquidation
+    let rules = terms.liquidation
     let mark = Int128((live.instruments[Int(number)].mark ?? 0) * Limits.pricePerLot)
     let index = Int128(openIndex(number))
     let band = min(mark * Int128(rules.bandOfMark), index * Int128(rules.bandOfIndex)) / Self.million
@@ -182,7 +182,7 @@ extension ClearingHouse {
   private mutating func chargeFee(
     _ account: Int32, _ number: Int32, lots: Quantity, premium: Int128, before: Requirement
   ) {
-    let rules = genesis.liquidation
+    let rules = terms.liquidation
     let index = Int128(openIndex(number))
     var fee = index * Int128(lots) * Int128(rules.fee) / (Self.million * Int128(Limits.lotsPerContract))
     if live.instruments[Int(number)].kind.isOption { fee = min(fee, premium * Int128(rules.feeCap) / Self.million) }

@@ -21,7 +21,7 @@ extension ClearingHouse {
   /// Turns without equity, or after the auction if those are more.
   private func closeOutTurns(_ key: AccountKey) -> Int64 {
     guard let record = tables.liquidations[key] else { return 0 }
-    let rules = genesis.liquidation
+    let rules = terms.liquidation
     return max(Int64(record.insolventTurns), Int64(record.turns) - rules.bookTurns - rules.auctionTurns)
   }
 
@@ -36,7 +36,7 @@ extension ClearingHouse {
 
   /// DEFAULT-4: whether this block's slices have closed, for other accounts, more than 1 % of what this one holds.
   private func isQueued(_ account: Int32) -> Bool {
-    let (turns, last) = (closeOutTurns(accountKey(account)), genesis.liquidation.lastTurns)
+    let (turns, last) = (closeOutTurns(accountKey(account)), terms.liquidation.lastTurns)
     guard turns >= last, turns < 10 * last else { return false }
     var (sold, held) = (Int128(0), Int128(0))
     for fill in transaction.outcome.fills {
@@ -54,7 +54,7 @@ extension ClearingHouse {
     guard !state.isOnSale, let record = tables.closeOuts[key] else { return CloseOutTerms() }
     let funds = cash(.houseCapital).saturatingAdding(cash(.insurance)).saturatingAdding(cash(.defaultFund))
     let limit = record.limit(debt: state.debt, margin: state.maintenance, funds: max(0, funds))
-    let turns = genesis.liquidation.lastTurns
+    let turns = terms.liquidation.lastTurns
     let turn = Mutant.has(.wholeBudgetOfferedAtOnce) ? turns : min(closeOutTurns(key), turns)
     return CloseOutTerms(offer: Amount(clamping: Int128(limit) * Int128(turn) / Int128(turns)), limit: limit)
   }
@@ -69,7 +69,7 @@ extension ClearingHouse {
 
   /// DEFAULT-3: whether a fill that the budget does not pay for would create a debt or add to one.
   func addsDebt(from before: Requirement, to after: Requirement) -> Bool {
-    after.debt > before.debt && rules.boundsDefaultCosts && genesis.liquidation.isOn
+    after.debt > before.debt && rules.boundsDefaultCosts && terms.liquidation.isOn
   }
 
   mutating func forgetLiquidation(_ key: AccountKey) {

@@ -1,14 +1,14 @@
-// How large the default fund should be (LIQ-12). A view: nothing in the engine follows from it.
+// How large the default fund should be (LIQ-12). Only payouts of fees depend on it (GOV-7).
 
 public import Primitives
 
 extension ClearingHouse {
   /// LIQ-12: what the two owners who are hit hardest would leave unpaid in the worst tail, or within the price range
-  /// (MARGIN-7). It goes through all holdings.
-  public func stressLoss() -> Amount {
+  /// (MARGIN-7). It goes through all holdings. Cushions differ between nodes, so a rule must do without them.
+  public func stressLoss(usingCushions: Bool = true) -> Amount {
     let none = [Int128](repeating: 0, count: ExpiryMarket.tails.count + 1)
     var (first, second) = (none, none)
-    for unpaid in unpaidAfterStress().values {
+    for unpaid in unpaidAfterStress(usingCushions: usingCushions).values {
       for (tail, amount) in unpaid.enumerated() {
         second[tail] = max(second[tail], min(first[tail], amount))
         first[tail] = max(first[tail], amount)
@@ -18,11 +18,11 @@ extension ClearingHouse {
   }
 
   /// By owner, what its accounts would owe after each tail and within the range: none of them pays for another (U3).
-  private func unpaidAfterStress() -> [Int32: [Int128]] {
+  private func unpaidAfterStress(usingCushions: Bool) -> [Int32: [Int128]] {
     var unpaid: [Int32: [Int128]] = [:]
     var equity = [Int128](repeating: 0, count: ExpiryMarket.tails.count + 1)
     var margin = live.margin
-    let shares = genesis.underlyings.indices.map {
+    let shares = terms.underlyings.indices.map {
       ExpiryMarket.stressShares(range: priceRange(UnderlyingID(truncatingIfNeeded: $0)))
     }
     // `live.accounts` also keeps places of accounts whose opening was undone.
@@ -30,7 +30,7 @@ extension ClearingHouse {
     where !live.accounts[number].holdings.isEmpty || cash(Int32(truncatingIfNeeded: number)) < 0 {
       let account = Int32(truncatingIfNeeded: number)
       let present = stress(account, by: shares, &equity)
-      if margin.stage != .scenarios, !isCollateralised(account), !hasCushion(account) {
+      if margin.stage != .scenarios, !isCollateralised(account), !(usingCushions && hasCushion(account)) {
         equity[ExpiryMarket.tails.count] = present - worstLoss(account, &margin)
       }
       guard equity.contains(where: { $0 < 0 }) else { continue }

@@ -20,7 +20,7 @@ extension ClearingHouse {
 
   /// LIQ-1: below the maintenance margin in two rounds, or far below in one, an account is liquidated.
   mutating func review(_ number: Int32, _ state: Requirement) {
-    guard genesis.liquidation.isOn else { return }
+    guard terms.liquidation.isOn else { return }
     let key = AccountKey(live.accounts[Int(number)].id)
     let now = round(at: totals.timestamp)
     let record = tables.liquidations[key]
@@ -34,7 +34,7 @@ extension ClearingHouse {
       return
     }
     let waits = hasTimeToHedge(number, state)
-    let certain = !waits && isBelow(state, genesis.liquidation.certainBelow)
+    let certain = !waits && isBelow(state, terms.liquidation.certainBelow)
     guard let record else {
       var record = LiquidationRecord(found: now)
       if certain { record.stage = .book }
@@ -50,12 +50,12 @@ extension ClearingHouse {
   }
 
   func isCured(_ state: Requirement) -> Bool {
-    !state.isOnSale && state.equity >= 0 && !isBelow(state, genesis.liquidation.buffer)
+    !state.isOnSale && state.equity >= 0 && !isBelow(state, terms.liquidation.buffer)
   }
 
   /// One turn for each account in liquidation whose prices are fresh, those that waited longest first.
   mutating func liquidate() {
-    guard genesis.liquidation.isOn else { return }
+    guard terms.liquidation.isOn else { return }
     payClaims()
     guard tables.liquidations.count > 0 || tables.poolSales.count > 0 else { return }
     openTransaction()
@@ -116,7 +116,7 @@ extension ClearingHouse {
   /// doubt can be further off than any scenario, so DOUBT-4 also credits such a position with what it may be off by.
   mutating func isCertain(_ account: Int32) -> Bool {
     guard !holdsNothing(account) else { return true }
-    let isFresh = genesis.underlyings.indices.map { isIndexFresh(FeedKey(UnderlyingID(truncatingIfNeeded: $0))) }
+    let isFresh = terms.underlyings.indices.map { isIndexFresh(FeedKey(UnderlyingID(truncatingIfNeeded: $0))) }
     var isPriced = false
     var credit: Int128 = 0
     // By underlying, and in one scenario after the other: what is hedged loses little in any of them.
@@ -211,7 +211,7 @@ extension ClearingHouse {
 
   /// LIQ-3: by the turns so far and what is left of the equity.
   func stage(_ record: LiquidationRecord, _ state: Requirement, flat: Bool) -> LiquidationStage {
-    let rules = genesis.liquidation
+    let rules = terms.liquidation
     if flat { return .debt }
     // Whom others have paid for is torn up to the end, also where that takes several turns.
     if state.equity < 0 || record.covered > 0 {
@@ -251,7 +251,7 @@ extension ClearingHouse {
 
   /// What the waterfall paid comes back as far as there is equity above the buffer.
   private mutating func end(_ account: Int32, _ key: AccountKey, _ state: Requirement) {
-    let spare = Int128(state.equity) - Int128(state.maintenance) * Int128(genesis.liquidation.buffer) / Self.million
+    let spare = Int128(state.equity) - Int128(state.maintenance) * Int128(terms.liquidation.buffer) / Self.million
     if let record = tables.liquidations[key], record.covered > 0 {
       let back = min(Int128(record.covered), spare, Int128(max(0, cash(account))))
       moveInLiquidation(Int64(clamping: back), from: account, to: number(of: .insurance))

@@ -114,7 +114,7 @@ extension ClearingHouse {
   /// LIQ-13: puts money into the default fund, or takes it out (`amount` below zero) after the notice and while no loss
   /// may reach it.
   mutating func changeFund(_ amount: Amount, account: Int32) throws(Rejection) {
-    guard genesis.liquidation.isOn else { throw Rejection(.fundLocked) }
+    guard terms.liquidation.isOn else { throw Rejection(.fundLocked) }
     let key = AccountKey(live.accounts[Int(account)].id)
     guard amount < 0 else {
       try requireFree(amount, account)
@@ -128,7 +128,7 @@ extension ClearingHouse {
     guard let share = tables.fundShares[key], amount >= -Limits.maxTransfer, share.amount >= -amount,
       hasRoom(account)
     else { throw Rejection(.badAmount) }
-    guard totals.timestamp - share.since >= genesis.liquidation.fundNotice, !block.isFundHeld else {
+    guard totals.timestamp - share.since >= terms.liquidation.fundNotice, !block.isFundHeld else {
       throw Rejection(.fundLocked)
     }
     move(-amount, from: SystemAccount.defaultFund, to: account)

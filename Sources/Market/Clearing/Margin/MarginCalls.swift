@@ -27,7 +27,7 @@ extension ClearingHouse {
 
   /// An expiry can leave a debt with an account that holds nothing any more.
   private func isDebtor(_ number: Int) -> Bool {
-    guard genesis.liquidation.isOn, number >= SystemAccount.allCases.count,
+    guard terms.liquidation.isOn, number >= SystemAccount.allCases.count,
       tables.accounts.isLive(slot: live.accounts[number].slot)
     else { return false }
     return tables.accounts.read(slot: live.accounts[number].slot) { $0.cash < 0 }

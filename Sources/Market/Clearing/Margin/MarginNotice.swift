@@ -34,16 +34,36 @@ public struct MarginNoticeRecord: TableRecord, Hashable {
 }
 
 extension ClearingHouse {
-  /// The real time from which the floor also applies to maintenance margin. Nil unless the notice is running.
-  public var marginNoticeEnd: Timestamp? {
+  /// The real time at which the first running notice of new margins ends: the floor's, or that of risk parameters (GOV-2).
+  public var marginNoticeEnd: Timestamp? { [floorNoticeEnd, riskNoticeEnd].compactMap { $0 }.min() }
+
+  private var floorNoticeEnd: Timestamp? {
     guard let record = tables.marginNotice[SingletonKey()], !record.isOver else { return nil }
     return record.began.saturatingAdding(parameter(.marginNoticeSeconds).multiplied(by: Duration64.second) ?? 0)
   }
 
-  /// An account's maintenance margin at present prices if the notice were over. Nil unless the notice is running.
+  private var riskNoticeEnd: Timestamp? {
+    tables.amendments[SingletonKey()]?.announced.first { $0.setting.parameter?.section == .risk }?.from
+  }
+
+  /// The highest maintenance margin that an account will need at present prices as the notices end. Nil unless one is running.
   public mutating func announcedMaintenance(of id: AccountID) -> Amount? {
-    guard live.margin.stage == .notice, let number = accountNumber(id) else { return nil }
-    return requirement(number, .announced).maintenance
+    guard live.margin.stage == .notice || riskNoticeEnd != nil, let number = accountNumber(id) else { return nil }
+    guard riskNoticeEnd != nil, !live.accounts[Int(number)].holdings.isEmpty else {
+      return requirement(number, .announced).maintenance
+    }
+    var scratch = part(of: number, for: WhatIf())
+    var highest: Amount?
+    var steps = amendments
+    while let next = steps.announced.first(where: { $0.setting.parameter?.section == .risk })?.from {
+      _ = steps.enact(at: next)
+      guard let then = steps.terms(over: genesis), let number = scratch.accountNumber(id) else { break }
+      scratch.adopt(then)
+      highest = max(highest ?? 0, scratch.requirement(number, .announced).maintenance)
+    }
+    // The floor's notice may end first, under the present parameters.
+    guard floorNoticeEnd ?? .max < riskNoticeEnd ?? .max else { return highest }
+    return max(highest ?? 0, requirement(number, .announced).maintenance)
   }
 
   /// At the start of a block that is not waiting, after governance.
@@ -51,7 +71,7 @@ extension ClearingHouse {
     let known = tables.marginNotice[SingletonKey()]
     guard known?.isOver != true, rules.marginsBetweenScenarios else { return }
     var isOver = live.margin.stage == .inForce || Mutant.has(.marginNoticeSkipped)
-    if let end = marginNoticeEnd { isOver = end <= totals.timestamp }
+    if let end = floorNoticeEnd { isOver = end <= totals.timestamp }
     guard isOver || known == nil else { return }
     let record = MarginNoticeRecord(began: known?.began ?? totals.timestamp, isOver: isOver)
     tables.marginNotice.put(record, for: SingletonKey())

@@ -31,7 +31,7 @@ struct CellMargin {
 
 /// The rates in force for one underlying.
 struct MarginRates: Sendable {
-  let risk: RiskParameters
+  var risk: RiskParameters
   /// The index and the taker fee, per lot; 0 before the first round.
   var index: Amount = 0
   var takerFee: Amount = 0

@@ -55,12 +55,12 @@ extension ClearingHouse {
 
   private mutating func refreshIndex() -> Bool {
     var changed = false
-    for underlying in genesis.underlyings.indices {
+    for underlying in terms.underlyings.indices {
       let price = tables.feeds[FeedKey(UInt8(underlying))]?.price ?? 0
       guard price != live.index[underlying] else { continue }
       live.index[underlying] = price
       // F3: what open orders reserve is the fee of those without a tier.
-      let fee = feePerLot(price, genesis.fees.taker)
+      let fee = feePerLot(price, terms.fees.taker)
       live.margin.changeRates(of: underlying) { ($0.index, $0.takerFee) = (price / Limits.pricePerLot, fee) }
       changed = true
     }
@@ -83,7 +83,7 @@ extension ClearingHouse {
     let curve: VolatilityCurve = VolatilityCurve(
       medians: feed.volatilities, smile: tables.smiles[key], slice: tables.surfaces[key], rules: rules)
     return ExpiryMarket(
-      feed, expiry: key.expiry, risk: genesis.risk, range: priceRange(key.underlying), curve: curve, forecast: forecast)
+      feed, expiry: key.expiry, risk: terms.risk, range: priceRange(key.underlying), curve: curve, forecast: forecast)
   }
 
   /// Rule 18: marks all series of an expiry.

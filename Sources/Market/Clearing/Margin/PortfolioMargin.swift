@@ -64,6 +64,13 @@ struct PortfolioMargin: Sendable {
     invalidate()
   }
 
+  mutating func addUnderlying(risk: RiskParameters) {
+    let (narrow, width) = (entryNumbers, rates.count)
+    entryNumbers = Array(repeating: -1, count: narrow.count / width * (width + 1))
+    for place in narrow.indices { entryNumbers[place + place / width] = narrow[place] }
+    rates.append(MarginRates(risk: risk))
+  }
+
   mutating func enter(_ stage: MarginStage) {
     guard stage != self.stage else { return }
     self.stage = stage

@@ -73,18 +73,18 @@ public struct RangeRecord: TableRecord, Hashable {
 }
 
 extension ClearingHouse {
-  /// Z4: in force for an underlying, in 1e-6.
-  func priceRange(_ underlying: UnderlyingID) -> Int64 {
-    let risk = genesis.risk
+  /// Z4: in force for an underlying, or its next one, in 1e-6.
+  func priceRange(_ underlying: UnderlyingID, _ which: (RangeRecord) -> Int64 = { $0.range }) -> Int64 {
+    let risk = terms.risk
     guard risk.priceRange < risk.priceRangeMost, let record = tables.ranges[FeedKey(underlying)] else {
       return risk.priceRange
     }
-    return min(max(record.range, risk.priceRange), risk.priceRangeMost)
+    return min(max(which(record), risk.priceRange), risk.priceRangeMost)
   }
 
   /// After a completed round of an index that is not in doubt (Y5): what two liars say widens no range for weeks.
   mutating func followRange(_ price: Price, at time: Timestamp, of key: FeedKey) {
-    let risk = genesis.risk
+    let risk = terms.risk
     guard risk.priceRange < risk.priceRangeMost else { return }
     guard var record = tables.ranges[key] else {
       tables.ranges.put(RangeRecord(price, at: time, range: risk.priceRange), for: key)

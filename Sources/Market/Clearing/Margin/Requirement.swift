@@ -48,7 +48,7 @@ extension ClearingHouse {
     var maintenance: Int128 = 0
     var haircut: Int128 = 0
     var outageAddOn: Int128 = 0
-    let underlyings = genesis.underlyings.count
+    let underlyings = terms.underlyings.count
     for underlying in 0..<underlyings {
       let mine = hypothesis.map { live.instruments[$0.instrument].underlying == underlying } ?? false
       guard mine || live.margin.entry(account, underlying) != nil else { continue }

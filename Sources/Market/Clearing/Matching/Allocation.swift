@@ -49,13 +49,13 @@ extension ClearingHouse {
   /// by time.
   mutating func matchInShares(_ taker: inout Taker) {
     var inVain = 0
-    let band = genesis.trading.hasBand ? tradeBand(taker.instrument) : nil
+    let band = terms.trading.hasBand ? tradeBand(taker.instrument) : nil
     let step = tables.instruments.read(slot: live.instruments[Int(taker.instrument)].slot) { $0.lot }
     while taker.remaining > 0, !taker.stopped, inVain < Limits.maxVainShares, let (price, makers) = bestLevel(taker) {
       guard taker.side == .buy ? price <= taker.price : price >= taker.price else { return }
       if let band, !band.contains(price) { return }
       let before = taker.fills
-      let shares = Allocation(taker.remaining, over: makers.map(\.shown), rules: genesis.trading, step: step)
+      let shares = Allocation(taker.remaining, over: makers.map(\.shown), rules: terms.trading, step: step)
       for (var maker, lots) in zip(makers, shares.lots) where lots > 0 && taker.remaining > 0 && !taker.stopped {
         guard taker.fills < Limits.maxFillsPerOrder, hasRoom(taker.account), houseHasRoom() else {
           taker.stopReason = .limit

@@ -50,8 +50,8 @@ struct Taker {
 
 extension ClearingHouse {
   mutating func match(_ taker: inout Taker) {
-    if genesis.trading.hasShares { matchInShares(&taker) }
-    let band = genesis.trading.hasBand ? tradeBand(taker.instrument) : nil
+    if terms.trading.hasShares { matchInShares(&taker) }
+    let band = terms.trading.hasBand ? tradeBand(taker.instrument) : nil
     while taker.remaining > 0, !taker.stopped, reachesBest(taker), let (price, maker) = bestOpposite(taker) {
       // An own order gives way at any price (13): that is no trade.
       if let band, !band.contains(price), !isSameOwner(maker.account, taker.account) {
@@ -131,7 +131,7 @@ extension ClearingHouse {
   /// One maker order: fills as much as goes, or cancels it if it may not trade any more.
   mutating func meet(_ taker: inout Taker, _ maker: BookOrder, _ record: OrderRecord) {
     if isSameOwner(maker.account, taker.account) {
-      let isProRata: Bool = genesis.trading.hasShares && !Mutant.has(.decrementIgnoresShare)
+      let isProRata: Bool = terms.trading.hasShares && !Mutant.has(.decrementIgnoresShare)
       return preventSelfTrade(&taker, maker.id, record, most: isProRata ? maker.shown : .max)
     }
     let most = min(taker.remaining, maker.shown)

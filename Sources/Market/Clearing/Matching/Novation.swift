@@ -50,7 +50,7 @@ extension ClearingHouse {
     _ kind: InstrumentKind, _ underlying: Int, lots: Quantity, premium: Amount, rates: FeeRates
   ) -> (taker: Amount, maker: Amount) {
     let index = live.index[underlying]
-    let limit = kind.isOption ? Int128(premium) * Int128(genesis.fees.premiumCap) / 1_000_000 : Int128(Int64.max)
+    let limit = kind.isOption ? Int128(premium) * Int128(terms.fees.premiumCap) / 1_000_000 : Int128(Int64.max)
     let base = Int128(index) * Int128(lots)
     return (Self.fee(base, rates.taker, limit), Self.fee(base, rates.maker, limit))
   }

@@ -71,7 +71,7 @@ extension ClearingHouse {
 
   /// B2: the rest of the order would trade beyond the band. If it may stay it does so in an auction, but for AUCTION-1.
   private mutating func bar(_ taker: inout Taker, mayCall: Bool) {
-    guard mayCall, genesis.trading.volatilityAuction > 0, !isCoolingDown(taker.instrument) else {
+    guard mayCall, terms.trading.volatilityAuction > 0, !isCoolingDown(taker.instrument) else {
       return taker.stopReason = .band
     }
     callAuction(taker.instrument, .volatility)

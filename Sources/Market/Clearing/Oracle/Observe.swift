@@ -14,12 +14,12 @@ extension ClearingHouse {
     let now = round(at: totals.timestamp)
     guard observation.round.saturatingAdding(3) >= now, observation.round <= now + 1 else { throw Rejection(.badRound) }
     for quote in observation.prices {
-      guard Int(quote.underlying) < genesis.underlyings.count, isPrice(quote.price) else {
+      guard Int(quote.underlying) < terms.underlyings.count, isPrice(quote.price) else {
         throw Rejection(.badObservation)
       }
     }
     for quote in observation.surfaces {
-      guard Int(quote.underlying) < genesis.underlyings.count, isPrice(quote.forward),
+      guard Int(quote.underlying) < terms.underlyings.count, isPrice(quote.forward),
         quote.volatilities.count == SurfaceQuote.pillars.count,
         quote.volatilities.allSatisfy(Self.volatilityRange.contains)
       else { throw Rejection(.badObservation) }
@@ -117,7 +117,7 @@ extension ClearingHouse {
   /// LIQ-2, TRIG-4: after an outage of the index traders get time before liquidation goes on, and triggers.
   private mutating func noteOutage(_ record: FeedRecord, of feed: FeedKey) {
     guard let last = tables.feeds[feed], record.time - last.time > Limits.cancelOnlyAfter else { return }
-    tables.graces.put(GraceRecord(until: totals.timestamp + genesis.liquidation.grace), for: feed)
+    tables.graces.put(GraceRecord(until: totals.timestamp + terms.liquidation.grace), for: feed)
   }
 
   /// The middle one; of an even number the lower.

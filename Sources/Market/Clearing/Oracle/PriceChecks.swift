@@ -132,7 +132,7 @@ extension ClearingHouse {
 
   /// DOUBT-4: whether an index is in doubt or in its grace. One that has stopped does not count, since it may never return.
   var isAnyIndexContested: Bool {
-    for underlying in genesis.underlyings.indices {
+    for underlying in terms.underlyings.indices {
       guard let index = priceStanding(of: FeedKey(UnderlyingID(truncatingIfNeeded: underlying))),
         totals.timestamp - index.time <= Limits.haltAfter
       else { continue }

@@ -39,7 +39,7 @@ extension IndexHistory {
 
 /// The anchor writes it together with the bulletin, so one certificate proves both for the same rounds.
 public struct PriceHistory: TableRecord {
-  /// With this many smiles it has less than 19 KiB, and fits a delivery beside the largest bulletin and message.
+  /// With this many smiles it has less than 22 KiB, and fits a delivery beside the largest bulletin and message.
   public static let smilesMax: Int = 96
 
   fileprivate struct CheckedSmile: Equatable, Sendable, WireCodable {
@@ -64,6 +64,8 @@ public struct PriceHistory: TableRecord {
   private let smiles: [CheckedSmile]
   /// False if there were too many. A shard then checks the remaining ones itself.
   private let hasAllSmiles: Bool
+  /// GOV-8: nil until the anchor has changed its terms. Unlike the rest, it also changes between rounds.
+  public var amendments: MarketAmendments?
 
   /// Jumps come first, because only they depend on earlier rounds.
   fileprivate init(indexes: [IndexHistory], smiles: [CheckedSmile]) {
@@ -85,12 +87,14 @@ public struct PriceHistory: TableRecord {
     writer.write(indexes)
     writer.write(smiles)
     writer.write(hasAllSmiles)
+    writer.write(amendments)
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
     indexes = try reader.readArray(limit: Limits.maxUnderlyings)
     smiles = try reader.readArray(limit: Self.smilesMax)
     hasAllSmiles = try reader.readBool()
+    amendments = try reader.readOptional()
   }
 }
 
@@ -127,9 +131,17 @@ extension ClearingHouse {
       return
     }
     if history != tables.anchorHistories[key] { tables.anchorHistories.put(history, for: key) }
-    if let range = history.range, range.isPlausible, range != tables.ranges[key] { tables.ranges.put(range, for: key) }
+    if let range = history.range, range.isPlausible, range != tables.ranges[key], !isUnderNotice(range) {
+      tables.ranges.put(range, for: key)
+    }
     if history.graceUntil > max(totals.timestamp, tables.graces[key]?.until ?? 0) {
       tables.graces.put(GraceRecord(until: history.graceUntil), for: key)
     }
+  }
+
+  /// GOV-8: the anchor's range may come from a higher least range, of which the shard's traders still have notice.
+  private func isUnderNotice(_ record: RangeRecord) -> Bool {
+    let coming = amendments.announcedTerms(after: terms).risk.priceRange
+    return coming > terms.risk.priceRange && record.range <= coming
   }
 }

@@ -16,7 +16,7 @@ extension ClearingHouse {
   mutating func beginOutages(ledBy leader: PublicKey?) {
     guard rules.chargesForOutages else { return }
     let (context, members): (OutageContext, Members) = (outageContext, committee)
-    for place in genesis.underlyings.indices {
+    for place in terms.underlyings.indices {
       let underlying: UnderlyingID = UnderlyingID(truncatingIfNeeded: place)
       guard let lastRound = tables.feeds[FeedKey(underlying)]?.round else { continue }
       let changed: AddOnSchedule? = tables.outages.beginBlock(

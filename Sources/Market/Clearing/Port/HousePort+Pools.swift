@@ -45,7 +45,7 @@ extension ClearingHouse {
 }
 
 extension HousePort {
-  public func isListingAuthority(_ key: PublicKey) -> Bool { key == house.pointee.genesis.listingAuthority }
+  public func isListingAuthority(_ key: PublicKey) -> Bool { key == house.pointee.terms.listingAuthority }
 
   public func emit(_ event: PrivateBookEvent) { house.pointee.emit(.privateBook(event)) }
 
@@ -107,7 +107,7 @@ extension HousePort {
   /// POOL-4: begins the forced sale of a pool, or changes what it reserves for the clients. Only equity above that amount pays
   /// for the sale. Does nothing for a pool without positions, or on a network without liquidation.
   public func sell(pool: AccountID, reserving reserved: Amount) {
-    guard house.pointee.genesis.liquidation.isOn, let account = house.pointee.poolAccount(pool),
+    guard house.pointee.terms.liquidation.isOn, let account = house.pointee.poolAccount(pool),
       !house.pointee.holdsNothing(account)
     else { return }
     let before: PoolSaleRecord? = house.pointee.tables.poolSales[AccountKey(pool)]

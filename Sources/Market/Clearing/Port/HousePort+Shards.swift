@@ -46,6 +46,9 @@ extension HousePort {
     house.pointee.rules.shardsTakeAnchorHistory ? house.pointee.priceHistory : nil
   }
 
+  /// GOV-8: nil until a quorum has changed the market.
+  public var sharedAmendments: MarketAmendments? { house.pointee.tables.amendments[SingletonKey()]?.forShards }
+
   /// Whether every mark permits an irreversible step, and no expiry waits for its settlement price.
   public var arePricesFresh: Bool {
     instruments.allSatisfy { id, _ in

@@ -17,9 +17,10 @@ public struct HousePort {
   /// The time of the block before.
   public var previousTime: Timestamp { house.pointee.block.timeBefore }
   /// Read from the genesis, because calling the house's own method would copy the house.
-  public var marketTime: Timestamp { terms.marketTime(atRealTime: time) }
+  public var marketTime: Timestamp { genesis.marketTime(atRealTime: time) }
   public var chain: Digest { house.pointee.chain }
-  public var terms: MarketGenesis { house.pointee.genesis }
+  public var genesis: MarketGenesis { house.pointee.genesis }
+  public var terms: MarketTerms { house.pointee.terms }
   public var rules: ProtocolRules { house.pointee.rules }
   public var isShard: Bool { house.pointee.isShard }
   /// The identity keys of the current validators.

@@ -103,11 +103,12 @@ extension ClearingHouse {
     }
   }
 
-  /// SHARD-2: listings and settlements in their order, and then prices, which may be for the new listings.
+  /// GOV-8, SHARD-2: new terms, listings and settlements in their order, and then prices, which may be for the new listings.
   mutating func followAnchor() {
     guard !block.anchorNews.isEmpty else { return }
     let news: [AnchorNews] = block.anchorNews
     block.anchorNews = []
+    for case .prices(_, let history) in news { if let amendments = history?.amendments { follow(amendments) } }
     for case .update(let update) in news {
       switch update {
       // One that has expired meanwhile is never traded here.
@@ -122,7 +123,7 @@ extension ClearingHouse {
 
   private mutating func follow(_ proven: FeedRecord, of key: FeedKey, history: PriceHistory?) {
     if let last = tables.feeds[key], last.round >= proven.round { return }
-    guard Int(key.underlying) < genesis.underlyings.count, isPrice(proven.price),
+    guard Int(key.underlying) < terms.underlyings.count, isPrice(proven.price),
       proven.round <= round(at: totals.timestamp) + 3, (0...1_000_000).contains(proven.confidence),
       proven.volatilities.count == (key.expiry == 0 ? 0 : SurfaceQuote.pillars.count),
       proven.volatilities.allSatisfy(Self.volatilityRange.contains),

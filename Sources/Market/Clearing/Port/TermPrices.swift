@@ -83,7 +83,7 @@ extension ClearingHouse {
     let isOption: Bool = live.instruments[number].kind.isOption
     let index: Int128 = Int128(live.index[live.instruments[number].underlying] / Limits.pricePerLot)
     let charge: Amount = Amount(
-      clamping: MarginRates.share(index, isOption ? genesis.risk.shortOption : Self.futureCharge))
+      clamping: MarginRates.share(index, isOption ? terms.risk.shortOption : Self.futureCharge))
     var risk = SeriesRisk(
       instrument: live.instruments[number].id, mark: mark,
       values: (0..<LiveState.slots).map { [lots = live.margin.lots] in mark &+ lots.change(of: number, in: $0) },

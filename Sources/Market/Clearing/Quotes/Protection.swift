@@ -22,7 +22,7 @@ extension ProtectionRecord {
 extension ClearingHouse {
   /// Sets the limits of one underlying and ends a freeze.
   mutating func protect(_ limits: Protection, account: Int32) throws(Rejection) {
-    guard Int(limits.underlying) < genesis.underlyings.count, limits.isAcceptable else {
+    guard Int(limits.underlying) < terms.underlyings.count, limits.isAcceptable else {
       throw Rejection(.badQuantity)
     }
     let key = ProtectionKey(live.accounts[Int(account)].id, limits.underlying)
@@ -56,7 +56,7 @@ extension ClearingHouse {
 
   /// As they stand at the last block.
   func protections(of account: AccountID) -> [ProtectionView] {
-    genesis.underlyings.indices.compactMap { place in
+    terms.underlyings.indices.compactMap { place in
       let key = ProtectionKey(account, UnderlyingID(truncatingIfNeeded: place))
       guard let record = tables.protections[key] else { return nil }
       var view = ProtectionView(limits: record.limits, lots: 0, delta: 0, vega: 0, trades: 0)

@@ -12,7 +12,7 @@ extension ClearingHouse {
   /// Makes the surface of an expiry follow a completed round, or on a shard the smile that the anchor made of it (SHARD-12).
   mutating func fitSurface(_ key: FeedKey, _ feed: FeedRecord, following history: PriceHistory? = nil) {
     let left = key.expiry.subtracting(feed.marketTime) ?? 0
-    guard genesis.risk.surfaceMove > 0, left > 0, feed.volatilities.count == SurfaceQuote.pillars.count else { return }
+    guard terms.risk.surfaceMove > 0, left > 0, feed.volatilities.count == SurfaceQuote.pillars.count else { return }
     if let smile = history?.smile(of: key, medians: feed.volatilities, left: left) {
       tables.smiles.put(smile, for: key)
       tables.surfaces.remove(key)
@@ -36,7 +36,7 @@ extension ClearingHouse {
     let previous: SmileRecord? = tables.smiles[key] ?? tables.surfaces[key].flatMap { SmileRecord($0, left: left) }
     let checks: ArbitrageChecks = ArbitrageChecks(nanoseconds: left, earlier: smile(before: key, at: feed))
     let record: SmileRecord = SmileRecord(
-      medians: medians, previous: previous, checks: checks, jumpLimit: genesis.risk.surfaceMove)
+      medians: medians, previous: previous, checks: checks, jumpLimit: terms.risk.surfaceMove)
     tables.smiles.put(record, for: key)
     tables.surfaces.remove(key)
   }
@@ -91,7 +91,7 @@ extension ClearingHouse {
   /// Y3: the volatility at the forward moves by so much in one round only if the round before said the same.
   private func hasJumped(_ record: SurfaceRecord, to middle: Int64, left: Int64) -> Bool {
     guard record.isKnown else { return false }
-    let limit = genesis.risk.surfaceMove
+    let limit = terms.risk.surfaceMove
     if abs(record.volatility(0, left: left) / 1_000 - middle) <= limit { return false }
     return record.jump == 0 || abs(record.jump - middle) > limit
   }

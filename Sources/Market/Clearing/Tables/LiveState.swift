@@ -282,11 +282,17 @@ struct LiveState: Sendable {
   /// Over the accounts as the last block left them; empty until a block is sealed or somebody asks.
   var balances = SumTree()
 
-  init(_ genesis: MarketGenesis, epoch: UInt64 = 1) {
-    let underlyings = genesis.underlyings.count
+  init(_ terms: MarketTerms, epoch: UInt64 = 1) {
+    let underlyings = terms.underlyings.count
     index = Array(repeating: 0, count: underlyings)
-    margin = PortfolioMargin(underlyings: underlyings, risk: genesis.risk, epoch: epoch)
+    margin = PortfolioMargin(underlyings: underlyings, risk: terms.risk, epoch: epoch)
     history = Array(repeating: [], count: underlyings)
+  }
+
+  mutating func addUnderlying(risk: RiskParameters) {
+    index.append(0)
+    history.append([])
+    margin.addUnderlying(risk: risk)
   }
 
   /// Memory for what is about to be indexed, so that nothing has to grow and move.

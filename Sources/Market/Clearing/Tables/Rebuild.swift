@@ -11,7 +11,8 @@ extension ClearingHouse {
   mutating func rebuildIndices(marks: LiveState?) {
     invariant(!block.isOpen, "indices rebuilt inside a block")
     let trades = keptTrades()
-    live = LiveState(genesis, epoch: live.epoch + 1)
+    terms = termsInForce
+    live = LiveState(terms, epoch: live.epoch + 1)
     live.reserve(instruments: tables.instruments.count, holdings: tables.positions.count)
     totals = tables.totals[SingletonKey()] ?? TotalsRecord()
     tables.governance.rebuild()
@@ -87,7 +88,7 @@ extension ClearingHouse {
     tables.instruments.forEach { id, slot, _ in listed.append((id, slot)) }
     listed.sort { $0.0 < $1.0 }
     for (id, slot) in listed {
-      guard let kind = id.kind, Int(id.underlying) < genesis.underlyings.count else { continue }
+      guard let kind = id.kind, Int(id.underlying) < terms.underlyings.count else { continue }
       indexInstrument(id, kind: kind, slot: slot)
       live.instruments[live.instruments.count - 1].trades = trades[id] ?? []
     }

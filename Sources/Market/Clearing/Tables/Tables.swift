@@ -35,6 +35,7 @@ public struct ClearingTables: StateTables {
   public var triggers = Table<OrderKey, TriggerRecord>(id: ClearingTable.triggers)
   public var links = Table<OrderKey, LinkRecord>(id: ClearingTable.links)
   public var icebergs = Table<OrderKey, IcebergRecord>(id: ClearingTable.icebergs)
+  public var amendments: Table<SingletonKey, MarketAmendments> = Table(id: ClearingTable.amendments, limit: 1, since: 3)
   public var subAccounts = Table<AccountKey, SubAccountRecord>(id: SubAccountRecord.table)
   public var acceptances = Table<AccountKey, AcceptancesRecord>(id: TableID(35))
   public var closeOuts = Table<AccountKey, CloseOutRecord>(id: TableID(36), since: 3)
@@ -59,6 +60,7 @@ public struct ClearingTables: StateTables {
   public var outages: OutageMonitor = OutageMonitor()
   /// Tables 62 and 63.
   public var seals: EnvelopeQueue = EnvelopeQueue()
+  public var keyExpiries: Table<AccountKey, KeyExpiriesRecord> = Table(id: TableID(74), since: 3)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
@@ -68,13 +70,15 @@ public struct ClearingTables: StateTables {
       visitor.list(&history), visitor.list(&liquidations), visitor.list(&fundShares), visitor.list(&backstops),
       visitor.list(&claims), visitor.list(&graces), visitor.list(&protections), visitor.list(&leases),
       visitor.list(&auctions), visitor.list(&combos), visitor.list(&delegations), visitor.list(&governance),
-      visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs), visitor.list(&subAccounts),
+      visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs), visitor.list(&amendments),
+      visitor.list(&subAccounts),
       visitor.list(&acceptances), visitor.list(&closeOuts), visitor.list(&reliefs), visitor.list(&expiryHolds),
       visitor.list(&anchorHistories), visitor.list(busy: &turnovers),
       visitor.list(busy: &solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
       visitor.list(&poolSales), visitor.list(&marginNotice), visitor.list(&attestations),
       visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
-      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals)
+      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals),
+      visitor.list(&keyExpiries)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }

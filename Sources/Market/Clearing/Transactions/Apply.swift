@@ -60,6 +60,7 @@ extension ClearingHouse {
     if let lock, !Mutant.has(.pricesBeforeBatch) { endBatch(lock, input.sealing.verdict, into: &outcomes) }
     beginGovernance(input)
     advanceMarginNotice()
+    enactMarketChanges()
     beginOutages(ledBy: input.leader)
     forgetCommands()
     invalidateForecasts(madeAt: lock?.height ?? input.height &- 1)
@@ -116,7 +117,9 @@ extension ClearingHouse {
     settleExpiries()
     pruneInstruments()
     listByRules()
-    if totals.rounds != rounds || totals.settledInstruments != settled || isRemarkedByUpgrade { checkMargins() }
+    if totals.rounds != rounds || totals.settledInstruments != settled || isRemarkedByUpgrade || block.hasNewMargins {
+      checkMargins()
+    }
     if totals.rounds != rounds { followVolatilities() }
   }
 
@@ -266,22 +269,24 @@ extension ClearingHouse {
     // The caller has done it.
     case .amend: break
     case .deposit(let deposit):
-      guard signer == genesis.custodian, genesis.custody == nil else { throw Rejection(.notAuthorized) }
+      guard signer == terms.custodian || signer == genesis.custodian && Mutant.has(.formerRoleKeyAccepted),
+        terms.custody == nil
+      else { throw Rejection(.notAuthorized) }
       try self.deposit(deposit)
     case .withdraw(let amount, let destination, let source):
       try withdraw(amount, to: destination, source: source, account: account)
     case .closeWithdrawal(let number, let paid):
-      guard signer == genesis.custodian, genesis.custody == nil else { throw Rejection(.notAuthorized) }
+      guard signer == terms.custodian, terms.custody == nil else { throw Rejection(.notAuthorized) }
       try closeWithdrawal(number, paid: paid)
     case .transfer(let to, let amount): try transfer(amount, to: to, account: account)
     case .observe(let observation):
       guard let validator = committee.place(of: signer) else { throw Rejection(.notAuthorized) }
       try observe(observation, validator: ValidatorIndex(truncatingIfNeeded: validator))
     case .list(let listings):
-      guard signer == genesis.listingAuthority else { throw Rejection(.notAuthorized) }
+      guard signer == terms.listingAuthority else { throw Rejection(.notAuthorized) }
       try listAll(listings)
     case .setState(let instrument, let state):
-      guard signer == genesis.listingAuthority else { throw Rejection(.notAuthorized) }
+      guard signer == terms.listingAuthority else { throw Rejection(.notAuthorized) }
       try setState(instrument, state)
     case .bid(let bid): try self.bid(bid, account: account)
     case .backstop(let limit): try setBackstop(limit, account: account)
@@ -291,7 +296,7 @@ extension ClearingHouse {
     case .lease(let span): try setLease(span, account: account)
     case .createCombo(let legs): try createCombo(legs, account: account)
     case .negotiate(let uses): try negotiate(uses, account: account)
-    case .delegate(let terms): try delegate(terms, account: account)
+    case .delegate(let terms, let time): try delegate(terms, expiresAt: time, account: account)
     case .revoke(let key): try revoke(key, account: account)
     case .proposeChange(let change): try propose(change, signer: signer, account: account)
     case .approveChange(let id): try approve(id, signer: signer, account: account)
@@ -310,7 +315,7 @@ extension ClearingHouse {
     case .cancelWithdrawal(let number): try cancelWithdrawal(number, account: account)
     case .attest(let word): try attest(word, signer: signer, account: account)
     case .setListingRule(let rule):
-      guard signer == genesis.listingAuthority else { throw Rejection(.notAuthorized) }
+      guard signer == terms.listingAuthority else { throw Rejection(.notAuthorized) }
       try setListingRule(rule)
     // An envelope is queued instead of run, and no body holds one.
     case .sealed: throw Rejection(.badSeal)

@@ -34,6 +34,8 @@ struct BlockContext: Sendable {
   var drawn: Amount = 0
   /// Whether withdrawals from the default fund are suspended.
   var isFundHeld: Bool = false
+  /// GOV-3: new terms have changed the margins, or what follows from them.
+  var hasNewMargins: Bool = false
 
   // Budgets. A savepoint does not restore them, because the work was done.
   private var rolledBackWork: [Int32: Int] = [:]
@@ -56,6 +58,7 @@ struct BlockContext: Sendable {
     earlierDelegations.removeAll()
     drawn = 0
     isFundHeld = false
+    hasNewMargins = false
     rolledBackWork.removeAll(keepingCapacity: true)
     workBesideEvents = 0
     bidAttempts.removeAll(keepingCapacity: true)

@@ -17,10 +17,10 @@ extension ClearingHouse {
     for listing in listings { markListed(listing.instrument) }
   }
 
-  /// Rule 10: options and futures on the underlyings of the genesis, until they expire.
+  /// Rule 10: options and futures on the market's underlyings, until they expire.
   mutating func list(_ listing: Listing) throws(Rejection) {
     let id = listing.instrument
-    guard let kind = id.kind, listing.isAcceptable, Int(id.underlying) < genesis.underlyings.count,
+    guard let kind = id.kind, listing.isAcceptable, Int(id.underlying) < terms.underlyings.count,
       id.expiry > marketTime(at: max(totals.timestamp, genesis.time))
     else { throw Rejection(.badTerms) }
     guard !tables.instruments.contains(id) else { throw Rejection(.alreadyListed) }
@@ -28,7 +28,7 @@ extension ClearingHouse {
       throw Rejection(.limitReached)
     }
     var record = InstrumentRecord(tick: listing.tick, lot: listing.lot)
-    if genesis.trading.openingAuction > 0 {
+    if terms.trading.openingAuction > 0 {
       record.state = .pending
       tables.auctions.put(AuctionRecord(.opening, until: .max), for: id)
     }
@@ -93,8 +93,7 @@ extension ClearingHouse {
         tables.auctions.update(id) { $0.until = totals.timestamp }
         return
       }
-      if isCrossed(number) || genesis.trading.outageAuction > 0 && (record.state == .halted || record.state == .pending)
-      {
+      if isCrossed(number) || terms.trading.outageAuction > 0 && (record.state == .halted || record.state == .pending) {
         return callAuction(number, .called)
       }
     }

@@ -1,5 +1,6 @@
 // Deposits and transfers; withdrawals are in Custody.
 
+import Governance
 import Ledger
 import Primitives
 
@@ -29,7 +30,9 @@ extension ClearingHouse {
   mutating func transfer(_ amount: Amount, to: AccountID, account: Int32) throws(Rejection) {
     let use = self.use(ofTransferFrom: account, to: to)
     try requireFree(amount, account, for: use)
-    guard !SystemAccount.isReserved(to), let receiver = accountNumber(to) else { throw Rejection(.unknownAccount) }
+    guard !to.isReserved || to.isHouseFund && rules.governsMarket, let receiver = accountNumber(to) else {
+      throw Rejection(.unknownAccount)
+    }
     guard receiver != account else { throw Rejection(.sameAccount) }
     guard hasRoom(receiver) else { throw Rejection(.badAmount) }
     move(amount, from: account, to: receiver)

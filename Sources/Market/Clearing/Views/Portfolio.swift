@@ -44,6 +44,7 @@ public struct Portfolio: Sendable {
   private var feeds: [(key: FeedKey, record: FeedRecord)]
 
   public var genesis: MarketGenesis { house.genesis }
+  public var terms: MarketTerms { house.terms }
   /// Of the last block.
   public var timestamp: Timestamp { house.timestamp }
 
@@ -123,7 +124,7 @@ extension ClearingHouse {
   /// Nil if there is no such trader or pool. It takes as long as one what-if query.
   public func portfolio(of id: AccountID) -> Portfolio? {
     guard let number = accountNumber(id), !id.isReserved || id.isPool else { return nil }
-    var held: [[InstrumentID]?] = Array(repeating: nil, count: genesis.underlyings.count)
+    var held: [[InstrumentID]?] = Array(repeating: nil, count: terms.underlyings.count)
     for place in live.accounts[Int(number)].holdings {
       let holding: Int = Int(place)
       let instrument: Int = Int(live.holdings[holding].instrument)

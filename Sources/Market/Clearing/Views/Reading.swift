@@ -48,6 +48,7 @@ extension ClearingHouse {
       view?.margin.announcedMaintenance = announced
       view?.margin.noticeEnd = marginNoticeEnd
     }
+    if let record = tables.keyExpiries[AccountKey(id)] { view?.keyExpiries = record.times }
     return view
   }
 
@@ -70,7 +71,7 @@ extension ClearingHouse {
         mode: MarginMode(record), equity: requirement.equity, initial: requirement.initial,
         maintenance: requirement.maintenance, excess: requirement.excess, outageAddOn: requirement.outageAddOn),
       fees: feeView(number),
-      delegations: delegations(of: id).filter { $0.until > totals.height }, owner: own?.owner,
+      delegations: validDelegations(of: id).filter { $0.until > totals.height }, owner: own?.owner,
       subAccount: own?.number, subAccounts: subAccounts(of: id),
       acceptances: (tables.acceptances[AccountKey(id)]?.acceptances ?? []).filter { $0.until > totals.timestamp },
       protections: protections(of: id), lease: tables.leases[AccountKey(id)])
@@ -127,7 +128,7 @@ extension ClearingHouse {
 
   public func instrument(_ id: InstrumentID) -> InstrumentView? {
     guard let number = live.instrumentNumbers[id], let record = tables.instruments[id],
-      var view = InstrumentView(id, record, underlyings: genesis.underlyings)
+      var view = InstrumentView(id, record, underlyings: terms.underlyings)
     else { return nil }
     let instrument = live.instruments[Int(number)]
     let index = live.index[instrument.underlying]
@@ -173,7 +174,7 @@ extension ClearingHouse {
   public func funds(required: Amount? = nil) -> FundsView {
     FundsView(
       insurance: cash(.insurance), houseCapital: cash(.houseCapital), defaultFund: cash(.defaultFund),
-      claims: totals.claims, required: required ?? stressLoss(),
+      earnedFees: cash(.fees), claims: totals.claims, required: required ?? stressLoss(),
       members: tables.fundShares.sortedKeys().map {
         FundsView.Share(account: $0.id, amount: tables.fundShares[$0]?.amount ?? 0)
       },
@@ -184,19 +185,19 @@ extension ClearingHouse {
 
   /// The identity of a name such as "BTC-27MAR26-100000-C", listed or not.
   public func instrumentID(_ name: String) -> InstrumentID? {
-    InstrumentName.parse(name, underlyings: genesis.underlyings)
+    InstrumentName.parse(name, underlyings: terms.underlyings)
   }
 
   public func oracle() -> OracleView {
     var feeds: [FeedView] = []
     for key in tables.feeds.sortedKeys().sorted(by: { ($0.underlying, $0.expiry) < ($1.underlying, $1.expiry) }) {
-      guard let record = tables.feeds[key], Int(key.underlying) < genesis.underlyings.count else { continue }
+      guard let record = tables.feeds[key], Int(key.underlying) < terms.underlyings.count else { continue }
       feeds.append(
         FeedView(
-          underlying: genesis.underlyings[Int(key.underlying)].symbol, expiry: key.expiry, round: record.round,
+          underlying: terms.underlyings[Int(key.underlying)].symbol, expiry: key.expiry, round: record.round,
           time: record.time, price: record.price, volatilities: record.volatilities, confidence: record.confidence,
           slice: tables.surfaces[key], smile: tables.smiles[key], priceRange: priceRange(key.underlying),
-          nextPriceRange: tables.ranges[FeedKey(key.underlying)]?.next ?? genesis.risk.priceRange))
+          nextPriceRange: priceRange(key.underlying, \.next)))
     }
     return OracleView(
       round: round(at: totals.timestamp), marketTime: marketTime(at: totals.timestamp), feeds: feeds)

@@ -11,7 +11,7 @@ extension ClearingHouse {
   /// Answers from this state, which stays as it is.
   public func whatIf(_ id: AccountID, _ question: WhatIf) throws(WhatIfFault) -> WhatIfView {
     guard question.trades.count + question.orders.count <= WhatIf.itemsMax,
-      question.moves.count <= genesis.underlyings.count
+      question.moves.count <= terms.underlyings.count
     else { throw .tooManyItems }
     guard let number = accountNumber(id), !id.isReserved || id.isPool else { throw .noAccount }
     var scratch = part(of: number, for: question)
@@ -45,6 +45,7 @@ extension ClearingHouse {
     }
     scratch.tables.totals.load(totals, for: SingletonKey())
     if let version = tables.governance.protocolState.versionRecord { scratch.tables.governance.load(version) }
+    if let record = tables.amendments[SingletonKey()] { scratch.tables.amendments.load(record, for: SingletonKey()) }
     if let notice = tables.marginNotice[SingletonKey()] {
       scratch.tables.marginNotice.load(notice, for: SingletonKey())
     }
@@ -172,7 +173,7 @@ extension ClearingHouse {
   }
 
   private mutating func suppose(_ move: WhatIf.Move) throws(WhatIfFault) {
-    guard Int(move.underlying) < genesis.underlyings.count, WhatIf.spotRange.contains(move.spot),
+    guard Int(move.underlying) < terms.underlyings.count, WhatIf.spotRange.contains(move.spot),
       move.volatility.magnitude <= WhatIf.volatilityMax.magnitude, (0...WhatIf.timeMax).contains(move.time)
     else { throw .badMove(move.underlying) }
     for key in tables.feeds.sortedKeys() where key.underlying == move.underlying {

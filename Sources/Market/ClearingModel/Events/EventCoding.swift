@@ -259,6 +259,7 @@ extension EventKind: WireCodable {
       writer.write(refund)
     case .interchain(let event): writer.write(event)
     case .privateBook(let event): writer.write(event)
+    case .marketChange(let event): writer.write(event)
     }
   }
 
@@ -356,6 +357,7 @@ extension EventKind: WireCodable {
         fee: try reader.read(), refund: try reader.read())
     case .interchain: self = .interchain(try InterchainEvent(from: &reader))
     case .privateBook: self = .privateBook(try PrivateBookEvent(from: &reader))
+    case .marketChange: self = .marketChange(try MarketChangeEvent(from: &reader))
     case .subAccountOpened:
       self = .subAccountOpened(
         owner: try reader.readBytes32(), number: try reader.read(), account: try reader.readBytes32())

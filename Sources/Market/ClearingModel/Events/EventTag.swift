@@ -52,6 +52,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case sealResolved = 51
   case interchain = 52
   case privateBook = 53
+  case marketChange = 54
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -64,6 +65,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
       1
     case .outageAddOn, .sealQueued, .sealClosed, .sealOpened, .sealAbandoned, .sealResolved, .interchain, .privateBook:
       2
+    case .marketChange: 3
     }
   }
 }
@@ -116,6 +118,7 @@ extension EventKind {
     case .sealResolved: .sealResolved
     case .interchain: .interchain
     case .privateBook: .privateBook
+    case .marketChange: .marketChange
     }
   }
 }

@@ -228,4 +228,5 @@ public enum EventKind: Hashable, Sendable {
   case sealResolved(transaction: Digest, account: AccountID, state: SealState, fee: Amount, refund: Amount)
   indirect case interchain(InterchainEvent)
   indirect case privateBook(PrivateBookEvent)
+  indirect case marketChange(MarketChangeEvent)
 }

@@ -1,4 +1,4 @@
-// Where the money is kept, and how much of it may leave in a day; fixed at genesis.
+// Where the money is kept, and how much of it may leave in a day.
 
 public import Primitives
 public import Wire

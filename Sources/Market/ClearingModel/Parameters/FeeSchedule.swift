@@ -1,4 +1,4 @@
-// What trades cost; fixed at genesis.
+// What trades cost.
 
 public import Primitives
 public import Wire

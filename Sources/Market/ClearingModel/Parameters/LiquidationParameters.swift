@@ -1,4 +1,4 @@
-// The venue's parameters of liquidation and default; fixed at genesis.
+// The venue's parameters of liquidation and default.
 
 public import Primitives
 public import Wire

@@ -1,4 +1,4 @@
-// The venue's rules of matching, price bands and call auctions; fixed at genesis.
+// The venue's rules of matching, price bands and call auctions.
 
 public import Primitives
 public import Wire

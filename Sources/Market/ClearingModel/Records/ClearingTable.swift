@@ -23,6 +23,8 @@ public enum ClearingTable {
   public static var links: TableID { TableID(31) }
   /// `IcebergRecord` by `OrderKey`.
   public static var icebergs: TableID { TableID(32) }
+  /// At most one `MarketAmendments`.
+  public static var amendments: TableID { TableID(33) }
   /// One `SolvencyRecord`.
   public static var solvency: TableID { TableID(41) }
 }

@@ -226,6 +226,7 @@ public enum Action: Hashable, Sendable {
   case withdraw(amount: Amount, destination: [UInt8], source: SourceID = 0)
   /// Custodian only: a requested withdrawal was paid, or is refused and goes back.
   case closeWithdrawal(number: UInt64, paid: Bool)
+  /// To a trader's account or, from version 3, to the house's capital or the insurance fund (GOV-6).
   case transfer(to: AccountID, amount: Amount)
   /// Validators only; stands in transactions of its own kind.
   case observe(Observation)
@@ -247,8 +248,8 @@ public enum Action: Hashable, Sendable {
   case createCombo([ComboLeg])
   /// Trades on firm quotes, on all of them or on none; up to `Limits.maxFirmQuotes` in a transaction.
   case negotiate([QuoteUse])
-  /// Lets a key sign for the account, or changes what it may do.
-  case delegate(Delegation)
+  /// Lets a key sign for the account, or changes what it may do. KEY-1: it also ends at `expiresAt`, a real time.
+  case delegate(Delegation, expiresAt: Timestamp? = nil)
   case revoke(PublicKey)
   /// Validators only, for themselves (V1). Indirect: several times as large as any other, which would make all as large.
   indirect case proposeChange(ValidatorChange)

@@ -244,7 +244,9 @@ extension Action: WireCodable {
     case .lease(let span): writer.write(span)
     case .createCombo(let legs): writer.write(legs)
     case .negotiate(let uses): writer.write(uses)
-    case .delegate(let terms): writer.write(terms)
+    case .delegate(let terms, let time):
+      writer.write(terms)
+      if let time { writer.write(time) }
     case .revoke(let key): writer.write(key)
     case .proposeChange(let change): writer.write(change)
     case .approveChange(let id): writer.write(id)
@@ -293,6 +295,8 @@ extension Action: WireCodable {
     case .createCombo: self = .createCombo(try reader.readArray(limit: Limits.maxComboLegs))
     case .negotiate: self = .negotiate(try reader.readArray(limit: Limits.maxFirmQuotes))
     case .delegate: self = .delegate(try Delegation(from: &reader))
+    case .delegateUntilTime:
+      self = .delegate(try Delegation(from: &reader), expiresAt: try reader.read(Timestamp.self))
     case .revoke: self = .revoke(try reader.readBytes32())
     case .proposeChange: self = .proposeChange(try ValidatorChange(from: &reader))
     case .approveChange: self = .approveChange(try reader.read())

@@ -52,6 +52,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   case shard = 217
   case delivery = 218
   case book = 219
+  case delegateUntilTime = 220
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
   /// in its decoder, with `WireReader.require(version:)`.
@@ -64,6 +65,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
       .cancelWithdrawal, .attest, .setListingRule:
       1
     case .sealed, .swap, .link, .shard, .delivery, .book: 2
+    case .delegateUntilTime: 3
     }
   }
 }
@@ -89,7 +91,7 @@ extension Action {
     case .lease: .lease
     case .createCombo: .createCombo
     case .negotiate: .negotiate
-    case .delegate: .delegate
+    case .delegate(_, let time): time == nil ? .delegate : .delegateUntilTime
     case .revoke: .revoke
     case .proposeChange: .proposeChange
     case .approveChange: .approveChange

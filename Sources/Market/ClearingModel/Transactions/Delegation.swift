@@ -40,6 +40,9 @@ public struct Delegation: Hashable, Sendable, WireCodable {
   /// Most that one order may be worth at the index, in 1e-6 USD; 0 for no limit.
   public var orderNotional: Amount
 
+  /// The `until` of a key that ends by time alone (KEY-1). Every JSON reader holds it exactly.
+  public static let anyHeight: Height = (1 << 53) - 1
+
   public init(
     key: PublicKey, scope: DelegationScope, until: Height, underlyings: [UnderlyingID] = [], orderNotional: Amount = 0
   ) {

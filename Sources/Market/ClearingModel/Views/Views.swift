@@ -155,6 +155,8 @@ public struct AccountView: Hashable, Sendable {
   public var fees: FeeView
   /// Keys that may sign for it, ascending; those that have ended are not among them.
   public var delegations: [Delegation]
+  /// KEY-1: real times at which some of them end.
+  public var keyExpiries: [PublicKey: Timestamp] = [:]
   /// Of a sub-account: whose, and its number.
   public var owner: AccountID?
   public var subAccount: SubAccountNumber?
@@ -274,7 +276,7 @@ extension InstrumentView {
     guard let kind = id.kind, underlyings.indices.contains(Int(id.underlying)) else { return nil }
     self.init(
       id: id, name: InstrumentName.format(id, underlyings: underlyings), kind: kind,
-      underlying: underlyings[Int(id.underlying)].symbol, strike: id.strike, expiry: id.expiry, state: record.state,
+      underlying: underlyings.symbol(of: id.underlying), strike: id.strike, expiry: id.expiry, state: record.state,
       tick: record.tick, lot: record.lot, markPrice: nil, index: nil, openInterest: record.openInterest,
       volume: record.volume, lastPrice: record.lastPrice > 0 ? record.lastPrice : nil, bestBid: nil, bestAsk: nil,
       settlementPrice: record.state == .settled ? record.settlementPrice : nil, auction: nil)
@@ -362,6 +364,8 @@ public struct FundsView: Hashable, Sendable {
   public var insurance: Amount
   public var houseCapital: Amount
   public var defaultFund: Amount
+  /// Trading fees that no quorum has moved (GOV-7).
+  public var earnedFees: Amount
   /// What the house owes for gains that were cut.
   public var claims: Amount
   /// LIQ-12: how large the default fund should be at the present positions and prices.
@@ -378,12 +382,14 @@ public struct FundsView: Hashable, Sendable {
   }
 
   package init(
-    insurance: Amount, houseCapital: Amount, defaultFund: Amount, claims: Amount, required: Amount, members: [Share],
+    insurance: Amount, houseCapital: Amount, defaultFund: Amount, earnedFees: Amount, claims: Amount, required: Amount,
+    members: [Share],
     backstops: [Share]
   ) {
     self.insurance = insurance
     self.houseCapital = houseCapital
     self.defaultFund = defaultFund
+    self.earnedFees = earnedFees
     self.claims = claims
     self.required = required
     self.members = members

@@ -36,7 +36,7 @@ struct ChangeConstraints {
   let offences: OffenceRegister
 }
 
-/// Holds validator changes, upgrades and parameter changes from their proposal until they take effect.
+/// Holds validator changes, upgrades, parameter changes and market changes from their proposal until they take effect.
 public struct ChangeQueue: StateTables {
   public typealias Entry = (id: ChangeID, record: ChangeRecord)
 
@@ -49,7 +49,7 @@ public struct ChangeQueue: StateTables {
 
   var isEmpty: Bool { records.count == 0 }
 
-  subscript(id: ChangeID) -> ChangeRecord? { records[ChangeKey(id)] }
+  public subscript(id: ChangeID) -> ChangeRecord? { records[ChangeKey(id)] }
 
   /// What is not in force yet, in the order of proposing.
   public var all: [Entry] {
@@ -64,6 +64,11 @@ public struct ChangeQueue: StateTables {
       if let upgrade = record.change.upgrade { return upgrade }
     }
     return nil
+  }
+
+  var decidedMarketChanges: [(id: ChangeID, change: MarketChange)] {
+    guard !isEmpty else { return [] }
+    return all.compactMap { id, record in record.approvedAt == nil ? nil : record.change.market.map { (id, $0) } }
   }
 
   /// Of the committee, in the order in which they come into force: those that shares are being made for, then those that wait.
@@ -191,6 +196,11 @@ public struct ChangeQueue: StateTables {
     }
     if case .parameter(let new) = change {
       guard new.fault == nil else { throw .badTerms }
+      return
+    }
+    // The engine has checked its content.
+    if change.market != nil {
+      guard decidedMarketChanges.count < GovernanceLimits.maxChanges else { throw .limitReached }
       return
     }
     let committee: Members = constraints.committee

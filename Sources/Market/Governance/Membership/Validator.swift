@@ -72,7 +72,7 @@ public struct Validator: TableRecord, Hashable {
   }
 }
 
-/// One change that validators decide: of the committee, or of the protocol.
+/// One change that validators decide: of the committee, the protocol or the market.
 public enum ValidatorChange: Hashable, Sendable, WireCodable {
   case add(Validator)
   case remove(PublicKey)
@@ -84,23 +84,27 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   case upgrade(Upgrade)
   /// VER-8: no change of the committee either.
   case parameter(ParameterValue)
+  /// GOV-1 to GOV-7
+  case market(MarketChange)
 
   /// Whether it changes the validators, and so needs new shares and waits for an epoch.
   var isOfCommittee: Bool {
     switch self {
     case .add, .remove, .replaceKey, .address, .data: true
-    case .upgrade, .parameter: false
+    case .upgrade, .parameter, .market: false
     }
   }
 
   var parameter: Parameter? { if case .parameter(let new) = self { new.parameter } else { nil } }
+
+  public var market: MarketChange? { if case .market(let change) = self { change } else { nil } }
 
   var upgrade: Upgrade? { if case .upgrade(let upgrade) = self { upgrade } else { nil } }
 
   /// The present validator that it is about; nil for a new one.
   public var subject: PublicKey? {
     switch self {
-    case .add, .upgrade, .parameter: nil
+    case .add, .upgrade, .parameter, .market: nil
     case .remove(let key), .replaceKey(let key, _), .address(let key, _, _), .data(let key, _): key
     }
   }
@@ -110,7 +114,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     switch self {
     case .add(let validator): validator.key
     case .replaceKey(_, let key): key
-    case .remove, .address, .data, .upgrade, .parameter: nil
+    case .remove, .address, .data, .upgrade, .parameter, .market: nil
     }
   }
 
@@ -141,6 +145,9 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case .parameter(let new):
       writer.write(UInt8(6))
       writer.write(new)
+    case .market(let change):
+      writer.write(UInt8(7))
+      writer.write(change)
     }
   }
 
@@ -155,6 +162,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case 4: self = .data(try reader.readBytes32(), try OperatorData(from: &reader))
     case 5: self = .upgrade(try Upgrade(from: &reader))
     case 6: self = .parameter(try ParameterValue(from: &reader))
+    case 7: self = .market(try MarketChange(from: &reader))
     default: throw reader.invalid("validator change")
     }
   }

@@ -1,0 +1,195 @@
+// Connects the engine to `MarketAmendments`: checks and enacts what quorums decide, and derives the terms (GOV-1 to GOV-9).
+
+public import Governance
+import Ledger
+public import Primitives
+
+/// Why a market change cannot be made.
+public struct MarketChangeFault: Hashable, Sendable {
+  public let code: RejectionCode
+  /// A sentence without its full stop.
+  public let reason: String
+
+  init(_ code: RejectionCode, _ reason: String) { (self.code, self.reason) = (code, reason) }
+}
+
+extension ClearingHouse {
+  public var amendments: MarketAmendments { tables.amendments[SingletonKey()] ?? MarketAmendments() }
+
+  /// GOV-2: when settings would apply if they were decided in the last block.
+  public func start(of settings: [MarketSetting]) -> Timestamp {
+    MarketAmendments.start(
+      of: settings, decidedAt: totals.timestamp, under: terms, isTestNetwork: genesis.network == "test")
+  }
+
+  /// Checked at the proposal, at each approval and when the change's turn comes. It reads no position.
+  func fault(of change: MarketChange) -> MarketChangeFault? {
+    switch change {
+    case .payment(let amount, let payee): return faultInPayment(amount, to: payee)
+    case _ where isShard: return MarketChangeFault(.notOnShard, "a shard takes its market's terms from its anchor")
+    case .settings(let settings):
+      var record = amendments
+      let fault = record.announce(settings, of: 0, at: totals.timestamp, from: start(of: settings), after: terms)
+      return fault.map { MarketChangeFault(.badTerms, $0) }
+    case .underlying(let symbol): return faultInUnderlying(symbol)
+    case .role(let role, let key):
+      guard key != terms[role] else { return MarketChangeFault(.badTerms, "the key has this role already") }
+      guard !AccountID(key).isReserved else { return MarketChangeFault(.badTerms, "the key is reserved for the house") }
+      guard committee.place(of: key) == nil, !expectedValidators.contains(key) else {
+        return MarketChangeFault(.validatorConflict, "the key is a validator's or a standby's")
+      }
+      return nil
+    }
+  }
+
+  private func faultInUnderlying(_ symbol: String) -> MarketChangeFault? {
+    guard InstrumentName.isSymbol(symbol) else {
+      return MarketChangeFault(.badTerms, "a symbol is a capital letter and up to seven more capitals or digits")
+    }
+    guard !terms.underlyings.contains(UnderlyingTerms(symbol: symbol)) else {
+      return MarketChangeFault(.alreadyListed, "\(symbol) is an underlying already")
+    }
+    return terms.underlyings.count < Limits.maxUnderlyings
+      ? nil : MarketChangeFault(.limitReached, "a network has at most \(Limits.maxUnderlyings) underlyings")
+  }
+
+  // MARK: Blocks
+
+  /// At the start of a block that is not waiting, after a locked batch has executed under the terms of its close.
+  mutating func enactMarketChanges() {
+    guard rules.governsMarket else { return }
+    enactDueSettings()
+    var isCovered: Bool?
+    for (id, change) in tables.governance.decidedMarketChanges {
+      var isValid = fault(of: change) == nil
+      if isValid, change.leavesHouse {
+        guard arePositionsPriced else { continue }
+        isCovered = isCovered ?? (missingCover == 0 || Mutant.has(.payoutIgnoresCover))
+        isValid = isCovered == true
+      }
+      tables.governance.finishMarketChange(id)
+      if isValid { enact(change, id) } else { report(change, id, .refused) }
+    }
+    // GOV-5: also those of a resumed genesis.
+    for key in [terms.custodian, terms.listingAuthority] where !AccountID(key).isReserved {
+      apply([.ensureAccount(AccountID(key))])
+    }
+  }
+
+  private mutating func enact(_ change: MarketChange, _ id: ChangeID) {
+    var record = amendments
+    switch change {
+    case .settings(let settings):
+      announce(settings, id, from: start(of: settings))
+      return
+    case .payment(let amount, let payee):
+      report(change, id, .inForce)
+      return payFees(amount, to: payee)
+    case .underlying(let symbol): record.add(symbol, to: terms, at: totals.height)
+    case .role(let role, let key): record.appoint(key, as: role, over: genesis)
+    }
+    store(record)
+    report(change, id, .inForce)
+  }
+
+  /// False if the settings do not fit. Only a shard's can get here unchecked.
+  @discardableResult private mutating func announce(_ settings: [MarketSetting], _ id: ChangeID, from time: Timestamp)
+    -> Bool
+  {
+    var record = amendments
+    let former = record.announced
+    guard record.announce(settings, of: id, at: totals.timestamp, from: time, after: terms) == nil else { return false }
+    tables.amendments.put(record, for: SingletonKey())
+    var notices = record.announced.filter { !former.contains($0) && !settings.contains($0.setting) }.byChange
+    if time > totals.timestamp { notices.append((id, time, settings)) }
+    for (id, from, settings) in notices {
+      emit(.marketChange(MarketChangeEvent(id, .announced, from: from, change: .settings(settings))))
+    }
+    enactDueSettings()
+    return true
+  }
+
+  private mutating func enactDueSettings() {
+    guard var record = tables.amendments[SingletonKey()], record.announced.first?.from ?? .max <= totals.timestamp
+    else { return }
+    let due = record.enact(at: totals.timestamp)
+    store(record)
+    for (id, _, settings) in due.byChange { report(.settings(settings), id, .inForce) }
+  }
+
+  private mutating func report(_ change: MarketChange, _ id: ChangeID, _ state: MarketChangeEvent.State) {
+    emit(.marketChange(MarketChangeEvent(id, state, from: totals.timestamp, change: change)))
+  }
+
+  /// GOV-8: a shard takes its anchor's decisions like those of a quorum of its own, so its traders get the whole notice.
+  mutating func follow(_ anchor: MarketAmendments) {
+    guard amendments.isBehind(anchor), !Mutant.has(.shardKeepsOwnTerms) else { return }
+    for symbol in anchor.symbols(beyond: terms.underlyings) {
+      guard faultInUnderlying(symbol) == nil else { break }
+      enact(.underlying(symbol), 0)
+    }
+    for section in MarketParameter.Section.allCases {
+      let targets = anchor.targets(in: section)
+      // A value may fit only beside one that the anchor has announced for later.
+      let left = targets.filter { !follow($0.settings, from: $0.from) }.flatMap(\.settings)
+      if !follow(left, from: targets.last?.from ?? 0) { report(.settings(left), 0, .refused) }
+    }
+    var record = amendments
+    record.noteFollowed(anchor)
+    tables.amendments.put(record, for: SingletonKey())
+  }
+
+  private mutating func follow(_ settings: [MarketSetting], from time: Timestamp) -> Bool {
+    let decided = amendments.announcedTerms(after: terms)
+    let new = settings.filter { $0.parameter.flatMap(decided.value) != $0.value }
+    // Before its first deposit a shard has nobody to warn.
+    return new.isEmpty || announce(new, 0, from: max(time, totals.deposits == 0 ? totals.timestamp : start(of: new)))
+  }
+
+  /// GOV-9: after the records of the former chain were loaded, and before `resume`. False if the amendments contradict the genesis.
+  public mutating func resumeAmendments() -> Bool {
+    guard var record = tables.amendments[SingletonKey()] else { return true }
+    record.resume(under: genesis)
+    tables.amendments.put(record, for: SingletonKey())
+    return record.terms(over: genesis) != nil
+  }
+
+  // MARK: Terms
+
+  /// Only a damaged or forged state has amendments that do not fit.
+  var termsInForce: MarketTerms {
+    let record = tables.amendments[SingletonKey()]
+    return record?.terms(over: genesis) ?? record?.termsWithoutSettings(over: genesis) ?? MarketTerms(genesis)
+  }
+
+  /// GOV-3: stores the record, and brings the records and caches that depend on the terms into line with it.
+  private mutating func store(_ record: MarketAmendments) {
+    invariant(!live.hasSavepoint, "the terms changed inside a transaction")
+    tables.amendments.put(record, for: SingletonKey())
+    let (former, new) = (terms, termsInForce)
+    if new.risk.surfaceMove == 0, former.risk.surfaceMove > 0 {
+      for key in tables.smiles.sortedKeys() { tables.smiles.remove(key) }
+      for key in tables.surfaces.sortedKeys() { tables.surfaces.remove(key) }
+    }
+    if new.risk != former.risk, new.risk.priceRange >= new.risk.priceRangeMost {
+      for key in tables.ranges.sortedKeys() { tables.ranges.remove(key) }
+    }
+    adopt(new)
+    if new.fees != former.fees { refreshFeeTiers() }
+    if new.risk != former.risk || new.liquidation != former.liquidation { block.hasNewMargins = true }
+  }
+
+  /// Changes nothing but caches, so a copy can try out terms that are not in force.
+  mutating func adopt(_ new: MarketTerms) {
+    guard new != terms else { return }
+    terms = new
+    while live.index.count < new.underlyings.count { live.addUnderlying(risk: new.risk) }
+    for underlying in live.index.indices {
+      let fee = feePerLot(live.index[underlying], new.fees.taker)
+      live.margin.changeRates(of: underlying) { ($0.risk, $0.takerFee) = (new.risk, fee) }
+    }
+    for place in live.groups.indices { live.groups[place].source = nil }
+    for place in live.accounts.indices { live.accounts[place].soundAt = .max }
+    refreshMarks()
+  }
+}

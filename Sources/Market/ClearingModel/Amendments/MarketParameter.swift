@@ -1,0 +1,145 @@
+// GOV-1: the market parameters by their names in the genesis file, with their ranges. Commands, routes and the engine read this list.
+
+public import Governance
+import Primitives
+
+public struct MarketParameter: Sendable {
+  /// Values of different sections never constrain each other.
+  public enum Section: String, CaseIterable, Sendable {
+    case governance, risk, fees, trading, liquidation, custody
+  }
+
+  public enum Unit: Sendable {
+    case plain, seconds, money, contracts, flag
+
+    /// The engine's units in one of a proposal's.
+    var scale: Int64 { self == .seconds ? Duration64.second : 1 }
+
+    /// As the genesis file spells it.
+    public func format(_ value: Int64) -> String {
+      switch self {
+      case .plain, .seconds: String(value)
+      case .money: Decimal.format(value, scale: Decimal.moneyScale)
+      case .contracts: Decimal.format(value, scale: Decimal.quantityScale)
+      case .flag: value == 0 ? "false" : value == 1 ? "true" : String(value)
+      }
+    }
+  }
+
+  public typealias Place = WritableKeyPath<MarketTerms, Int64> & Sendable
+
+  public enum Kind: Sendable {
+    case number(any Place, ClosedRange<Int64>, Unit)
+    /// Rows of turnover, taker rate and maker rate.
+    case tiers
+    case sources
+  }
+
+  /// Its key in proposals and in the state. It is never used for another parameter.
+  public let code: UInt8
+  public let section: Section
+  /// Such as `risk.priceRangePpm`.
+  public let name: String
+  public let kind: Kind
+
+  /// What it can be set to, as words that follow "must be".
+  public var range: String {
+    switch kind {
+    case .number(_, let range, let unit) where range.count == 1: unit.format(range.lowerBound)
+    case .number(_, let range, let unit): "from \(unit.format(range.lowerBound)) to \(unit.format(range.upperBound))"
+    case .tiers: "up to \(FeeSchedule.maxTiers) of TURNOVER:TAKER:MAKER, or none"
+    case .sources: "the present sources and then new ones, up to \(CustodyTerms.maxSources)"
+    }
+  }
+
+  /// As a proposal spells it.
+  public func format(_ value: MarketSetting.Value) -> String {
+    switch (kind, value) {
+    case (.number(_, _, let unit), .number(let number)): return unit.format(number)
+    case (_, .number(let number)): return String(number)
+    case (_, .names(let names)): return names.joined(separator: ",")
+    case (_, .numbers(let numbers)):
+      let items = numbers.enumerated().map { $0.isMultiple(of: 3) ? "," + Unit.money.format($1) : ":\($1)" }
+      return items.isEmpty ? "none" : String(items.joined().dropFirst())
+    }
+  }
+
+  public init?(code: UInt8) {
+    guard let found = Self.all.first(where: { $0.code == code }) else { return nil }
+    self = found
+  }
+
+  public init?(name: String) {
+    guard let found = Self.all.first(where: { $0.name == name }) else { return nil }
+    self = found
+  }
+
+  private init(_ code: UInt8, _ section: Section, _ name: String, _ kind: Kind) {
+    (self.code, self.section, self.name, self.kind) = (code, section, "\(section.rawValue).\(name)", kind)
+  }
+
+  private init(
+    _ code: UInt8, _ section: Section, _ name: String, _ place: any Place, _ range: ClosedRange<Int64> = 0...1_000_000,
+    _ unit: Unit = .plain
+  ) {
+    self.init(code, section, name, .number(place, range, unit))
+  }
+
+  private static let day: Int64 = 86_400
+  private static let width: ClosedRange<Int64> = 0...10_000_000
+  private static let money: ClosedRange<Int64> = 0...Limits.maxTransfer
+
+  /// Ascending by code.
+  public static let all: [MarketParameter] = [
+    Self(1, .governance, "noticeSeconds", \.notice, 1...30 * day, .seconds),
+    Self(10, .risk, "priceRangePpm", \.risk.priceRange, 10_000...900_000),
+    Self(11, .risk, "priceRangeMostPpm", \.risk.priceRangeMost, 0...900_000),
+    Self(12, .risk, "shortOptionPpm", \.risk.shortOption),
+    Self(13, .risk, "deltaPpm", \.risk.delta),
+    Self(14, .risk, "maintenancePpm", \.risk.maintenance),
+    Self(15, .risk, "maintenanceShortOptionPpm", \.risk.maintenanceShortOption),
+    Self(16, .risk, "basisPpm", \.risk.basis),
+    Self(17, .risk, "vegaPpm", \.risk.vega),
+    Self(18, .risk, "skewPpm", \.risk.skew),
+    Self(19, .risk, "termPpm", \.risk.term),
+    Self(20, .risk, "haircutPpm", \.risk.haircut),
+    Self(21, .risk, "surfaceMovePpm", \.risk.surfaceMove),
+    Self(40, .fees, "takerPpm", \.fees.taker, 0...10_000),
+    Self(41, .fees, "makerPpm", \.fees.maker, 0...10_000),
+    Self(42, .fees, "premiumCapPpm", \.fees.premiumCap),
+    Self(43, .fees, "turnoverDays", \.fees.days, 1...FeeSchedule.maxDays),
+    Self(44, .fees, "tiers", .tiers),
+    Self(60, .trading, "limitOfMarkPpm", \.trading.limitOfMark, width),
+    Self(61, .trading, "limitOfIndexPpm", \.trading.limitOfIndex, width),
+    Self(62, .trading, "bandOfMarkPpm", \.trading.bandOfMark, width),
+    Self(63, .trading, "bandOfIndexPpm", \.trading.bandOfIndex, width),
+    Self(64, .trading, "limitOfVolatilityPpm", \.trading.limitOfVolatility, width),
+    Self(65, .trading, "bandOfVolatilityPpm", \.trading.bandOfVolatility, width),
+    Self(66, .trading, "openingAuctionSeconds", \.trading.openingAuction, 0...3_600, .seconds),
+    Self(67, .trading, "volatilityAuctionSeconds", \.trading.volatilityAuction, 0...3_600, .seconds),
+    Self(68, .trading, "outageAuctionSeconds", \.trading.outageAuction, 0...3_600, .seconds),
+    Self(69, .trading, "firstSharePpm", \.trading.firstShare),
+    Self(70, .trading, "leastAllocation", \.trading.leastAllocation, 0...Limits.maxOrderQuantity, .contracts),
+    // Without liquidation, contributions to the default fund could not leave and claims would never be paid.
+    Self(80, .liquidation, "enabled", \.liquidationSwitch, 1...1, .flag),
+    Self(81, .liquidation, "graceSeconds", \.liquidation.grace, 0...365 * day, .seconds),
+    Self(82, .liquidation, "fundNoticeSeconds", \.liquidation.fundNotice, 0...365 * day, .seconds),
+    Self(83, .liquidation, "bookTurns", \.liquidation.bookTurns, 1...10_000),
+    Self(84, .liquidation, "auctionTurns", \.liquidation.auctionTurns, 1...10_000),
+    Self(85, .liquidation, "lastTurns", \.liquidation.lastTurns, 1...10_000),
+    Self(100, .custody, "sources", .sources),
+    Self(101, .custody, "least", \.custodyLimits.least, money, .money),
+    Self(102, .custody, "accountDaily", \.custodyLimits.accountDaily, money, .money),
+    Self(103, .custody, "networkDaily", \.custodyLimits.networkDaily, money, .money),
+    Self(104, .custody, "largeFrom", \.custodyLimits.largeFrom, money, .money),
+    Self(105, .custody, "delaySeconds", \.custodyLimits.delay, 0...90 * day, .seconds),
+    Self(106, .custody, "lifetimeSeconds", \.custodyLimits.lifetime, 60...90 * day, .seconds),
+  ]
+}
+
+extension MarketSetting {
+  public init(_ parameter: MarketParameter, _ value: Value) { self.init(code: parameter.code, value: value) }
+
+  /// Nil for an unknown code.
+  public var parameter: MarketParameter? { MarketParameter(code: code) }
+}

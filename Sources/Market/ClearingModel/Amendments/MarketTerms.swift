@@ -1,0 +1,97 @@
+// The part of a genesis that a quorum can change.
+
+public import Governance
+public import Primitives
+
+/// The market's rules and keys at one time: those of the genesis, with the `MarketAmendments` that are in force.
+public struct MarketTerms: Hashable, Sendable {
+  public var underlyings: [UnderlyingTerms]
+  public var custodian: PublicKey
+  public var listingAuthority: PublicKey
+  public var risk: RiskParameters
+  public var fees: FeeSchedule
+  public var liquidation: LiquidationParameters
+  public var trading: TradingRules
+  public var custody: CustodyTerms?
+  /// GOV-2: real time from the approval of a change that can hurt a trader until it applies.
+  public var notice: Timestamp
+
+  public init(_ genesis: MarketGenesis) {
+    (underlyings, custodian, listingAuthority) = (genesis.underlyings, genesis.custodian, genesis.listingAuthority)
+    (risk, fees, liquidation) = (genesis.risk, genesis.fees, genesis.liquidation)
+    (trading, custody) = (genesis.trading, genesis.custody)
+    notice = genesis.network == "test" ? Duration64.minute : Duration64.day
+  }
+
+  public subscript(role: MarketRole) -> PublicKey {
+    get { role == .custodian ? custodian : listingAuthority }
+    set { if role == .custodian { custodian = newValue } else { listingAuthority = newValue } }
+  }
+
+  /// Which values contradict each other, as a sentence; nil if none do.
+  package var fault: String? {
+    risk.fault() ?? fees.fault() ?? liquidation.fault() ?? trading.fault() ?? custody?.fault()
+  }
+
+  /// Nil for the custody parameters of a network without that section.
+  public func value(of parameter: MarketParameter) -> MarketSetting.Value? {
+    if parameter.section == .custody, custody == nil { return nil }
+    switch parameter.kind {
+    case .number(let place, _, let unit): return .number(self[keyPath: place] / unit.scale)
+    case .tiers: return .numbers(fees.tiers.flatMap { [$0.turnover, $0.rates.taker, $0.rates.maker] })
+    case .sources: return .names(custody?.sources ?? [])
+    }
+  }
+
+  /// GOV-1: takes a value that is within its range. Otherwise nothing changes, and the result says why.
+  package mutating func take(_ setting: MarketSetting) -> String? {
+    guard let parameter = MarketParameter(code: setting.code) else { return "there is no parameter \(setting.code)" }
+    guard value(of: parameter) != nil else {
+      return "\(parameter.name) does not apply, because the genesis has no custody section"
+    }
+    switch (parameter.kind, setting.value) {
+    case (.number(let place, let range, let unit), .number(let number)):
+      guard range.contains(number) else {
+        return "\(parameter.name) is \(unit.format(number)), but must be \(parameter.range)"
+      }
+      self[keyPath: place] = number * unit.scale
+    case (.tiers, .numbers(let numbers)) where numbers.count.isMultiple(of: 3):
+      fees.tiers = stride(from: 0, to: numbers.count, by: 3).map {
+        FeeTier(turnover: numbers[$0], taker: numbers[$0 + 1], maker: numbers[$0 + 2])
+      }
+    case (.sources, .names(let names)) where names.starts(with: custody?.sources ?? []): custody?.sources = names
+    default: return "\(parameter.name) must be \(parameter.range)"
+    }
+    return nil
+  }
+
+  /// GOV-2: whether a valid setting can hurt a trader. A lower margin can too: it moves the scenarios, and risks the funds.
+  func needsNotice(for setting: MarketSetting, isTestNetwork: Bool) -> Bool {
+    guard let parameter = MarketParameter(code: setting.code), let present = value(of: parameter),
+      present != setting.value
+    else { return false }
+    guard case (.number(let old), .number(let new)) = (present, setting.value) else {
+      return parameter.section != .custody
+    }
+    if parameter.section == .governance { return new < old && !isTestNetwork }
+    return new > old || !["fees.takerPpm", "fees.makerPpm"].contains(parameter.name)
+  }
+
+  /// GOV-2: how long the present terms can hold back money whose owner wants to leave before a setting applies.
+  func timeToLeave(before setting: MarketSetting) -> Timestamp {
+    if setting.parameter?.section == .custody { return custody?.delay ?? 0 }
+    return setting.parameter?.name == "liquidation.fundNoticeSeconds" ? liquidation.fundNotice : 0
+  }
+
+  // MARK: Places for `MarketParameter`
+
+  var liquidationSwitch: Int64 {
+    get { liquidation.isOn ? 1 : 0 }
+    set { liquidation.isOn = newValue == 1 }
+  }
+
+  var custodyLimits: CustodyTerms {
+    get { custody ?? CustodyTerms(sources: []) }
+    set { if custody != nil { custody = newValue } }
+  }
+}

@@ -1,0 +1,256 @@
+// Changes of the market by a quorum, as a trader and an operator meet them.
+
+import Clearing
+import Governance
+import Ledger
+import Primitives
+import SealQueue
+import Testing
+import Wire
+
+private func settings(_ values: (String, Int64)...) -> MarketChange {
+  .settings(values.compactMap { name, value in MarketParameter(name: name).map { MarketSetting($0, .number(value)) } })
+}
+
+extension Market {
+  /// The proposal and its approvals in one block, and the block that enacts it. Returns the proposal's refusal.
+  @discardableResult fileprivate func decide(_ change: MarketChange) -> RejectionCode? {
+    let id = house.statistics.nextChange
+    let actions = [Action.proposeChange(.market(change)), .approveChange(id), .approveChange(id)]
+    block(zip(Self.validators, actions).map { input(transaction($0, [$1])) })
+    guard let refusal = result.outcomes[0].rejection else {
+      submit()
+      return nil
+    }
+    return refusal
+  }
+
+  fileprivate var changeStates: [MarketChangeEvent.State] {
+    result.events.compactMap { if case .marketChange(let event) = $0.kind { event.state } else { nil } }
+  }
+
+  /// Alice buys futures from Bob at the index.
+  fileprivate func trade(contracts: Quantity) {
+    order(Self.bob, .sell, Self.future(), 1_000 * contracts, at: 100_000)
+    #expect(order(Self.alice, .buy, Self.future(), 1_000 * contracts, at: 100_000)?.state == .filled)
+  }
+
+  fileprivate func cash(_ id: AccountID) -> Amount { house.account(id)?.cash ?? 0 }
+}
+
+@Suite struct MarketGovernanceTests {
+  private let alice = Market.alice, bob = Market.bob, carol = Market.carol
+
+  @Test func `GOV-2, GOV-3: nobody is liquidated before the notice ends, and everybody was told what they will need`()
+    throws
+  {
+    let market = Market(funds: 250_000, liquidation: LiquidationParameters())
+    market.trade(contracts: 10)
+    guard case .settings(let raise) = settings(("risk.priceRangePpm", 350_000)) else { return }
+    var preview = try #require(ChangePreview(of: raise, in: market.house))
+    let short = preview.shortfalls()
+    #expect(Set(short.map(\.account)) == [AccountID(alice), AccountID(bob)])
+
+    market.decide(.settings(raise))
+    let (end, told) = (market.time + 60 * second, market.account(alice)?.margin)
+    #expect(market.changeStates == [.announced] && told?.noticeEnd == end)
+    #expect(told?.announcedMaintenance == short.first { $0.account == AccountID(alice) }?.newMaintenance)
+    market.house = restarted(&market.house)
+    while market.time + second < end { market.price() }
+    #expect(market.house.statistics.marginCalls == 0 && market.house.tables.liquidations.count == 0)
+
+    let before = market.state()
+    market.time = end
+    market.block([], release: false)
+    #expect(market.changeStates == [.inForce] && market.house.statistics.marginCalls == 2)
+    #expect(market.account(alice)?.margin.maintenance == told?.announcedMaintenance)
+    var changes: [RecordChange] = []
+    market.house.rollbackBlock(into: &changes)
+    #expect(market.state() == before && market.account(alice)?.margin == told)
+  }
+
+  @Test func `GOV-1: an invalid proposal names the value and its range, and changes nothing`() {
+    let market = Market()
+    let faults: [(MarketChange, String)] = [
+      (settings(("risk.priceRangePpm", 5)), "risk.priceRangePpm is 5, but must be from 10000 to 900000"),
+      (settings(("fees.takerPpm", 50)), "maker <= taker"),
+      (settings(("liquidation.enabled", 0)), "liquidation.enabled is false, but must be true"),
+      (settings(("liquidation.graceSeconds", .max)), "from 0 to 31536000"),
+      (settings(("custody.least", 1)), "no custody section"),
+      (settings(("risk.deltaPpm", 1), ("risk.deltaPpm", 2)), "only once"),
+      (.settings([MarketSetting(code: 255, value: .number(0))]), "no parameter 255"),
+      (.settings([MarketSetting(code: 10, value: .names(["x"]))]), "risk.priceRangePpm must be from"),
+    ]
+    for (change, words) in faults {
+      #expect(market.house.refusal(of: change)?.reason.contains(words) == true, "\(words)")
+      #expect(market.decide(change) == .badTerms)
+    }
+    #expect(market.house.changes.isEmpty && market.house.tables.amendments.count == 0)
+    market.decide(settings(("fees.takerPpm", 50), ("fees.makerPpm", 20)))
+    #expect(market.changeStates == [.inForce] && market.account(alice)?.fees.rates == FeeRates(taker: 50, maker: 20))
+  }
+
+  @Test func `GOV-1: a change must fit what is announced, and the value in force cancels an announcement`() {
+    let market = Market()
+    market.decide(settings(("fees.makerPpm", 250)))
+    #expect(market.decide(settings(("fees.takerPpm", 200))) == .badTerms)
+    market.decide(settings(("fees.makerPpm", 100)))
+    #expect(market.house.amendments.announced.isEmpty && market.decide(settings(("fees.takerPpm", 200))) == nil)
+    market.price(after: 100 * second)
+    #expect(market.account(alice)?.fees.rates == FeeRates(taker: 200, maker: 100))
+  }
+
+  @Test
+  func `GOV-2: cancelling the value that offset another gives a new notice, and the warning shows the worst step`() {
+    let market = Market(funds: 250_000, liquidation: LiquidationParameters())
+    market.trade(contracts: 10)
+    let present = market.account(alice)?.margin.maintenance ?? 0
+    market.decide(settings(("risk.priceRangePpm", 360_000), ("risk.maintenancePpm", 400_000)))
+    market.price(after: 50 * second)
+    market.decide(settings(("risk.maintenancePpm", 800_000)))
+    let (end, told) = (market.time + 60 * second, market.account(alice)?.margin)
+    #expect(market.changeStates == [.announced, .inForce] && told?.noticeEnd == end)
+    #expect(told?.announcedMaintenance ?? 0 > present * 3 / 2)
+    market.price(after: 20 * second)
+    market.decide(settings(("risk.maintenancePpm", 400_000)))
+    #expect(market.account(alice)?.margin == told && market.house.statistics.marginCalls == 0)
+  }
+
+  @Test func `GOV-2: a contribution can leave the default fund before its lock is made longer`() {
+    var genesis = Market.genesis()
+    genesis.network = "main"
+    let market = Market(genesis)
+    market.decide(settings(("liquidation.fundNoticeSeconds", 365 * 86_400)))
+    #expect(
+      market.house.amendments.announced.first?.from == market.time + Duration64.day + genesis.liquidation.fundNotice)
+  }
+
+  @Test func `GOV-2: outside test networks a quorum cannot get around the notice by shortening it`() {
+    var genesis = Market.genesis()
+    genesis.network = "main"
+    let market = Market(genesis)
+    market.decide(settings(("governance.noticeSeconds", 1)))
+    market.decide(settings(("risk.deltaPpm", 500_000)))
+    #expect(market.house.amendments.announced.map(\.from) == Array(repeating: market.time + Duration64.day, count: 2))
+  }
+
+  @Test func `GOV-3: a locked batch pays the fees of its close, although the notice ends while it waits`() {
+    let sealed = SealedMarket()
+    sealed.market.decide(settings(("fees.takerPpm", 5_000)))
+    sealed.market.price(after: 59 * second)
+    sealed.market.order(bob, .sell, Market.future(), 1_000, at: 100_000)
+    let order = PlaceOrder(instrument: Market.future(), side: .buy, quantity: 1_000, price: usd(100_000))
+    sealed.block([sealed.envelope(alice, [.place(order)])])
+    sealed.market.time += 5 * second
+    sealed.block()
+    #expect(sealed.house.sealLock != nil && sealed.house.terms.fees.taker == 300)
+    sealed.open()
+    let fees = sealed.events.compactMap { if case .trade(let trade) = $0 { trade.takerFee } else { nil } }
+    #expect(fees == [usd(30)] && sealed.house.terms.fees.taker == 5_000)
+  }
+
+  @Test func `GOV-3: turning surface checks off leaves no old smile behind the marks`() {
+    var genesis = Market.genesis()
+    genesis.risk.surfaceMove = 150_000
+    let (market, unchecked) = (Market(genesis), Market())
+    market.decide(settings(("risk.surfaceMovePpm", 0)))
+    for one in [market, unchecked] { one.price(90_000, after: 60 * second) }
+    #expect(market.house.tables.smiles.count == 0 && market.house.instruments() == unchecked.house.instruments())
+  }
+
+  @Test func `GOV-4: an added underlying is listed, priced and traded beside existing positions`() {
+    let market = Market()
+    market.trade(contracts: 5)
+    let future = Market.future(underlying: 2)
+    let listing = Action.list([Listing(instrument: future, tick: 1_000, lot: 1)])
+    #expect(market.act(Market.authority, listing).rejection == .badTerms)
+    let margin = market.account(alice)?.margin
+    #expect([market.decide(.underlying("SOL")), market.decide(.underlying("SOL"))] == [nil, .alreadyListed])
+    #expect(market.account(alice)?.margin == margin && market.act(Market.authority, listing).rejection == nil)
+    market.time += second
+    var observation = market.observation(100_000, 4_000)
+    observation.prices.append(IndexQuote(underlying: 2, price: usd(200)))
+    market.block(Market.validators.map { market.input(market.transaction($0, [.observe(observation)])) })
+    market.order(bob, .sell, future, 10_000, at: 200)
+    #expect(market.order(alice, .buy, future, 10_000, at: 200)?.state == .filled)
+    var fresh = restarted(&market.house)
+    #expect(fresh.account(AccountID(alice)) == market.account(alice))
+    #expect(fresh.instrument(future)?.name == "SOL-9JAN26")
+  }
+
+  @Test func `GOV-5: the new custodian books deposits from the next block, and the former one no longer`() {
+    let market = Market()
+    func deposit(by signer: PublicKey) -> RejectionCode? {
+      let reference = Digest(words: (market.height, 0, 0, 0))
+      return market.act(signer, .deposit(Deposit(account: AccountID(bob), amount: 1, reference: reference))).rejection
+    }
+    #expect(market.decide(.role(.custodian, Market.validators[3])) == .validatorConflict)
+    market.decide(.role(.custodian, key(77)))
+    #expect([deposit(by: Market.custodian), deposit(by: key(77))] == [.notAuthorized, nil])
+  }
+
+  @Test func `GOV-6, GOV-7: fees go to the funds at any time, and to an account only while Cover 2 is funded`() {
+    let market = Market(funds: 250_000, liquidation: LiquidationParameters())
+    market.trade(contracts: 10)
+    let (insurance, payout) = (SystemAccount.insurance.id, MarketChange.payment(usd(100), to: AccountID(carol)))
+    #expect(market.act(carol, .transfer(to: insurance, amount: usd(7))).rejection == nil)
+    #expect(market.act(carol, .transfer(to: SystemAccount.fees.id, amount: 1)).rejection == .unknownAccount)
+    market.decide(.payment(usd(50), to: insurance))
+    #expect(market.cash(insurance) == usd(57) && market.decide(.payment(usd(351), to: insurance)) == .badAmount)
+
+    #expect(market.house.refusal(of: payout)?.reason.contains("Cover 2") == true)
+    market.decide(payout)
+    #expect(market.changeStates == [.refused] && market.cash(SystemAccount.fees.id) == usd(350))
+
+    #expect(market.act(carol, .fund(amount: market.house.stressLoss() + usd(1))).rejection == nil)
+    let cash = market.cash(AccountID(carol))
+    market.time += 5 * second
+    market.decide(payout)
+    #expect(market.changeStates.isEmpty && market.house.changes.count == 1, "it waits for prices")
+    market.price()
+    market.submit()
+    #expect(market.changeStates == [.inForce] && market.cash(AccountID(carol)) == cash + usd(100))
+  }
+
+  @Test func `GOV-7: nothing is paid out while a claim is open`() {
+    let market = Market(funds: 250_000, liquidation: LiquidationParameters())
+    market.trade(contracts: 10)
+    market.price(131_000, after: Market.friday - 5 * second - market.time)
+    for _ in 0..<200 where market.house.statistics.claims == 0 { market.price(131_000) }
+    #expect(market.house.statistics.claims > 0)
+    #expect(market.decide(.payment(usd(1), to: AccountID(carol))) == .fundLocked)
+    let claims = market.house.statistics.claims
+    market.decide(.payment(usd(100), to: SystemAccount.insurance.id))
+    #expect(market.house.statistics.claims == claims - usd(100))
+  }
+
+  @Test func `KEY-1: a delegated key ends at its time, however few blocks have passed`() {
+    let (market, bot) = (Market(), key(50))
+    let terms = Delegation(key: bot, scope: .trade, until: Delegation.anyHeight)
+    func cancel() -> RejectionCode? {
+      var transaction = market.transaction(bot, [.cancel(.all)])
+      transaction.account = AccountID(alice)
+      market.submit(transaction)
+      return market.result.outcomes[0].rejection
+    }
+    #expect(market.act(alice, .delegate(terms, expiresAt: market.time)).rejection == .badTime)
+    let end = market.time + 30 * Duration64.day
+    market.act(alice, .delegate(terms, expiresAt: end))
+    market.time = end - 1
+    #expect(cancel() == nil && market.account(alice)?.keyExpiries == [bot: end])
+    market.time = end
+    #expect(cancel() == .notAuthorized && market.account(alice)?.delegations == [])
+    market.act(alice, .delegate(terms))
+    #expect(cancel() == nil && market.house.tables.keyExpiries.count == 0)
+  }
+
+  @Test func `VER-2: version 2 knows none of it`() {
+    let terms = Delegation(key: bob, scope: .trade, until: 9)
+    for action in [Action.proposeChange(.market(.underlying("SOL"))), .delegate(terms, expiresAt: 9)] {
+      #expect((try? WireReader.decode(Action.self, from: action.wireBytes)) == action)
+      #expect((try? WireReader.decode(Action.self, from: action.wireBytes, rules: ProtocolRules(version: 2))) == nil)
+    }
+    let gift = Action.transfer(to: SystemAccount.insurance.id, amount: 1)
+    #expect(Market(Market.genesis(), version: 2).act(alice, gift).rejection == .unknownAccount)
+  }
+}
