@@ -5,7 +5,7 @@ public import Primitives
 /// What a seed can switch on, and what the coverage table pairs.
 public enum WorldSystem: String, Sendable, CaseIterable {
   case sealing, waitingBlocks, custody, swaps, links, shards, books, expiries, defaults, stalePrices, disputedPrices
-  case parameterChanges, validatorChanges, upgrade, resume
+  case parameterChanges, validatorChanges, upgrade, resume, marketChanges
 
   /// The costly ones are rarer, and so are those that end a shard or suspend the promises.
   fileprivate var percentOfSeeds: Int {
@@ -146,7 +146,10 @@ public struct WorldOptions: Sendable {
   /// A random subset of all systems. `version` replaces the upgrade.
   public static func combined(seed: UInt64, version: ProtocolVersion? = nil) -> WorldOptions {
     var dice = Dice(SeededRandom(seed: seed).stream(1))
-    var on = Set(WorldSystem.allCases.filter { dice.chance($0.percentOfSeeds) })
+    var on = Set(WorldSystem.allCases.filter { $0 != .marketChanges && dice.chance($0.percentOfSeeds) })
+    // Drawn apart, so that a seed has the same world under every version.
+    var politics = Dice(SeededRandom(seed: seed).stream(3))
+    if politics.chance(WorldSystem.marketChanges.percentOfSeeds) { on.insert(.marketChanges) }
     if !on.contains(.sealing) { on.remove(.waitingBlocks) }
     var options = WorldOptions(seed: seed, networks: on.contains(.links) ? 2 : 1)
     (options.systems, options.faultySteps, options.windsDown, options.version) = (on, 70, true, version)

@@ -35,6 +35,7 @@ public enum WorldMark: String, Sendable, CaseIterable {
   case feedOutages, priceDisputes, forcedActionsInDoubt, challengesWithoutPrices, commitsWithoutMemberPrices
   case shardMarksInSettlementWindow, committeesMissed, committeesProven, stepsWithHeldExpiries
   case defaults, parameterChanges, worldsEmptied
+  case noticesEnded, noticesEndedOnShards, underlyingsAdded, rolesReplaced, feesPaidOut, payoutsRefused
 }
 
 public struct WorldReport: Hashable, Sendable {

@@ -38,6 +38,7 @@ public final class WorldSimulation {
   private var sites: [Site] = []
   private var markets: [MarketTraffic] = []
   private var custodians: [CustodyTraffic] = []
+  private var governors: [Governors] = []
   private var swaps: [SwapTraffic] = []
   private var links: [LinkTraffic] = []
   private var adversaries: [LinkAdversary] = []
@@ -69,6 +70,10 @@ public final class WorldSimulation {
     }
     check()
     books = options.books.map { BookTraffic($0, on: sites[0], run: run) }
+    if run.has(.marketChanges) {
+      governors = sites.enumerated().map { Governors(on: $1, number: $0, run: run) }
+      for site in allSites { NoticeChecker(of: site, run: run).start() }
+    }
     guard options.windsDown else { return }
     for site in allSites {
       let isShard = !sites.contains { $0 === site }
@@ -227,6 +232,7 @@ public final class WorldSimulation {
 
   private func act() {
     for market in markets { market.act() }
+    for (number, quorum) in governors.enumerated() { quorum.act(above: number == 0 ? shards.map(\.checker.site) : []) }
     for custodian in custodians { custodian.act() }
     for swap in swaps { swap.act() }
     for link in links { link.act() }
@@ -292,6 +298,7 @@ public final class WorldSimulation {
 
   private func observe(_ block: SimulatedBlock, on site: Site) {
     site.books.noteEngineWork(in: block)
+    if run.has(.marketChanges) { site.books.noteTreasury(in: block, donor: site.users[0].account) }
     for link in links { link.checker.observe(block, on: site) }
     for shard in shards { shard.checker.observe(block, on: site) }
     let isShard: Bool = site.network.genesis.market.anchor != nil
@@ -317,6 +324,10 @@ public final class WorldSimulation {
     faults += links.map(\.unsettled)
     faults += shards.map(\.checker.unsettled)
     faults.append(books?.unsettled)
+    for shard in shards.map(\.checker)
+    where run.has(.marketChanges) && shard.record?.status == .open && !shard.hasTurned && !shard.isRetired {
+      faults.append(NoticeChecker.lag(of: shard.site.network, behind: sites[0].network))
+    }
     return faults.compactMap { $0 }
   }
 

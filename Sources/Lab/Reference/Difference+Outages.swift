@@ -6,7 +6,7 @@ import Primitives
 
 extension Model {
   func outageDifference(_ engine: ClearingHouse) -> String? {
-    for underlying in genesis.underlyings.indices.map(UnderlyingID.init) {
+    for underlying in inForce.underlyings.indices.map(UnderlyingID.init) {
       let theirs: [String: [Int128]] = Self.outageFigures(of: underlying, in: engine)
       let mine: [String: [Int128]] = state.outages[underlying].map(outageFigures) ?? [:]
       if let difference = compare("underlying \(underlying), outage", theirs, mine) { return difference }

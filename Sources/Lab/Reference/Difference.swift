@@ -8,6 +8,7 @@ extension Model {
   /// The first thing in which the engine's state is not the model's; nil if there is none. Mutating for the engine
   /// because reading an account may bring its risk arrays up to date.
   public func difference(from engine: inout ClearingHouse) -> String? {
+    guard engine.terms == inForce else { return "terms: engine \(engine.terms), model \(inForce)" }
     if let difference = totalsDifference(engine) ?? sealingDifference(engine) { return difference }
     return moneyDifference(engine) ?? orderDifference(engine) ?? waitingDifference(engine)
       ?? marketDifference(engine) ?? defaultDifference(engine) ?? ownerDifference(engine) ?? custodyDifference(engine)
@@ -235,7 +236,7 @@ extension Model {
         Int64(clamping: $0)
       }
       let view = engine.account(id)
-      if !genesis.fees.tiers.isEmpty,
+      if !inForce.fees.tiers.isEmpty,
         view?.fees.rates != rates(id) || view.map({ Int128($0.fees.turnover) }) != turnover(id)
       {
         return "fees of \(id): engine \(view.map { "\($0.fees)" } ?? "none"), model \(rates(id)) by \(turnover(id))"

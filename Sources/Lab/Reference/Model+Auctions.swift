@@ -28,7 +28,7 @@ extension Model {
 
   /// B1.
   func isWithinLimit(_ order: PlaceOrder) -> Bool {
-    let rules = genesis.trading
+    let rules = inForce.trading
     let found = width(order.instrument, rules.limitOfMark, rules.limitOfIndex, rules.limitOfVolatility)
     guard let (mark, width) = found else { return true }
     return order.side == .buy ? order.price <= mark + width : order.price >= mark - width
@@ -36,18 +36,18 @@ extension Model {
 
   /// B2.
   func isInBand(_ id: InstrumentID, _ price: Price) -> Bool {
-    let rules = genesis.trading
+    let rules = inForce.trading
     let found = width(id, rules.bandOfMark, rules.bandOfIndex, rules.bandOfVolatility)
     return found.map { abs(price - $0.mark) <= $0.width } ?? true
   }
 
   package var hasBand: Bool {
-    genesis.trading.bandOfMark > 0 || genesis.trading.bandOfIndex > 0 || genesis.trading.bandOfVolatility > 0
+    inForce.trading.bandOfMark > 0 || inForce.trading.bandOfIndex > 0 || inForce.trading.bandOfVolatility > 0
   }
 
   /// Least and highest price that are in the band, in thousandths of a USD.
   package func tradable(_ id: InstrumentID) -> (Price, Price) {
-    let (rules, highest) = (genesis.trading, Self.maxPrice / 1_000)
+    let (rules, highest) = (inForce.trading, Self.maxPrice / 1_000)
     guard let (mark, width) = width(id, rules.bandOfMark, rules.bandOfIndex, rules.bandOfVolatility) else {
       return (0, highest)
     }
@@ -83,19 +83,19 @@ extension Model {
   mutating func openPending() {
     for id in auctionsInOrder
     where state.instruments[id]?.state == .pending && state.values[id] != nil && isFresh(id) {
-      callAuction(id, .opening, lasting: genesis.trading.openingAuction)
+      callAuction(id, .opening, lasting: inForce.trading.openingAuction)
     }
   }
 
   /// PHASE-4: what stands on the feed.
   mutating func callAfterOutage(of series: Series) {
-    guard genesis.trading.outageAuction > 0 else { return }
+    guard inForce.trading.outageAuction > 0 else { return }
     let ids = state.instruments.filter { $0.value.state == .open }.keys.filter {
       guard let terms = Terms($0) else { return false }
       return series.expiry == 0 ? terms.underlying == series.underlying : terms.series == series
     }
     for id in ids.sorted(by: { ($0.expiry, $0) < ($1.expiry, $1) }) {
-      callAuction(id, .outage, lasting: genesis.trading.outageAuction)
+      callAuction(id, .outage, lasting: inForce.trading.outageAuction)
     }
   }
 
@@ -106,11 +106,11 @@ extension Model {
     guard old != new else { return }
     let (bid, ask) = (state.best(id, against: .sell), state.best(id, against: .buy))
     let isCrossed = bid.map { bid in ask.map { bid.price >= $0.price } ?? false } ?? false
-    let resumes = genesis.trading.outageAuction > 0 && (old == .halted || old == .pending)
+    let resumes = inForce.trading.outageAuction > 0 && (old == .halted || old == .pending)
     switch new {
     case .auction: callAuction(id, .called, lasting: nil)
     case .open where old == .auction: state.auctions[id]?.until = state.timestamp
-    case .open where isCrossed || resumes: callAuction(id, .called, lasting: genesis.trading.outageAuction)
+    case .open where isCrossed || resumes: callAuction(id, .called, lasting: inForce.trading.outageAuction)
     case .postOnly where isCrossed, .reduceOnly where isCrossed: throw Rejection(.instrumentNotOpen)
     default:
       if [.open, .postOnly, .reduceOnly].contains(new) { removeAuctionOnly(id) }
@@ -140,7 +140,7 @@ extension Model {
       state.instruments[id]?.state = .open
       state.emit(.stateChanged(id, .open))
       if protocolRules.coolsDownAfterAuctions, auction.reason == .volatility {
-        state.cooldowns[id] = state.timestamp + parameter(.auctionCooldownFactor) * genesis.trading.volatilityAuction
+        state.cooldowns[id] = state.timestamp + parameter(.auctionCooldownFactor) * inForce.trading.volatilityAuction
       }
     }
   }

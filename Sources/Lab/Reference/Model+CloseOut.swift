@@ -22,7 +22,7 @@ extension Model {
   // MARK: DEFAULT-1, DEFAULT-2
 
   func closeOutTurns(_ entry: Liquidation) -> Int64 {
-    let rules = genesis.liquidation
+    let rules = inForce.liquidation
     return max(Int64(entry.insolventTurns), Int64(entry.turns) - rules.bookTurns - rules.auctionTurns)
   }
 
@@ -36,7 +36,7 @@ extension Model {
     let unspent = budget - costs.slippage - costs.rewards
     let limit = max(
       0, min(unspent, budget * now.maintenance / costs.peakMargin, max(funds - debt, now.maintenance / 100)))
-    return (min(limit, limit * Int128(closeOutTurns(entry)) / Int128(genesis.liquidation.lastTurns)), limit)
+    return (min(limit, limit * Int128(closeOutTurns(entry)) / Int128(inForce.liquidation.lastTurns)), limit)
   }
 
   /// DEFAULT-4.
@@ -46,7 +46,7 @@ extension Model {
     }
     let sold = alike.map { Int128($0.quantity) * stake($0.instrument) }.reduce(0, +)
     let held = movable(id).map { Int128(abs(state.position(id, $0).quantity)) * stake($0) }.reduce(0, +)
-    return (1...9).contains(closeOutTurns(entry) / genesis.liquidation.lastTurns) && 100 * sold > held
+    return (1...9).contains(closeOutTurns(entry) / inForce.liquidation.lastTurns) && 100 * sold > held
   }
 
   // MARK: DEFAULT-5, DEFAULT-6

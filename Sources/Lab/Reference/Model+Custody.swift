@@ -34,7 +34,7 @@ extension Model {
   // MARK: In
 
   mutating func attest(_ word: Attestation, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
-    guard genesis.validators.contains(signer), account.words == signer.words, let custody = genesis.custody else {
+    guard genesis.validators.contains(signer), account.words == signer.words, let custody = inForce.custody else {
       throw Rejection(.notAuthorized)
     }
     switch word {
@@ -74,7 +74,7 @@ extension Model {
 
   /// CUSTODY-5, CUSTODY-6: from when and until when it may be paid.
   mutating func payable(_ amount: Amount, _ owner: AccountID) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
-    guard let custody = genesis.custody else { return (state.timestamp, .max) }
+    guard let custody = inForce.custody else { return (state.timestamp, .max) }
     let doublings = protocolRules.delaysWithdrawalsAcrossAccounts ? state.withdrawals.count / 10_000 : 0
     guard amount >> doublings >= custody.least else { throw Rejection(.tooSmall) }
     let own = state.requests.values.filter { $0.owner == owner && $0.time / Self.day == state.timestamp / Self.day }
@@ -115,7 +115,7 @@ extension Model {
 
   /// CUSTODY-6.
   mutating func authoriseWithdrawals() {
-    guard let custody = genesis.custody else { return }
+    guard let custody = inForce.custody else { return }
     let due = state.withdrawals.filter { number, pending in
       state.requests[number]?.authorised == nil && pending.from <= state.timestamp
     }
@@ -134,7 +134,7 @@ extension Model {
 
   /// CUSTODY-9.
   mutating func postponeWithdrawals(past headerTime: Timestamp) {
-    guard let custody = genesis.custody, protocolRules.withdrawalsFollowHeaderTime else { return }
+    guard let custody = inForce.custody, protocolRules.withdrawalsFollowHeaderTime else { return }
     let time = min(headerTime, .max - 90 * Self.day - 1)
     for (number, pending) in state.withdrawals where state.requests[number]?.authorised == nil && pending.from <= time {
       state.withdrawals[number]?.from = time + 1
@@ -153,7 +153,7 @@ extension Model {
   // MARK: Listing by rules
 
   mutating func setListingRule(_ rule: ListingRule) throws(Rejection) {
-    guard rule.underlying < genesis.underlyings.count, rule.isEmpty || rule.isAcceptable else {
+    guard rule.underlying < inForce.underlyings.count, rule.isEmpty || rule.isAcceptable else {
       throw Rejection(.badTerms)
     }
     state.rules[rule.underlying] = rule.isEmpty ? nil : RuleInForce(rule: rule, hour: -1)
@@ -224,7 +224,7 @@ extension Model {
   // MARK: Comparison
 
   func custodyDifference(_ engine: ClearingHouse) -> String? {
-    for source in 0..<UInt8(genesis.custody?.sources.count ?? 0) {
+    for source in 0..<UInt8(inForce.custody?.sources.count ?? 0) {
       let theirs = (1...lowestOpen(source) + 64).filter { engine.source(source).hasExecuted($0) }
       let mine = (state.executed[source] ?? []).sorted()
       if theirs != mine { return "deposits of source \(source): engine \(theirs), model \(mine)" }

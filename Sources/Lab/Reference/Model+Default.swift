@@ -160,7 +160,7 @@ extension Model {
   }
 
   mutating func changeFund(_ amount: Amount, _ account: AccountID) throws(Rejection) {
-    guard genesis.liquidation.isOn else { throw Rejection(.fundLocked) }
+    guard inForce.liquidation.isOn else { throw Rejection(.fundLocked) }
     let fund = SystemAccount.defaultFund.id
     if amount >= 0 {
       try requireFree(amount, account, .fundContribution)
@@ -169,7 +169,7 @@ extension Model {
       guard let share = state.fundShares[account], -Int128(amount) <= Int128(share.amount), hasRoom(account) else {
         throw Rejection(.badAmount)
       }
-      guard state.timestamp - share.since >= genesis.liquidation.fundNotice, !isFundHeld else {
+      guard state.timestamp - share.since >= inForce.liquidation.fundNotice, !isFundHeld else {
         throw Rejection(.fundLocked)
       }
     }

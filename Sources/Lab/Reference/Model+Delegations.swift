@@ -5,24 +5,26 @@ import Primitives
 
 extension Model {
   func delegation(_ account: AccountID, _ key: PublicKey) -> Delegation? {
-    state.delegations[account]?[key].flatMap { $0.until >= state.height ? $0 : nil }
+    guard state.timestamp < state.keyExpiries[account]?[key] ?? .max else { return nil }
+    return state.delegations[account]?[key].flatMap { $0.until >= state.height ? $0 : nil }
   }
 
   // MARK: K1, K4, K5
 
-  mutating func delegate(_ terms: Delegation, _ account: AccountID) throws(Rejection) {
+  mutating func delegate(_ terms: Delegation, _ time: Timestamp?, _ account: AccountID) throws(Rejection) {
     let known: DelegationScope = [.cancel, .trade, .transfer, .withdraw]
     let key = AccountID(terms.key)
     guard !terms.scope.isEmpty, known.isSuperset(of: terms.scope), terms.orderNotional >= 0,
       terms.underlyings == Set(terms.underlyings).sorted(),
-      terms.underlyings.allSatisfy({ Int($0) < genesis.underlyings.count }), key != account, key != owner(account),
+      terms.underlyings.allSatisfy({ Int($0) < inForce.underlyings.count }), key != account, key != owner(account),
       !isReserved(key)
     else { throw Rejection(.badTerms) }
-    guard terms.until >= state.height else { throw Rejection(.badTime) }
-    var kept = (state.delegations[account] ?? [:]).filter { $0.value.until >= state.height }
+    guard terms.until >= state.height, time ?? .max > state.timestamp else { throw Rejection(.badTime) }
+    var kept = (state.delegations[account] ?? [:]).filter { delegation(account, $0.key) != nil }
     kept[terms.key] = terms
     guard kept.count <= 16 else { throw Rejection(.limitReached) }
     state.delegations[account] = kept
+    state.keyExpiries[account, default: [:]][terms.key] = time
   }
 
   mutating func revoke(_ key: PublicKey, _ account: AccountID) throws(Rejection) {

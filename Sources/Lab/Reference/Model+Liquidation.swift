@@ -19,7 +19,7 @@ package struct Liquidation: Equatable {
 
 extension Model {
   static let million: Int128 = 1_000_000
-  private var rules: LiquidationParameters { genesis.liquidation }
+  private var rules: LiquidationParameters { inForce.liquidation }
 
   private var round: Round { UInt64(max(0, state.timestamp - genesis.time) / Self.second) }
 

@@ -41,12 +41,12 @@ extension Model {
 
   /// Fee of one lot at the taker's rate, rounded up: what each open lot and each supposed fill is charged.
   private func feePerLot(_ underlying: UnderlyingID) -> Int128 {
-    (Int128(index(underlying)) * Int128(genesis.fees.taker) + 999_999_999) / 1_000_000_000
+    (Int128(index(underlying)) * Int128(inForce.fees.taker) + 999_999_999) / 1_000_000_000
   }
 
   package func requirement(_ portfolio: Portfolio) -> Requirement {
     var sum = Requirement(equity: portfolio.cash)
-    for underlying in genesis.underlyings.indices {
+    for underlying in inForce.underlyings.indices {
       let part = requirement(portfolio, UInt8(underlying))
       sum.equity += part.equity
       sum.initial += part.initial
@@ -130,7 +130,7 @@ extension Model {
   }
 
   package func requirement(_ portfolio: Portfolio, _ underlying: UnderlyingID) -> Requirement {
-    let risk = genesis.risk
+    let risk = inForce.risk
     let orders = portfolio.orders.filter { self.underlying($0.instrument) == underlying }
     let combos = portfolio.filledCombo.map { self.underlying($0.instrument) == underlying ? [$0] : [] } ?? []
     var netted = portfolio
@@ -200,6 +200,18 @@ extension Model {
     }
     result.initial += options.haircut + openLots * feePerLot(underlying)
     return result
+  }
+
+  /// MARGIN-7: the most that the positions lose, in the scenarios or between them.
+  func worstLoss(_ portfolio: Portfolio, _ underlying: UnderlyingID) -> Int128 {
+    let held = portfolio.positions.filter { $0.key.underlying == underlying }
+    let scenarios = (0..<40).map { slot in
+      held.reduce(Int128(0)) { $0 + Int128($1.value.quantity) * Int128(value(of: $1.key)?.changes[slot] ?? 0) }
+    }
+    let (basis, options) = (betweenExpiries(portfolio, [], underlying).loss, options(portfolio, [], underlying))
+    let worst = max(0, basis, -(scenarios.min() ?? 0))
+    let floor = Floor(lines: held.map { floorLine($0, $1.quantity) }, sag: options.sag, expiring: options.expiring)
+    return options.sag > 0 ? max(worst, floor.loss(scenarios: scenarios, basis: basis) { $0 > worst }) : worst
   }
 
   /// Rule 22 and Z3: options short if all sells fill, and what is not lent on those long if all buys do. What is held covers
@@ -291,7 +303,7 @@ extension Model {
     // A tenth of the share of 20 million USD, at most a tenth.
     let full: Int128 = 20_000_000_000_000
     let slope = dollars < full ? (dollars * dollars + 10 * full - 1) / (10 * full) : dollars / 10
-    return up6(dollars * Int128(genesis.risk.delta)) + slope
+    return up6(dollars * Int128(inForce.risk.delta)) + slope
   }
 
   // MARK: Orders
@@ -340,7 +352,7 @@ extension Model {
     let (old, new) = (requirement(before), requirement(filled(after, order, lots)))
     guard new.excess + new.haircut >= old.excess + old.haircut else { return false }
     // DEFAULT-3.
-    if boundsDefaults, genesis.liquidation.isOn, new.equity < min(0, old.equity) { return false }
+    if boundsDefaults, inForce.liquidation.isOn, new.equity < min(0, old.equity) { return false }
     let gain = (Int128(value.mark) - Int128(order.price / 1_000)) * Int128(order.side == .buy ? lots : -lots)
     if gain >= 0 || new.equity >= new.maintenance { return true }
     return old.equity >= 0 && new.equity * old.maintenance >= old.equity * new.maintenance
@@ -367,7 +379,7 @@ extension Model {
     for (id, account) in state.accounts.sorted(by: { $0.value.number < $1.value.number }) {
       let portfolio = portfolio(id)
       // An expiry can leave a debt with an account that holds nothing any more.
-      let isDebtor = genesis.liquidation.isOn && account.cash < 0 && !isReserved(id)
+      let isDebtor = inForce.liquidation.isOn && account.cash < 0 && !isReserved(id)
       guard account.isCalled || isDebtor || !portfolio.positions.isEmpty || !portfolio.orders.isEmpty else { continue }
       let requirement = requirement(portfolio)
       if !account.isCalled, requirement.equity < requirement.maintenance {

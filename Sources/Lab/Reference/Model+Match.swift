@@ -50,7 +50,7 @@ extension Model {
       guard fills < 500, hasRoom(taker.account), houseHasRoom else { return .limit }
       guard let maker = state.orders[share.order] else { continue }
       if owner(maker.account) == owner(taker.account) {
-        let most = genesis.trading.firstShare < 1_000_000 ? share.lots : .max
+        let most = inForce.trading.firstShare < 1_000_000 ? share.lots : .max
         if let stop = preventSelfTrade(&taker, maker, most: most) { return stop }
         continue
       }
@@ -200,7 +200,7 @@ extension Model {
   func fee(_ terms: Terms, _ rate: Int64, _ lots: Quantity, _ premium: Amount) -> Amount {
     let exact = Int128(index(terms.underlying)) * Int128(lots) * Int128(rate)
     let whole = exact < 0 ? -(-exact / 1_000_000_000) : (exact + 999_999_999) / 1_000_000_000
-    let cap = Int128(premium) * Int128(genesis.fees.premiumCap) / 1_000_000
+    let cap = Int128(premium) * Int128(inForce.fees.premiumCap) / 1_000_000
     return Int64(clamping: terms.kind == .future ? whole : max(-cap, min(whole, cap)))
   }
 
@@ -209,21 +209,26 @@ extension Model {
 
   /// F1, outside auctions: contracts times index; of an option no more than the premium's cap leaves a fee for.
   private mutating func countTurnover(_ account: AccountID, _ terms: Terms, _ lots: Quantity, _ premium: Amount) {
+    guard !inForce.fees.tiers.isEmpty else { return }
     var amount = Int128(index(terms.underlying)) * Int128(lots) / 1_000
-    let (cap, taker) = (Int128(genesis.fees.premiumCap), Int128(genesis.fees.taker))
+    let (cap, taker) = (Int128(inForce.fees.premiumCap), Int128(inForce.fees.taker))
     if terms.kind != .future, taker > 0 { amount = min(amount, Int128(premium) * cap / taker) }
+    // A window that grows later does not bring back what it had dropped.
+    if state.turnovers[owner(account)]?[today] == nil {
+      state.turnovers[owner(account)] = state.turnovers[owner(account)]?.filter { $0.key >= today - inForce.fees.days }
+    }
     state.turnovers[owner(account), default: [:]][today, default: 0] += amount
   }
 
   /// F1: what the owner turned over in the days before today that count.
   func turnover(_ account: AccountID) -> Int128 {
     let days = state.turnovers[owner(account)] ?? [:]
-    return days.reduce(0) { $1.key < today && $1.key >= today - genesis.fees.days ? $0 + $1.value : $0 }
+    return days.reduce(0) { $1.key < today && $1.key >= today - inForce.fees.days ? $0 + $1.value : $0 }
   }
 
   func rates(_ account: AccountID) -> FeeRates {
-    let reached = genesis.fees.tiers.last { Int128($0.turnover) <= turnover(account) }
-    return reached?.rates ?? FeeRates(taker: genesis.fees.taker, maker: genesis.fees.maker)
+    let reached = inForce.fees.tiers.last { Int128($0.turnover) <= turnover(account) }
+    return reached?.rates ?? FeeRates(taker: inForce.fees.taker, maker: inForce.fees.maker)
   }
 
   /// The position takes `lots` for `value`. What it closes takes its share of the entry value along, cut towards zero;

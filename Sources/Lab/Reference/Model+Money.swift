@@ -1,6 +1,7 @@
 // Deposits, withdrawals, transfers and listings: rules 1 to 4 and 10.
 
 import Clearing
+import Governance
 import Primitives
 
 extension Model {
@@ -32,7 +33,7 @@ extension Model {
     _ amount: Amount, _ destination: [UInt8], _ source: UInt8, _ account: AccountID
   ) throws(Rejection) {
     guard destination.count <= 128 else { throw Rejection(.malformed) }
-    guard source < genesis.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
+    guard source < inForce.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
     try requireFree(amount, account, .withdrawal)
     guard Int128(amount) <= -state.cash(SystemAccount.external.id) - state.cash(SystemAccount.withdrawals.id) else {
       throw Rejection(.notHeld)
@@ -65,7 +66,9 @@ extension Model {
 
   mutating func transfer(_ amount: Amount, _ to: AccountID, _ account: AccountID) throws(Rejection) {
     try requireFree(amount, account, .cashTransfer, isTopUp: !mayPayOut(portfolio(to)))
-    guard !isReserved(to), state.accounts[to] != nil else { throw Rejection(.unknownAccount) }
+    guard !isReserved(to) || protocolRules.governsMarket && isFund(to), state.accounts[to] != nil else {
+      throw Rejection(.unknownAccount)
+    }
     guard to != account else { throw Rejection(.sameAccount) }
     guard hasRoom(to) else { throw Rejection(.badAmount) }
     state.move(amount, from: account, to: to)
@@ -103,7 +106,7 @@ extension Model {
   // MARK: Listing
 
   mutating func list(_ listing: Listing) throws(Rejection) {
-    guard let terms = Terms(listing.instrument), Int(terms.underlying) < genesis.underlyings.count,
+    guard let terms = Terms(listing.instrument), Int(terms.underlying) < inForce.underlyings.count,
       terms.expiry > marketTime(max(state.timestamp, genesis.time)), listing.tick > 0, listing.tick % 1_000 == 0,
       listing.tick <= 1_000_000_000_000, (1...100_000_000).contains(listing.lot)
     else { throw Rejection(.badTerms) }
@@ -113,7 +116,7 @@ extension Model {
       expiries.contains(terms.series) || expiries.count(where: { $0.underlying == terms.underlying }) < 64
     else { throw Rejection(.limitReached) }
     state.instruments[listing.instrument] = Instrument(tick: listing.tick, lot: listing.lot)
-    if genesis.trading.openingAuction > 0 {
+    if inForce.trading.openingAuction > 0 {
       state.instruments[listing.instrument]?.state = .pending
       state.auctions[listing.instrument] = Auction(reason: .opening, until: .max)
     }

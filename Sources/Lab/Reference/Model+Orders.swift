@@ -73,8 +73,8 @@ extension Model {
     let mayStay = order.timeInForce != .ioc && order.timeInForce != .fok
     // B2.
     let isOpen = state.combos[order.instrument] == nil && state.instruments[order.instrument]?.state == .open
-    if result.stop == .band, mayStay, isOpen, genesis.trading.volatilityAuction > 0, !isCoolingDown(order.instrument) {
-      callAuction(order.instrument, .volatility, lasting: genesis.trading.volatilityAuction)
+    if result.stop == .band, mayStay, isOpen, inForce.trading.volatilityAuction > 0, !isCoolingDown(order.instrument) {
+      callAuction(order.instrument, .volatility, lasting: inForce.trading.volatilityAuction)
       result.stop = nil
     }
     if mayStay, result.stop == nil, givesTooMuch(result.order) { result.stop = .band }

@@ -14,12 +14,12 @@ extension Model {
     let now = Int128(max(0, state.timestamp - genesis.time) / Self.second)
     guard (now - 3...now + 1).contains(Int128(observation.round)) else { throw Rejection(.badRound) }
     for quote in observation.prices {
-      guard Int(quote.underlying) < genesis.underlyings.count, isPrice(quote.price) else {
+      guard Int(quote.underlying) < inForce.underlyings.count, isPrice(quote.price) else {
         throw Rejection(.badObservation)
       }
     }
     for quote in observation.surfaces {
-      guard Int(quote.underlying) < genesis.underlyings.count, isPrice(quote.forward), quote.volatilities.count == 9,
+      guard Int(quote.underlying) < inForce.underlyings.count, isPrice(quote.forward), quote.volatilities.count == 9,
         quote.volatilities.allSatisfy({ $0 >= 10_000 && $0 <= 20_000_000 })
       else { throw Rejection(.badObservation) }
     }
@@ -75,7 +75,7 @@ extension Model {
     if series.expiry == 0, feed.confidence >= 550_000 { followRange(series.underlying, middle, feed.marketTime) }
     let gap = state.feeds[series].map { feed.time - $0.time } ?? 0
     if series.expiry == 0, gap > 10 * Self.second {
-      state.graces[series.underlying] = state.timestamp + genesis.liquidation.grace
+      state.graces[series.underlying] = state.timestamp + inForce.liquidation.grace
     }
     state.feeds[series] = feed
     state.rounds += 1
@@ -86,7 +86,7 @@ extension Model {
 
   /// Z4. The square of each hour's move, for a day, comes in with a weight of 0.001268 an hour.
   private mutating func followRange(_ underlying: UnderlyingID, _ price: Price, _ time: Timestamp) {
-    let (least, most) = (genesis.risk.priceRange, genesis.risk.priceRangeMost)
+    let (least, most) = (inForce.risk.priceRange, inForce.risk.priceRangeMost)
     guard least < most else { return }
     // The square of the deviation, rounded up, that a range is for.
     func varianceOf(_ range: Int64) -> Int64 {
@@ -109,7 +109,10 @@ extension Model {
       next: min(most, max(least, wanted)))
   }
 
-  func priceRange(_ underlying: UnderlyingID) -> Int64 { state.ranges[underlying]?.now ?? genesis.risk.priceRange }
+  func priceRange(_ underlying: UnderlyingID) -> Int64 {
+    let (least, most) = (inForce.risk.priceRange, inForce.risk.priceRangeMost)
+    return max(least, min(most, state.ranges[underlying]?.now ?? least))
+  }
 
   /// Y5.
   private func confidence(_ spoken: [Spoken], _ feed: Feed) -> Int64 {
@@ -167,7 +170,7 @@ extension Model {
       let outlook =
         outlooks[terms.series]
         ?? Outlook(
-          feed, expiry: terms.expiry, risk: genesis.risk, range: source.range, expectation: source.expectation,
+          feed, expiry: terms.expiry, risk: inForce.risk, range: source.range, expectation: source.expectation,
           isSmooth: source.isSmooth)
       outlooks[terms.series] = outlook
       state.values[id] = outlook.value(terms)

@@ -66,7 +66,7 @@ extension Model {
 
   mutating func protect(_ limits: Protection, _ account: AccountID) throws(Rejection) {
     let hour = 3_600 * Self.second
-    guard Int(limits.underlying) < genesis.underlyings.count, (1...hour).contains(limits.window),
+    guard Int(limits.underlying) < inForce.underlyings.count, (1...hour).contains(limits.window),
       (0...hour).contains(limits.freeze), (0...1_000_000_000).contains(limits.quantity),
       (0...1_000_000_000).contains(limits.delta), (0...1_000_000_000_000_000_000).contains(limits.vega)
     else { throw Rejection(.badQuantity) }

@@ -15,7 +15,7 @@ extension Model {
     guard let best = state.best(taker.instrument, against: taker.side),
       taker.side == .buy ? best.price <= taker.price : best.price >= taker.price
     else { return [] }
-    guard genesis.trading.firstShare < 1_000_000, !byTime else {
+    guard inForce.trading.firstShare < 1_000_000, !byTime else {
       return [Share(order: best.id, lots: best.shown)]
     }
     let waiting = state.orders.values
@@ -32,7 +32,7 @@ extension Model {
 
   /// Fewer lots than are offered, in steps of `unit`.
   private func divide(_ lots: Quantity, _ offers: [Quantity], _ unit: Quantity) -> [Quantity] {
-    let top = min(offers[0], lots * genesis.trading.firstShare / 1_000_000 / unit * unit)
+    let top = min(offers[0], lots * inForce.trading.firstShare / 1_000_000 / unit * unit)
     let open = offers.enumerated().map { $0.offset == 0 ? $0.element - top : $0.element }
     let (all, rest) = (Int128(open.reduce(0, +)), lots - top)
     // In proportion, cut to units; then a unit each for those who lost most by the cut.
@@ -46,7 +46,7 @@ extension Model {
       spare -= more
     }
     // Too small a part goes back, and whatever is spare to the first who has room for it.
-    for place in parts.indices where parts[place] < genesis.trading.leastAllocation {
+    for place in parts.indices where parts[place] < inForce.trading.leastAllocation {
       spare += parts[place]
       parts[place] = 0
     }

@@ -28,7 +28,7 @@ extension Model {
   /// The sixteen that lose most in the worst scenario of all that the account holds in their underlying.
   private func worstPositions(_ id: AccountID) -> [InstrumentID] {
     var losses: [(change: Int128, id: InstrumentID)] = []
-    for underlying in genesis.underlyings.indices {
+    for underlying in inForce.underlyings.indices {
       let here = (state.positions[id] ?? [:]).filter { self.underlying($0.key) == UInt8(underlying) }
       let all = scenarios(here)
       guard let worst = all.indices.min(by: { all[$0] < all[$1] }) else { continue }
@@ -42,7 +42,7 @@ extension Model {
 
   /// At the edge of the band, or if that does not help at the mark; nil if nobody offers it there.
   private func slice(_ account: AccountID, _ id: InstrumentID) -> Slice? {
-    let (rules, index) = (genesis.liquidation, Int128(index(underlying(id))))
+    let (rules, index) = (inForce.liquidation, Int128(index(underlying(id))))
     let (held, mark) = (state.position(account, id).quantity, (state.values[id]?.mark ?? 0) * 1_000)
     let side: Side = held > 0 ? .sell : .buy
     guard let best = state.best(id, against: side)?.price, let tick = state.instruments[id]?.tick else { return nil }
@@ -84,14 +84,14 @@ extension Model {
   private func affordable(_ order: Order, band: Int128, isFunded: Bool) -> Int128 {
     let (now, freed) = (requirement(portfolio(order.account)), freed(order, isFunded: true) ?? 0)
     func share(_ amount: Int128) -> Int128 { amount * freed / max(1, now.maintenance) / Int128(order.quantity) }
-    var fee = (Int128(index(underlying(order.instrument))) * Int128(genesis.fees.taker) + 999_999_999) / 1_000_000_000
+    var fee = (Int128(index(underlying(order.instrument))) * Int128(inForce.fees.taker) + 999_999_999) / 1_000_000_000
     guard isFunded else {
       let means = isExcused(order.account, now) ? min(now.equity, now.maintenance / 100) : now.equity
       return min(band, 1_000 * (share(means) - fee))
     }
     if Terms(order.instrument)?.kind != .future {
       let premium = (Int128(order.price) + band) / 1_000
-      fee = min(fee, (premium * Int128(genesis.fees.premiumCap) + 999_999) / Self.million)
+      fee = min(fee, (premium * Int128(inForce.fees.premiumCap) + 999_999) / Self.million)
     }
     let (offer, limit) = closeOutTerms(order.account, now)
     return min(band, 1_000 * min(share(max(offer, now.equity)), share(limit) - fee))
@@ -128,7 +128,7 @@ extension Model {
     state.closeOuts[order.account]?.slippage += max(0, min(0, old.equity) - new.equity)
     if isExcused(order.account, old) { return }
     // LIQ-5.
-    let (rules, id) = (genesis.liquidation, order.instrument)
+    let (rules, id) = (inForce.liquidation, order.instrument)
     let lots = Int128(order.quantity - order.remaining)
     var fee = openIndex(id) * lots * Int128(rules.fee) / (1_000 * Self.million)
     if Terms(id)?.kind != .future {

@@ -4,7 +4,7 @@ import Clearing
 import Primitives
 
 extension Model {
-  private var rules: LiquidationParameters { genesis.liquidation }
+  private var rules: LiquidationParameters { inForce.liquidation }
 
   // MARK: LIQ-6
 

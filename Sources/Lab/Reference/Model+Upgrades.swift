@@ -4,11 +4,12 @@ import Clearing
 package import Governance
 package import Primitives
 
-/// A proposed upgrade or parameter change that is not in force yet.
+/// A proposed upgrade, parameter or market change that is not in force yet.
 package struct Motion {
   enum Subject {
     case upgrade(Upgrade)
     case parameter(ParameterValue)
+    case market(MarketChange)
   }
 
   var subject: Subject
@@ -22,7 +23,7 @@ extension Model {
 
   package func parameter(_ parameter: Parameter) -> Int64 { state.parameters[parameter] ?? parameter.terms.initial }
 
-  private func isDecided(_ motion: Motion) -> Bool {
+  func isDecided(_ motion: Motion) -> Bool {
     let count: Int = genesis.validators.count
     return motion.approvals.count >= (count + (count - 1) / 3) / 2 + 1
   }
@@ -34,6 +35,7 @@ extension Model {
       switch motion.subject {
       case .upgrade(let upgrade): if upgrade.from <= state.height { state.version = upgrade.version }
       case .parameter(let new): (state.parameters[new.parameter], state.motions[id]) = (new.value, nil)
+      case .market: break
       }
     }
     for (id, motion) in state.motions {
@@ -49,10 +51,12 @@ extension Model {
     switch change {
     case .upgrade(let upgrade): subject = .upgrade(upgrade)
     case .parameter(let new): subject = .parameter(new)
+    case .market(let change): subject = .market(change)
     // Changes of the committee are not modelled.
     default: throw Rejection(.malformed)
     }
     try requireValidator(signer, account)
+    if case .market(let change) = subject, let code = refusal(of: change) { throw Rejection(code) }
     let open: Int = state.motions.values.count { $0.proposer == signer && !isDecided($0) }
     guard open < max(1, min(4, 32 / genesis.validators.count)) else { throw Rejection(.limitReached) }
     let id: ChangeID = state.nextMotion
@@ -64,12 +68,16 @@ extension Model {
   mutating func approve(_ id: ChangeID, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
     try requireValidator(signer, account)
     guard var motion = state.motions[id] else { throw Rejection(.unknownChange) }
+    if case .market(let change) = motion.subject, let code = refusal(of: change) { throw Rejection(code) }
     guard motion.approvals.insert(signer).inserted else { throw Rejection(.changeClosed) }
     switch motion.subject {
     case .upgrade(let upgrade):
       guard upgrade.version == state.version + 1, upgrade.from > state.height else { throw Rejection(.badUpgrade) }
     case .parameter(let new):
       guard new.parameter.terms.range.contains(new.value) else { throw Rejection(.badTerms) }
+    case .market:
+      let decided = state.motions.values.count { if case .market = $0.subject { isDecided($0) } else { false } }
+      guard decided < 32 else { throw Rejection(.limitReached) }
     }
     if isDecided(motion) {
       state.motions = state.motions.filter { !isDecided($0.value) || !Self.isRival($0.value.subject, motion.subject) }

@@ -11,6 +11,10 @@ public struct Model: Sendable {
   public let genesis: MarketGenesis
   public let chain: Digest
   package var state = State()
+  /// The genesis's terms with what quorums have changed. No transaction changes them, so they are no part of `state`.
+  package var inForce: MarketTerms
+  /// GOV-2, in the order in which they apply.
+  var notices: [Notice] = []
   /// Bids of each owner in this block, refused ones too (LIQ-7).
   var bids: [AccountID: Int] = [:]
   /// No share leaves the default fund in this block (LIQ-13).
@@ -33,6 +37,7 @@ public struct Model: Sendable {
   ) {
     self.genesis = genesis
     self.chain = chain
+    inForce = MarketTerms(genesis)
     state.version = version
     if protocolRules.marginsBetweenScenarios { state.floor = .inForce }
     for entry in parameters { state.parameters[entry.parameter] = entry.value }
@@ -80,9 +85,12 @@ public struct Model: Sendable {
     state.height = block.height
     let before = state.timestamp
     state.timestamp = time(of: block)
-    state.delegationsBefore = state.delegations
+    state.delegationsBefore = state.delegations.reduce(into: [:]) { valid, lent in
+      valid[lent.key] = lent.value.filter { delegation(lent.key, $0.key) != nil }
+    }
     let isActivation = enactMotions()
     advanceNotice()
+    let hasNewMargins = amendMarket()
     watchOutages(leader: block.leader)
     authoriseWithdrawals()
     endTimedOrders()
@@ -101,7 +109,7 @@ public struct Model: Sendable {
         if let outcome = execute(input, place: place, key: block.sealing.key) { outcomes.append(outcome) }
       }
       if rank == 0 {
-        endPrices(isActivation: isActivation)
+        endPrices(isActivation: isActivation, hasNewMargins: hasNewMargins)
         isFundHeld = mayLossesReachMembers()
       }
       if rank == 1 { fireTriggers() }
@@ -138,7 +146,7 @@ public struct Model: Sendable {
     return ranks?.max() ?? 0
   }
 
-  private mutating func endPrices(isActivation: Bool) {
+  private mutating func endPrices(isActivation: Bool, hasNewMargins: Bool) {
     state.reliefs = state.reliefs.filter { requirement(portfolio($0.key)).excess < 0 || holdsDoubt($0.key) }
     let (rounds, settled) = (state.rounds, state.settledInstruments)
     settleExpiries()
@@ -153,7 +161,7 @@ public struct Model: Sendable {
       && state.instruments.keys.compactMap { Terms($0)?.series }.contains {
         expectation($0) != nil || state.feeds[$0] != nil
       }
-    if state.rounds != rounds || state.settledInstruments != settled || isRemarked { checkMargins() }
+    if state.rounds != rounds || state.settledInstruments != settled || isRemarked || hasNewMargins { checkMargins() }
     if state.rounds != rounds { followVolatilities() }
   }
 
@@ -302,27 +310,27 @@ public struct Model: Sendable {
       // X3.
       state.followings = state.followings.filter { state.orders[$0.key].map(isFollowing) ?? false }
     case .deposit(let deposit):
-      guard signer == genesis.custodian, genesis.custody == nil else { throw Rejection(.notAuthorized) }
+      guard signer == inForce.custodian, inForce.custody == nil else { throw Rejection(.notAuthorized) }
       try self.deposit(deposit)
     case .withdraw(let amount, let destination, let source): try withdraw(amount, destination, source, account)
     case .cancelWithdrawal(let number): try cancelWithdrawal(number, account)
     case .attest(let word): try attest(word, signer, account)
     case .closeWithdrawal(let number, let paid):
-      guard signer == genesis.custodian, genesis.custody == nil else { throw Rejection(.notAuthorized) }
+      guard signer == inForce.custodian, inForce.custody == nil else { throw Rejection(.notAuthorized) }
       try closeWithdrawal(number, paid)
     case .transfer(let to, let amount): try transfer(amount, to, account)
     case .observe(let observation):
       guard genesis.validators.contains(signer) else { throw Rejection(.notAuthorized) }
       try observe(observation, signer)
     case .list(let listings):
-      guard signer == genesis.listingAuthority else { throw Rejection(.notAuthorized) }
+      guard signer == inForce.listingAuthority else { throw Rejection(.notAuthorized) }
       guard listings.count <= 1_024 else { throw Rejection(.limitReached) }
       for listing in listings { try list(listing) }
     case .setListingRule(let rule):
-      guard signer == genesis.listingAuthority else { throw Rejection(.notAuthorized) }
+      guard signer == inForce.listingAuthority else { throw Rejection(.notAuthorized) }
       try setListingRule(rule)
     case .setState(let instrument, let new):
-      guard signer == genesis.listingAuthority else { throw Rejection(.notAuthorized) }
+      guard signer == inForce.listingAuthority else { throw Rejection(.notAuthorized) }
       try setState(instrument, new)
     case .openSubAccount(let number): try openSubAccount(number, account)
     case .transferPositions(let transfer): try transferPositions(transfer, account)
@@ -345,7 +353,7 @@ public struct Model: Sendable {
         if case .negotiate(let uses) = action { sum + uses.count } else { sum }
       }
       try negotiate(uses, quotes, account)
-    case .delegate(let terms): try delegate(terms, account)
+    case .delegate(let terms, let time): try delegate(terms, time, account)
     case .revoke(let key): try revoke(key, account)
     case .trigger(let trigger): try placeTrigger(trigger, place, account)
     case .linked(let linked): try placeLinked(linked, place, account)

@@ -191,6 +191,8 @@ package struct State: Sendable {
   var auctions: [InstrumentID: Auction] = [:]
   var leases: [AccountID: Lease] = [:]
   package var delegations: [AccountID: [PublicKey: Delegation]] = [:]
+  /// KEY-1
+  var keyExpiries: [AccountID: [PublicKey: Timestamp]] = [:]
   /// At the beginning of the block (RFQ-3).
   var delegationsBefore: [AccountID: [PublicKey: Delegation]] = [:]
   package var liquidations: [AccountID: Liquidation] = [:]

@@ -17,7 +17,8 @@ public struct FuzzTarget: Sendable {
 
   public static let all: [FuzzTarget] =
     decoders + parts + signing + successions + repair + committeeKeys + sealedPayloads + texts + files + probes
-    + sealedBatches + sealBarrier + elections + interchain + missedCommittees + [rangeProof] + bookStatements
+    + sealedBatches + sealBarrier + elections + interchain + missedCommittees + marketChanges + [rangeProof]
+    + bookStatements
     + privateBooks + machines
 
   public static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }

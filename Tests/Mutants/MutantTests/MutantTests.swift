@@ -74,6 +74,8 @@ enum Arena: Sendable {
   /// Feeders that report smiles with arbitrage.
   case surfaces
   case market
+  /// The same, while quorums change the market.
+  case governedMarket
   /// The optimiser that looks for losses beyond the margin.
   case margin(MarginSearch.Subject)
   /// A fixed script for the engine alone; the seed is not used.
@@ -93,7 +95,8 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .defaults, .election, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning: self
+    case .defaults, .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning:
+      self
     case .stateSync: .stateSync(.none)
     case .resharing, .rekey, .lostShares, .market, .margin, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
@@ -140,6 +143,9 @@ enum Arena: Sendable {
     case .market:
       var run = Differential(seed: seed)
       return run.run(commands: 2_000)
+    case .governedMarket:
+      var run = Differential(seed: seed, isGoverned: true)
+      return run.run(commands: 2_500)
     }
   }
 }
@@ -151,6 +157,8 @@ extension Mutant {
       .marginCallTooEarly, .settlementUnrounded, .medianTooHigh, .lastComeFirstServed, .withdrawalNotSetAside,
       .settlementMeanIgnored, .auctionHeldForFree, .outflowCountedPerAccount:
       .market
+    case .noticeSkipped, .formerRoleKeyAccepted, .payoutIgnoresCover, .keyOutlivesExpiry: .governedMarket
+    case .shardKeepsOwnTerms: .script { PriceScenario.amendedAnchor.violation() }
     case .floorIgnoresBasis: .scripted(.hiddenBasis)
     case .marginNoticeSkipped: .scripted(.marginNotice)
     case .floorIgnoresDecay, .floorIgnoresOrders: .margin(.initial)

@@ -1,8 +1,9 @@
-// Scripted scenarios for prices in doubt, the grace after an outage, a shard's price history and expiries in a gap.
+// Scripted scenarios for prices in doubt, the grace after an outage, a shard's price history and terms, and expiries in a gap.
 
 import BlockSimulator
 import Clearing
 import Execution
+import Governance
 import Interchain
 import Ledger
 import Primitives
@@ -10,7 +11,7 @@ import Shards
 import Sodium
 
 enum PriceScenario: CaseIterable, Sendable {
-  case forcedInDoubt, withdrawalInGrace, pausedRelayer, expiryInGap
+  case forcedInDoubt, withdrawalInGrace, pausedRelayer, amendedAnchor, expiryInGap
 
   /// The first expectation that does not hold.
   func violation() -> String? {
@@ -19,6 +20,7 @@ enum PriceScenario: CaseIterable, Sendable {
       case .forcedInDoubt: try aForcedActionTakesNoCashInDoubt()
       case .withdrawalInGrace: try nothingLeavesInTheGrace()
       case .pausedRelayer: try aShardHasTheAnchorsMarks()
+      case .amendedAnchor: try aShardHasTheAnchorsTerms()
       case .expiryInGap: try anExpiryInAGapWaits()
       }
       return nil
@@ -81,6 +83,15 @@ private func aShardHasTheAnchorsMarks() throws(ScenarioFailure) {
   anchor.advance(by: 50 * Duration64.second)
   pair.deliver()
   try require(pair.shard.mark(future) == anchor.mark(future), "the shard has the anchor's settlement forecast")
+}
+
+private func aShardHasTheAnchorsTerms() throws(ScenarioFailure) {
+  let pair = AnchoredShard()
+  let fee = MarketParameter(name: "fees.takerPpm").map { MarketSetting($0, .number(1)) }
+  pair.anchor.approve(.market(.settings([fee].compactMap { $0 })))
+  for _ in 0..<2 { pair.anchor.makeBlock() }
+  pair.deliver()
+  try require(pair.shard.house.terms.fees.taker == 1, "the shard has the anchor's fee")
 }
 
 private func nothingLeavesInTheGrace() throws(ScenarioFailure) {

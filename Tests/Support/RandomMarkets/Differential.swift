@@ -51,6 +51,8 @@ public struct Differential {
     public var cancels: [CancelReason: Int] = [:]
     public var outages: [OutageCase: Int] = [:]
     public var sealing: [SealingCase: Int] = [:]
+    /// By kind and state, such as "payment refused".
+    public var marketChanges: [String: Int] = [:]
 
     public init() {}
 
@@ -81,17 +83,20 @@ public struct Differential {
       cancels.merge(other.cancels) { $0 + $1 }
       outages.merge(other.outages) { $0 + $1 }
       sealing.merge(other.sealing) { $0 + $1 }
+      marketChanges.merge(other.marketChanges) { $0 + $1 }
     }
   }
 
   /// With `isSealing`, the validators turn sealed orders on as soon as the version allows it.
   public init(
-    seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, listingRules: [ListingRule] = []
+    seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, isGoverned: Bool = false,
+    listingRules: [ListingRule] = []
   ) {
     var (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
     genesis.listingRules = listingRules
     generator = Generator(seed: seed, cast: cast, regime: regime)
     if isSealing { generator.sealer = Sealer(seed: seed) }
+    generator.isGoverned = isGoverned
     detours = SeededRandom(seed: seed).stream(2)
     let version = Generator.Era(seed: seed).firstVersion
     model = Model(genesis: genesis, chain: chain, version: version)
@@ -215,6 +220,8 @@ public struct Differential {
       case .claimPaid: report.paidClaims += 1
       case .positionMoved(let from, _, _, _, _, _):
         if let stage = stages[from] { report.takenPositions[stage, default: 0] += 1 }
+      case .marketChange(let event):
+        report.marketChanges["\("\(event.change)".prefix { $0 != "(" }) \(event.state)", default: 0] += 1
       case .trade: report.trades += 1
       case .comboTrade: report.comboTrades += 1
       case .negotiatedTrade: report.negotiatedTrades += 1

@@ -30,7 +30,7 @@ extension Generator {
     [PublicKey(words: (0xabcd, 0, 3, 1)), PublicKey(words: (0xabcd, 0, 3, 2)), cast.traders[0]]
   }
 
-  private mutating func delegation(_ model: Model) -> Delegation {
+  mutating func delegation(_ model: Model) -> Delegation {
     let scopes: [DelegationScope] = [.trade, .trade, .trade, .cancel, [.trade, .transfer], [.cancel, .withdraw], []]
     let height = Int64(clamping: model.state.height)
     return Delegation(

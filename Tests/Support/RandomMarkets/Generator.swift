@@ -61,6 +61,8 @@ public struct Generator: Sendable {
   var leaders: SeededRandom
   /// Nil for a market without sealed orders.
   var sealer: Sealer?
+  /// Whether quorums change the market.
+  var isGoverned: Bool = false
 
   /// 2026-01-05 08:00 UTC.
   public static let start: Timestamp = 1_767_600_000 * Model.second
@@ -182,6 +184,7 @@ public struct Generator: Sendable {
     wishes += motions(on: model)
     wishes += crossingBeyondBand(on: model)
     wishes += splitWithdrawal(on: model)
+    wishes += governance(on: model)
     return wishes
   }
 

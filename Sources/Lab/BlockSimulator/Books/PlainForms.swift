@@ -50,7 +50,7 @@ extension PlainRequest {
 extension PlainMarket {
   init(_ house: ClearingHouse, listed: [InstrumentID]) {
     self.init()
-    (time, rules) = (house.timestamp, house.rules)
+    (time, rules, risk) = (house.timestamp, house.rules, house.terms.risk)
     if let feed = house.oracle().feeds.first { (index, priceRange) = (feed.price, feed.priceRange) }
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry) {
       prices[expiry] = try? house.prices(of: series)

@@ -6,6 +6,7 @@
 
 import Clearing
 import Execution
+import Governance
 import Ledger
 import Primitives
 import SealQueue
@@ -111,6 +112,19 @@ final class Books {
       }
     }
     for case .liquidationEnded(let account) in block.events.map(\.kind) { liquidated.remove(account) }
+  }
+
+  /// GOV-6, GOV-7. The donor's other transfers are a liquidation's, and exempt it in that step.
+  func noteTreasury(in block: SimulatedBlock, donor: AccountID) {
+    for event in block.events {
+      switch event.kind {
+      case .transfer(donor, let fund, let amount) where [Self.insurance, SystemAccount.houseCapital.id].contains(fund):
+        move(amount, from: donor, to: fund)
+      case .marketChange(let event) where event.state == .inForce:
+        if case .payment(let amount, let payee) = event.change { move(amount, from: SystemAccount.fees.id, to: payee) }
+      default: break
+      }
+    }
   }
 
   func reconcile(with network: SimulatedNetwork, in run: Run) {

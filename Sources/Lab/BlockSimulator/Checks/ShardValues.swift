@@ -10,6 +10,7 @@ final class ShardValues {
   private struct Values {
     var marks: [InstrumentID: Price] = [:]
     let priceRange: Int64?
+    let risk: RiskParameters
 
     init(of network: SimulatedNetwork) {
       let house = network.house
@@ -17,6 +18,7 @@ final class ShardValues {
         marks[id] = house.instrument(id)?.markPrice
       }
       priceRange = house.oracle().feeds.first?.priceRange
+      risk = house.terms.risk
     }
   }
 
@@ -51,6 +53,8 @@ final class ShardValues {
         run.count(.shardMarksInSettlementWindow)
       }
     }
+    // GOV-8: a shard's notice of new risk parameters ends later than its anchor's.
+    guard ours.risk == theirs.risk else { return }
     run.require(
       ours.priceRange == theirs.priceRange, .anchorValues, on: shard,
       "the price range is \(ours.priceRange ?? 0), but \(theirs.priceRange ?? 0) on the anchor")

@@ -8,7 +8,7 @@ import CommitteeKey
 import Consensus
 public import Execution
 import Gossip
-import Governance
+public import Governance
 public import Ledger
 public import Primitives
 public import Sodium
@@ -27,8 +27,6 @@ public final class SimulatedNetwork {
   public let market: SimulatedMarket
   /// The same keys on every network.
   public let traders: [Signer]
-  public let custodian: Signer
-  public let authority: Signer
 
   public private(set) var genesis: Genesis
   public private(set) var chain: Digest
@@ -105,8 +103,6 @@ public final class SimulatedNetwork {
     self.judge = judge
     chain = genesis.chain
     market = Self.market(of: genesis)
-    custodian = Self.signer("custodian", scheme: scheme)
-    authority = Self.signer("authority", scheme: scheme)
     signers = Dictionary(uniqueKeysWithValues: Self.founders(of: name, scheme: scheme).map { ($0.publicKey, $0) })
     groupSigners = [Self.key("\(name) group 0")]
     indexPrices = genesis.market.underlyings.map { SimulatedMarket.firstPrice(of: $0.symbol) }
@@ -176,6 +172,8 @@ public final class SimulatedNetwork {
   // MARK: Reading
 
   public var validators: [Signer] { committee.keys.compactMap { signers[$0] } }
+  public var custodian: Signer { holder(of: .custodian) }
+  public var authority: Signer { holder(of: .listingAuthority) }
   public var groupKey: PublicKey { groupSigners[groupSigners.count - 1].publicKey }
   public var height: Height { tip.header.height }
   public var root: Digest { executor.tree.root }
@@ -183,6 +181,16 @@ public final class SimulatedNetwork {
   private var tip: ChainTip { tips[tips.count - 1] }
 
   public func account(_ id: AccountID) -> AccountView? { executor.account(id) }
+
+  /// The key that the genesis names, and the one that can replace it.
+  func signers(of role: MarketRole) -> [Signer] {
+    ["", "second "].map { Self.signer($0 + (role == .custodian ? "custodian" : "authority"), scheme: scheme) }
+  }
+
+  private func holder(of role: MarketRole) -> Signer {
+    let both = signers(of: role)
+    return both.first { $0.publicKey == executor.clearing.terms[role] } ?? both[0]
+  }
 
   /// The signer of any past, present or proposed validator.
   public func signer(of key: PublicKey) -> Signer? { signers[key] }
@@ -250,6 +258,10 @@ public final class SimulatedNetwork {
 
   private func observe() {
     guard publishesPrices else { return }
+    // A rollback can take back the addition of an underlying.
+    let count = executor.clearing.terms.underlyings.count
+    indexPrices = Array((indexPrices + Array(repeating: dollars(200), count: count)).prefix(count))
+    feeders.conditions = Array((feeders.conditions + Array(repeating: .live, count: count)).prefix(count))
     let observations = feeders.observations(
       of: indexPrices, round: executor.clearing.round(at: clock.now),
       expiries: executor.clearing.openExpiries(at: executor.clearing.marketTime(at: clock.now)), seats: committee.n,
@@ -372,20 +384,21 @@ public final class SimulatedNetwork {
   }
 
   /// Queues a proposal and a quorum's approvals. No other proposal may be queued or held.
-  func approve(_ proposal: ValidatorChange) {
+  public func approve(_ proposal: ValidatorChange) {
     let change = house.statistics.nextChange
     submit([.proposeChange(proposal)], by: validators[0])
     for validator in validators[1..<committee.quorum] { submit([.approveChange(change)], by: validator) }
   }
 
   /// RESUME-3: goes on under a new genesis, chain id and group key, and makes the first block.
-  public func resume() {
+  public func resume(adjust: (inout Genesis) -> Void = { _ in }) {
     let exported: ExportedState = ExportedState(
       chain: chain, proposal: lastBlock.proposal, votes: Self.noVotes, group: nil, records: history.all)
     genesis.resume = exported.resumePoint
     (genesis.version, genesis.parameters, genesis.market.accounts, genesis.market.listings) = (1, [], [], [])
     for (seat, key) in committee.keys.enumerated() { genesis.validators[seat].key = key }
     genesis.market.validators = committee.keys
+    adjust(&genesis)
     chain = genesis.chain
     let store: InMemoryStore = InMemoryStore()
     do { try LedgerState.resume(exported, into: store, genesis: genesis, scheme: scheme) } catch {

@@ -47,6 +47,7 @@ final class Meetings {
         switch $0.kind {
         case .sealQueued, .sealOpened, .sealAbandoned: .sealing
         case .expirySettled: .expiries
+        case .marketChange: .marketChanges
         case .liquidation(let turn) where turn.equity < turn.maintenance && !turn.account.isPool: .defaults
         default: nil
         }

@@ -28,6 +28,8 @@ enum Promise: String {
   case doubt = "PROMISE-3"
   /// Once faults end, everyone can take out all they are owed, and every escrow empties.
   case exit = "PROMISE-4"
+  /// Nothing that can hurt a trader changes without notice, and no payout weakens the funds.
+  case notice = "PROMISE-5"
   /// A shard values positions as its anchor does.
   case anchorValues = "SHARD-12"
 }

@@ -25,7 +25,7 @@ struct Weather {
     for (number, site) in sites.enumerated() {
       let bitcoin = Int(site.network.market.future.underlying)
       site.network.indexPrices[bitcoin] = (isShifted ? index / 100 * 94 : index) + dollars(20 * Int64(number))
-      for underlying in site.network.feeds.indices where run.step >= troubleEnds[number][underlying] || run.isCalm {
+      for underlying in troubleEnds[number].indices where run.step >= troubleEnds[number][underlying] || run.isCalm {
         let (condition, steps) = trouble(since: troubleEnds[number][underlying], isMain: underlying == bitcoin)
         site.network.feeds[underlying] = condition
         if condition != .live { troubleEnds[number][underlying] = run.step + steps }

@@ -39,6 +39,7 @@ public struct PlainMarket: Sendable {
   /// Whether any expiry has the prices for a sheet.
   public var hasFreshTerm: Bool = true
   public var rules: ProtocolRules = .newest
+  public var risk: RiskParameters = RiskParameters()
   /// R of Z4, in 1e-6.
   public var priceRange: Int64 = 0
   /// By expiry: every listed series that has not expired.
@@ -76,8 +77,8 @@ public struct PlainMarket: Sendable {
     return series.map { max(0, $0.kind == .put ? $0.strike - price : price - $0.strike) / 1_000 }
   }
 
-  /// Rules 20, 22 and 23 for a pool, which has one expiry and no orders, with the default risk parameters. Nil while its
-  /// positions await their settlement price.
+  /// Rules 20, 22 and 23 for a pool, which has one expiry and no orders. Nil while its positions
+  /// await their settlement price.
   public func margin(of id: AccountID) -> (equity: Int128, initial: Int128, maintenance: Int128)? {
     let account: PlainAccount = self[id]
     guard let series = account.lots.isEmpty ? [] : prices(of: Array(account.lots.keys))?.series else { return nil }
@@ -97,15 +98,19 @@ public struct PlainMarket: Sendable {
       haircut += max(0, lots) * Int128(risk.longCharge)
     }
     let worst: Int128 = -changes.reduce(0, min)
-    let short: Int128 = up(shortLots * Int128(index / 1_000) * 5_000)
+    let short: Int128 = up(shortLots * Int128(index / 1_000) * Int128(risk.shortOption))
     let (dollars, full): (Int128, Int128) = (up(abs(delta) * Int128(index / 1_000)), 200_000_000_000_000)
-    let charge: Int128 = up(dollars * 10_000) + min((dollars * dollars + full - 1) / full, (dollars + 9) / 10)
-    var (initial, maintenance) = (worst + short + charge, up(worst * 800_000) + up(short * 600_000) + (charge + 1) / 2)
+    let charge: Int128 =
+      up(dollars * Int128(risk.delta)) + min((dollars * dollars + full - 1) / full, (dollars + 9) / 10)
+    let share = Int128(risk.maintenance)
+    var initial = worst + short + charge
+    var maintenance = up(worst * share) + up(short * Int128(risk.maintenanceShortOption)) + (charge + 1) / 2
     guard series.first?.curve != nil else {
       return (equity, announcedInitial?(id, account.lots) ?? initial + haircut, maintenance)
     }
-    let floor = floor(account.lots, series, changes: changes, above: min(initial, maintenance * 5 / 4))
-    (initial, maintenance) = (max(initial, floor), max(maintenance, up(floor * 800_000)))
+    let floor = floor(
+      account.lots, series, changes: changes, above: min(initial, maintenance * 1_000_000 / max(1, share)))
+    (initial, maintenance) = (max(initial, floor), max(maintenance, up(floor * share)))
     if account.lots.allSatisfy({ $0.key.kind != .future && $0.value > 0 }) {
       (initial, maintenance) = (min(initial, equity - account.netCash), min(maintenance, equity - account.netCash))
     }

@@ -1,0 +1,50 @@
+// What a quorum decides about the market, and the record of it that a shard takes from its anchor.
+
+import Clearing
+import Governance
+import Primitives
+import Wire
+
+extension FuzzTarget {
+  private static var settings: [MarketSetting] {
+    let terms = Market.house.terms
+    return MarketParameter.all.compactMap { parameter in terms.value(of: parameter).map { MarketSetting(parameter, $0) }
+    }
+  }
+
+  private static var amendments: MarketAmendments {
+    var record = MarketAmendments()
+    for (time, setting) in zip(Market.start..., settings) {
+      _ = record.announce([setting], of: 1, at: Market.start, from: time, after: Market.house.terms)
+    }
+    _ = record.enact(at: Market.start + 9)
+    record.add("SOL", to: Market.house.terms, at: 3)
+    record.appoint(Market.authority, as: .custodian, over: Market.genesis)
+    return record
+  }
+
+  private static var changes: [MarketChange] {
+    [.settings(settings), .underlying("SOL"), .role(.custodian, Market.authority), .payment(1, to: Market.chain)]
+      + settings.map { .settings([$0]) }
+  }
+
+  static let marketChanges: [FuzzTarget] = [
+    decoder("market-change", { changes }) { change in
+      guard case .settings(let settings) = change else { return }
+      var record = amendments
+      guard let terms = record.terms(over: Market.genesis),
+        record.announce(settings, of: 2, at: Market.start + 9, from: Market.start + 20, after: terms) == nil
+      else { return }
+      for time in record.announced.map(\.from) {
+        _ = record.enact(at: time)
+        precondition(record.terms(over: Market.genesis) != nil, "market-change: accepted values are invalid later")
+      }
+      var preview = ChangePreview(of: settings, in: Market.house)
+      _ = preview?.shortfalls()
+    },
+    decoder("market-amendments", { [amendments] }) { record in
+      _ = record.terms(over: Market.genesis).map(record.announcedTerms)
+      _ = MarketParameter.Section.allCases.map(record.forShards.targets)
+    },
+  ]
+}

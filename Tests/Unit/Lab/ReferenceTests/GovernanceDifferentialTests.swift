@@ -1,0 +1,22 @@
+// The engine against the model while quorums change the market (GOV-1 to GOV-7, KEY-1).
+
+import RandomMarkets
+import TestSupport
+import Testing
+
+@Suite struct GovernanceDifferentialTests {
+  @Test func `The engine follows a changing rulebook, also beside sealed batches`() {
+    var report = Differential.Report()
+    // Odd seeds start at the newest version, and most others upgrade to it.
+    for seed in 1...TestVolume.choose(quick: 8, full: 60) as ClosedRange<UInt64> where seed % 6 != 0 {
+      var run = Differential(seed: seed, isSealing: seed % 3 == 2, isGoverned: true)
+      #expect(run.run(commands: 2_500) == nil, "seed \(seed)")
+      report.add(run.report)
+    }
+    let reached = [
+      "settings announced", "settings inForce", "underlying inForce", "role inForce", "payment inForce",
+      "payment refused",
+    ]
+    for outcome in reached { #expect(report.marketChanges[outcome] ?? 0 > 0, "\(outcome)") }
+  }
+}
