@@ -65,7 +65,7 @@ paths:
     get:
       operationId: getGenesis
       tags: [reads]
-      summary: "The network's genesis parameters"
+      summary: "The network's genesis, with the market terms that are in force"
       parameters:
         - name: proof
           in: query
@@ -607,7 +607,7 @@ paths:
     get:
       operationId: getParameters
       tags: [reads]
-      summary: "Network parameters, and the protocol versions that the chain has run"
+      summary: "Network and market parameters, and the protocol versions that the chain has run"
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
@@ -727,10 +727,18 @@ paths:
     get:
       operationId: getRefusal
       tags: [operation]
-      summary: "Check whether proposing, approving or withdrawing a validator change would be rejected now"
+      summary: "Show a change, and check whether proposing, approving or withdrawing it would be rejected now"
       parameters:
         - $ref: "#/components/parameters/Action"
         - $ref: "#/components/parameters/Signer"
+        - name: impact
+          in: query
+          required: false
+          description: "Also list the accounts that new market parameters would leave short of margin."
+          schema:
+            type: string
+            enum: ["true", "false", "1", "0"]
+            default: "false"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
@@ -1372,7 +1380,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -1862,7 +1870,7 @@ components:
       name: types
       in: query
       required: false
-      description: "Comma-separated event types; all but outageAddOn, sealClosed, sealOpened and sealAbandoned if omitted."
+      description: "Comma-separated event types; all but outageAddOn, marketChange, sealClosed, sealOpened and sealAbandoned if omitted."
       schema:
         type: string
     Window:
@@ -1929,7 +1937,7 @@ components:
       name: topics
       in: query
       required: false
-      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, private, certificates and greeks. greeks covers the instruments listed in instruments."
+      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, private, governance, certificates and greeks. greeks covers the instruments listed in instruments."
       schema:
         type: string
         default: "blocks,trades"
@@ -2224,6 +2232,11 @@ components:
         marginNoticeEnd:
           type: string
           description: "Only while a margin notice runs: the real time from which the new maintenance margin applies."
+        notices:
+          description: "Only while changes of the market are announced."
+          type: array
+          items:
+            $ref: "#/components/schemas/MarketChange"
         # A trading listener leaves out shares, safeToStop and ledger.
         shares:
           $ref: "#/components/schemas/Shares"
@@ -2716,6 +2729,9 @@ components:
         until:
           type: integer
           description: "The last height at which the delegation is valid."
+        expiresAt:
+          description: "The time at which it ends, if it has one."
+          type: string
         underlyings:
           type: array
           description: "The underlyings that the key may trade; empty for all."
@@ -2757,11 +2773,11 @@ components:
           description: "The part of excess that new risk and withdrawals must leave. It is not included in initial."
           $ref: "#/components/schemas/Decimal"
         announcedMaintenance:
-          description: "Only while a margin notice runs: the maintenance margin under the new rules, at present prices."
+          description: "Only while a margin notice runs: the maintenance margin after all running notices, at present prices."
           $ref: "#/components/schemas/Decimal"
         noticeEnd:
           type: string
-          description: "The real time from which announcedMaintenance applies."
+          description: "The real time at which the first of those notices ends."
     Order:
       type: object
       required: [id, instrument, side, price, quantity, filled, remaining, shown, volatility, state, timeInForce, goodTill, untilHeight, reduceOnly, postOnly, clientId, label]
@@ -2921,8 +2937,10 @@ components:
           type: string
     Parameters:
       type: object
-      required: [protocolVersion, parameters, activations, height, stateRoot, consistency]
+      required: [protocolVersion, parameters, activations, market, height, stateRoot, consistency]
       properties:
+        market:
+          $ref: "#/components/schemas/MarketTerms"
         protocolVersion:
           type: integer
         parameters:
@@ -3773,6 +3791,9 @@ components:
       type: object
       required: [insurance, houseCapital, defaultFund, claims, required, houseRequired, coverage, members, backstops]
       properties:
+        earnedFees:
+          description: "Trading fees that no quorum has moved."
+          $ref: "#/components/schemas/Decimal"
         insurance:
           $ref: "#/components/schemas/Decimal"
         houseCapital:
@@ -3994,10 +4015,136 @@ components:
           description: "The time to expiry for which the variance was fitted, in seconds of market time. The variance decays with the time left."
         round:
           type: integer
+    ChangedValue:
+      type: object
+      required: [name, old, new]
+      properties:
+        name:
+          type: string
+        old:
+          description: "Null if there is none, and in events."
+          type: ["string", "null"]
+        new:
+          type: string
+    MarketChange:
+      type: object
+      description: "A decided change of the market (spec/governance.md)."
+      required: [id, state, from, kind, summary, values, height]
+      properties:
+        id:
+          description: "The change's number; 0 on a shard that follows its anchor."
+          type: integer
+        state:
+          type: string
+          enum: [announced, inForce, refused]
+        from:
+          description: "The end of its notice, or else the time of the block."
+          type: string
+        kind:
+          type: string
+          enum: [settings, underlying, role, payment]
+        summary:
+          type: string
+        values:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChangedValue"
+        height:
+          type: integer
+    MarketParameter:
+      type: object
+      required: [name, value, range]
+      properties:
+        name:
+          description: "As in the genesis file, such as risk.priceRangePpm."
+          type: string
+        value:
+          type: string
+        range:
+          description: "In words."
+          type: string
+    MarketTerms:
+      type: object
+      description: "What a quorum can change about the market, from protocol version 3."
+      required: [parameters, underlyings, custodian, listingAuthority, notices]
+      properties:
+        parameters:
+          type: array
+          items:
+            $ref: "#/components/schemas/MarketParameter"
+        underlyings:
+          type: array
+          items:
+            type: string
+        custodian:
+          $ref: "#/components/schemas/Hash"
+        listingAuthority:
+          $ref: "#/components/schemas/Hash"
+        notices:
+          description: "Changes whose notice is running, the earliest first."
+          type: array
+          items:
+            $ref: "#/components/schemas/MarketChange"
+    Shortfall:
+      type: object
+      required: [account, equity, initial, maintenance, newInitial, newMaintenance]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        initial:
+          $ref: "#/components/schemas/Decimal"
+        maintenance:
+          $ref: "#/components/schemas/Decimal"
+        newInitial:
+          $ref: "#/components/schemas/Decimal"
+        newMaintenance:
+          $ref: "#/components/schemas/Decimal"
+    ChangeImpact:
+      type: object
+      description: "Who would lack margin at present prices, with this change and all that are announced."
+      required: [belowInitial, belowMaintenance, accounts, privateBooks]
+      properties:
+        belowInitial:
+          type: integer
+        belowMaintenance:
+          type: integer
+        accounts:
+          description: "At most 100, those furthest below their maintenance margin first."
+          type: array
+          items:
+            $ref: "#/components/schemas/Shortfall"
+        privateBooks:
+          description: "Books whose member's share would no longer be covered."
+          type: array
+          items:
+            type: integer
+    ChangeForecast:
+      type: object
+      required: [kind, summary, values]
+      properties:
+        kind:
+          type: string
+        summary:
+          type: string
+        values:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChangedValue"
+        noticeSeconds:
+          description: "Only for market parameters: from the approval until they apply."
+          type: integer
+        impact:
+          description: "Only for valid market parameters, with impact=true."
+          $ref: "#/components/schemas/ChangeImpact"
     Refusal:
       type: object
       required: [code, message, height, stateRoot, consistency]
       properties:
+        change:
+          description: "What is proposed or approved."
+          $ref: "#/components/schemas/ChangeForecast"
         code:
           type: ["string", "null"]
           description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if a new validator's node is not yet following the chain; null if the action would be accepted."
@@ -4285,7 +4432,11 @@ components:
           type: integer
         kind:
           type: string
-          enum: [add, remove, replaceKey, address, data, upgrade, parameter]
+          enum: [add, remove, replaceKey, address, data, upgrade, parameter, settings, underlying, role, payment]
+        values:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChangedValue"
         summary:
           type: string
         proposer:
@@ -4837,7 +4988,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/http.md)"
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, marketChange, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/http.md)"
         account:
           $ref: "#/components/schemas/Hash"
         counterparty:
@@ -4867,6 +5018,9 @@ components:
         outageAddOn:
           description: "Only for that type, whose account is the house's external one."
           $ref: "#/components/schemas/OutageAddOnEvent"
+        marketChange:
+          description: "Only for that type, whose account is the house's external one."
+          $ref: "#/components/schemas/MarketChange"
         seal:
           description: "Only for the events of sealed orders. Those of a whole batch have the account that holds the fees."
           $ref: "#/components/schemas/SealEvent"

@@ -72,7 +72,9 @@ extension AccountDocument {
       fees: FeesDocument(
         tier: view.fees.tier, takerPpm: view.fees.rates.taker, makerPpm: view.fees.rates.maker,
         turnover: money(view.fees.turnover), turnoverToday: money(view.fees.today)),
-      delegations: view.delegations.map { DelegationDocument($0, underlyings: underlyings) },
+      delegations: view.delegations.map {
+        DelegationDocument($0, expiresAt: view.keyExpiries[$0.key], underlyings: underlyings)
+      },
       owner: view.owner?.hex, subAccount: view.subAccount,
       subAccounts: view.subAccounts.map { SubAccountDocument($0, of: view.account) },
       acceptances: view.acceptances.map { AcceptanceDocument($0, underlyings: underlyings) },
@@ -96,7 +98,7 @@ extension ProtectionDocument {
   init(_ view: ProtectionView, underlyings: [UnderlyingTerms]) {
     let limits = view.limits
     self.init(
-      underlying: underlyings[Int(limits.underlying)].symbol, window: TimeSpan.format(limits.window),
+      underlying: underlyings.symbol(of: limits.underlying), window: TimeSpan.format(limits.window),
       quantity: limits.quantity > 0 ? lots(limits.quantity) : nil, delta: limits.delta > 0 ? lots(limits.delta) : nil,
       vega: limits.vega > 0 ? money(limits.vega) : nil, trades: limits.trades > 0 ? limits.trades : nil,
       freeze: limits.freeze > 0 ? TimeSpan.format(limits.freeze) : nil,
@@ -121,10 +123,11 @@ extension AcceptanceDocument {
 }
 
 extension DelegationDocument {
-  init(_ delegation: Delegation, underlyings: [UnderlyingTerms]) {
+  init(_ delegation: Delegation, expiresAt: Timestamp?, underlyings: [UnderlyingTerms]) {
     self.init(
       key: delegation.key.hex,
       scope: DelegationScope.names.filter { delegation.scope.contains($0.scope) }.map(\.name), until: delegation.until,
+      expiresAt: expiresAt.map { ISO8601.format($0) },
       underlyings: delegation.underlyings.compactMap { place in
         underlyings.indices.contains(Int(place)) ? underlyings[Int(place)].symbol : nil
       },
@@ -211,7 +214,8 @@ extension LiquidationsDocument {
       },
       funds: FundsDocument(
         insurance: money(funds.insurance), houseCapital: money(funds.houseCapital),
-        defaultFund: money(funds.defaultFund), claims: money(funds.claims), required: money(funds.required),
+        defaultFund: money(funds.defaultFund), earnedFees: money(funds.earnedFees), claims: money(funds.claims),
+        required: money(funds.required),
         houseRequired: money(funds.houseRequired), coverage: funds.coverage.map(money), members: shares(funds.members),
         backstops: shares(funds.backstops)),
       height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
@@ -331,7 +335,7 @@ public struct GenesisDocument: Codable, Sendable {
   var custody: GenesisFile.Custody?
   /// Absent unless the network is a shard.
   var anchor: GenesisFile.Anchor?
-  /// The state that the node was in when it said so; the terms hold in every one.
+  /// The state that the node was in when it said so.
   var height: UInt64
   var stateRoot: String
   var consistency: String
@@ -342,8 +346,10 @@ public struct GenesisDocument: Codable, Sendable {
     var leastAllocation: String
   }
 
-  public init(genesis: Genesis, at point: ReadPoint) {
+  /// `terms` are those in force, if a quorum may have changed them.
+  public init(genesis: Genesis, terms: MarketTerms? = nil, at point: ReadPoint) {
     let market = genesis.market
+    let terms = terms ?? MarketTerms(market)
     (height, stateRoot, consistency) = (point.height, point.stateRoot, point.consistency)
     chainId = genesis.chain.hex
     name = genesis.name
@@ -351,23 +357,23 @@ public struct GenesisDocument: Codable, Sendable {
     time = ISO8601.format(market.time)
     clockStart = ISO8601.format(market.clockStart)
     clockRate = market.clockRate
-    underlyings = market.underlyings.map(\.symbol)
-    custodian = market.custodian.hex
-    listingAuthority = market.listingAuthority.hex
+    underlyings = terms.underlyings.map(\.symbol)
+    custodian = terms.custodian.hex
+    listingAuthority = terms.listingAuthority.hex
     validators = market.validators.map(\.hex)
-    custody = market.custody.map { GenesisFile.Custody($0) }
+    custody = terms.custody.map { GenesisFile.Custody($0) }
     anchor = market.anchor.map { GenesisFile.Anchor(chain: $0.chain.hex, groupKey: $0.groupKey.hex) }
     matching = Matching(
-      firstSharePpm: market.trading.firstShare, leastAllocation: lots(market.trading.leastAllocation))
-    risk = GenesisFile.Risk(market.risk)
-    trading = GenesisFile.Trading(market.trading)
+      firstSharePpm: terms.trading.firstShare, leastAllocation: lots(terms.trading.leastAllocation))
+    risk = GenesisFile.Risk(terms.risk)
+    trading = GenesisFile.Trading(terms.trading)
     // They are in `matching`.
     (trading.firstSharePpm, trading.leastAllocation) = (nil, nil)
-    liquidation = GenesisFile.Liquidation(market.liquidation)
+    liquidation = GenesisFile.Liquidation(terms.liquidation)
     fees = GenesisFile.Fees(
-      takerPpm: market.fees.taker, makerPpm: market.fees.maker, premiumCapPpm: market.fees.premiumCap,
-      turnoverDays: market.fees.days,
-      tiers: market.fees.tiers.map {
+      takerPpm: terms.fees.taker, makerPpm: terms.fees.maker, premiumCapPpm: terms.fees.premiumCap,
+      turnoverDays: terms.fees.days,
+      tiers: terms.fees.tiers.map {
         .init(turnover: money($0.turnover), takerPpm: $0.rates.taker, makerPpm: $0.rates.maker)
       })
   }

@@ -189,6 +189,8 @@ public struct StatusDocument: Codable, Sendable {
   @Nullable public var upgrade: Upgrade?
   /// Only while a margin notice runs: when the new maintenance margin starts to apply.
   public var marginNoticeEnd: String?
+  /// GOV-2: changes of the market whose notice is running. Absent while there are none.
+  public var notices: [MarketChangeDocument]?
   /// Absent in the answers of a version 1 release, like `safeToStop`.
   public var shares: SharesDocument?
   public var safeToStop: SafeToStopDocument?
@@ -214,7 +216,7 @@ public struct StatusDocument: Codable, Sendable {
     standby: Standby? = nil, syncing: Bool, sync: Sync? = nil, peers: Int, observers: Int, validators: Int, quorum: Int,
     finality: Finality, certifiedHeight: UInt64, storedHeight: UInt64, totals: Totals, marketTime: String,
     clockRate: UInt64, uptimeSeconds: Int64, version: String, protocolVersion: UInt32, newestProtocolVersion: UInt32,
-    upgrade: Upgrade? = nil, marginNoticeEnd: String? = nil,
+    upgrade: Upgrade? = nil, marginNoticeEnd: String? = nil, notices: [MarketChangeDocument]? = nil,
     shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
     ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
     interchain: InterchainStatus? = nil, underlyings: [UnderlyingStatus]? = nil, marketWarnings: [String]? = nil,
@@ -250,6 +252,7 @@ public struct StatusDocument: Codable, Sendable {
     self.newestProtocolVersion = newestProtocolVersion
     self.upgrade = upgrade
     self.marginNoticeEnd = marginNoticeEnd
+    self.notices = notices
     self.shares = shares
     self.safeToStop = safeToStop
     self.ledger = ledger
@@ -406,6 +409,8 @@ public struct DelegationDocument: Codable, Sendable {
   public var scope: [String]
   /// The last height at which it counts.
   public var until: UInt64
+  /// The time at which it ends, if it has one.
+  public var expiresAt: String?
   /// Empty for all.
   public var underlyings: [String]
   /// Most that one order may be worth at the index, USD; null for no limit.
@@ -639,6 +644,8 @@ public struct FundsDocument: Codable, Sendable {
   public var insurance: String
   public var houseCapital: String
   public var defaultFund: String
+  /// Absent in the answers of earlier releases.
+  public var earnedFees: String?
   public var claims: String
   /// What default fund and house capital should be at the present positions and prices.
   public var required: String

@@ -56,7 +56,7 @@ extension AccountGreeksDocument.Total {
   public init(_ total: PortfolioGreeks, underlyings: [UnderlyingTerms]) {
     typealias Scale = TheoreticalPrice
     self.init(
-      underlying: Int(total.underlying) < underlyings.count ? underlyings[Int(total.underlying)].symbol : "?",
+      underlying: underlyings.symbol(of: total.underlying),
       delta: Decimal.format(total.delta, scale: Scale.deltaScale), deltaValue: money(total.deltaValue),
       gamma: Decimal.format(total.gamma, scale: Scale.gammaScale),
       vegaPerPoint: Decimal.format(total.vegaPerPoint, scale: Scale.vegaScale),

@@ -11,7 +11,8 @@ extension ActionTag {
       true
     case .place, .placeInVolatility, .cancel, .amend, .quote, .trigger, .linked, .sealed, .protect, .lease,
       .createCombo, .negotiate, .bid, .backstop, .fund, .transfer, .withdraw, .withdrawFromSource, .cancelWithdrawal,
-      .delegate, .revoke, .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .swap, .link, .shard,
+      .delegate, .delegateUntilTime, .revoke, .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode,
+      .swap, .link, .shard,
       .delivery, .book:
       false
     }

@@ -146,9 +146,11 @@ public struct ValidatorsDocument: Codable, Sendable {
   /// A change of the set that is not in force yet.
   public struct Change: Codable, Sendable {
     public var id: UInt64
-    /// add | remove | replaceKey | address | data | upgrade | parameter
+    /// add | remove | replaceKey | address | data | upgrade | parameter | settings | underlying | role | payment
     public var kind: String
     public var summary: String
+    /// Absent in the answers of earlier releases.
+    public var values: [ChangedValue]?
     /// Names of validators.
     public var proposer: String
     public var approvals: [String]
@@ -164,12 +166,14 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var failures: UInt32
 
     public init(
-      id: UInt64, kind: String, summary: String, proposer: String, approvals: [String], needed: Int, state: String,
+      id: UInt64, kind: String, summary: String, values: [ChangedValue]? = nil, proposer: String, approvals: [String],
+      needed: Int, state: String,
       waitsFor: String, proposedAt: UInt64, approvedAt: UInt64? = nil, scheduledAt: UInt64? = nil, failures: UInt32
     ) {
       self.id = id
       self.kind = kind
       self.summary = summary
+      self.values = values
       self.proposer = proposer
       self.approvals = approvals
       self.needed = needed

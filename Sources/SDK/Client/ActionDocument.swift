@@ -172,7 +172,8 @@ public struct ActionDocument: Sendable {
     let isRevoked = entry["type"] == .string("revoke")
     let fields = try JSONFields(
       entry, at: place,
-      allowed: isRevoked ? ["type", "key"] : ["type", "key", "scope", "until", "underlyings", "orderNotional"])
+      allowed: isRevoked
+        ? ["type", "key"] : ["type", "key", "scope", "until", "expiresAt", "underlyings", "orderNotional"])
     guard let key = PublicKey(hex: try fields.text("key")) else {
       throw fields.refusal("key", "expected a public key of 64 hexadecimal digits")
     }
@@ -184,8 +185,13 @@ public struct ActionDocument: Sendable {
       }
       scope.formUnion(one)
     }
-    guard let until = try fields.optionalNumber("until") else {
-      throw fields.refusal("until", "missing; give a block height")
+    var time: Timestamp?
+    if entry["expiresAt"] != nil {
+      time = (try? TypedTime(try fields.text("expiresAt")))?.time
+      guard time != nil else { throw fields.refusal("expiresAt", "expected a time such as 2027-03-26T08:00:00Z") }
+    }
+    guard let until = try fields.optionalNumber("until") ?? time.map({ _ in Delegation.anyHeight }) else {
+      throw fields.refusal("until", "missing; give a block height, or a time as expiresAt")
     }
     var underlyings: Set<UnderlyingID> = []
     if entry["underlyings"] != nil {
@@ -194,7 +200,8 @@ public struct ActionDocument: Sendable {
     let notional = try fields.optionalMoney("orderNotional")
     return .delegate(
       Delegation(
-        key: key, scope: scope, until: until, underlyings: underlyings.sorted(), orderNotional: notional))
+        key: key, scope: scope, until: until, underlyings: underlyings.sorted(), orderNotional: notional),
+      expiresAt: time)
   }
 
   /// For the listing authority.

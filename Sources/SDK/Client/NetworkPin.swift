@@ -2,6 +2,7 @@
 
 import ChainModel
 import ClearingModel
+import Ledger
 public import Platform
 public import Primitives
 import Sodium
@@ -60,9 +61,25 @@ extension NodeAPI {
   /// How old a proof may be when something is signed on the strength of it.
   private static let proofAgeMax: Int64 = ProvenSealingTerms.ageMax
 
+  /// GOV-4: underlyings and sources that were added since the genesis count only if the pinned group key proves them.
+  func terms(under pin: NetworkPin, timeout: Duration) async throws(CommandFailure) -> (Genesis, MarketTerms) {
+    let document = try await read(RequestPath("genesis").with("proof", "true"), timeout: timeout)
+    let genesis = try await genesis(in: document, under: pin, timeout: timeout)
+    let founding = MarketTerms(genesis.market)
+    let hasAdditions =
+      document["underlyings"]?.array?.count != founding.underlyings.count
+      || document["custody"]?["sources"]?.array?.count != founding.custody?.sources.count
+    let name = RecordName(ClearingTable.amendments, SingletonKey())
+    guard hasAdditions, let key = pin.groupKey, let records = try? await certifiedRecords([name], timeout: timeout),
+      (try? records.verify(chain: genesis.chain, groupKey: key)) != nil
+    else { return (genesis, founding) }
+    return (genesis, records[name]?.decode(MarketAmendments.self)?.terms(over: genesis.market) ?? founding)
+  }
+
   /// The genesis of the pinned network. The chain ID is its hash, and a certificate ties that to the group key.
-  func genesis(under pin: NetworkPin, timeout: Duration) async throws(CommandFailure) -> Genesis {
-    let document: JSONValue = try await read(RequestPath("genesis").with("proof", "true"), timeout: timeout)
+  private func genesis(in document: JSONValue, under pin: NetworkPin, timeout: Duration) async throws(CommandFailure)
+    -> Genesis
+  {
     guard let bytes = document["bytes"]?.string.flatMap({ Hex.decode($0) }),
       let genesis = try? WireReader.decode(Genesis.self, from: bytes)
     else {

@@ -9,10 +9,10 @@ public import Primitives
 public import Sodium
 import Wire
 
-/// Chain and names, as the node's genesis states them.
+/// Chain and names, as the node states them.
 public struct NetworkTerms: Sendable {
   public let chain: Digest
-  /// In the order of the genesis: an instrument's number contains its place.
+  /// In the network's order: an instrument's number contains its place.
   public let underlyings: [UnderlyingTerms]
   /// Names of where money is kept, likewise; none where the custodian keeps it.
   public let sources: [String]
@@ -26,10 +26,8 @@ public struct NetworkTerms: Sendable {
   /// Proven if `api` has a pin. Otherwise the node's word, with which it could exchange one underlying for another.
   public static func load(from api: NodeAPI, timeout: Duration) async throws(CommandFailure) -> NetworkTerms {
     if let pin: NetworkPin = api.pin {
-      let genesis: Genesis = try await api.genesis(under: pin, timeout: timeout)
-      return NetworkTerms(
-        chain: genesis.chain, underlyings: genesis.market.underlyings.map { UnderlyingTerms(symbol: $0.symbol) },
-        sources: genesis.market.custody?.sources ?? [])
+      let (genesis, terms) = try await api.terms(under: pin, timeout: timeout)
+      return NetworkTerms(chain: genesis.chain, underlyings: terms.underlyings, sources: terms.custody?.sources ?? [])
     }
     let document = try await api.read(RequestPath("genesis"), timeout: timeout)
     guard let chain = document["chainId"]?.string.flatMap({ Digest(hex: $0) }),

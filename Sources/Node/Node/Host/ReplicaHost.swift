@@ -83,6 +83,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   let certificates: RecentCertificates
   let hub: StreamHub = StreamHub()
   public let clock: NodeClock
+  public let underlyings: KnownUnderlyings
   public let probes: ProbeDriver
   public let forecaster: Forecaster
   public let market: MarketWatch = MarketWatch()
@@ -124,6 +125,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     forecaster = Forecaster(validators: replica.committee.n, loop: loop)
     self.replica = replica
     self.mayVote = mayVote
+    underlyings = KnownUnderlyings(replica.clearing.terms.underlyings)
     numbering = replica.committee.epoch
     committeeVersion = Atomic(replica.committee.protocolRules.version)
     self.store = store
@@ -535,9 +537,25 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)
     tellUpgrade()
+    for event in block.executed.result.events { if case .marketChange(let change) = event.kind { tell(change) } }
     removals.update(from: replica.clearing, to: log)
     onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
+  }
+
+  private func tell(_ event: MarketChangeEvent) {
+    underlyings.note(event)
+    let text: Logger.Message =
+      switch event.state {
+      case .announced: "a change of the market is announced"
+      case .inForce: "a change of the market is in force"
+      case .refused: "an approved change of the market no longer fitted, and was dropped"
+      }
+    log.notice(
+      text,
+      metadata: [
+        "change": "\(event.id)", "from": "\(ISO8601.format(event.from))", "summary": "\(event.change.summary)",
+      ])
   }
 
   /// Once for each upgrade that is decided.

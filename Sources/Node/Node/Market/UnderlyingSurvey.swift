@@ -38,7 +38,7 @@ struct UnderlyingSurvey {
 
   /// Every underlying, as a block at `now` would find it. Reads each instrument once.
   static func all(in clearing: ClearingHouse, at now: Timestamp) -> [UnderlyingSurvey] {
-    let symbols = clearing.genesis.underlyings.map(\.symbol)
+    let symbols = clearing.terms.underlyings.map(\.symbol)
     let marketTime = clearing.marketTime(at: clearing.timestamp)
     var listed = [Listed](repeating: Listed(), count: symbols.count)
     clearing.tables.instruments.forEach { id, _, record in

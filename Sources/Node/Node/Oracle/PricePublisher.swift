@@ -84,7 +84,7 @@ public final class PricePublisher: @unchecked Sendable {
     feeder.forget(expiredAt: marketTime)
     var observation = Observation(round: round, prices: [], surfaces: [])
     if let synthetic, let index = host.replica.index {
-      observation = synthetic.observation(
+      observation = synthetic.covering(host.replica.clearing.terms.underlyings).observation(
         validator: Int(index), round: round, at: marketTime,
         expiries: host.replica.clearing.openExpiries(at: marketTime))
     }
@@ -103,7 +103,7 @@ public final class PricePublisher: @unchecked Sendable {
 
   /// Judges a feeder's lines. What is accepted is published from the next round on, in place of all else.
   public func take(_ lines: [[UInt8]]) async throws -> FeedDocument {
-    let underlyings = genesis.market.underlyings
+    let underlyings = host.underlyings.all
     let parsed = lines.map { line -> Result<TimedQuote, ObservationRefusal> in
       do throws(ObservationRefusal) {
         return .success(try ObservationLine.parse(line, underlyings: underlyings))
@@ -179,7 +179,7 @@ public final class PricePublisher: @unchecked Sendable {
   }
 
   private func underlying(_ symbol: String) throws -> UnderlyingID {
-    guard let id = try? InstrumentName.resolve(underlying: symbol, underlyings: genesis.market.underlyings) else {
+    guard let id = try? InstrumentName.resolve(underlying: symbol, underlyings: host.underlyings.all) else {
       throw ObservationFault(description: "underlying \"\(symbol.prefix(16))\" is not listed")
     }
     return id

@@ -51,6 +51,14 @@ public struct SyntheticMarket: Sendable {
     self.underlyings = underlyings
   }
 
+  /// With a market around 100 USD for each further underlying of a network.
+  func covering(_ all: [UnderlyingTerms]) -> SyntheticMarket {
+    let further = all.dropFirst(underlyings.count).map {
+      SyntheticUnderlying(symbol: $0.symbol, start: 100, volatility: 0.8)
+    }
+    return SyntheticMarket(seed: seed, start: start, crash: crash, underlyings: underlyings + further)
+  }
+
   /// Index in USD at a market time. The walk is a sum of sine waves with seeded phases: any moment costs the same, and
   /// a restarted node continues where the others are.
   public func index(_ place: Int, at time: Timestamp) -> Double {

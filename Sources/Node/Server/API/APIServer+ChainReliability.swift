@@ -11,7 +11,7 @@ import Replica
 
 extension APIServer {
   func chainReliability(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let symbols: [String] = info.genesis.market.underlyings.map(\.symbol)
+    let symbols: [String] = underlyings.map(\.symbol)
     let name: String = context.text("underlying")
     guard let place = symbols.firstIndex(of: name.uppercased()) else {
       throw APIError.notFound(

@@ -12,17 +12,14 @@ extension APIServer {
   /// Most withdrawals of one answer.
   private static let withdrawalsMax = 1_000
 
-  private var sources: [String] { info.genesis.market.custody?.sources ?? [] }
-
   func withdrawals(_ request: Request) async throws -> Response {
     let text = request.uri.queryParameters["from"] ?? "0"
     guard let first = UInt64(text) else {
       throw APIError.malformed("from \"\(text.prefix(40))\" is not a number", hint: "Use a withdrawal number.")
     }
-    let sources = sources
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
-        let time = replica.clearing.timestamp
+        let (time, sources) = (replica.clearing.timestamp, replica.clearing.terms.custody?.sources ?? [])
         return WithdrawalsDocument(
           withdrawals: replica.clearing.withdrawals(from: first, limit: Self.withdrawalsMax).map {
             WithdrawalDocument($0.number, $0.record, at: time, sources: sources)
@@ -36,19 +33,19 @@ extension APIServer {
       throw APIError.malformed(
         "withdrawal \"\(text.prefix(40))\" is not a number", hint: "Use the number of an open withdrawal.")
     }
-    let sources = sources
     return try await answer(
       try ReadOptions(request, hasProof: true),
       { replica, point in
         guard let record = replica.clearing.withdrawal(number) else {
           throw APIError.notFound("there is no open withdrawal \(number)")
         }
+        let sources = replica.clearing.terms.custody?.sources ?? []
         return WithdrawalDocument(number, record, at: replica.clearing.timestamp, sources: sources, point)
       }, proofs: { replica in RecordProofs.withdrawal(number, in: replica) })
   }
 
   func listingRules(_ request: Request) async throws -> Response {
-    let terms = info.genesis.market.underlyings
+    let terms = underlyings
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
         ListingRulesDocument(

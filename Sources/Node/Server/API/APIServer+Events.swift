@@ -18,12 +18,12 @@ extension APIServer {
   static let eventTypes: Set<String> = InterchainEventDocument.types.union([
     "deposit", "withdrawal", "withdrawalPaid", "withdrawalRefused", "transfer", "trade", "settlement", "positionMoved",
     "gain",
-    "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn",
+    "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn", "marketChange",
     "sealQueued", "sealResolved", "sealClosed", "sealOpened", "sealAbandoned", PrivateBookEventDocument.type,
   ])
   /// A request that names no types gets those that concern an account.
   private static let defaultEventTypes: Set<String> = eventTypes.subtracting([
-    "outageAddOn", "sealClosed", "sealOpened", "sealAbandoned",
+    "outageAddOn", "marketChange", "sealClosed", "sealOpened", "sealAbandoned",
   ])
 
   func events(_ request: Request) async throws -> Response {
@@ -65,7 +65,7 @@ extension APIServer {
       }
       let happened = try events(at: height)
       read += happened.events.count
-      let found = EventDocuments(happened, height: height, underlyings: info.genesis.market.underlyings).documents
+      let found = EventDocuments(happened, height: height, underlyings: underlyings).documents
       document.events += found.filter { event in
         (account == nil || event.account == account?.hex) && wanted.contains(event.type)
       }

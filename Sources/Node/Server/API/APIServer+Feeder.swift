@@ -15,7 +15,6 @@ extension APIServer {
 
   /// A feeder asks every second, so this reads the speculative state.
   func feedList() async throws -> Response {
-    let underlyings: [UnderlyingTerms] = info.genesis.market.underlyings
     return APIResponse.json(
       try await host.readSpeculative { [host] replica in
         FeedListDocument(replica.clearing, underlyings: underlyings, rules: host.rules, now: host.clock.wall)

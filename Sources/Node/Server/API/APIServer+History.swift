@@ -128,7 +128,7 @@ extension APIServer {
       try? WireReader.decode(Transaction.self, from: $0)
     }
     try requireFirstUse(of: outcome, by: transaction)
-    return ReceiptDocument(receipt, of: transaction, underlyings: info.genesis.market.underlyings)
+    return ReceiptDocument(receipt, of: transaction, underlyings: underlyings)
   }
 
   /// Nil if its bytes are pruned or out of reach (PROOF-2). Only `storedReceipt` says whether it executed.

@@ -28,7 +28,7 @@ extension APIServer {
       throw APIError.malformed(
         "account \"\(name.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
     }
-    let terms = info.genesis.market.underlyings
+    let terms = underlyings
     let question = try WhatIf(document, underlyings: terms)
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
@@ -42,7 +42,7 @@ extension APIServer {
   func instrumentGreeks(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id = try instrumentID(context)
     let name = context.text("name")
-    let terms = info.genesis.market.underlyings
+    let terms = underlyings
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
         guard let greeks = replica.clearing.greeks(id) else {
@@ -56,7 +56,7 @@ extension APIServer {
 
   func accountGreeks(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id: AccountID = try context.accountID()
-    let terms = info.genesis.market.underlyings
+    let terms = underlyings
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
         guard let greeks = replica.clearing.greeks(of: id) else {

@@ -1,6 +1,6 @@
-// `GET /v1/parameters`: the network's parameters, and the protocol versions that it has run.
+// `GET /v1/parameters`: the network's and the market's parameters, and the protocol versions that it has run.
 
-import APIModel
+public import APIModel
 import Clearing
 import Governance
 import Hummingbird
@@ -29,6 +29,7 @@ public struct ParametersDocument: Codable, Sendable {
   /// Empty under version 1.
   public var parameters: [Parameter]
   public var activations: [Activation]
+  public var market: MarketTermsDocument
   public var height: UInt64
   public var stateRoot: String
   public var consistency: String
@@ -51,6 +52,7 @@ extension APIServer {
         }
         return ParametersDocument(
           protocolVersion: replica.clearing.protocolVersion, parameters: stored, activations: activations,
+          market: MarketTermsDocument(replica.clearing.terms, replica.clearing.amendments, height: point.height),
           height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
       })
   }

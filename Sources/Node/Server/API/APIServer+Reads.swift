@@ -59,9 +59,8 @@ extension APIServer {
 
   func account(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id: AccountID = try context.accountID()
-    let terms = info.genesis.market.underlyings
     let only = try request.uri.queryParameters["instrument"].map { try instrumentID(String($0)) }
-    let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: terms)
+    let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: underlyings)
     let find: @Sendable (inout Replica) throws -> AccountView = { replica in
       guard var view = replica.account(id) else { throw APIError.noAccount(id.hex) }
       view.keep { (only == nil || $0 == only) && filter.matches($0, state: replica.clearing.instrument($0)?.state) }
@@ -69,12 +68,14 @@ extension APIServer {
     }
     return try await answer(
       try ReadOptions(request, hasProof: true),
-      { replica, point in AccountDocument(try find(&replica), at: point, underlyings: terms) },
+      { replica, point in
+        AccountDocument(try find(&replica), at: point, underlyings: replica.clearing.terms.underlyings)
+      },
       proofs: { replica in RecordProofs.account(try find(&replica), in: &replica) })
   }
 
   func instruments(_ request: Request) async throws -> Response {
-    let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: info.genesis.market.underlyings)
+    let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: underlyings)
     let (all, point): ([InstrumentView], ReadPoint) = try await read(try ReadOptions(request)) { replica, point in
       (replica.clearing.instruments(), point)
     }
@@ -85,7 +86,7 @@ extension APIServer {
   }
 
   func combos(_ request: Request) async throws -> Response {
-    let terms = info.genesis.market.underlyings
+    let terms = underlyings
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
         CombosDocument(
@@ -149,7 +150,7 @@ extension APIServer {
       }
       return (replica.clearing.trades(id), point)
     }
-    var trades = recent.map { TradeDocument($0, underlyings: info.genesis.market.underlyings) }
+    var trades = recent.map { TradeDocument($0, underlyings: underlyings) }
     if trades.count < Limits.maxTradesKept {
       trades += await past.trades(of: id, limit: Limits.maxTradesKept - trades.count)
     }
@@ -163,7 +164,7 @@ extension APIServer {
     guard let id = OrderID(text) else {
       throw APIError.malformed("order \"\(text.prefix(40))\" is not a number", hint: "Use the order ID from a receipt.")
     }
-    let terms = info.genesis.market.underlyings
+    let terms = underlyings
     return try await answer(
       try ReadOptions(request, hasProof: true),
       { replica, point in
@@ -191,14 +192,14 @@ extension APIServer {
 
   /// As the network writes it, whatever capitals the request had.
   private func name(_ id: InstrumentID) -> String {
-    InstrumentName.format(id, underlyings: info.genesis.market.underlyings)
+    InstrumentName.format(id, underlyings: underlyings)
   }
 
   func instrumentID(_ context: BasicRequestContext) throws -> InstrumentID { try instrumentID(context.text("name")) }
 
   private func instrumentID(_ name: String) throws -> InstrumentID {
     do {
-      return try InstrumentName.resolve(name, underlyings: info.genesis.market.underlyings)
+      return try InstrumentName.resolve(name, underlyings: underlyings)
     } catch {
       throw APIError.notFound("there is no instrument \"\(error.text)\": it \(error.reason)")
     }

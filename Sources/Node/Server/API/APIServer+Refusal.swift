@@ -1,4 +1,4 @@
-// Whether a change of the validators would be refused, before anybody signs it.
+// What a change would do, and whether it would be refused, before anybody signs it.
 
 public import APIModel
 import Clearing
@@ -17,6 +17,8 @@ public struct RefusalDocument: Codable, Sendable {
   /// As in a receipt, "notActive" before an upgrade, or "notConnected" or "notSynced" for a new validator's node; null where nothing stands in the way.
   @Nullable public var code: String?
   @Nullable public var message: String?
+  /// What is proposed or approved.
+  public var change: ChangeForecastDocument?
   public var height: UInt64
   public var stateRoot: String
   public var consistency: String
@@ -36,16 +38,30 @@ extension APIServer {
         "action cannot be decoded",
         hint: "Give the canonical bytes of a change's proposal, approval or withdrawal as hex.")
     }
-    return APIResponse.json(
-      try await read(try ReadOptions(request)) { [host] replica, point in
-        let refusal =
-          Self.premature(bytes, under: replica.committee.protocolRules)
-          ?? replica.clearing.refusal(of: action, by: signer).map { (code: $0.name, message: $0.message) }
-          ?? Self.unready(action, replica, host)
-        return RefusalDocument(
-          code: refusal?.code, message: refusal?.message, height: point.height, stateRoot: point.stateRoot,
-          consistency: point.consistency)
-      })
+    let withImpact = try query.flag("impact")
+    var (document, forecast) = try await read(try ReadOptions(request)) { [host] replica, point in
+      let change: ValidatorChange? =
+        switch action {
+        case .proposeChange(let change): change
+        case .approveChange(let id): replica.clearing.changes.first { $0.id == id }?.record.change
+        default: nil
+        }
+      let refusal =
+        Self.premature(bytes, under: replica.committee.protocolRules) ?? Self.unfit(change, replica)
+        ?? replica.clearing.refusal(of: action, by: signer).map { (code: $0.name, message: $0.message) }
+        ?? Self.unready(action, replica, host)
+      let document = RefusalDocument(
+        code: refusal?.code, message: refusal?.message, height: point.height, stateRoot: point.stateRoot,
+        consistency: point.consistency)
+      return (document, change.map { ChangeForecast($0, in: replica, withImpact: withImpact) })
+    }
+    document.change = try await offLoop { [forecast] in forecast?.document }
+    return APIResponse.json(document)
+  }
+
+  /// A receipt has only the code; this names the value and its range.
+  private static func unfit(_ change: ValidatorChange?, _ replica: Replica) -> (code: String, message: String)? {
+    change?.market.flatMap { replica.clearing.refusal(of: $0) }.map { ($0.code.name, $0.reason) }
   }
 
   /// VER-2

@@ -72,7 +72,7 @@ extension APIServer {
         uptimeSeconds: (Clock.monotonic - info.startedAt) / Duration64.second, version: NodeProcess.version,
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
-        marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) },
+        marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) }, notices: Self.notices(replica),
         shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
         fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain,
         underlyings: market.underlyings, marketWarnings: market.warnings, warnings: warnings, consistency: "local")
@@ -81,12 +81,20 @@ extension APIServer {
 
   func genesis(_ request: Request) async throws -> Response {
     let wantsProof: Bool = try request.uri.queryParameters.flag("proof")
-    let point = try await host.readSpeculative {
-      ReadPoint(height: $0.finalHeight, stateRoot: $0.finalRoot.hex, consistency: "local")
+    var (point, terms) = try await host.readSpeculative {
+      (ReadPoint(height: $0.finalHeight, stateRoot: $0.finalRoot.hex, consistency: "local"), $0.clearing.terms)
     }
-    let document: GenesisDocument = GenesisDocument(genesis: info.genesis, at: point)
+    // Clients sign with these numbers, so they must be final.
+    terms.underlyings = underlyings
+    let document: GenesisDocument = GenesisDocument(genesis: info.genesis, terms: terms, at: point)
     guard wantsProof else { return APIResponse.json(document) }
     return APIResponse.json(ProvenGenesis(document: document, bytes: Hex.encode(info.genesis.wireBytes)))
+  }
+
+  private static func notices(_ replica: Replica) -> [MarketChangeDocument]? {
+    let found = MarketChangeDocument.notices(
+      in: replica.clearing.amendments, under: replica.clearing.terms, height: replica.finalHeight)
+    return found.isEmpty ? nil : found
   }
 
   /// Nil for what never ends: what is missing is a peer's word.

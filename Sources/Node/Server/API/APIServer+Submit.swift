@@ -99,7 +99,7 @@ extension APIServer {
       }
       try requireFirstUse(of: receipt.outcome, by: input.transaction)
       return try await respond(
-        ReceiptDocument(receipt, of: input.transaction, underlyings: info.genesis.market.underlyings), wait: wait)
+        ReceiptDocument(receipt, of: input.transaction, underlyings: underlyings), wait: wait)
     case .queued(let pending): return JSONReply(ReceiptDocument(pending), status: .accepted)
     case .refused(let refusal): throw APIError(refusal)
     case .unknown:

@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+import Clearing
 import Consensus
 import Execution
 import Glibc
@@ -39,6 +40,8 @@ struct APIServer: Sendable {
   static let submitTimeout: Int64 = 30 * Duration64.second
   /// Longest wait of a linearizable read.
   static let readTimeout: Int64 = 5 * Duration64.second
+
+  var underlyings: [UnderlyingTerms] { host.underlyings.all }
 
   var limits: NodeConfiguration.Limits {
     var limits: NodeConfiguration.Limits = info.configuration.limits

@@ -12,6 +12,7 @@ import Threshold
 
 struct ChangeReport {
   private let members: [Validator]
+  private let description: ChangeDescription
   private let quorum: Int
   private let keys: KeySchedule
   private let height: Height
@@ -20,7 +21,8 @@ struct ChangeReport {
 
   static func all(of replica: Replica) -> [ValidatorsDocument.Change] {
     let report = ChangeReport(
-      members: replica.members, quorum: replica.committee.quorum, keys: replica.keySchedule,
+      members: replica.members, description: ChangeDescription(of: replica), quorum: replica.committee.quorum,
+      keys: replica.keySchedule,
       height: replica.finalHeight,
       mayExtendEpoch: replica.committee.protocolRules.epochsHaveMinimumLength
         && replica.clearing.parameter(.epochSeconds) > 0)
@@ -28,29 +30,16 @@ struct ChangeReport {
   }
 
   private func document(_ id: ChangeID, _ record: ChangeRecord) -> ValidatorsDocument.Change {
-    let (kind, summary) = summary(of: record.change)
+    let (kind, summary, values) = description.describe(record.change)
     let (state, reason) = standing(of: record)
     return ValidatorsDocument.Change(
-      id: id, kind: kind, summary: summary, proposer: name(record.proposer), approvals: record.approvals.map(name),
+      id: id, kind: kind, summary: summary, values: values, proposer: name(record.proposer),
+      approvals: record.approvals.map(name),
       needed: quorum, state: state, waitsFor: reason, proposedAt: record.proposedAt, approvedAt: record.approvedAt,
       scheduledAt: record.scheduledAt, failures: record.failures)
   }
 
-  private func name(_ key: PublicKey) -> String { members.first { $0.key == key }?.name ?? key.hex }
-
-  private func summary(of change: ValidatorChange) -> (kind: String, summary: String) {
-    switch change {
-    case .add(let new):
-      ("add", "add \(new.name) (\(new.key.hex)) at \(SocketAddressText(host: new.host, port: new.port))")
-    case .remove(let key): ("remove", "remove \(name(key))")
-    case .replaceKey(let key, let new): ("replaceKey", "replace the identity key of \(name(key)) with \(new.hex)")
-    case .address(let key, let host, let port):
-      ("address", "move \(name(key)) to \(SocketAddressText(host: host, port: port))")
-    case .data(let key, _): ("data", "update the operator data of \(name(key))")
-    case .upgrade(let upgrade): ("upgrade", "upgrade to protocol version \(upgrade.version) at block \(upgrade.from)")
-    case .parameter(let new): ("parameter", "set \(new.parameter.name) to \(new.value)")
-    }
-  }
+  private func name(_ key: PublicKey) -> String { description.name(key) }
 
   private func standing(of record: ChangeRecord) -> (state: String, reason: String) {
     if record.scheduledAt != nil {
@@ -60,7 +49,9 @@ struct ChangeReport {
     let upgrade: Upgrade? = if case .upgrade(let upgrade) = record.change { upgrade } else { nil }
     guard record.approvedAt == nil else {
       if let upgrade { return ("approved", "block \(upgrade.from)") }
+      if case .market(.payment) = record.change { return ("approved", "fresh prices for all positions") }
       if case .parameter = record.change { return ("approved", "the next block") }
+      if record.change.market != nil { return ("approved", "the next block") }
       guard keys.active != nil else { return ("approved", "the first group key") }
       if keys.replacement.strikes > 0 { return ("approved", "a successful resharing, or a new group key") }
       return ("approved", "\(boundary), when resharing for the new set starts")

@@ -16,7 +16,7 @@ import ZeroKnowledge
 struct PrivateBookRoutes: Sendable {
   let api: APIServer
 
-  private var underlyings: [UnderlyingTerms] { api.info.genesis.market.underlyings }
+  private var underlyings: [UnderlyingTerms] { api.underlyings }
 
   func list(_ request: Request) async throws -> Response {
     let (books, queue, point): ([BookRecord], [PendingBatch], ReadPoint) = try await api.read(try ReadOptions(request))

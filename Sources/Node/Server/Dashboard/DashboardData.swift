@@ -64,7 +64,7 @@ struct DashboardData: Sendable {
     recent = host.recent
     openInterest = replica.clearing.openInterest
     totals = replica.clearing.statistics
-    underlyings = info.genesis.market.underlyings
+    underlyings = replica.clearing.terms.underlyings
     let time: Timestamp = replica.clearing.timestamp
     let registry: LinkRegistry = replica.system.tables.interchain.links
     links = registry.links.sorted { $0.sent &+ $0.received > $1.sent &+ $1.received }

@@ -30,7 +30,7 @@ final class DirectService: @unchecked Sendable {
     self.gate = gate
     host = api.host
     verifier = SubmissionVerifier(host: api.host, chain: api.info.chain, worker: worker)
-    documents = DocumentWriter(underlyings: api.info.genesis.market.underlyings)
+    documents = DocumentWriter(underlyings: api.underlyings)
     bodyMax = Int(api.limits.requestBody)
   }
 
@@ -73,6 +73,7 @@ final class DirectService: @unchecked Sendable {
 
   private func readNow(_ resource: DirectRoute.Resource, _ consistency: ReadConsistency, for exchange: DirectExchange) {
     guard exchange.handler != nil else { return }
+    documents.underlyings = api.underlyings
     let error: APIError? = host.withReplica { replica in
       let point: StatePoint = replica.point(consistency)
       switch resource {
@@ -108,6 +109,7 @@ final class DirectService: @unchecked Sendable {
     guard exchange.handler != nil else { return }
     switch outcome {
     case .final(let receipt) where !receipt.mayBeRepetition:
+      documents.underlyings = api.underlyings
       documents.write(receipt, of: input.transaction)
       respondWithDocument(to: exchange, receipt.outcome.status == .executed ? .ok : .unprocessableContent)
     case .refused(let refusal): respond(to: exchange, APIError(refusal))

@@ -14,7 +14,7 @@ public struct EventDocument: Codable, Sendable {
   /// Of the event in the chain; a trade has two entries with one sequence, its sides.
   public var sequence: UInt64
   /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
-  /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn |
+  /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn | marketChange |
   /// sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned | privateBook, or a kind of `InterchainEvent`
   public var type: String
   public var account: String
@@ -38,6 +38,8 @@ public struct EventDocument: Codable, Sendable {
   public var detail: String?
   /// Of a change of the outage add-on, whose `account` is the house's external one.
   public var outageAddOn: OutageAddOnDocument?
+  /// Of a quorum's change of the market, with the same `account`.
+  public var marketChange: MarketChangeDocument?
   /// Of an event of sealed orders. That of a whole batch has the account that holds the fees.
   public var seal: SealEventDocument?
   /// Of an event of a swap, link or shard. One that concerns no user has the escrow account.
@@ -174,9 +176,14 @@ struct EventDocuments {
       }
     case .outageAddOn(let underlying, let rate, let next, let time):
       let change: OutageAddOnDocument = OutageAddOnDocument(
-        underlying: Int(underlying) < underlyings.count ? underlyings[Int(underlying)].symbol : "?", addOnPpm: rate,
+        underlying: underlyings.symbol(of: underlying), addOnPpm: rate,
         nextAddOnPpm: next, nextAt: ISO8601.format(time), height: height)
       append(sequence, "outageAddOn", SystemAccount.external.id) { $0.outageAddOn = change }
+    case .marketChange(let event):
+      let document = MarketChangeDocument(event, height: height)
+      append(sequence, "marketChange", SystemAccount.external.id) {
+        ($0.detail, $0.marketChange) = (document.state, document)
+      }
     case .sealQueued(_, let account, let fee): addSeal(event, account, amount: 0 &- fee)
     case .sealResolved(_, let account, let state, let fee, let refund):
       // Only a refused envelope has not paid when it was queued.

@@ -109,7 +109,7 @@ struct LiquidationEventDocument: Codable, Sendable {
     priceHeight = event.height
     prices = event.prices.map {
       Price(
-        underlying: Int($0.underlying) < underlyings.count ? underlyings[Int($0.underlying)].symbol : "?",
+        underlying: underlyings.symbol(of: $0.underlying),
         expiry: $0.expiry == 0 ? nil : ISO8601.format($0.expiry), round: $0.round, time: ISO8601.format($0.time),
         price: money($0.price))
     }

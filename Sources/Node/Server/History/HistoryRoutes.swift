@@ -15,7 +15,7 @@ import Storage
 struct HistoryRoutes: Sendable {
   let api: APIServer
 
-  private var underlyings: [UnderlyingTerms] { api.info.genesis.market.underlyings }
+  private var underlyings: [UnderlyingTerms] { api.underlyings }
 
   func orders(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let query: OrderQuery = try OrderQuery(request, account: try context.accountID(), underlyings: underlyings)

@@ -56,7 +56,7 @@ struct InterchainRoutes: Sendable {
         system.shards.closingMarks(record.id)
       )
     }
-    document.add(marks, underlyings: api.info.genesis.market.underlyings)
+    document.add(marks, underlyings: api.underlyings)
     return APIResponse.json(document)
   }
 

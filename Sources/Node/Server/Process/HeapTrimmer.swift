@@ -7,17 +7,18 @@ import Primitives
 
 struct HeapTrimmer {
   private static let pauseMin: Instant = 10 * Duration64.second
-  /// A trim blocks allocations in one heap after the other. The pause after it is this many times as long as it took.
+  /// A trim blocks allocations in one heap after the other. The pause after it is this many times its processor time:
+  /// on a busy machine a short trim can wait long for a core.
   private static let pauseFactor: Int64 = 2_000
   private static let pauseMax: Instant = Duration64.hour
 
   private var due: Instant = 0
 
   mutating func trimIfDue() {
-    let began: Instant = Clock.monotonic
-    guard began >= due else { return }
+    guard Clock.monotonic >= due else { return }
+    let began: Int64 = Clock.threadTime
     linux_trim_heaps()
-    let ended: Instant = Clock.monotonic
-    due = ended + max(Self.pauseMin, min(ended - began, Self.pauseMax / Self.pauseFactor) * Self.pauseFactor)
+    let cost: Int64 = min(Clock.threadTime - began, Self.pauseMax / Self.pauseFactor)
+    due = Clock.monotonic + max(Self.pauseMin, cost * Self.pauseFactor)
   }
 }

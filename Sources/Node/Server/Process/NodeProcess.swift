@@ -114,7 +114,7 @@ public struct NodeProcess: Sendable {
     do {
       let api = APIServer(
         host: host, info: info, publisher: publisher, metrics: metrics,
-        past: PastTrades(host.store, through: works.height, underlyings: genesis.market.underlyings),
+        past: PastTrades(host.store, through: works.height, underlyings: host.underlyings.all),
         history: history, log: log,
         remoteClients: tradingGroup.map { _ in
           RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))

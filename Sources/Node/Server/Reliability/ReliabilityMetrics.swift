@@ -15,7 +15,7 @@ import ServiceKit
 extension APIServer {
   /// Uses the latest prediction, so that a scrape does not cause a new one.
   func reliabilityMetrics() async throws -> ReliabilityMetrics {
-    let symbols: [String] = info.genesis.market.underlyings.map(\.symbol)
+    let symbols: [String] = underlyings.map(\.symbol)
     let (log, metrics): (ProbeLog?, ReliabilityMetrics) = try await host.readSpeculative { [host] in
       ($0.index == nil ? nil : host.probes.log, ReliabilityMetrics(host, $0, underlyings: symbols))
     }

@@ -13,7 +13,7 @@ import Replica
 
 extension APIServer {
   func stream(_ request: Request, max streamsMax: Int) async throws -> Response {
-    let asked: StreamRequest = try StreamRequest(request, underlyings: info.genesis.market.underlyings)
+    let asked: StreamRequest = try StreamRequest(request, underlyings: underlyings)
     let wanted: StreamTopics = asked.wanted
     if wanted.account != nil { try await requireHistory(from: asked.from) }
     let feed: StreamFeed = StreamFeed(asked)
@@ -71,7 +71,7 @@ extension APIServer {
     let body: ResponseBody = ResponseBody { body in
       try await offLoop {
         var writer: StreamWriter = StreamWriter(
-          body: body, events: StreamEvents(underlyings: info.genesis.market.underlyings, wanted: asked.wanted),
+          body: body, events: StreamEvents(known: { underlyings }, wanted: asked.wanted),
           cursor: StreamCursor(next: height, after: asked.after), history: history, idleTimeout: limits.idleTimeout)
         try await write(&writer)
         try await writer.finish()

@@ -4,6 +4,7 @@ import APIModel
 import Clearing
 import Consensus
 import FoundationEssentials
+import Governance
 import History
 import Node
 import Platform
@@ -15,7 +16,7 @@ import Threshold
 struct StreamTopics: Sendable {
   static let names: Set<String> = [
     "blocks", "trades", "books", "orders", "marks", "settlements", "margin", "liquidations", "certificates", "greeks",
-    "sealing", "account", "interchain", "private",
+    "sealing", "account", "interchain", "private", "governance",
   ]
   /// Instruments that may be named.
   static let instrumentsMax = 64
@@ -46,8 +47,11 @@ struct StreamEvent {
 }
 
 struct StreamEvents {
-  let underlyings: [UnderlyingTerms]
+  /// A stream can outlast the addition of an underlying.
+  let known: @Sendable () -> [UnderlyingTerms]
   let wanted: StreamTopics
+
+  var underlyings: [UnderlyingTerms] { known() }
 
   /// The events of a block in order, with their ids. `own` is what it did to the wanted account.
   func events(of block: StreamBlock, own: AccountUpdate? = nil) -> [StreamEvent] {
@@ -126,7 +130,7 @@ struct StreamEvents {
     InstrumentName.format(instrument, underlyings: underlyings)
   }
   private func name(_ underlying: UnderlyingID) -> String {
-    Int(underlying) < underlyings.count ? underlyings[Int(underlying)].symbol : "?"
+    underlyings.symbol(of: underlying)
   }
 
   // MARK: Books
@@ -240,6 +244,8 @@ struct StreamEvents {
         OutageAddOnDocument(
           underlying: name(underlying), addOnPpm: rate, nextAddOnPpm: next, nextAt: ISO8601.format(time),
           height: height), to: &list)
+    case .marketChange(let event) where wanted.has("governance") || wanted.has("margin") && event.change.concernsMargin:
+      add("marketChange", id, MarketChangeDocument(event, height: height), to: &list)
     case .interchain(let event) where wanted.has("interchain") && (wanted.party ?? event.account) == event.account:
       add("\(event.kind)", id, InterchainEventDocument(event, height: height), to: &list)
     case .privateBook(let event) where wanted.has("private") && (wanted.party ?? event.account) == event.account:
@@ -283,5 +289,12 @@ struct StreamEvents {
       else { return sum }
       return sum.saturatingAdding(amount)
     }
+  }
+}
+
+extension MarketChange {
+  fileprivate var concernsMargin: Bool {
+    guard case .settings(let settings) = self else { return false }
+    return settings.contains { [.risk, .liquidation].contains($0.parameter?.section) }
   }
 }

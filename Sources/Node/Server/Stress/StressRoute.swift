@@ -30,15 +30,12 @@ final class StressRoute: Sendable {
   private static let hint: String = "See StressRequest in docs/openapi.yaml."
 
   private let api: APIServer
-  private let terms: [UnderlyingTerms]
+  private var terms: [UnderlyingTerms] { api.underlyings }
   private let pending: Atomic<Int> = Atomic(0)
   private let queue: DispatchQueue = DispatchQueue(label: "stress")
   private let kept: Mutex<(until: Instant, task: Task<StressReport, any Error>)?> = Mutex(nil)
 
-  init(_ api: APIServer) {
-    self.api = api
-    terms = api.info.genesis.market.underlyings
-  }
+  init(_ api: APIServer) { self.api = api }
 
   func answer(_ request: Request) async throws -> Response {
     let options = try ReadOptions(request)
@@ -107,7 +104,7 @@ final class StressRoute: Sendable {
         let test = StressTest(house)
         let stale: [StressReport.Stale] = test.stalePrices(at: now).map { underlying, age in
           StressReport.Stale(
-            underlying: terms[Int(underlying)].symbol, ageMilliseconds: age.map { $0 / Duration64.millisecond })
+            underlying: terms.symbol(of: underlying), ageMilliseconds: age.map { $0 / Duration64.millisecond })
         }
         caller.resume(
           returning: StressReport(

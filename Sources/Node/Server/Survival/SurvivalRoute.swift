@@ -67,7 +67,7 @@ final class SurvivalRoute: Sendable {
         try SurvivalEstimate(portfolio, waits: latency.waits, reaction: reaction, now: readAt)
       }
       return SurvivalDocument(
-        result, account: id, reaction: reaction, latency: latency, at: point, underlyings: portfolio.genesis.underlyings
+        result, account: id, reaction: reaction, latency: latency, at: point, underlyings: portfolio.terms.underlyings
       )
     }
   }

@@ -78,7 +78,6 @@ struct TradingListener: Sendable {
     let key: AccountKey = AccountKey(account)
     guard replica.clearing.tables.accounts.contains(key) else { return .unknownAccount }
     guard replica.clearing.tables.subAccounts[key]?.owner ?? account != AccountID(signer) else { return nil }
-    let delegations: [Delegation] = replica.clearing.tables.delegations[key]?.delegations ?? []
-    return delegations.contains { $0.key == signer && $0.until >= replica.finalHeight } ? nil : .notAuthorized
+    return replica.clearing.validDelegations(of: account).contains { $0.key == signer } ? nil : .notAuthorized
   }
 }

@@ -59,7 +59,9 @@ extension GenesisFile {
   }
 
   /// A genesis without validators that goes on from a state of the chain of `former`, under the same terms.
-  public static func resume(_ point: ResumePoint, former: GenesisFile, name: String?) throws(GenesisError)
+  public static func resume(
+    _ point: ResumePoint, former: GenesisFile, name: String?, custodian: String? = nil, listingAuthority: String? = nil
+  ) throws(GenesisError)
     -> GenesisFile
   {
     guard try former.genesis().chain == point.chain else {
@@ -67,6 +69,8 @@ extension GenesisFile {
     }
     var file = former
     file.name = name ?? former.name
+    file.custodian = custodian ?? former.custodian
+    file.listingAuthority = listingAuthority ?? former.listingAuthority
     file.validators = []
     file.accounts = []
     file.instruments = []

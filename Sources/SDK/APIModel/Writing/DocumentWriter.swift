@@ -32,7 +32,9 @@ public struct DocumentWriter: ~Copyable {
   /// A refused order can name any instrument, so the cache of names starts again at this size.
   private static let namesMax: Int = 8192
 
-  private let underlyings: [UnderlyingTerms]
+  public var underlyings: [UnderlyingTerms] {
+    didSet { if underlyings.count != oldValue.count { names = [:] } }
+  }
   private var json: JSONBuffer = JSONBuffer()
   /// Instrument names as JSON strings, by the raw identifier.
   private var names: [UInt64: String] = [:]
@@ -179,7 +181,9 @@ public struct DocumentWriter: ~Copyable {
     json.close("}")
     json.key("consistency")
     json.string(point.consistency.rawValue)
-    list("delegations", view.delegations) { $0.json.encode(DelegationDocument($1, underlyings: terms)) }
+    list("delegations", view.delegations) {
+      $0.json.encode(DelegationDocument($1, expiresAt: view.keyExpiries[$1.key], underlyings: terms))
+    }
     json.key("fees")
     append(view.fees)
     json.key("height")

@@ -1,0 +1,116 @@
+// Changes of the market, and its parameters, as documents.
+
+public import ClearingModel
+public import Governance
+import Platform
+public import Primitives
+
+/// One value that a change sets.
+public struct ChangedValue: Codable, Sendable {
+  public let name: String
+  /// Null if there is none, and in events, which know only their block.
+  @Nullable public var old: String?
+  public let new: String
+
+  public init(_ name: String, old: String?, new: String) {
+    (self.name, self.new) = (name, new)
+    self.old = old
+  }
+}
+
+extension MarketChange {
+  /// settings | underlying | role | payment
+  public var kind: String {
+    switch self {
+    case .settings: "settings"
+    case .underlying: "underlying"
+    case .role: "role"
+    case .payment: "payment"
+    }
+  }
+
+  public var summary: String {
+    switch self {
+    case .settings: "set " + values(under: nil).map { "\($0.name) to \($0.new)" }.joined(separator: ", ")
+    case .underlying(let symbol): "add the underlying \(symbol)"
+    case .role(let role, let key): "make \(key.hex) the \(role == .custodian ? "custodian" : "listing authority")"
+    case .payment(let amount, let payee): "pay \(money(amount)) USD of earned fees to \(Self.name(of: payee))"
+    }
+  }
+
+  public func values(under terms: MarketTerms?) -> [ChangedValue] {
+    switch self {
+    case .settings(let settings):
+      return settings.compactMap { setting in
+        setting.parameter.map {
+          ChangedValue($0.name, old: terms?.value(of: $0).map($0.format), new: $0.format(setting.value))
+        }
+      }
+    case .underlying(let symbol): return [ChangedValue("underlying", old: nil, new: symbol)]
+    case .role(let role, let key): return [ChangedValue("\(role)", old: terms?[role].hex, new: key.hex)]
+    case .payment(let amount, let payee):
+      return [
+        ChangedValue("amount", old: nil, new: money(amount)), ChangedValue("to", old: nil, new: Self.name(of: payee)),
+      ]
+    }
+  }
+
+  private static func name(of payee: AccountID) -> String {
+    SystemAccount.allCases.first { $0.id == payee }.map { "\($0)" } ?? payee.hex
+  }
+}
+
+/// A decided change of the market.
+public struct MarketChangeDocument: Codable, Sendable {
+  /// 0 on a shard that follows its anchor.
+  public let id: UInt64
+  /// announced | inForce | refused
+  public let state: String
+  /// The end of its notice, or else the time of the block.
+  public let from: String
+  public let kind: String
+  public let summary: String
+  public let values: [ChangedValue]
+  public let height: UInt64
+
+  public init(_ event: MarketChangeEvent, height: Height, terms: MarketTerms? = nil) {
+    (id, state, from, self.height) = (event.id, "\(event.state)", ISO8601.format(event.from), height)
+    (kind, summary, values) = (event.change.kind, event.change.summary, event.change.values(under: terms))
+  }
+
+  /// GOV-2: those whose notice is running, the earliest first.
+  public static func notices(in amendments: MarketAmendments, under terms: MarketTerms, height: Height) -> [Self] {
+    amendments.announced.byChange.map {
+      Self(
+        MarketChangeEvent($0.change, .announced, from: $0.from, change: .settings($0.settings)), height: height,
+        terms: terms)
+    }
+  }
+}
+
+/// What a quorum can change about the market, as it is now.
+public struct MarketTermsDocument: Codable, Sendable {
+  public struct Parameter: Codable, Sendable {
+    public let name: String
+    public let value: String
+    /// In words.
+    public let range: String
+  }
+
+  public let parameters: [Parameter]
+  public let underlyings: [String]
+  public let custodian: String
+  public let listingAuthority: String
+  public let notices: [MarketChangeDocument]
+
+  public init(_ terms: MarketTerms, _ amendments: MarketAmendments, height: Height) {
+    parameters = MarketParameter.all.compactMap { parameter in
+      terms.value(of: parameter).map {
+        Parameter(name: parameter.name, value: parameter.format($0), range: parameter.range)
+      }
+    }
+    underlyings = terms.underlyings.map(\.symbol)
+    (custodian, listingAuthority) = (terms.custodian.hex, terms.listingAuthority.hex)
+    notices = MarketChangeDocument.notices(in: amendments, under: terms, height: height)
+  }
+}
