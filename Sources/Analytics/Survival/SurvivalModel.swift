@@ -16,7 +16,7 @@ extension SurvivalEstimate {
     let model: SurvivalModel = try SurvivalModel(portfolio, waits: waits, reaction: reaction, now: now)
     self.init(
       markets: model.markets, hedge: model.figure(above: .maintenance),
-      liquidation: portfolio.genesis.liquidation.isOn ? model.figure(above: .zero) : nil)
+      liquidation: portfolio.terms.liquidation.isOn ? model.figure(above: .zero) : nil)
   }
 }
 
@@ -129,7 +129,7 @@ private struct SurvivalModel {
   private func horizon(of risk: Risk, above level: Level, waiting bucket: WaitDistribution.Bucket) -> Double {
     let hedge: Double = Double(risk.market.priceAge + reaction) + bucket.mean
     guard level == .zero else { return hedge }
-    let terms: LiquidationParameters = portfolio.genesis.liquidation
+    let terms: LiquidationParameters = portfolio.terms.liquidation
     let turns: Int64 = terms.bookTurns + terms.auctionTurns + terms.lastTurns
     let isOutage: Bool = bucket.longest > Limits.cancelOnlyAfter - risk.market.priceAge
     return hedge + Double(turns * Limits.roundLength) + Double(isOutage ? terms.grace : risk.graceLeft)

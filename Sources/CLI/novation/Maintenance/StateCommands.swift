@@ -56,7 +56,8 @@ struct GenesisResume: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "resume", abstract: "Create a genesis that resumes from an exported state.",
     discussion: """
-      The market parameters are copied from the former genesis. Add the validators with `novation genesis add`. \
+      The market parameters are copied from the former genesis; what the validators changed since comes with the \
+      state. Add the validators with `novation genesis add`. \
       Each operator should check the state independently with `novation verify` before starting with the new \
       genesis.
       """)
@@ -65,12 +66,16 @@ struct GenesisResume: ParsableCommand {
   @Option(help: "The exported state.", completion: .file()) var from: String
   @Option(help: "Genesis of the former chain.", completion: .file()) var former: String
   @Option(help: "Name of the network. (default: unchanged)") var name: String?
+  @Option(help: "Public key of a new custodian. (default: unchanged)") var custodian: String?
+  @Option(help: "Public key of a new listing authority. (default: unchanged)") var listingAuthority: String?
   @Flag(help: "Replace an existing file.") var force = false
 
   func run() throws {
     try stated {
       let point = try StateFile.load(from).resumePoint
-      let made = try GenesisFile.resume(point, former: try GenesisFile.load(former), name: name)
+      let made = try GenesisFile.resume(
+        point, former: try GenesisFile.load(former), name: name, custodian: custodian,
+        listingAuthority: listingAuthority)
       try made.save(to: file, replacing: force)
     }
     Terminal.error.line(

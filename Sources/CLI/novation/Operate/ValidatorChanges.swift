@@ -40,22 +40,53 @@ struct StepRefusal {
   }
 }
 
+/// What the node says of a step before it is signed.
+struct StepOutlook {
+  let refusal: StepRefusal?
+  /// A `ChangeForecastDocument`. Nil for a withdrawal, and from a node of an earlier release.
+  let change: JSONValue?
+
+  /// As `--dry-run --json` prints it.
+  var members: [String: JSONValue] {
+    ["refusal": refusal.map { .string($0.message) } ?? .null, "change": change ?? .null]
+  }
+}
+
 extension SigningOptions {
-  func refusal(of action: Action) async throws -> StepRefusal? {
+  func outlook(of action: Action, withImpact: Bool = false) async throws -> StepOutlook {
     try submit.socket.requireSocket()
     let signer = try KeyLocator(socket: submit.socket.socket).load(key.key).file.publicKey
-    let path = RequestPath("validators", "refusal").with("action", Hex.encode(action.wireBytes)).with(
+    var path = RequestPath("validators", "refusal").with("action", Hex.encode(action.wireBytes)).with(
       "signer", signer.hex)
+    if withImpact { path = path.with("impact", "true") }
     let answer = try await submit.socket.api.read(path, timeout: duration)
     let sentence = printable(answer.text("message"))
     let message = sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence
-    return answer["code"]?.string.map { StepRefusal(code: $0, message: message) }
+    return StepOutlook(
+      refusal: answer["code"]?.string.map { StepRefusal(code: $0, message: message) }, change: answer["change"])
   }
 
-  /// Sends a step of a change, unless the rules would refuse it.
-  func decide(_ action: Action) async throws {
-    if let refusal = try await refusal(of: action), !refusal.isAboutNode { throw refusal.failure }
-    try await send { _ in [action] }
+  /// Shows the change and sends a step of it, unless the rules would refuse that. Returns the change's summary.
+  @discardableResult func decide(_ action: Action) async throws -> String? {
+    let outlook = try await outlook(of: action)
+    if let refusal = outlook.refusal, !refusal.isAboutNode { throw refusal.failure }
+    show(outlook)
+    try await send(adding: { _ in outlook.change.map { ["change": $0] } ?? [:] }) { _ in [action] }
+    return outlook.change.map { printable($0.text("summary")) }
+  }
+
+  func show(_ outlook: StepOutlook) {
+    guard !submit.json.json, let change = outlook.change else { return }
+    Terminal.output.write(ChangeView.render(change, Terminal.output.style))
+  }
+
+  /// The output of `--dry-run` for a step that leaves the validators as they are. It fails if the step would.
+  func rehearse(_ action: Action) async throws {
+    let outlook = try await outlook(of: action, withImpact: true)
+    if submit.json.json { Terminal.output.line(JSONText.render(JSONValue.object(outlook.members))) }
+    show(outlook)
+    if let refusal = outlook.refusal { throw refusal.failure }
+    next("Nothing was sent.")
   }
 }
 
@@ -84,7 +115,8 @@ struct ProposalOptions: ParsableArguments {
   /// - Parameter needsNode: only where a new validator's node is there and follows.
   func propose(_ change: ValidatorChange, _ document: JSONValue, needsNode: Bool = false) async throws {
     let action = Action.proposeChange(change)
-    guard !dryRun else { return forecast(change, document, try await signing.refusal(of: action)) }
+    if dryRun, change.market != nil { return try await signing.rehearse(action) }
+    guard !dryRun else { return forecast(change, document, try await signing.outlook(of: action)) }
     if needsNode { try await waitForNode(action) }
     try await signing.decide(action)
     // The proposal stands even if this read fails.
@@ -101,7 +133,7 @@ struct ProposalOptions: ParsableArguments {
   /// It may have been started just now.
   private func waitForNode(_ action: Action) async throws {
     let deadline = Clock.monotonic + min(10, signing.submit.timeout.timeout.value) * Duration64.second
-    while let refusal = try await signing.refusal(of: action), refusal.isAboutNode {
+    while let refusal = try await signing.outlook(of: action).refusal, refusal.isAboutNode {
       guard Clock.monotonic < deadline else {
         throw CommandFailure(
           .failed, "refused: \(refusal.message)", hint: "nothing was sent; use --unseen to propose it anyway")
@@ -110,18 +142,20 @@ struct ProposalOptions: ParsableArguments {
     }
   }
 
-  private func forecast(_ change: ValidatorChange, _ document: JSONValue, _ refusal: StepRefusal?) {
+  private func forecast(_ change: ValidatorChange, _ document: JSONValue, _ outlook: StepOutlook) {
     let forecast = ProposalForecast(change, document, latency: latency?.value)
     if signing.submit.json.json {
-      var document = forecast.document.object ?? [:]
-      document["refusal"] = refusal.map { .string($0.message) } ?? .null
+      let document = outlook.members.merging(forecast.document.object ?? [:]) { $1 }
       return Terminal.output.line(JSONText.render(JSONValue.object(document)))
     }
+    signing.show(outlook)
     Terminal.output.write(forecast.table.render(style: Terminal.output.style))
     let (needed, count) = (forecast.outlooks[0].rules.quorum, forecast.outlooks[0].rules.n)
     Terminal.output.line("\(needed) of \(count) validators must approve; nothing was sent.")
     Terminal.output.line(forecast.remark)
-    if let refusal { Terminal.output.line("The proposal would currently be refused: \(refusal.message)") }
+    if let refusal = outlook.refusal {
+      Terminal.output.line("The proposal would currently be refused: \(refusal.message)")
+    }
   }
 }
 
@@ -181,12 +215,17 @@ struct AddressArgument: ExpressibleByArgument {
 extension ValidatorCommand {
   struct Propose: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "propose", abstract: "Propose a validator set change, signed with a validator's identity key.",
+      commandName: "propose",
+      abstract:
+        "Propose a change of the validators, the protocol or the market, signed with a validator's identity key.",
       discussion: """
           novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
           novation validator propose remove frankfurt1 --key identity.key --dry-run
         """,
-      subcommands: [Add.self, Remove.self, ReplaceKey.self, Address.self, Data.self, Upgrade.self, Parameter.self])
+      subcommands: [
+        Add.self, Remove.self, ReplaceKey.self, Address.self, Data.self, Upgrade.self, Parameter.self, Underlying.self,
+        Custodian.self, ListingAuthority.self, Payment.self,
+      ])
 
     struct Add: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
@@ -286,54 +325,21 @@ extension ValidatorCommand {
         try await options.propose(.upgrade(upgrade), try await options.validators())
       }
     }
-
-    struct Parameter: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(
-        commandName: "parameter", abstract: "Change a network parameter.",
-        discussion: """
-          The new value applies from the block after a quorum has approved it. `novation query parameters` lists the \
-          parameters with their values and ranges.
-          """)
-      @Argument(help: "The parameter's name, such as epochSeconds.") var name: String
-      @Argument(help: "Its new value: a whole number in its own unit, or a value such as 10m, 2% or 0.01usd.")
-      var value: String
-      @OptionGroup var options: ProposalOptions
-
-      func validate() throws { if let parameter { _ = try number(for: parameter) } }
-
-      private var parameter: Governance.Parameter? {
-        TypedName.match(name, in: Governance.Parameter.allCases.map(\.name)).flatMap { Governance.Parameter(name: $0) }
-      }
-
-      private func number(for parameter: Governance.Parameter) throws -> Int64 {
-        do {
-          return try TypedDecimal.setting(value, named: parameter.name)
-        } catch {
-          throw ValidationError("\(parameter.name) \(error).")
-        }
-      }
-
-      func run() async throws {
-        guard let parameter else {
-          throw CommandFailure(
-            .failed, "\"\(printable(name))\" is not a parameter",
-            hint: "use one of " + Governance.Parameter.allCases.map(\.name).joined(separator: ", "))
-        }
-        let new = ParameterValue(parameter, try number(for: parameter))
-        if let fault = new.fault { throw CommandFailure(.failed, fault, hint: "nothing was sent") }
-        try await options.propose(.parameter(new), try await options.validators())
-      }
-    }
   }
 
   struct Approve: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "approve", abstract: "Approve a proposed change.")
     @Argument(help: "Change number.") var change: UInt64
+    @Flag(help: "Show the change, and the accounts that it would leave short of margin, without approving it.")
+    var dryRun: Bool = false
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
-      try await signing.decide(.approveChange(change))
-      signing.next("`novation validator status` shows what the change is waiting for.")
+      guard !dryRun else { return try await signing.rehearse(.approveChange(change)) }
+      if let summary = try await signing.decide(.approveChange(change)) {
+        signing.next("You approved change \(change): \(summary).")
+      }
+      signing.next("`novation validator status` shows what it is waiting for, and `novation status` a running notice.")
     }
   }
 

@@ -6,11 +6,11 @@ import Platform
 
 struct ValidatorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "validator", abstract: "Inspect and change the validator set.",
+    commandName: "validator", abstract: "Inspect the validator set, and decide changes by quorum.",
     discussion: """
       One validator proposes a change and a quorum approves it, each signing with its identity key. The group key \
       is reshared to the new set in the next epoch, and the new set takes over in the epoch after that. See \
-      docs/validator-changes.md.
+      docs/validator-changes.md, and docs/governance.md for changes of the market.
       """,
     subcommands: [
       List.self, Status.self, SafeToStop.self, Propose.self, Approve.self, Withdraw.self, Retire.self, RotateKey.self,
@@ -154,7 +154,10 @@ enum ValidatorView {
         cell(change, "waitsFor"),
       ])
     }
-    return "\n" + table.render(style: style)
+    let details = changes.filter { $0["values"]?.array?.isEmpty == false }.map {
+      printable("change \($0.text("id")):") + "\n" + ChangeView.values(of: $0, style)
+    }
+    return "\n" + table.render(style: style) + (details.isEmpty ? "" : "\n" + details.joined())
   }
 
   private static func facts(_ document: JSONValue) -> Facts {

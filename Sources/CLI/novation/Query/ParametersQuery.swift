@@ -6,12 +6,28 @@ import Platform
 
 struct ParametersQuery: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "parameters", abstract: "List the network parameters with their values and ranges.",
+    commandName: "parameters", abstract: "List the network's and the market's parameters with their values and ranges.",
     discussion: "A quorum of validators changes one with `novation validator propose parameter`.")
 
   @OptionGroup var query: QueryOptions
 
-  func run() async throws { query.print(try await query.read(RequestPath("parameters")), Self.render) }
+  func run() async throws {
+    query.print(try await query.read(RequestPath("parameters"))) { Self.render($0, $1) + Self.market($0["market"], $1) }
+  }
+
+  private static func market(_ market: JSONValue?, _ style: Style) -> String {
+    guard let market else { return "" }
+    var table = TextTable([.init("MARKET PARAMETER"), .init("VALUE", .right), .init("RANGE")])
+    for parameter in market["parameters"]?.array ?? [] {
+      table.add(["name", "value", "range"].map { .init(parameter.text($0)) })
+    }
+    var facts = Facts()
+    facts.add("underlyings", (market["underlyings"]?.array ?? []).compactMap(\.string).joined(separator: ", "))
+    facts.add("custodian", market.text("custodian"))
+    facts.add("listing authority", market.text("listingAuthority"))
+    for notice in ChangeView.notices(market["notices"]) { facts.add("notice", TextTable.Cell(notice, .yellow)) }
+    return "\n" + table.render(style: style) + "\n" + facts.render(style: style)
+  }
 
   private static func render(_ document: JSONValue, _ style: Style) -> String {
     let parameters = document["parameters"]?.array ?? []

@@ -1,5 +1,6 @@
 // Answers of the API as people read them.
 
+import Clearing
 import Platform
 import Primitives
 
@@ -103,7 +104,7 @@ enum AccountView {
   static func delegations(_ delegations: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
       .init("DELEGATED TO"), .init("SCOPE"), .init("UNTIL HEIGHT", .right), .init("UNDERLYINGS"),
-      .init("MAX NOTIONAL", .decimal),
+      .init("MAX NOTIONAL", .decimal), .init("EXPIRES"),
     ])
     for delegation in delegations {
       func list(_ name: String) -> String {
@@ -111,8 +112,11 @@ enum AccountView {
       }
       let traded = list("underlyings")
       table.add([
-        plain(delegation, "key"), TextTable.Cell(list("scope")), plain(delegation, "until"),
+        plain(delegation, "key"), TextTable.Cell(list("scope")),
+        delegation["until"]?.integer == Int64(Delegation.anyHeight)
+          ? TextTable.Cell("any") : plain(delegation, "until"),
         TextTable.Cell(traded.isEmpty ? "all" : traded), money(delegation, "orderNotional"),
+        TextTable.Cell(delegation["expiresAt"]?.string.map { HumanText.time($0) } ?? ""),
       ])
     }
     return table.render(style: style)
@@ -287,6 +291,7 @@ enum MarketView {
     facts.add("house capital", HumanText.decimal(funds.text("houseCapital")) + against("houseRequired"))
     facts.add("default fund", HumanText.decimal(funds.text("defaultFund")) + against("required"))
     facts.add("claims", HumanText.decimal(funds.text("claims")))
+    facts.add("earned fees", funds["earnedFees"]?.string.map { HumanText.decimal($0) })
     let entries = document["liquidations"]?.array ?? []
     guard !entries.isEmpty else { return facts.render(style: style) + "No accounts are in liquidation.\n" }
     var table = TextTable([

@@ -23,8 +23,7 @@ extension KeyCommand {
         YOUR_ACCOUNT. A key that can trade can also lose money, so set limits and avoid granting the withdraw \
         scope.
 
-          novation key delegate bot --scope trade --underlying BTC --order-notional 50000 --blocks 100000 --key \
-        alice
+          novation key delegate bot --scope trade --underlying BTC --order-notional 50000 --for 30d --key alice
         """)
     @Argument(help: "Key name or public key (64 hexadecimal digits).") var delegate: String
     @Option(parsing: .upToNextOption, help: "Permissions: cancel, trade, transfer, withdraw.")
@@ -32,14 +31,19 @@ extension KeyCommand {
     @Option(parsing: .upToNextOption, help: "Underlyings that the key may trade. (default: all)") var underlying:
       [String] = []
     @Option(help: "Maximum notional of one order at the index price, in USD.") var orderNotional: MoneyArgument?
+    @Option(
+      name: .customLong("for"), help: "Time from now for which the delegation is valid, such as 30d.",
+      transform: SpanArgument.read)
+    var lifetime: SpanArgument?
     @Option(help: "Number of blocks from now for which the delegation is valid.") var blocks: UInt64?
     @Option(help: "Last block height at which the delegation is valid.") var untilHeight: UInt64?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-      if (blocks == nil) == (untilHeight == nil) {
-        throw ValidationError("Give exactly one of --blocks and --until-height.")
+      if [lifetime != nil, blocks != nil, untilHeight != nil].count(where: { $0 }) != 1 {
+        throw ValidationError("Give exactly one of --blocks and --until-height, or --for.")
       }
+      try lifetime?.require(in: Duration64.second...3_650 * Duration64.day, "--for")
       if let blocks, blocks == 0 { throw ValidationError("--blocks is 0, but must be above zero.") }
       if let orderNotional, orderNotional.value <= 0 {
         throw ValidationError("--order-notional is \(orderNotional), but must be above zero; omit it for no limit.")
@@ -55,13 +59,13 @@ extension KeyCommand {
           .delegate(
             Delegation(
               key: key, scope: scope.reduce(into: []) { $0.formUnion($1.scope) }, until: until, underlyings: places,
-              orderNotional: orderNotional?.value ?? 0))
+              orderNotional: orderNotional?.value ?? 0), expiresAt: lifetime.map { Clock.wall + $0.value })
         ]
       }
     }
 
     private func end() async throws -> Height {
-      guard let blocks else { return untilHeight ?? 0 }
+      guard let blocks else { return untilHeight ?? Delegation.anyHeight }
       return try await signing.submit.api().height(timeout: signing.duration).saturatingAdding(blocks)
     }
   }

@@ -70,8 +70,8 @@ struct LiquidationCommand: AsyncParsableCommand {
 
 struct FundCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "fund", abstract: "Contribute to or withdraw from the mutual default fund.",
-    subcommands: [Contribute.self, Withdraw.self])
+    commandName: "fund", abstract: "Contribute to the mutual default fund, or pay into the house's own funds.",
+    subcommands: [Contribute.self, Withdraw.self, Insurance.self, HouseCapital.self])
 
   struct Contribute: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -102,5 +102,40 @@ struct FundCommand: AsyncParsableCommand {
     }
 
     func run() async throws { try await signing.send { _ in [.fund(amount: 0 - amount.value)] } }
+  }
+
+  /// GOV-6
+  struct Gift: ParsableArguments {
+    @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+    @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+    }
+
+    func send(to fund: SystemAccount) async throws {
+      let version = try await signing.submit.api().read(RequestPath("parameters"), timeout: signing.duration)
+      guard version["protocolVersion"]?.integer ?? 0 >= 3 else {
+        throw CommandFailure(.failed, "this needs protocol version 3", hint: "nothing was sent")
+      }
+      try await signing.send(clientID: clientId) { _ in [.transfer(to: fund.id, amount: amount.value)] }
+    }
+  }
+
+  struct Insurance: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "insurance", abstract: "Pay into the insurance fund. The money never comes back.")
+    @OptionGroup var gift: Gift
+
+    func run() async throws { try await gift.send(to: .insurance) }
+  }
+
+  struct HouseCapital: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "house-capital", abstract: "Pay into the house's capital. The money never comes back.")
+    @OptionGroup var gift: Gift
+
+    func run() async throws { try await gift.send(to: .houseCapital) }
   }
 }
