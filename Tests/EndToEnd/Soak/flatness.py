@@ -15,6 +15,9 @@ CACHE_FILL_SECONDS = 450
 # Of the survivor's first-half peak. Three bounded tables still grow after 15 minutes, by about 1.5 MiB together: half
 # an hour of index prices, 8,192 reliability samples, and the hashes of the last 131,072 transactions of its own lane.
 MEMORY_TOLERANCE = 0.10
+# In MiB. Under the light load of the services' soak a process holds 2 to 15 MiB, and its bounded tables fill slowly:
+# the index prices in half an hour, and a node's 8,192 blocks for streams in an hour or more.
+SMALL_PROCESS_GROWTH = 4
 # A restarted node has replayed up to 8 MiB of journal, and the allocator cannot return the free end of each heap.
 RESTARTED_MEMORY_TOLERANCE = 0.50
 # Requests in flight and two checkpoint files come and go. One descriptor lost per fault would be 15.
@@ -76,7 +79,7 @@ def judge_process_memory(memory: Mapping[str, list[Point]], survivors: Container
         else:
             what, tolerance = "median above it", RESTARTED_MEMORY_TOLERANCE
             measured = excess(level(series, half, seconds), baseline)
-        limit = tolerance * (baseline or 0) if half >= CACHE_FILL_SECONDS else None
+        limit = max(tolerance * (baseline or 0), SMALL_PROCESS_GROWTH) if half >= CACHE_FILL_SECONDS else None
         verdicts.append(Verdict(f"{name}, peak {baseline or 0:.0f} MiB: second half's {what}", measured, limit, "MiB"))
     return verdicts
 
