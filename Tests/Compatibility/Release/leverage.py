@@ -27,6 +27,8 @@ class LeveragedAccounts:
 
     def __init__(self, client: Program, validators: list[Node], keys: Path) -> None:
         self.client, self.validators, self.keys, self.node = client, validators, keys, validators[0]
+        self.numbers = list(PORTFOLIOS)
+        self.prices = {"BTC": "100000"}
         self.over = threading.Event()
         self.feeder = threading.Thread(target=self.feed, daemon=True)
         self.feeder.start()
@@ -36,12 +38,16 @@ class LeveragedAccounts:
         self.feeder.join()
 
     def feed(self) -> None:
-        surface = {"underlying": "BTC", "forward": "100000", "volatilities": ["0.4"] * 9}
-        observation = {
-            "prices": [{"underlying": "BTC", "price": "100000"}],
-            "surfaces": [{**surface, "expiry": expiry} for expiry in EXPIRIES],
-        }
         while not self.over.wait(0.2):
+            prices = dict(self.prices)
+            observation = {
+                "prices": [{"underlying": name, "price": price} for name, price in prices.items()],
+                "surfaces": [
+                    {"underlying": name, "forward": price, "volatilities": ["0.4"] * 9, "expiry": expiry}
+                    for name, price in prices.items()
+                    for expiry in (EXPIRIES if name == "BTC" else EXPIRIES[1:])
+                ],
+            }
             for node in self.validators:
                 node.request("/v1/test/observations", json.dumps(observation).encode(), seconds=1)
 
@@ -64,12 +70,12 @@ class LeveragedAccounts:
         outcome = self.attempt(signer, *arguments, text=text)
         require(outcome == "accepted", f"{signer} was refused {arguments}: {outcome}")
 
-    def order(self, instrument: str, contracts: float) -> list[object]:
+    def order(self, instrument: str, contracts: float, slip: int = 5) -> list[object]:
         """The command for a limit order near the mark."""
         path = f"/v1/instruments/{instrument}"
         mark = wait(f"a mark of {instrument}", lambda: self.node.get(path).get("instrument", {}).get("markPrice"))
         terms = ["--side", "buy" if contracts > 0 else "sell", "--quantity", abs(contracts)]
-        price = max(1, round(float(mark)) + (5 if contracts > 0 else -5))
+        price = max(1, round(float(mark)) + (slip if contracts > 0 else -slip))
         return ["order", "place", "--instrument", instrument, *terms, "--price", price]
 
     def open(self) -> None:

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from clients import Clients
+from governance import Quorum
 from journal import append_to_lane
 from leverage import CLOCK_START, LeveragedAccounts
 from network import Failure, Key, Node, Program, Receipt, digest, free_port, require, say, wait
@@ -379,7 +380,7 @@ class Upgrade:
 
     def run_leveraged(self) -> None:
         """A network of its own, because the replay's prices liquidate accounts under any rules."""
-        self.found("--protected", "--no-instruments", "--clock-start", CLOCK_START)
+        self.found("--no-instruments", "--clock-rate", 1, "--clock-start", CLOCK_START)
         accounts = LeveragedAccounts(self.old, self.validators, self.folder / "keys")
         clients = self.start_clients()
         try:
@@ -388,6 +389,7 @@ class Upgrade:
                 self.replace(node)
             self.activate(self.newest)
             accounts.check_notice(self.check)
+            Quorum(self.new, accounts, self.check).govern()
         finally:
             clients.stop()
             accounts.stop()
