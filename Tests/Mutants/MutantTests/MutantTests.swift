@@ -269,7 +269,7 @@ extension Mutant {
     .seedNotRenewed: 6, .epochIgnoresTime: 2,
     .undoForgetsChange: 2, .stalledChainNotCut: 5,
     .seatWithdrawalFalls: 2, .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6,
-    .openingLeavesShareUncovered: 3, .bookLiquidationIgnored: 2,
+    .openingLeavesShareUncovered: 3, .bookLiquidationIgnored: 2, .formerRoleKeyAccepted: 2, .payoutIgnoresCover: 7,
   ]
 }
 
