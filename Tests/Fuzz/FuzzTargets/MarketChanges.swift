@@ -24,7 +24,7 @@ extension FuzzTarget {
   }
 
   private static var changes: [MarketChange] {
-    [.settings(settings), .underlying("SOL"), .role(.custodian, Market.authority), .payment(1, to: Market.chain)]
+    [.settings(settings), .underlying("SOL"), .role(.custodian, Market.authority), .payment(1, to: .zero)]
       + settings.map { .settings([$0]) }
   }
 

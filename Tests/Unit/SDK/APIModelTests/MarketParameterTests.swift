@@ -11,6 +11,10 @@ import Testing
 
 @Suite struct MarketParameterTests {
   private func terms(_ sections: [String: [String: JSONValue]]) throws -> MarketTerms {
+    MarketTerms(try genesis(sections).market)
+  }
+
+  private func genesis(_ sections: [String: [String: JSONValue]]) throws -> Genesis {
     let key = JSONValue.string(try #require(SigningKey(seed: Array(repeating: 1, count: 32))).publicKey.hex)
     var file: [String: JSONValue] = [
       "name": "n", "network": "test", "time": "2026-01-05T08:00:00Z", "underlyings": ["BTC"], "custodian": key,
@@ -19,7 +23,7 @@ import Testing
     ]
     for (name, section) in sections { file[name] = .object(section) }
     let read: GenesisFile = try JSONText.read(strictly: Array(JSONText.render(JSONValue.object(file)).utf8))
-    return MarketTerms(try read.genesis().market)
+    return try read.genesis()
   }
 
   private var least: [String: [String: JSONValue]] {
@@ -51,11 +55,13 @@ import Testing
 
   @Test func `GOV-1: every value of the five sections is a parameter, but the opening balances`() throws {
     let base = try terms(least)
+    let point = ReadPoint(height: 0, stateRoot: "", consistency: "local")
+    let document = JSONValue.members(of: GenesisDocument(genesis: try genesis(least), at: point))
     let sections: [String: JSONValue] = [
       "risk": .object(JSONValue.members(of: GenesisFile.Risk(base.risk))),
       "trading": .object(JSONValue.members(of: GenesisFile.Trading(base.trading))),
       "liquidation": .object(JSONValue.members(of: GenesisFile.Liquidation(base.liquidation))),
-      "custody": .object(JSONValue.members(of: GenesisFile.Custody(try #require(base.custody)))),
+      "custody": try #require(document["custody"]),
     ]
     let names = Set(sections.flatMap { section, values in (values.object ?? [:]).keys.map { "\(section).\($0)" } })
     #expect(
