@@ -81,7 +81,8 @@ extension FuzzTarget {
         JSONText.render(Sample.fixture.certificate(), pretty: false),
       ],
       ["future", Reply.subAccount, Reply.owner, Reply.subAccount, Reply.orders, #"{"instrument":{"tick":"0.5"}}"#],
-      ["combo", "{}", Reply.orders, Reply.combos, Reply.orders, Reply.orders], ["listed", "{}", Reply.combos],
+      ["combo", "{}", Reply.orders, Reply.combos, Reply.orders, Reply.orders, Reply.leg, Reply.leg],
+      ["listed", "{}", Reply.combos],
     ]
   ) { call, path in
     let (api, timeout) = (NodeAPI(socket: path), ScriptedServer.timeout)
@@ -194,6 +195,7 @@ private enum Reply {
     {"name":"a","underlying":"BTC","kind":"call","expiry":"2026-03-27T08:00:00Z","strike":"9","tick":"5","lot":"0.01",\
     "settlementPrice":"9","state":"open","markPrice":"5","index":"9","bestBid":"4","bestAsk":null}
     """
+  static let leg: String = #"{"instrument":\#(instrument)}"#
   static let owner: String = #"{"subAccounts":[{"account":"b"}],"orders":[]}"#
   static let subAccount: String = #"{"owner":"a","orders":[{"id":"7"}]}"#
   static let orders: String = """

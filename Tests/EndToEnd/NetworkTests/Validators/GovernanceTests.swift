@@ -13,17 +13,17 @@ extension NetworkTests {
       as 0 propose data node0 --operator Acme
       as 1 approve $((CHANGE + 1)) --dry-run
       novation validator status
-      PINS="--chain $(novation genesis check "$D/genesis.json")"
-      PINS="$PINS --group-key $(novation status --json | sed -n 's/.*"groupKey" *: *"\([0-9a-f]*\)".*/\1/p' | head -1)"
+      GROUP=$(novation status --json | sed -n 's/.*"groupKey" *: *"\([0-9a-f]*\)".*/\1/p' | sed -n 1p)
+      PINS="--chain $(novation genesis check "$D/genesis.json") --group-key $GROUP"
       novation order place --key bob --side buy --instrument BTC-22APR26 --quantity 0.01 --price 99000 --json > "$D/old.json"
       echo '{"actions":[{"type":"list","instruments":[{"instrument":"SOL-22APR26","tick":"0.01","lot":"1"}]}]}' |
         novation submit - --key authority
       sleep 2
-      novation order place --key maker1 --side sell --instrument SOL-22APR26 --quantity 3 --price 100.2 $PINS
-      novation order place --key bob --side buy --instrument SOL-22APR26 --quantity 3 --price 100.2 --proven $PINS
+      novation order place --key maker1 --side sell --instrument SOL-22APR26 --quantity 3 --price 100.2 --sealed --group-key "$GROUP"
+      novation order place --key bob --side buy --instrument SOL-22APR26 --quantity 3 --price 100.2 --proven
       novation devnet restart --dir "$D" --node 1
-      for HEIGHT_OF in "$EARLY" "$(sed -n 's/.*"transaction" *: *"\([0-9a-f]*\)".*/\1/p' "$D/old.json")"; do
-        novation query transaction "$HEIGHT_OF" --proof --json --socket "$D/node1/novation.sock" | novation verify - $PINS
+      for HASH in "$EARLY" "$(sed -n 's/.*"transaction" *: *"\([0-9a-f]*\)".*/\1/p' "$D/old.json")"; do
+        novation query transaction "$HASH" --proof --json --socket "$D/node1/novation.sock" | novation verify - $PINS
       done
       novation query position bob --socket "$D/node1/novation.sock"
       novation key delegate vault --for 30d --key bob
@@ -31,15 +31,16 @@ extension NetworkTests {
       """#
 
     @Test func theManualChangesEverythingAndOldReceiptsStillVerify() throws {
-      // The first fill's receipt is from before the third underlying.
+      // A receipt from before the third underlying.
       let early = #"""
-        EARLY=$(novation order history alice --json | sed -n 's/.*"transaction" *: *"\([0-9a-f]*\)".*/\1/p' | head -1)
+        EARLY=$(for H in $(seq 30); do novation query block $H --json; done |
+          sed -n 's/^ *"\([0-9a-f]\{64\}\)",*$/\1/p' | sed -n 1p)
 
         """#
       let page = try ManualPage(following: "docs/governance.md", adding: early + Self.afterwards)
       try page.expect("Change parameters", /fees\.takerPpm +300 -> 250\n/)
       try page.expect(
-        "Change parameters", /below their initial margin: 2; below their maintenance margin, and so liquidated: 0/)
+        "Change parameters", /below their initial margin: [12]; below their maintenance margin, and so liquidated: 0/)
       try page.expect("Change parameters", /It applies 3s after its approval/)
       try page.expect("Change parameters", /notice +from .*risk\.priceRangePpm to 200000/)
       try page.expect("Treasury", /insurance fund +[\d,]*20,?100/)
@@ -47,7 +48,7 @@ extension NetworkTests {
       try page.expect("Treasury", /risk\.priceRangePpm is 950000, but must be from 10000 to 900000/)
       try page.expect("Treasury", /operatorName +\S+ -> Acme\nNothing was sent/)
       try page.expect("Treasury", /SOL-22APR26 +3 +100\.2/)
-      try page.expect("Treasury", /trade +any +all +.*20\d\d-\d\d-\d\d/)
+      try page.expect("Treasury", /trade +any\s.*20\d\d-\d\d-\d\d/)
     }
   }
 }

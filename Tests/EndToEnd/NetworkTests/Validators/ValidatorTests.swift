@@ -59,7 +59,9 @@ extension NetworkTests {
           #expect(
             result.output.contains("nothing was sent") && result.output.contains("Change 1 needs approval"),
             result.summary)
-          #expect(result.output.contains("add node4") && result.output.contains("block "), result.summary)
+          // The last approval can fall on an epoch's boundary, where resharing starts at once.
+          let isWaiting = ["block ", "shares for the new set"].contains { result.output.contains($0) }
+          #expect(result.output.contains("add node4") && isWaiting, result.summary)
         case 3:
           #expect(Moment.wait(30) { api("node4").status["index"].integer == 4 }, logs())
           #expect(api("node0").status["validators"].integer == 5)

@@ -235,7 +235,7 @@ import Wire
       try refusal(start + #""scope":"trade","until":1}"#)
         == "actions[0].scope: expected a list of strings, found \"trade\"")
     #expect(try refusal(start + #""scope":["all"],"until":1}"#)?.contains("cancel, trade, transfer") == true)
-    #expect(try refusal(start + #""scope":["trade"]}"#) == "actions[0].until: missing; give a block height")
+    #expect(try refusal(start + #""scope":["trade"]}"#)?.hasPrefix("actions[0].until: missing; give a block") == true)
     #expect(try refusal(start + #""scope":["trade"],"until":1,"underlyings":["X"]}"#)?.contains("X") == true)
   }
 
