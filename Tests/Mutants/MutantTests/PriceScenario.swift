@@ -87,11 +87,11 @@ private func aShardHasTheAnchorsMarks() throws(ScenarioFailure) {
 
 private func aShardHasTheAnchorsTerms() throws(ScenarioFailure) {
   let pair = AnchoredShard()
-  let fee = MarketParameter(name: "fees.takerPpm").map { MarketSetting($0, .number(1)) }
+  let fee = MarketParameter(name: "fees.takerPpm").map { MarketSetting($0, .number(200)) }
   pair.anchor.approve(.market(.settings([fee].compactMap { $0 })))
   for _ in 0..<2 { pair.anchor.makeBlock() }
   pair.deliver()
-  try require(pair.shard.house.terms.fees.taker == 1, "the shard has the anchor's fee")
+  try require(pair.shard.house.terms.fees.taker == 200, "the shard has the anchor's fee")
 }
 
 private func nothingLeavesInTheGrace() throws(ScenarioFailure) {
