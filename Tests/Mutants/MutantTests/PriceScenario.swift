@@ -89,7 +89,7 @@ private func aShardHasTheAnchorsTerms() throws(ScenarioFailure) {
   let pair = AnchoredShard()
   let fee = MarketParameter(name: "fees.takerPpm").map { MarketSetting($0, .number(200)) }
   pair.anchor.approve(.market(.settings([fee].compactMap { $0 })))
-  for _ in 0..<2 { pair.anchor.makeBlock() }
+  pair.anchor.advance(by: 3 * Duration64.second)
   pair.deliver()
   try require(pair.shard.house.terms.fees.taker == 200, "the shard has the anchor's fee")
 }
