@@ -125,9 +125,9 @@ class Quorum:
         self.check(Decimal(funds()["insurance"]) >= before + 5_000, "anybody pays into the insurance fund")
         payment = ("payment", "--amount", 100, "--to", "vault")
         # A short future on little more than its initial margin leaves a loss that the default fund has to cover.
-        self.accounts.send("alice", "account", "sub", "open", 9)
-        self.accounts.send("alice", "transfer", "--to", "alice/9", "--amount", 200_000)
-        self.accounts.send("alice", *self.accounts.order(FUTURE, -6, slip=0), "--subaccount", 9)
+        self.accounts.send("maker1", "account", "sub", "open", 9)
+        self.accounts.send("maker1", "transfer", "--to", "maker1/9", "--amount", 200_000)
+        self.accounts.send("maker1", *self.accounts.order(FUTURE, -6, slip=0), "--subaccount", 9)
         self.accounts.send("maker2", *self.accounts.order(FUTURE, 6, slip=0))
         self.trade(FUTURE, 25)
         wait("a requirement for the default fund", lambda: Decimal(funds()["required"]) > 0)

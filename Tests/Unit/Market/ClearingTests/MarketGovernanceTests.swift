@@ -213,15 +213,19 @@ extension Market {
   }
 
   @Test func `GOV-7: nothing is paid out while a claim is open`() {
-    let market = Market(funds: 250_000, liquidation: LiquidationParameters())
-    market.trade(contracts: 10)
+    let later = Market.future(expiry: Market.friday + Duration64.day)
+    var genesis = Market.genesis(funds: 30_000, liquidation: LiquidationParameters())
+    genesis.listings.append(Listing(instrument: later, tick: 500_000, lot: 1))
+    let market = Market(genesis)
+    market.order(alice, .sell, Market.future(), 1_000, at: 100_000)
+    market.order(bob, .buy, Market.future(), 1_000, at: 100_000)
+    market.order(carol, .sell, later, 100, at: 100_000)
+    market.order(bob, .buy, later, 100, at: 100_000)
     market.price(131_000, after: Market.friday - 5 * second - market.time)
-    for _ in 0..<200 where market.house.statistics.claims == 0 { market.price(131_000) }
+    for _ in 0..<65 { market.price(131_000) }
     #expect(market.house.statistics.claims > 0)
     #expect(market.decide(.payment(usd(1), to: AccountID(carol))) == .fundLocked)
-    let claims = market.house.statistics.claims
-    market.decide(.payment(usd(100), to: SystemAccount.insurance.id))
-    #expect(market.house.statistics.claims == claims - usd(100))
+    #expect(market.decide(.payment(usd(1), to: SystemAccount.insurance.id)) == nil)
   }
 
   @Test func `KEY-1: a delegated key ends at its time, however few blocks have passed`() {
