@@ -29,7 +29,10 @@ final class RunningService {
     (try? Exposition(API(socket: String(port)).get("/metrics").body))?.value(name, labels)
   }
 
-  func has(problem kind: String) -> Bool { metric("novation_service_problems", ["kind": kind]) ?? 0 > 0 }
+  /// Waits, because a problem can be logged before the metrics listener is bound.
+  func has(problem kind: String) -> Bool {
+    Moment.wait(30) { metric("novation_service_problems", ["kind": kind]) ?? 0 > 0 }
+  }
 
   func logs(_ text: String) -> Bool { Moment.wait(60) { log.contains(text) } }
 
