@@ -7,14 +7,18 @@ import Platform
 
 extension BenchCommand {
   func validateShard() throws {
-    guard shard else { throw ValidationError("--scale needs --shard") }
+    guard shard else { throw ValidationError("--scale needs --shard or --venue") }
     guard dir != nil, sockets.isEmpty, etcdPorts.isEmpty, custodian == nil, rate == nil, actions == nil, link == nil,
       !kill, !siege, !sealed
     else { throw ValidationError("--shard needs --dir, and takes only --only, --scale and --json.") }
+    try validateScale()
+    _ = try shardParts()
+  }
+
+  func validateScale() throws {
     if let scale, !(1...100).contains(scale) {
       throw ValidationError("--scale is \(scale), but must be from 1 to 100.")
     }
-    _ = try shardParts()
   }
 
   private func shardParts() throws -> Set<ShardBench.Part> {

@@ -59,7 +59,14 @@ struct BenchCommand: AsyncParsableCommand {
       and the largest replay (replay).
       """)
   var shard: Bool = false
-  @Option(help: "With --shard: scale states and loads down to this percentage. (default: 100)") var scale: Int?
+  @Flag(
+    help: """
+      Measure a venue's traffic instead, on a devnet with --observers 1 --trading: makers requote a full chain, and \
+      readers follow through the observer (gateway, unread, subscribers, expiries, pollers, instruments, quotes).
+      """)
+  var venue: Bool = false
+  @Option(help: "With --shard or --venue: scale states and loads down to this percentage. (default: 100)")
+  var scale: Int?
   @Flag(
     name: .customLong("private"),
     help: """
@@ -79,11 +86,15 @@ struct BenchCommand: AsyncParsableCommand {
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
-    if let stress { return try validateStress(stress) }
-    if isPrivate || clients != nil || batches != nil { return try validatePrivate() }
-    if shard || scale != nil { return try validateShard() }
-    if link != nil { try validateLink() }
-    if etcdPorts.isEmpty { try validateNetwork() } else { try validateEtcd() }
+    if venue {
+      try validateVenue()
+    } else {
+      if let stress { return try validateStress(stress) }
+      if isPrivate || clients != nil || batches != nil { return try validatePrivate() }
+      if shard || scale != nil { return try validateShard() }
+      if link != nil { try validateLink() }
+      if etcdPorts.isEmpty { try validateNetwork() } else { try validateEtcd() }
+    }
     guard (1...120).contains(seconds) else {
       throw ValidationError("--seconds is \(seconds), but must be from 1 to 120.")
     }
@@ -134,15 +145,20 @@ struct BenchCommand: AsyncParsableCommand {
     }
   }
 
-  private func phases() throws -> Set<BenchPhase> {
-    let named: [BenchPhase]? = try only?.split(separator: ",", omittingEmptySubsequences: false).map { name in
-      guard let phase: BenchPhase = BenchPhase(rawValue: String(name)) else {
-        let known: String = BenchPhase.allCases.map(\.rawValue).joined(separator: ", ")
+  /// The phases of `--only`; nil without it.
+  func chosen<Phase: RawRepresentable<String> & CaseIterable & Hashable>(_ type: Phase.Type) throws -> Set<Phase>? {
+    let named: [Phase]? = try only?.split(separator: ",", omittingEmptySubsequences: false).map { name in
+      guard let phase = Phase(rawValue: String(name)) else {
+        let known = Phase.allCases.map(\.rawValue).joined(separator: ", ")
         throw ValidationError("--only has the unknown phase \"\(printable(String(name)))\"; the phases are \(known).")
       }
       return phase
     }
-    return (named.map { Set($0) } ?? (sealed ? BenchPhase.trading : BenchPhase.standard)).union(
+    return named.map { Set($0) }
+  }
+
+  private func phases() throws -> Set<BenchPhase> {
+    (try chosen(BenchPhase.self) ?? (sealed ? BenchPhase.trading : BenchPhase.standard)).union(
       actions == nil ? [] : [.memory])
   }
 
@@ -160,6 +176,7 @@ struct BenchCommand: AsyncParsableCommand {
     options.seed = seed
     options.kills = kill
     options.isSealed = sealed
+    if venue { return try await measureVenue(options) }
     options.phases = try phases()
     options.actions = actions ?? options.actions
     if isPrivate { return try await measurePrivate(options) }

@@ -140,23 +140,29 @@ public struct Bench: Sendable {
     return traders
   }
 
-  private func fund(_ accounts: [AccountID]) async throws {
-    progress("funding \(accounts.count) traders")
-    let file = try LoadedKeyFile(path: options.custodian)
-    let key = try file.file.open { () throws(KeyError) in
-      throw KeyError(
-        "the custodian's key is encrypted", hint: "bench needs a test network's unencrypted key")
+  static func key(at path: String, of role: String) throws -> SigningKey {
+    try LoadedKeyFile(path: path).file.open { () throws(KeyError) in
+      throw KeyError("the \(role)'s key is encrypted", hint: "bench needs a test network's unencrypted key")
     }
-    let api = NodeAPI(socket: network.sockets[0])
+  }
+
+  func execute(_ actions: [Action], key: SigningKey) async throws {
     let terms = NetworkTerms(chain: network.chain, underlyings: [])
+    let signed = terms.sign(actions, key: key, lifetime: 60 * Duration64.second)
+    let done = await NodeAPI(socket: network.sockets[0])
+      .submit(signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: 30)
+    if let failure = done.failure { throw failure }
+  }
+
+  func fund(_ accounts: [AccountID]) async throws {
+    progress("funding \(accounts.count) traders")
+    let key = try Self.key(at: options.custodian, of: "custodian")
     for start in stride(from: 0, to: accounts.count, by: 64) {
       let deposits = accounts[start..<min(start + 64, accounts.count)].enumerated().map { place, account in
         let reference = Blake2b.hash(domain: "novation/bench/v1", account.bytes + Array("\(run)/\(start + place)".utf8))
         return Action.deposit(Deposit(account: account, amount: Self.funds, reference: reference))
       }
-      let signed = terms.sign(deposits, key: key, lifetime: 60 * Duration64.second)
-      let done = await api.submit(signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: 30)
-      if let failure = done.failure { throw failure }
+      try await execute(deposits, key: key)
     }
   }
 

@@ -79,6 +79,11 @@ struct BenchPhases {
     }
   }
 
+  /// Leaves no order of these traders in the books.
+  mutating func cancelAll() async throws {
+    _ = try await run("cancelling", try await sign(0, seconds: 0), .closed, seconds: 30)
+  }
+
   /// Saturates the network until all loads together have executed `total` actions. An eighth of those still to come are
   /// single-action transactions, and the rest follow in batches.
   mutating func fill(to total: Int) async throws {

@@ -20,6 +20,18 @@ struct BenchMarket: Sendable {
   func price(_ perMille: Int64) -> Price { max(tick, (mark + mark / 1000 * perMille) / tick * tick) }
 }
 
+extension BenchMarket {
+  /// Nil unless the instrument is open and has a mark.
+  init?(_ entry: InstrumentDocument, _ underlyings: [UnderlyingTerms]) {
+    guard entry.state == "open", let id = InstrumentName.parse(entry.name, underlyings: underlyings),
+      let mark = entry.markPrice.flatMap({ Decimal.parse($0, scale: Decimal.moneyScale) }),
+      let tick = Decimal.parse(entry.tick, scale: Decimal.moneyScale), tick > 0,
+      let lot = Decimal.parse(entry.lot, scale: Decimal.quantityScale)
+    else { return nil }
+    self.init(id: id, mark: mark, tick: tick, lot: lot)
+  }
+}
+
 /// One account, with the next number of everything that must not repeat.
 struct BenchTrader: Sendable {
   let key: SigningKey
@@ -59,8 +71,9 @@ struct BenchTrader: Sendable {
   }
 
   /// Nonces of one millisecond count up, so that none repeats.
-  private mutating func sign(
-    _ actions: [Action], on network: BenchNetwork, at time: Timestamp, into script: inout LoadScript
+  mutating func sign(
+    _ actions: [Action], counting count: Int? = nil, on network: BenchNetwork, at time: Timestamp,
+    into script: inout LoadScript
   ) throws(CommandFailure) {
     counter &+= 1
     var transaction = Transaction(
@@ -69,7 +82,8 @@ struct BenchTrader: Sendable {
     if let sealer: BenchSealer = network.sealer { transaction = try sealer.seal(transaction) }
     transaction.signature = key.sign(transaction.signingBytes)
     let bytes = transaction.wireBytes
-    script.add(transaction: bytes, hash: Blake2b.hash(bytes), actions: actions.count, isSealed: network.sealer != nil)
+    script.add(
+      transaction: bytes, hash: Blake2b.hash(bytes), actions: count ?? actions.count, isSealed: network.sealer != nil)
   }
 
   /// Quote, quote, trade, cancel, cancel: the book neither grows nor empties.
@@ -138,27 +152,24 @@ struct BenchNetwork: Sendable {
     let api = NodeAPI(socket: first)
     let terms = try await NetworkTerms.load(from: api, timeout: .seconds(5))
     chain = terms.chain
-    let document = try await api.read(RequestPath("instruments"), timeout: .seconds(5))
-    guard let list = JSONText.parse(InstrumentsDocument.self, Array(JSONText.render(document).utf8)) else {
-      throw NodeAPI.failure(.malformed("/v1/instruments"))
-    }
-    markets = Self.choose(list.instruments, terms.underlyings)
+    markets = Self.choose(try await Self.instruments(of: api), terms.underlyings)
     guard !markets.isEmpty else {
       throw CommandFailure(
         .failed, "no open instrument has a mark price", hint: "let the network publish prices, or list instruments")
     }
   }
 
+  static func instruments(of api: NodeAPI) async throws(CommandFailure) -> [InstrumentDocument] {
+    let document = try await api.read(RequestPath("instruments"), timeout: .seconds(5))
+    guard let list = JSONText.parse(InstrumentsDocument.self, Array(JSONText.render(document).utf8)) else {
+      throw NodeAPI.failure(.malformed("/v1/instruments"))
+    }
+    return list.instruments
+  }
+
   /// The instruments with the highest marks in ticks: prices around them differ.
   private static func choose(_ list: [InstrumentDocument], _ underlyings: [UnderlyingTerms]) -> [BenchMarket] {
-    let markets = list.compactMap { entry -> BenchMarket? in
-      guard entry.state == "open", let id = InstrumentName.parse(entry.name, underlyings: underlyings),
-        let mark = entry.markPrice.flatMap({ Decimal.parse($0, scale: Decimal.moneyScale) }),
-        let tick = Decimal.parse(entry.tick, scale: Decimal.moneyScale), tick > 0, mark / 1000 > tick / 10,
-        let lot = Decimal.parse(entry.lot, scale: Decimal.quantityScale)
-      else { return nil }
-      return BenchMarket(id: id, mark: mark, tick: tick, lot: lot)
-    }
+    let markets = list.compactMap { BenchMarket($0, underlyings) }.filter { $0.mark / 1000 > $0.tick / 10 }
     return Array(markets.sorted { ($0.mark / $0.tick, $0.id) > ($1.mark / $1.tick, $1.id) }.prefix(marketsMax))
   }
 }

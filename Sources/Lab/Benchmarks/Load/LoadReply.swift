@@ -98,7 +98,7 @@ extension UnsafeRawBufferPointer {
   }
 
   /// The decimal number at the offset, after any spaces; nil if there is none or it has over 18 digits.
-  fileprivate func number(at start: Int) -> Int? {
+  func number(at start: Int) -> Int? {
     var place: Int = start
     while place < count, self[place] == UInt8(ascii: " ") { place += 1 }
     var (value, digits): (Int, Int) = (0, 0)
