@@ -25,12 +25,13 @@ area("Crypto") {
   tests("Curve", "Channel", "Threshold", "Sealing", "RangeProofs", "BookProofs")
 }
 area("Market") {
+  module("CScenarios", as: .c)
   module("Pricing", uses: ["Primitives"])
   module("Governance", uses: ["Ledger"])
   module("Outage", uses: ["Ledger", "Pricing"])
   module("SealQueue", uses: ["Ledger"])
   module("ClearingModel", uses: ["Governance", "Pricing", "SealQueue"])
-  module("Clearing", uses: ["ClearingModel", "Outage"])
+  module("Clearing", uses: ["ClearingModel", "CScenarios", "Outage"])
   module("History", uses: ["ClearingModel"])
   tests("Pricing", "Outage", "Clearing", "History", uses: ["AllocationCounter"])
 }
@@ -65,8 +66,9 @@ area("System") {
   module("CLinux", as: .system(apt: nil))
   module("CLMDB", as: .system(apt: "liblmdb-dev"))
   module("CZlib", as: .system(apt: "zlib1g-dev"))
+  module("CZstd", as: .system(apt: "libzstd-dev"))
   module("Platform", uses: ["CLinux", "DequeModule", "Logging", "Sodium"])
-  module("Storage", uses: ["CLMDB", "CZlib", "Ledger"])
+  module("Storage", uses: ["CLMDB", "CZlib", "CZstd", "Ledger"])
   module("Networking", uses: ["NIOConcurrencyHelpers", "NIOCore", "NIOPosix", "Platform"])
   module("HTTPServing", uses: ["Networking", "NIOHTTP1"] + httpServer)
   module("ServiceKit", uses: ["Platform", "TOMLKit"])

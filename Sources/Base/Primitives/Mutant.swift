@@ -25,7 +25,7 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case withdrawalNotSetAside
   case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount, settlementReachesBack
   case bandNarrowerThanTick, auctionOrdersUncounted, auctionPricedOnceMore, firmQuoteReserveUnchecked
-  case decrementIgnoresShare
+  case decrementIgnoresShare, quoteMeetsOwnFormerSide
   // Default management.
   case budgetIgnoresDebt, wholeBudgetOfferedAtOnce, feeDrainsEquity, tearUpInterruptsSale, tearUpIgnoresHedges
   case lossSharedByEntryPrice, noTimeToHedge, excusedAccountCharged

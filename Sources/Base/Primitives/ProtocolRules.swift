@@ -60,6 +60,8 @@ public let newestProtocolVersion: ProtocolVersion = 3
   @inlinable public var storesBlocksCompactly: Bool { includes(2) }
   /// STORE-5: group certificates are journaled, in a record that the version 1 program cannot read.
   @inlinable public var journalsGroupCertificates: Bool { includes(2) }
+  /// STORE-6: blocks are compressed in runs, which the version 2 program cannot read.
+  @inlinable public var storesBlocksInRuns: Bool { includes(3) }
 
   // MARK: Keys
 
@@ -89,6 +91,8 @@ public let newestProtocolVersion: ProtocolVersion = 3
   @inlinable public var allowsSealedOrders: Bool { includes(2) }
   /// SWAP-1, LINK-1 and SHARD-1 with the rules after them: swaps, links and shards exist.
   @inlinable public var connectsNetworks: Bool { includes(2) }
+  /// QUOTE-1, QUOTE-2: both sides of a quote are replaced together, and keep their order numbers.
+  @inlinable public var replacesQuotesTogether: Bool { includes(3) }
 
   // MARK: Risk
 

@@ -18,11 +18,11 @@ extension Model {
   package static let maxQuantity: Quantity = 100_000_000
 
   @discardableResult mutating func place(
-    _ order: PlaceOrder, _ place: UInt16, _ account: AccountID, isQuote: Bool = false, path: AdmissionPath = .order
+    _ order: PlaceOrder, _ place: UInt16, _ account: AccountID, path: AdmissionPath = .order
   ) throws(Rejection) -> Placed {
     if let client = order.clientID, isTaken(client, account) { throw Rejection(.duplicateClientId) }
     let id = state.nextOrder
-    let placed = try submit(order, id: id, account, placed: placingTime(of: order), isQuote, path: path)
+    let placed = try submit(order, id: id, account, placed: placingTime(of: order), path: path)
     take(order.clientID, by: id, account)
     report(order, placed, place)
     return placed
@@ -96,7 +96,7 @@ extension Model {
     return result
   }
 
-  private mutating func report(_ order: PlaceOrder, _ placed: Placed, _ place: UInt16) {
+  mutating func report(_ order: PlaceOrder, _ placed: Placed, _ place: UInt16) {
     let reasons: [CancelReason: RejectionCode] = [
       .selfTrade: .selfTrade, .limit: .limitReached, .bookFull: .bookFull, .band: .outsideBand,
     ]

@@ -29,36 +29,57 @@ extension Model {
     guard state.quotes + quotes.count <= 512 else { throw Rejection(.limitReached) }
     state.quotes += quotes.count
     for quote in quotes {
-      setQuote(quote.instrument, .buy, quote.bidPrice, quote.bidQuantity, place, account)
-      setQuote(quote.instrument, .sell, quote.askPrice, quote.askQuantity, place, account)
+      let sides = [
+        PlaceOrder(
+          instrument: quote.instrument, side: .buy, quantity: quote.bidQuantity, price: quote.bidPrice, postOnly: true),
+        PlaceOrder(
+          instrument: quote.instrument, side: .sell, quantity: quote.askQuantity, price: quote.askPrice, postOnly: true),
+      ]
+      // QUOTE-1
+      for group in rules.replacesQuotesTogether ? [sides] : sides.map({ [$0] }) {
+        let former = group.map { makeWay(for: $0, account) }
+        for (new, old) in zip(group, former) { setQuote(new, after: old, place, account) }
+      }
     }
   }
 
-  private mutating func setQuote(
-    _ id: InstrumentID, _ side: Side, _ price: Price, _ quantity: Quantity, _ place: UInt16, _ account: AccountID
-  ) {
-    if let old = state.ordersOf(account).first(where: { $0.isQuote && $0.instrument == id && $0.side == side }) {
-      let instrument = state.instruments[id]
-      let stays = instrument.map { $0.state.isTrading && quantity % $0.lot == 0 } ?? false
-      if stays, price == old.price, (1...old.remaining).contains(quantity) {
-        if quantity < old.remaining { shrink(old, to: quantity) }
-        return report(old, quantity, .open, place)
-      }
-      remove(old, .requested)
+  /// Returns the previous quote if it stays in the book, or leaves its number to the new one (QUOTE-2).
+  private mutating func makeWay(for new: PlaceOrder, _ account: AccountID) -> Order? {
+    let found = state.ordersOf(account).first { $0.isQuote && $0.instrument == new.instrument && $0.side == new.side }
+    guard let old = found else { return nil }
+    let stays = state.instruments[new.instrument].map { $0.state.isTrading && new.quantity % $0.lot == 0 } ?? false
+    if stays, new.price == old.price, (1...old.remaining).contains(new.quantity) {
+      if new.quantity < old.remaining { shrink(old, to: new.quantity) }
+      return old
     }
-    guard quantity != 0 else { return }
+    guard new.quantity != 0, rules.replacesQuotesTogether else {
+      remove(old, .requested)
+      return nil
+    }
+    state.orders[old.id] = nil
+    emitBook(old)
+    return old
+  }
+
+  private mutating func setQuote(_ new: PlaceOrder, after old: Order?, _ place: UInt16, _ account: AccountID) {
+    if let old, state.orders[old.id] != nil { return report(old, new.quantity, .open, place) }
+    guard new.quantity != 0 else { return }
     let saved = state
     do throws(Rejection) {
-      let protection = state.guards[MakerKey(account: account, underlying: UInt8(id.raw >> 56))]
+      let protection = state.guards[MakerKey(account: account, underlying: UInt8(new.instrument.raw >> 56))]
       guard protection?.frozenUntil ?? 0 <= state.timestamp else { throw Rejection(.protected) }
-      let order = PlaceOrder(instrument: id, side: side, quantity: quantity, price: price, postOnly: true)
-      try self.place(order, place, account, isQuote: true, path: .quote)
+      let placed = try submit(new, id: old?.id ?? state.nextOrder, account, placed: state.timestamp, true, path: .quote)
+      report(new, placed, place)
     } catch {
       state = saved
+      if let old {
+        state.emit(
+          .orderCancelled(old.id, account: account, instrument: old.instrument, remaining: old.remaining, .requested))
+      }
       state.outcome.orders.append(
         OrderOutcome(
-          action: place, id: 0, clientID: nil, instrument: id, filled: 0, remaining: quantity, state: .rejected,
-          error: error.code))
+          action: place, id: 0, clientID: nil, instrument: new.instrument, filled: 0, remaining: new.quantity,
+          state: .rejected, error: error.code))
     }
   }
 

@@ -21,7 +21,8 @@ public struct ClearingHouse: Sendable {
 
   /// Never read. An existential makes the compiler handle the whole struct by address; without one it copies all 4,700
   /// bytes for most calls of a function that only reads: most of the sixth of an order's time that went into copying.
-  /// It still copies it where an argument of such a call reads or changes the house: take the argument into a constant first.
+  /// It still copies it where an argument of such a call has a condition, or reads or changes the house: take the argument into
+  /// a constant first.
   private let byAddress: any Sendable = 0
 
   // State that outlasts a block: a cache of the tables, which `rebuildIndices` restores from them.

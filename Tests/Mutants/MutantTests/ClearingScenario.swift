@@ -13,7 +13,7 @@ private let tick: Price = ScriptedMarket.tick
 
 enum ClearingScenario: CaseIterable, Sendable {
   case narrowBand, largeAuction, repricedAuction, firmQuoteOnDegradedSurface, proRataSelfTrade
-  case hiddenBasis, marginNotice
+  case hiddenBasis, marginNotice, movedQuote
   case addOnAdmission, addOnPace, fastSettlement
 
   /// The first expectation that does not hold.
@@ -27,6 +27,7 @@ enum ClearingScenario: CaseIterable, Sendable {
       case .repricedAuction: try auctionIsPricedAtMostEightTimes()
       case .firmQuoteOnDegradedSurface: try firmQuotesNeedExtraEquityOnADegradedSurface()
       case .proRataSelfTrade: try decrementTakesOnlyTheProRataShare()
+      case .movedQuote: try aQuoteMovesAcrossItsOwnSpread()
       case .addOnAdmission: try addOnAppliesOnlyToNewRisk()
       case .addOnPace: try addOnKeepsItsPace()
       case .fastSettlement: try aFastClockSettlesWithinTheWindow()
@@ -35,6 +36,14 @@ enum ClearingScenario: CaseIterable, Sendable {
     } catch {
       return error.expectation
     }
+  }
+}
+
+private func aQuoteMovesAcrossItsOwnSpread() throws(ScenarioFailure) {
+  let market = ScriptedMarket()
+  for bid: Int64 in [2_400, 2_500] {
+    let quote = Quote(instrument: call, bidPrice: usd(bid), bidQuantity: 100, askPrice: usd(bid + 50), askQuantity: 100)
+    try require(market.submit(bob, [.quote([quote])]).orders.map(\.state) == [.open, .open], "both sides stand")
   }
 }
 

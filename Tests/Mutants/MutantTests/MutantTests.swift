@@ -170,6 +170,7 @@ extension Mutant {
     case .auctionPricedOnceMore: .scripted(.repricedAuction)
     case .firmQuoteReserveUnchecked: .scripted(.firmQuoteOnDegradedSurface)
     case .decrementIgnoresShare: .scripted(.proRataSelfTrade)
+    case .quoteMeetsOwnFormerSide: .scripted(.movedQuote)
     case .addOnInMaintenance, .addOnBlocksHedges, .addOnWithdrawable: .scripted(.addOnAdmission)
     case .addOnUnpaced, .addOnRisesUnderStress: .scripted(.addOnPace)
     case .budgetIgnoresDebt: .defaults(.ownerBids)

@@ -93,7 +93,8 @@ extension ClearingHouse {
     guard amount != 0 else { return }
     guard hasRoom(giver), hasRoom(receiver) else { throw Rejection(.tooLarge) }
     move(amount, from: giver, to: receiver)
-    guard cash(amount > 0 ? giver : receiver) >= 0 else { throw Rejection(.badAmount) }
+    let payer = amount > 0 ? giver : receiver
+    guard cash(payer) >= 0 else { throw Rejection(.badAmount) }
   }
 
   // MARK: Acceptances

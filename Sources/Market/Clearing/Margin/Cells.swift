@@ -6,6 +6,7 @@
 // operators are used so that even a defect elsewhere could not stop the network, and for the places in the arrays, which
 // are far below 2^63, because the checks would cost as much as the sums.
 
+import CScenarios
 import Primitives
 
 /// An account's position and open orders in one instrument.
@@ -87,7 +88,7 @@ struct RiskCells: Sendable {
   private var expiries: ExpirySums = ExpirySums()
   private var nodes: [NodeSums] = []
   /// Memory for the positions of the cell that is built, with the place of each instrument's first scenario.
-  private var held: [(lots: Quantity, scenarios: Int)] = []
+  private var held: [scenario_position] = []
 
   /// A cell to `build`.
   mutating func take() -> Int {
@@ -127,7 +128,7 @@ struct RiskCells: Sendable {
         run = TermPart(expiry: lot.term.expiry)
       }
       run.add(lot.term, times: own.quantity)
-      held.append((own.quantity, instrument * LiveState.slots))
+      held.append(scenario_position(lots: own.quantity, first: instrument * LiveState.slots))
     }
     if run.expiry != 0 { expiries.hold(run, in: cell) }
     total.term = expiries.total(of: cell)
@@ -138,18 +139,15 @@ struct RiskCells: Sendable {
   private mutating func sumScenarios(_ cell: Int, _ lots: inout LotRisks) {
     let start = cell * LiveState.slots
     orderRisk.withUnsafeMutableBufferPointer { for slot in 0..<LiveState.slots { $0[start &+ slot] = 0 } }
-    positionRisk.withUnsafeMutableBufferPointer { [held] risk in
-      lots.withChanges { changes in
-        // Eight sums at a time stay in registers.
-        for slot in stride(from: 0, to: LiveState.slots, by: 8) {
-          var sums = InlineArray<8, Amount>(repeating: 0)
-          for item in held {
-            for lane in 0..<8 { sums[lane] &+= item.lots &* changes[item.scenarios &+ slot &+ lane] }
-          }
-          for lane in 0..<8 { risk[start &+ slot &+ lane] = sums[lane] }
-        }
-      }
+    Self.withSlots(of: cell, in: &positionRisk) { [held] risk in
+      lots.withChanges { scenario_backend_fastest().pointee.sum(risk, $0.baseAddress, held, held.count) }
     }
+  }
+
+  @inline(__always)
+  private static func withSlots(of cell: Int, in risk: inout [Amount], _ body: (UnsafeMutablePointer<Amount>) -> Void) {
+    precondition(LiveState.slots == SCENARIO_COUNT && cell < risk.count / LiveState.slots)
+    risk.withUnsafeMutableBufferPointer { if let first = $0.baseAddress { body(first + cell * LiveState.slots) } }
   }
 
   /// An open order of a cell that is being built.
@@ -166,26 +164,16 @@ struct RiskCells: Sendable {
 
   private mutating func addToArrays(_ change: CellChange, of cell: Int, _ lots: inout LotRisks) {
     expiries.apply(change, to: cell, total: &sums[cell].term, keeping: true, &lots)
-    let (to, from) = (cell * LiveState.slots, change.instrument * LiveState.slots)
     let edge = lots[change.instrument].edge(over: change.price)
-    if change.filled != 0 {
-      positionRisk.withUnsafeMutableBufferPointer { risk in
-        lots.withChanges { changes in
-          for slot in 0..<LiveState.slots { risk[to &+ slot] &+= change.filled &* changes[from &+ slot] }
-        }
+    let backend = scenario_backend_fastest().pointee
+    lots.withChanges { all in
+      guard let changes = all.baseAddress?.advanced(by: change.instrument * LiveState.slots) else { return }
+      if change.filled != 0 {
+        Self.withSlots(of: cell, in: &positionRisk) { backend.add_position($0, changes, change.filled) }
       }
-    }
-    guard change.ordered != 0 else { return }
-    orderRisk.withUnsafeMutableBufferPointer { risk in
-      lots.withChanges { changes in
-        // The worst case of an order is linear in its lots.
-        func loss(_ slot: Int) -> Int64 { min(0, change.ordered &* (changes[from &+ slot] &+ edge)) }
-        if change.sign > 0 {
-          for slot in 0..<LiveState.slots { risk[to &+ slot] &+= loss(slot) }
-        } else {
-          for slot in 0..<LiveState.slots { risk[to &+ slot] &-= loss(slot) }
-        }
-      }
+      guard change.ordered != 0 else { return }
+      // The worst case of an order is linear in its lots.
+      Self.withSlots(of: cell, in: &orderRisk) { backend.add_order($0, changes, change.ordered, edge, change.sign) }
     }
   }
 

@@ -77,7 +77,7 @@ extension ClearingHouse {
     callAuction(taker.instrument, .volatility)
   }
 
-  private mutating func report(_ order: PlaceOrder, _ taker: Taker, at place: UInt16) {
+  mutating func report(_ order: PlaceOrder, _ taker: Taker, at place: UInt16) {
     let isFilled = taker.remaining == 0 && taker.decremented == 0
     let state: OrderOutcomeState = isFilled ? .filled : taker.rests ? .open : .cancelled
     let filled = order.quantity - taker.remaining - taker.decremented
@@ -142,7 +142,8 @@ extension ClearingHouse {
       throw Rejection(.noMark)
     }
     let reducing = isReducing(order, account, number)
-    guard permits(reducing ? .reduce : .trade, standing) else { throw Rejection(.stalePrice) }
+    let use: PriceUse = reducing ? .reduce : .trade
+    guard permits(use, standing) else { throw Rejection(.stalePrice) }
     guard reducing || !order.reduceOnly && !reducingOnly else { throw Rejection(.notReducing) }
     guard hasRoom(account) else { throw Rejection(.tooLarge) }
     if !reducing {
@@ -457,7 +458,7 @@ extension ClearingHouse {
     forgetClientID(client, of: id, account: account)
   }
 
-  private mutating func report(
+  mutating func report(
     _ record: OrderRecord, _ id: OrderID, remaining: Quantity, _ state: OrderOutcomeState, at place: UInt16
   ) {
     transaction.outcome.orders.append(

@@ -3,41 +3,82 @@
 import Ledger
 import Primitives
 
+/// One side of a quote on its way into the book.
+private struct QuoteSide {
+  let instrument: InstrumentID
+  let side: Side
+  let price: Price
+  let quantity: Quantity
+  /// The previous quote, if it stays in the book or the new one takes over its record.
+  var former: (id: OrderID, record: OrderRecord)?
+  var keepsPlace: Bool = false
+}
+
 extension ClearingHouse {
-  /// Q1: each side becomes what the quote says, by itself: refused sides are named in the receipt and leave no quote. An
-  /// unchanged or smaller quote at its price keeps its place in the queue. A quote never takes.
+  /// Q1: each side becomes what the quote says: refused sides are named in the receipt and leave no quote. An unchanged or
+  /// smaller quote at its price keeps its place in the queue. A quote never takes.
   mutating func quote(_ quotes: [Quote], at place: UInt16, account: Int32) throws(Rejection) {
     guard transaction.spendQuotes(quotes.count) else { throw Rejection(.limitReached) }
+    let isTogether = rules.replacesQuotesTogether && !Mutant.has(.quoteMeetsOwnFormerSide)
+    transaction.outcome.orders.reserveCapacity(2 * quotes.count)
     for quote in quotes {
-      setQuote(quote.instrument, .buy, quote.bidPrice, quote.bidQuantity, at: place, account: account)
-      setQuote(quote.instrument, .sell, quote.askPrice, quote.askQuantity, at: place, account: account)
+      var bid = QuoteSide(instrument: quote.instrument, side: .buy, price: quote.bidPrice, quantity: quote.bidQuantity)
+      var ask = QuoteSide(instrument: quote.instrument, side: .sell, price: quote.askPrice, quantity: quote.askQuantity)
+      makeWay(for: &bid, account: account)
+      // QUOTE-1
+      if isTogether { makeWay(for: &ask, account: account) }
+      enter(bid, at: place, account: account)
+      if !isTogether { makeWay(for: &ask, account: account) }
+      enter(ask, at: place, account: account)
     }
   }
 
-  private mutating func setQuote(
-    _ id: InstrumentID, _ side: Side, _ price: Price, _ quantity: Quantity, at place: UInt16, account: Int32
-  ) {
-    if let number = live.instrumentNumbers[id], let holding = holding(account, number) {
-      let old = side == .buy ? holding.bidQuote : holding.askQuote
-      if old != 0, let record = tables.orders[OrderKey(old)] {
-        if record.price == price, quantity > 0, quantity <= record.remaining, canKeep(id, quantity) {
-          if quantity < record.remaining { shrink(old, record, to: quantity) }
-          return reportQuote(old, record, remaining: quantity, at: place)
-        }
-        cancelOrder(old, record, .requested)
-      }
+  /// Shrinks the previous quote, or takes it out of the book.
+  private mutating func makeWay(for new: inout QuoteSide, account: Int32) {
+    guard let number = live.instrumentNumbers[new.instrument], let holding = findHolding(account, number) else {
+      return
     }
-    guard quantity != 0 else { return }
-    var order = PlaceOrder(instrument: id, side: side, quantity: quantity, price: price, postOnly: true)
+    let old = new.side == .buy ? live.holdings[holding].bidQuote : live.holdings[holding].askQuote
+    guard old != 0, let record = tables.orders[OrderKey(old)] else { return }
+    let (id, quantity) = (new.instrument, new.quantity)
+    if record.price == new.price, quantity > 0, quantity <= record.remaining, canKeep(id, quantity) {
+      if quantity < record.remaining { shrink(old, record, to: quantity) }
+      (new.former, new.keepsPlace) = ((old, record), true)
+    } else if quantity != 0, rules.replacesQuotesTogether {
+      // QUOTE-2
+      let level = unindexOrder(old, record, at: (account, number))
+      emit(.book(BookEvent(old, record, shown: 0, level: level)))
+      new.former = (old, record)
+    } else {
+      cancelOrder(old, record, .requested)
+    }
+  }
+
+  private mutating func enter(_ new: QuoteSide, at place: UInt16, account: Int32) {
+    if new.keepsPlace, let (id, record) = new.former {
+      return report(record, id, remaining: new.quantity, .open, at: place)
+    }
+    guard new.quantity != 0 else { return }
+    var order = PlaceOrder(
+      instrument: new.instrument, side: new.side, quantity: new.quantity, price: new.price, postOnly: true)
     order.isQuote = true
+    let (underlying, id) = (new.instrument.underlying, new.former?.id ?? totals.nextOrder)
     do throws(Rejection) {
-      try checkFrozen(id.underlying, account)
-      try self.place(order, at: place, account: account)
+      try checkFrozen(underlying, account)
+      let taker = try submit(order, id: id, account: account)
+      if !taker.rests, new.former != nil { removeOrder(id) }
+      report(order, taker, at: place)
     } catch {
+      if let record = new.former?.record {
+        removeOrder(id)
+        emit(
+          .orderCancelled(
+            id, account: record.account, instrument: record.instrument, remaining: record.remaining, .requested))
+      }
       transaction.outcome.orders.append(
         OrderOutcome(
-          action: place, id: 0, clientID: nil, instrument: id, filled: 0, remaining: quantity, state: .rejected,
-          error: error.code))
+          action: place, id: 0, clientID: nil, instrument: new.instrument, filled: 0, remaining: new.quantity,
+          state: .rejected, error: error.code))
     }
   }
 
@@ -45,12 +86,5 @@ extension ClearingHouse {
   private func canKeep(_ id: InstrumentID, _ quantity: Quantity) -> Bool {
     guard let record = tables.instruments[id] else { return false }
     return record.state.takesOrders && quantity.isMultiple(of: record.lot)
-  }
-
-  private mutating func reportQuote(_ id: OrderID, _ record: OrderRecord, remaining: Quantity, at place: UInt16) {
-    transaction.outcome.orders.append(
-      OrderOutcome(
-        action: place, id: id, clientID: nil, instrument: record.instrument, price: record.price,
-        filled: record.quantity - record.remaining, remaining: remaining, state: .open, error: nil))
   }
 }

@@ -108,9 +108,9 @@ extension ClearingHouse {
   }
 
   /// Every book with orders, of instruments and combos, ascending by identity.
-  public func books() -> [BookView] {
+  public func books(where isWanted: (InstrumentID) -> Bool = { _ in true }) -> [BookView] {
     live.instrumentNumbers.filter {
-      !live.instruments[Int($1)].bids.levels.isEmpty || !live.instruments[Int($1)].asks.levels.isEmpty
+      isWanted($0) && !(live.instruments[Int($1)].bids.levels.isEmpty && live.instruments[Int($1)].asks.levels.isEmpty)
     }
     .keys.sorted().compactMap { book($0, depth: .max) }
   }
@@ -126,18 +126,32 @@ extension ClearingHouse {
     live.instrumentNumbers.keys.sorted().compactMap { instrument($0) }
   }
 
+  /// The same as `instruments()`, and much quicker if `known`, an earlier result, has the same instruments.
+  public func instruments(updating known: consuming [InstrumentView]) -> [InstrumentView] {
+    guard known.count == live.instrumentNumbers.keys.count(where: { !$0.isCombo }) else { return instruments() }
+    for index in known.indices where !update(&known[index]) { return instruments() }
+    return known
+  }
+
   public func instrument(_ id: InstrumentID) -> InstrumentView? {
-    guard let number = live.instrumentNumbers[id], let record = tables.instruments[id],
-      var view = InstrumentView(id, record, underlyings: terms.underlyings)
+    guard let record = tables.instruments[id], var view = InstrumentView(id, record, underlyings: terms.underlyings)
     else { return nil }
-    let instrument = live.instruments[Int(number)]
-    let index = live.index[instrument.underlying]
+    return update(&view) ? view : nil
+  }
+
+  /// False if the instrument is not listed.
+  private func update(_ view: inout InstrumentView) -> Bool {
+    let id = view.id
+    guard let number = live.instrumentNumbers[id].map({ Int($0) }) else { return false }
+    let record = tables.instruments[slot: live.instruments[number].slot]
+    let index = live.index[live.instruments[number].underlying]
+    view.update(from: record)
     view.state = effectiveState(id, record.state)
-    view.markPrice = instrument.mark.map { $0 * Limits.pricePerLot }
+    view.markPrice = live.instruments[number].mark.map { $0 * Limits.pricePerLot }
     view.index = index > 0 ? index : nil
-    (view.bestBid, view.bestAsk) = (instrument.bids.best, instrument.asks.best)
-    view.auction = record.state == .auction ? auction(number, record) : nil
-    return view
+    (view.bestBid, view.bestAsk) = (live.instruments[number].bids.best, live.instruments[number].asks.best)
+    view.auction = record.state == .auction ? auction(Int32(number), record) : nil
+    return true
   }
 
   /// What the auction would trade if it ended now.

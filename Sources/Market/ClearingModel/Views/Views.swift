@@ -277,9 +277,15 @@ extension InstrumentView {
     self.init(
       id: id, name: InstrumentName.format(id, underlyings: underlyings), kind: kind,
       underlying: underlyings.symbol(of: id.underlying), strike: id.strike, expiry: id.expiry, state: record.state,
-      tick: record.tick, lot: record.lot, markPrice: nil, index: nil, openInterest: record.openInterest,
-      volume: record.volume, lastPrice: record.lastPrice > 0 ? record.lastPrice : nil, bestBid: nil, bestAsk: nil,
-      settlementPrice: record.state == .settled ? record.settlementPrice : nil, auction: nil)
+      tick: 0, lot: 0, openInterest: 0, volume: 0)
+    update(from: record)
+  }
+
+  package mutating func update(from record: InstrumentRecord) {
+    (state, tick, lot) = (record.state, record.tick, record.lot)
+    (openInterest, volume) = (record.openInterest, record.volume)
+    lastPrice = record.lastPrice > 0 ? record.lastPrice : nil
+    settlementPrice = record.state == .settled ? record.settlementPrice : nil
   }
 }
 
