@@ -12,6 +12,8 @@ import Wire
 struct BlockTable {
   let transaction: Transaction
 
+  private var runs: RunTable { RunTable(transaction: transaction) }
+
   /// No plain block begins with it: it is not a height.
   private static let marker: [UInt8] = Array(repeating: 0xff, count: 8)
   private static let headerBytes: Int = 12
@@ -54,7 +56,7 @@ struct BlockTable {
   }
 
   func block(at height: Height) throws(StoreError) -> StoredBlock? {
-    guard var bytes = try transaction.get(.blocks, height.keyBytes) else { return nil }
+    guard var bytes = try transaction.get(.blocks, height.keyBytes) else { return try runs.block(at: height) }
     if bytes.starts(with: Self.marker) {
       bytes += try transaction.get(.blocks, Self.endKey(height)) ?? []
       guard let plain = Self.unpack(bytes) else {
@@ -65,17 +67,18 @@ struct BlockTable {
     return try transaction.decode(StoredBlock.self, from: bytes, of: .blocks, height.keyBytes)
   }
 
-  /// The entries of a block as they are stored.
+  /// The entries of a block as they are stored. Those of a run belong to its last block.
   func entries(at height: Height) throws(StoreError) -> [(key: [UInt8], value: [UInt8])] {
     var entries: [(key: [UInt8], value: [UInt8])] = []
     for key in [height.keyBytes, Self.endKey(height)] {
       if let value = try transaction.get(.blocks, key) { entries.append((key, value)) }
     }
-    return entries
+    return entries.isEmpty ? try runs.entries(endingAt: height) : entries
   }
 
+  /// A run goes with its last block.
   func remove(at height: Height) throws(StoreError) {
-    try transaction.remove(.blocks, height.keyBytes)
+    guard try transaction.remove(.blocks, height.keyBytes) else { return try runs.remove(endingAt: height) }
     try transaction.remove(.blocks, Self.endKey(height))
   }
 

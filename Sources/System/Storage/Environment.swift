@@ -28,6 +28,7 @@ final class Environment: @unchecked Sendable {
   /// Commits between two looks for readers that were killed.
   private static let commitsPerLook = 256
   private let commits = Atomic(0)
+  private let runs: RunCache = RunCache()
 
   /// Opens the file, or creates it with an empty table of each name. The file gets mode 0600. `isWhole`: see
   /// `checkWhole`.
@@ -184,7 +185,7 @@ final class Environment: @unchecked Sendable {
       let code = mdb_txn_begin(handle, nil, UInt32(MDB_RDONLY), &begun)
       guard code == 0, let begun else { throw Self.failure("read", path, code) }
       defer { mdb_txn_abort(begun) }
-      return try body(Transaction(handle: begun, tables: tables, path: path))
+      return try body(Transaction(handle: begun, tables: tables, path: path, runs: runs))
     }
   }
 
@@ -228,7 +229,7 @@ final class Environment: @unchecked Sendable {
     guard code == 0, let begun else { throw Self.failure("write", path, code) }
     let result: R
     do throws(StoreError) {
-      result = try body(Transaction(handle: begun, tables: tables, path: path))
+      result = try body(Transaction(handle: begun, tables: tables, path: path, runs: runs))
     } catch {
       mdb_txn_abort(begun)
       throw error

@@ -40,7 +40,11 @@ extension LMDBStore {
       var found: (end: Height, bytes: Int) = (0, 0)
       try view.scanLengths(.blocks) { key, length in
         let height: Height = Height(keyBytes: key)
-        guard height < end else { return false }
+        guard height < end else {
+          // A run takes its room until its last block goes.
+          if let span = RunTable.span(ofKey: key), span.first < end { found.end = end }
+          return false
+        }
         found = (height + 1, found.bytes + length)
         return found.bytes < bytes
       }

@@ -85,13 +85,8 @@ extension LMDBStore {
     var last: StoredBlock?
     let unindexed: Height = try TransactionIndex.unindexedHeight(in: transaction) ?? .max
     var deferred: Set<Digest> = []
-    try transaction.walk(.blocks) { (key, _) throws(StoreError) in
-      let height = Height(keyBytes: key)
-      // The end of a packed block was read with that block.
-      if !BlockTable.isBlockKey(key), height == last?.height {
-        step()
-        return true
-      }
+    let oldest = found.firstHeight ?? 0
+    func check(_ height: Height, under key: [UInt8]) throws(StoreError) {
       guard height == next, let block = try block(at: height, in: transaction), block.height == height else {
         throw Schema.blocks.damage(at: key, in: path, "holds the wrong block")
       }
@@ -104,7 +99,7 @@ extension LMDBStore {
           deferred.insert(hash)
           continue
         }
-        guard isPlace(place, of: hash, in: block, first: found.firstHeight ?? 0) else {
+        guard isPlace(place, of: hash, in: block, first: oldest) else {
           throw Schema.transactions.damage(
             at: hash.bytes, in: path, "does not point to block \(height) or an earlier one")
         }
@@ -112,7 +107,14 @@ extension LMDBStore {
       next = height &+ 1
       last = block
       found.blocks += 1
+    }
+    try transaction.walk(.blocks) { (key, _) throws(StoreError) in
       step()
+      let height = Height(keyBytes: key)
+      // The end of a packed block, and the later pieces of a run, were read with the first.
+      guard BlockTable.isBlockKey(key) || height != last?.height else { return true }
+      let first = RunTable.span(ofKey: key).map { min(max($0.first, oldest), height) } ?? height
+      for height in first...height { try check(height, under: key) }
       return true
     }
     found.transactions += deferred.count

@@ -14,6 +14,8 @@ public final class LMDBStore: LedgerStore {
   static let format: Height = 1
   /// The format of a file from its first packed block (`BlockTable`) or deferred index entry (`TransactionIndex`) on.
   static let packedFormat: Height = 2
+  /// The format of a file from its first run (`RunTable`) on.
+  static let runFormat: Height = 3
   /// STORE-2: only a block that follows a pause is packed, so that a busy node spends no time on it.
   private static let packingPause: Timestamp = 50 * Duration64.millisecond
   public static let fileName = "ledger.mdb"
@@ -125,7 +127,7 @@ public final class LMDBStore: LedgerStore {
       }
       return false
     }
-    guard [Self.format, Self.packedFormat].contains(where: { StoredHeight($0).wireBytes == format }) else {
+    guard (Self.format...Self.runFormat).contains(where: { StoredHeight($0).wireBytes == format }) else {
       throw StoreError(
         .otherFormat, "\(path) has a format that this program does not know.",
         advice: "Start the version that wrote it, or upgrade as its release notes say.")
@@ -158,16 +160,7 @@ extension LMDBStore {
     try index.commit(commit.blocks, mayDefer: commit.allowsCompression) { (transaction) throws(StoreError) in
       let head = try self.head(in: transaction)
       try commit.check(after: head)
-      // Blocks that a restore adds to a compressed ledger are compressed too.
-      let isPacked: Bool = try transaction.get(.meta, Key.format) == StoredHeight(Self.packedFormat).wireBytes
-      var before: Timestamp = head?.timestamp ?? .max
-      var blocks: [(block: StoredBlock, mayPack: Bool)] = []
-      for block in commit.blocks {
-        let followsPause: Bool = block.timestamp.subtracting(before) ?? 0 >= Self.packingPause
-        blocks.append((block, (commit.allowsCompression || isPacked) && followsPause))
-        before = block.timestamp
-      }
-      if try BlockTable(transaction: transaction).put(blocks) { try Self.raiseFormat(in: transaction) }
+      try Self.writeBlocks(of: commit, after: head, in: transaction)
       try transaction.put(.heights, commit.blocks.map { ($0.hash.bytes, StoredHeight($0.height).wireBytes) }, .replace)
       if let last = commit.blocks.last {
         try transaction.put(.meta, Key.head, LedgerHead(of: last).wireBytes)
@@ -177,7 +170,6 @@ extension LMDBStore {
       let mode: TableWriter.Mode = commit.blocks.isEmpty ? .append : .replace
       try Self.write(changes, mode, in: transaction)
       try transaction.put(.certificates, commit.certificates.map { ($0.height.keyBytes, $0.bytes) }, .append)
-      try transaction.put(.events, commit.events.map { ($0.height.keyBytes, $0.bytes) }, .append)
       for (name, value) in commit.meta { try transaction.put(.notes, Array(name.utf8), value) }
     }
   }
@@ -185,8 +177,33 @@ extension LMDBStore {
   /// Reads now what the first commit or lookup of a transaction would otherwise have to read.
   public func prepareIndex() throws(StoreError) { try index.prepare() }
 
-  static func raiseFormat(in transaction: Transaction) throws(StoreError) {
-    try transaction.put(.meta, Key.format, StoredHeight(packedFormat).wireBytes)
+  private static func format(in transaction: Transaction) throws(StoreError) -> Height {
+    try transaction.get(StoredHeight.self, .meta, Key.format)?.height ?? format
+  }
+
+  static func raiseFormat(to needed: Height, in transaction: Transaction) throws(StoreError) {
+    if try format(in: transaction) < needed { try transaction.put(.meta, Key.format, StoredHeight(needed).wireBytes) }
+  }
+
+  /// With their events. Blocks that a restore adds to a compressed ledger are compressed too.
+  private static func writeBlocks(
+    of commit: LedgerCommit, after head: LedgerHead?, in transaction: Transaction
+  ) throws(StoreError) {
+    let format = try format(in: transaction)
+    var events = Dictionary(commit.events.map { ($0.height, $0.bytes) }) { _, last in last }
+    let new = commit.blocks.map { BlockRun.Member(block: $0, events: events.removeValue(forKey: $0.height)) }
+    let single = commit.allowsRuns || format >= runFormat ? try RunTable(transaction: transaction).add(new) : new[...]
+    // Blocks that follow a run in one commit show that the node is busy.
+    var before: Timestamp = single.count == new.count ? head?.timestamp ?? .max : .max
+    var blocks: [(block: StoredBlock, mayPack: Bool)] = []
+    for member in single {
+      let followsPause = member.block.timestamp.subtracting(before) ?? 0 >= packingPause
+      blocks.append((member.block, (commit.allowsCompression || format >= packedFormat) && followsPause))
+      before = member.block.timestamp
+      events[member.block.height] = member.events
+    }
+    if try BlockTable(transaction: transaction).put(blocks) { try raiseFormat(to: packedFormat, in: transaction) }
+    try transaction.put(.events, events.sorted { $0.key < $1.key }.map { ($0.key.keyBytes, $0.value) }, .append)
   }
 
   private static func write(
@@ -253,7 +270,10 @@ extension LMDBStore {
   }
 
   public func events(at height: Height) throws(StoreError) -> [UInt8]? {
-    try environment.read { (transaction) throws(StoreError) in try transaction.get(.events, height.keyBytes) }
+    try environment.read { (transaction) throws(StoreError) in
+      if let events = try transaction.get(.events, height.keyBytes) { return events }
+      return try RunTable(transaction: transaction).events(at: height)
+    }
   }
 
   public func certificate(at height: Height) throws(StoreError) -> StoredCertificate? {

@@ -12,6 +12,15 @@ struct Transaction {
   let handle: OpaquePointer
   let tables: [MDB_dbi]
   let path: String
+  let runs: RunCache
+
+  /// Of a value, which is neither read nor checked.
+  func length(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Int? {
+    var found = MDB_val()
+    let code = withValue(key) { mdb_get(handle, tables[table.rawValue], &$0, &found) }
+    guard code == 0 || code == MDB_NOTFOUND else { throw Environment.failure("read", path, code) }
+    return code == 0 ? max(0, found.mv_size - 8) : nil
+  }
 
   func get(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> [UInt8]? {
     var found = MDB_val()
@@ -115,12 +124,18 @@ struct Transaction {
     }
   }
 
-  /// The key and the value's length of every entry, ascending, until `body` returns false. Values are neither read nor checked.
-  func scanLengths(_ table: Schema, _ body: (_ key: [UInt8], _ length: Int) -> Bool) throws(StoreError) {
+  /// The key and the value's length of every entry from `start` on, until `body` returns false. Values are neither read nor
+  /// checked.
+  func scanLengths(
+    _ table: Schema, from start: [UInt8] = [], _ body: (_ key: [UInt8], _ length: Int) -> Bool
+  ) throws(StoreError) {
     let cursor: OpaquePointer = try open(table)
     defer { mdb_cursor_close(cursor) }
     var (key, value): (MDB_val, MDB_val) = (MDB_val(), MDB_val())
-    var code: Int32 = mdb_cursor_get(cursor, &key, &value, MDB_FIRST)
+    var code: Int32 = withValue(start) { place in
+      defer { key = place }
+      return mdb_cursor_get(cursor, &place, &value, start.isEmpty ? MDB_FIRST : MDB_SET_RANGE)
+    }
     while code == 0 {
       let bytes: [UInt8] = Array(UnsafeRawBufferPointer(start: key.mv_data, count: key.mv_size))
       guard body(bytes, max(0, value.mv_size - 8)) else { return }
@@ -189,7 +204,7 @@ struct Transaction {
 enum Schema: Int, CaseIterable {
   /// Format, chain, head and first height.
   case meta
-  /// Height (8 bytes, big-endian) to block: see `BlockTable`.
+  /// Height (8 bytes, big-endian) to block: see `BlockTable` and `RunTable`.
   case blocks
   /// Block hash to height.
   case heights

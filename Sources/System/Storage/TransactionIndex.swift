@@ -102,7 +102,7 @@ final class TransactionIndex: Sendable {
             try Self.write(bucket.sorted { $0.key.words.0 < $1.key.words.0 }, in: transaction)
           }
           try transaction.put(.meta, LMDBStore.Key.unindexed, StoredHeight(after.firstHeights[after.next]).wireBytes)
-          if sweep.firstHeights.isEmpty { try LMDBStore.raiseFormat(in: transaction) }
+          if sweep.firstHeights.isEmpty { try LMDBStore.raiseFormat(to: LMDBStore.packedFormat, in: transaction) }
         }
       } catch {
         buckets.withLock { buckets in for hash in added { buckets[Self.bucket(of: hash)][hash] = nil } }

@@ -16,8 +16,8 @@ import Testing
 
   private static let exclusions: [(String, [String])] = [
     // The library products compile neither an engine nor a node, and the verifier no networking.
-    ("NovationVerifier", engines + ["Storage", "CLMDB", "CZlib", "Client", "Networking", "NIOCore"]),
-    ("NovationClient", engines + ["Storage", "CLMDB", "CZlib", "Hummingbird"]),
+    ("NovationVerifier", engines + ["Storage", "CLMDB", "CZlib", "CZstd", "Client", "Networking", "NIOCore"]),
+    ("NovationClient", engines + ["Storage", "CLMDB", "CZlib", "CZstd", "Hummingbird"]),
     // The model of private books is independent of their rules and proofs.
     ("Reference", ["Books", "ChainModel", "ZeroKnowledge"]),
     // Ordering knows nothing of what it orders, and the market nothing of keys or signatures.

@@ -36,6 +36,7 @@ struct StepMaker {
     var commit = LedgerCommit()
     // STORE-4: the first blocks are indexed at once, and the entries of later ones wait in memory.
     commit.allowsCompression = height >= 6
+    commit.allowsRuns = height >= 8
     for _ in 0..<changes {
       let value = below(4) == 0 ? nil : bytes(below(8) == 0 ? 3000 + below(6000) : below(300))
       commit.changes.append(RecordChange(table: TableID(UInt8(below(3))), key: [UInt8(below(200)), 1], value: value))
@@ -45,10 +46,12 @@ struct StepMaker {
       // A start may give a deferred repetition the place that pruning took from it, so those stay within their block.
       let salt: [UInt8] = commit.allowsCompression ? [UInt8(truncatingIfNeeded: height)] : []
       let hashes = (0..<below(6)).map { _ in Blake2b.hash(bytes(1) + salt) }
+      // STORE-6: enough to make a run of this block and those before it.
+      let bulk = height == 9 || height == 16 ? [[UInt8](repeating: 7, count: 256 << 10)] : []
       commit.blocks.append(
         StoredBlock(
           height: height, hash: Blake2b.hash(Array("block \(height)".utf8)), timestamp: Timestamp(height),
-          stateRoot: tree.root, proposal: bytes(below(200)), batches: [bytes(below(5000))], certificates: bytes(40),
+          stateRoot: tree.root, proposal: bytes(below(200)), batches: [bytes(below(5000))] + bulk, certificates: bytes(40),
           transactions: hashes, receipts: hashes.map { Array($0.bytes.prefix(5)) }))
       height += 1
     }

@@ -1,0 +1,122 @@
+// STORE-6: consecutive blocks with their events, compressed together (docs/spec/pacing.md).
+
+import CZstd
+import Ledger
+import Primitives
+import Sodium
+import Wire
+
+/// A run that was read. Its blocks are decoded when they are asked for.
+struct BlockRun: Sendable {
+  struct Member {
+    let block: StoredBlock
+    let events: [UInt8]?
+
+    var plainBytes: Int { block.expectedBytes + (events?.count ?? 0) }
+  }
+
+  /// What a run may decompress to.
+  static let plainBytesMax: Int = 256 << 20
+  private static let level: Int32 = 3
+  /// Of a lane's batch, before the number of its transactions.
+  private static let batchHeaderBytes: Int = 42
+  private static let hashBytes: Int = 32
+
+  private var blocks: [[UInt8]] = []
+  private var events: [[UInt8]?] = []
+  let plainBytes: Int
+
+  /// Nil if the members are too large.
+  static func compress(_ members: ArraySlice<Member>) -> [UInt8]? {
+    var writer = WireWriter(capacity: members.reduce(0) { $0 + $1.plainBytes })
+    for member in members {
+      writer.write(bytes: withoutHashes(member.block))
+      writer.write(member.events != nil)
+      writer.write(bytes: member.events ?? [])
+    }
+    let plain = writer.bytes
+    guard plain.count <= plainBytesMax else { return nil }
+    let frame = [UInt8](unsafeUninitializedCapacity: ZSTD_compressBound(plain.count)) { buffer, count in
+      let length = ZSTD_compress(buffer.baseAddress, buffer.count, plain, plain.count, level)
+      count = ZSTD_isError(length) == 0 ? length : 0
+    }
+    return frame.isEmpty ? nil : frame
+  }
+
+  /// Nil unless the frame holds exactly `count` blocks.
+  init?(frame: [UInt8], count: Int) {
+    guard let size = Int(exactly: ZSTD_getFrameContentSize(frame, frame.count)), size <= Self.plainBytesMax else {
+      return nil
+    }
+    let plain = [UInt8](unsafeUninitializedCapacity: size) { buffer, length in
+      length = ZSTD_decompress(buffer.baseAddress, size, frame, frame.count) == size ? size : 0
+    }
+    plainBytes = size
+    var reader = WireReader(plain)
+    do throws(WireError) {
+      for _ in 0..<count {
+        blocks.append(try reader.readBytes(limit: size))
+        let (hasEvents, bytes) = (try reader.readBool(), try reader.readBytes(limit: size))
+        events.append(hasEvents ? bytes : nil)
+      }
+    } catch { return nil }
+    guard reader.remaining == 0 else { return nil }
+  }
+
+  func events(at index: Int) -> [UInt8]? { events[index] }
+
+  /// Nil if it cannot be decoded.
+  func block(at index: Int) -> StoredBlock? {
+    var reader = WireReader(blocks[index])
+    guard var block = try? StoredBlock(from: &reader), reader.remaining == 4 * block.receipts.count else { return nil }
+    let ordered = Self.hashes(in: block.batches)
+    var others = block.transactions[...]
+    block.transactions = []
+    for receipt in block.receipts.indices {
+      guard let place = (try? reader.read(UInt32.self)).map({ Int($0) }), place <= ordered.count,
+        let hash = place == 0 ? others.popFirst() : ordered[place - 1]
+      else { return nil }
+      if place > 0 { block.receipts[receipt].insert(contentsOf: hash.bytes, at: 0) }
+      block.transactions.append(hash)
+    }
+    return block
+  }
+
+  /// A transaction's hash is listed in its block and begins its receipt. Where the block's batches hold the transaction, both
+  /// copies give way to its place there, counted from 1.
+  private static func withoutHashes(_ block: StoredBlock) -> [UInt8] {
+    let places = Dictionary(zip(hashes(in: block.batches), UInt32(1)...)) { first, _ in first }
+    var (lean, found) = (block, [UInt32]())
+    lean.transactions = []
+    for (receipt, hash) in zip(block.receipts.indices, block.transactions) {
+      let place = block.receipts[receipt].starts(with: hash.bytes) ? places[hash] : nil
+      if place == nil { lean.transactions.append(hash) } else { lean.receipts[receipt].removeFirst(hashBytes) }
+      found.append(place ?? 0)
+    }
+    var writer = WireWriter(capacity: lean.expectedBytes + 4 * found.count)
+    writer.write(lean)
+    for place in found { writer.write(place) }
+    return writer.bytes
+  }
+
+  /// Of the transactions in the batches, as far as these can be read as batches.
+  private static func hashes(in batches: [[UInt8]]) -> [Digest] {
+    var hashes = Blake2bBatch(capacity: 64)
+    for batch in batches {
+      batch.withUnsafeBytes { bytes in
+        var offset = batchHeaderBytes
+        func length() -> Int? {
+          guard offset + 4 <= bytes.count else { return nil }
+          defer { offset += 4 }
+          return Int(UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self)))
+        }
+        for _ in 0..<(length() ?? 0) {
+          guard let count = length(), count <= bytes.count - offset else { return }
+          hashes.add(UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + count]))
+          offset += count
+        }
+      }
+    }
+    return hashes.finish()
+  }
+}
