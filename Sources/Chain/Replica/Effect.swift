@@ -33,7 +33,8 @@ public enum Input: Sendable {
   /// Result of `.loadBlocks`, for the peer that asked.
   case loaded(for: ValidatorIndex, [FinalBlock])
   /// Result of `.check`: nil where the ledger holds its receipt already, or it is no live transaction of this chain.
-  indirect case checked([UInt8], TransactionInput?, from: ValidatorIndex)
+  /// `isMoreComing` is as for `submit`.
+  indirect case checked([UInt8], TransactionInput?, from: ValidatorIndex, isMoreComing: Bool = false)
   /// Result of `.loadState`: nil where this node does not have it.
   indirect case stateLoaded(for: ValidatorIndex, StateQuery, [UInt8]?)
   /// Result of `.keepState`.

@@ -40,32 +40,32 @@ extension Replica {
     guard peers.isAnyConnected || !observerService.overlay.links.isEmpty else {
       return effects.append(decline(hash, ticket: ticket, .noLane))
     }
-    guard mempool.hasRoom, follower.enqueue(hash, bytes, at: now.monotonic) else {
+    guard mempool.hasRoom, follower.enqueue(hash, bytes, isOver: { !mempool.isAwaited($0) }) else {
       return effects.append(decline(hash, ticket: ticket, .backPressure))
     }
     mempool.wait(for: hash, ticket: ticket)
-    sendOut(at: now.monotonic, into: &effects)
   }
 
   mutating func sendOut(at now: Instant, into effects: inout [Effect]) {
     guard follower.hasQueuedTransactions else { return }
     let (time, isCurrent): (Timestamp, Bool) = (finalBlock.header.timestamp, !isBehind)
-    let (due, given): ([[UInt8]], [Digest]) = follower.takeDue(
-      at: now, isOver: { !mempool.isAwaited($0) || sealing.isDeferred($0) },
-      isFutile: { $0.isFutile(in: executor.clearing, finalTime: time, isCurrent: isCurrent) })
+    let given = follower.sendDue(
+      to: recipients(except: nil), at: now, isOver: { !mempool.isAwaited($0) || sealing.isDeferred($0) },
+      isFutile: { $0.isFutile(in: executor.clearing, finalTime: time, isCurrent: isCurrent) }, into: &effects)
     // ANSWER-2: a validator may hold it all the same, so its clients are told that the outcome is unknown.
     for hash in given {
       mempool.release(hash)
       refuse(hash, into: &effects)
     }
-    for transaction in due { passOn(transaction, from: nil, into: &effects) }
   }
 
   /// To the next validator, or to the next neighbour but the one that it came from.
   mutating func passOn(_ transaction: [UInt8], from sender: ValidatorIndex?, into effects: inout [Effect]) {
+    follower.send(transaction, toOneOf: recipients(except: sender), into: &effects)
+  }
+
+  private func recipients(except sender: ValidatorIndex?) -> [ValidatorIndex] {
     let validators: [ValidatorIndex] = peers.connectedValidators
-    let recipients: [ValidatorIndex] =
-      validators.isEmpty ? observerService.overlay.links.filter { $0 != sender } : validators
-    follower.send(transaction, toOneOf: recipients, into: &effects)
+    return validators.isEmpty ? observerService.overlay.links.filter { $0 != sender } : validators
   }
 }

@@ -52,6 +52,7 @@ extension Replica {
       meta: meta)
     commit.changeLists = changes
     commit.allowsCompression = committee.protocolRules.storesBlocksCompactly
+    commit.allowsRuns = committee.protocolRules.storesBlocksInRuns
     effects.append(.commit(commit))
   }
 
@@ -59,9 +60,7 @@ extension Replica {
   private var commitPace: CommitPipeline.Pace {
     // Nothing is ordered any more before the last block of a committee is in the ledger.
     if isCommitteeOver || finalHeight >= committed + Height(settings.uncommittedMax / 4) { return .urgent }
-    // A validator passes blocks on to its observers when they are in its ledger.
-    let isAwaited: Bool = checkpoints.isWanted || (role.isValidator && observerService.count > 0)
-    return isAwaited || commits.backlog.isLarge(for: settings) ? .prompt : .grouped
+    return checkpoints.isWanted || commits.backlog.isLarge(for: settings) ? .prompt : .grouped
   }
 
   /// STORE-3: validators take turns by the wall clock, so that a quorum is never busy with its commits at once.
@@ -118,7 +117,6 @@ extension Replica {
   }
 
   mutating func committed(_ height: Height, at now: Moment, into effects: inout [Effect]) {
-    if role.isValidator { passOn(through: height, at: now.monotonic, into: &effects) }
     commits.finish(
       through: height, pauseFactor: role.isObserver ? settings.observerCommitPause : settings.commitPause,
       pauseMax: role.isObserver ? settings.observerCommitPauseMax : settings.commitPauseMax, at: now.monotonic)

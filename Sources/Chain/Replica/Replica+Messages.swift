@@ -64,6 +64,7 @@ extension Replica {
     case .successions(let successions): take(successions, from: peer, at: now)
     case .share(let share): take(share, from: peer, into: &effects)
     case .overlay(let message): hear(message, fromValidator: peer, at: now.monotonic, into: &effects)
+    case .allowance(let grant): follower.routes.note(grant, from: peer, at: now.monotonic)
     case .transaction, .bound: break
     }
   }

@@ -17,6 +17,8 @@ extension Replica {
   public var observers: Int { observerService.count }
   /// Whether another observer sends this one the final blocks (OVERLAY-8).
   public var followsObserver: Bool { observerService.overlay.hasSource }
+  /// OBS-11: the transactions a second that the connected validators grant this observer together.
+  public var gatewayAllowance: Int64 { follower.routes.grantedPerSecond }
 
   /// The last block that an observer has, as far as it asks this node for more.
   public func progress(of observer: ValidatorIndex) -> Height? { observerService.progress(of: observer) }
@@ -92,13 +94,10 @@ extension Replica {
   }
 
   /// OVERLAY-8: final blocks with a certified state go from memory to whoever has everything below them, encoded once
-  /// for all who wait at one height. From a validator when they are in its ledger, for till then most have the group's
-  /// certificate; from an observer as they have come, so that nobody down the line waits for its execution or its disk.
-  mutating func passOn(through height: Height = .max, at now: Instant, into effects: inout [Effect]) {
-    guard
-      let last = blocks.finalChain.lastIndex(where: { hash in
-        blocks[hash].map { $0.stateCertificate != nil && $0.header.height <= height } ?? false
-      })
+  /// for all who wait at one height. Nobody down the line waits for this node's disk, or for an observer's execution.
+  mutating func passOn(at now: Instant, into effects: inout [Effect]) {
+    guard observerService.count > 0,
+      let last = blocks.finalChain.lastIndex(where: { blocks[$0]?.stateCertificate != nil })
     else { return }
     let top: Height = committed + Height(last) + 1
     while let first = observerService.lowestAwaited(above: committed, through: top, at: now) {
@@ -130,6 +129,7 @@ extension Replica {
   /// With the tips for the validators.
   mutating func attendToObservers(at now: Instant, into effects: inout [Effect]) {
     observerService.stepOverlay(.tick, at: now, into: &effects)
+    observerService.remindGateways(into: &effects)
     counters.observersDismissed &+= UInt64(observerService.dismissSlowReaders(at: now, into: &effects))
     serveObservers(at: now, into: &effects)
   }
@@ -164,31 +164,33 @@ extension Replica {
     ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
   }
 
-  /// A transaction of an observer whose signature was looked at; nil where the ledger holds its receipt, or it expired.
+  /// A transaction of an observer whose signature was looked at; nil where the ledger holds its receipt, or it expired. Returns
+  /// whether it entered the own lane.
   mutating func takeIn(
-    _ bytes: [UInt8], _ input: TransactionInput?, from observer: ValidatorIndex, at now: Moment,
+    _ bytes: [UInt8], _ input: TransactionInput?, from observer: ValidatorIndex, isMoreComing: Bool, at now: Moment,
     into effects: inout [Effect]
-  ) {
+  ) -> Bool {
     observerService.finishCheck(for: observer)
-    guard let input else { return }
+    guard let input else { return false }
     guard input.signatureValid else {
       counters.observerTransactionsRefused &+= 1
-      return strike(
-        observer, Audience.strikesOfForbidden, "submits transactions with invalid signatures", into: &effects)
+      strike(observer, Audience.strikesOfForbidden, "submits transactions with invalid signatures", into: &effects)
+      return false
     }
     if role.isObserver {
       if follower.admitRelay(of: input.hash, at: now.monotonic) { passOn(bytes, from: observer, into: &effects) }
-      return
+      return false
     }
     // Of nobody; or on its way already, from here or from a client of this node.
     guard input.transaction.map({ clearing.tables.accounts.contains(AccountKey($0.account)) }) ?? false,
       mempool.acceptsForwarded(input.hash), !sealing.isDeferred(input.hash), laneAccepts(transactionBytes: bytes.count)
     else {
       counters.observerTransactionsRefused &+= 1
-      return
+      return false
     }
     counters.observerTransactions &+= 1
     mempool.keepCheck(input)
-    ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
+    ordering.stepLanes(.submit(transaction: bytes, hash: input.hash, isMoreComing: isMoreComing), at: now)
+    return true
   }
 }

@@ -133,7 +133,7 @@ extension Replica {
     }
     for bytes in transactions {
       let hash = TransactionCheck.hash(of: bytes)
-      if !follower.enqueue(hash, bytes, at: now.monotonic) { refuse(hash, into: &effects) }
+      if !follower.enqueue(hash, bytes, isOver: { _ in false }) { refuse(hash, into: &effects) }
     }
   }
 }

@@ -125,7 +125,11 @@ public struct Replica {
   /// As `step`, but a validator leaves execution, finality, pacing and timers to the `settle` that must follow. That is safe because
   /// each of them may be delayed anyway, by missing data or a slow journal.
   public mutating func accept(_ input: Input, at now: Moment, into effects: inout [Effect]) {
-    guard role.isValidator else { return step(input, at: now, into: &effects) }
+    guard role.isValidator else {
+      // An observer forwards the submissions of one turn together.
+      if case .submit = input { return route(input, at: now, into: &effects) }
+      return step(input, at: now, into: &effects)
+    }
     switch input {
     case .message(let peer, let bytes) where !isObserver(peer) && PeerMessage.isOfOrdering(bytes):
       queue(input, at: now, into: &effects)
@@ -175,17 +179,27 @@ public struct Replica {
     case .disconnected(let peer) where isObserver(peer):
       sync.forget(peer)
       observerService.disconnected(peer, at: now.monotonic, into: &effects)
-    case .overlay(let input): observerService.stepOverlay(input, at: now.monotonic, into: &effects)
+    case .overlay(let input):
+      if case .connected(let peer, let key, _, _) = input, role.isValidator {
+        observerService.recognise(peer, as: key, at: now.monotonic, into: &effects)
+      }
+      observerService.stepOverlay(input, at: now.monotonic, into: &effects)
     case .message(let peer, let bytes) where isObserver(peer): hear(bytes, from: peer, at: now, into: &effects)
     case .loaded(let peer, let blocks) where isObserver(peer):
       observerService.loaded(
         blocks, for: peer, certificate: { certifier.certificate(at: $0) }, at: now.monotonic, into: &effects)
       serveObservers(at: now.monotonic, into: &effects)
-    case .checked(let bytes, let input, let peer): takeIn(bytes, input, from: peer, at: now, into: &effects)
+    case .checked(let bytes, let input, let peer, let isMoreComing):
+      let isTaken = takeIn(bytes, input, from: peer, isMoreComing: isMoreComing, at: now, into: &effects)
+      // The lane waits for the last of those that came together, which this may be.
+      if !isTaken, !isMoreComing, role.isValidator, lanes.hasOpenBatch { ordering.stepLanes(.tick, at: now) }
     case .connected(let peer):
+      follower.routes.forget(peer)
       connected(peer, at: now, into: &effects)
       introduce(to: peer, into: &effects)
-    case .disconnected(let peer): dismiss(peer, into: &effects)
+    case .disconnected(let peer):
+      follower.routes.forget(peer)
+      dismiss(peer, into: &effects)
     case .message(let peer, let bytes): receive(bytes, from: peer, at: now, into: &effects)
     case .tick: tick(at: now, into: &effects)
     case .submit(let bytes, let input, let ticket, let isMoreComing):
@@ -221,11 +235,12 @@ public struct Replica {
   public mutating func settle(at now: Moment, into effects: inout [Effect]) {
     advance(isExecuting: true, at: now, into: &effects)
     if role.isObserver {
+      sendOut(at: now.monotonic, into: &effects)
       follow(at: now.monotonic, into: &effects)
     } else if isBehind {
       askForBlocks(at: now.monotonic, into: &effects)
     }
-    if role.isObserver { passOn(at: now.monotonic, into: &effects) }
+    passOn(at: now.monotonic, into: &effects)
     commitProven(at: now, into: &effects)
     observerService.announce(
       committed: committed, highestCertified: certifier.highestCertified, newest: certifier.newest, at: now.monotonic,
@@ -245,10 +260,7 @@ public struct Replica {
     syncState(at: now.monotonic, into: &effects)
     stopIfOutdated(into: &effects)
     if let nonce = reads.retry(at: now.monotonic) { ask(nonce, into: &effects) }
-    guard role.isValidator else {
-      attendToNeighbours(at: now.monotonic, into: &effects)
-      return sendOut(at: now.monotonic, into: &effects)
-    }
+    guard role.isValidator else { return attendToNeighbours(at: now.monotonic, into: &effects) }
     tune(at: now.monotonic)
     if peers.beginTipRound(at: now.monotonic) {
       effects.append(.broadcast(.tip(committed)))
@@ -269,6 +281,8 @@ public struct Replica {
     if let end = proposals.dueAt, end > now { wake = min(wake, end) }
     if commits.commitAfter > now { wake = min(wake, commits.commitAfter) }
     if let due = reads.dueAt(pause: readPause) { wake = min(wake, due) }
+    if observerService.pausedUntil > now { wake = min(wake, observerService.pausedUntil) }
+    if follower.isThrottled { wake = min(wake, now + Outbox.throttlePause) }
     return max(wake, now)
   }
 

@@ -30,6 +30,9 @@ public struct ReplicaSettings: Sendable {
   public var answerBytesPerSecond: Int64 = 64 << 20
   /// Observers served at once (OBS-3).
   public var observersMax = 64
+  /// OBS-11: the observers that a validator names, and what each of them may forward.
+  public var gateways: Set<NodeKey> = []
+  public var gatewayAllowance: GatewayAllowance = GatewayAllowance(transactionsPerSecond: 5_000)
   /// CKPT-3: how this node comes to the present when it is behind.
   public var catchUpBy = CatchUpBy.blocks
   /// CKPT-1: a group key confirmed out of band, for a node whose own state names none or one that has been replaced

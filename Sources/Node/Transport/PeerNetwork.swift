@@ -29,6 +29,8 @@ public struct PeerNetworkConfiguration {
   public var fed: Set<PublicKey>
   /// Where observers are that the operator named.
   public var named: [AgreementPublicKey: (host: String, port: Int)] = [:]
+  /// OBS-11: the observers that may send more, and how many messages a second.
+  public var gateways: (keys: Set<AgreementPublicKey>, messagesPerSecond: Int64) = ([], 0)
   /// Places for observers.
   public var observersMax: Int
   public var listenHost: String
@@ -670,6 +672,9 @@ public final class PeerNetwork: @unchecked Sendable {
       session.limitReceived(to: configuration.messageBytesMax)
     } else {
       observerKeys[peer - validatorCount] = key
+      if configuration.gateways.keys.contains(key) {
+        session.allow(perSecond: configuration.gateways.messagesPerSecond)
+      }
       // Blocks are taken from those alone that this node dialled, or that its operator named.
       let isTrusted = session.dialled != nil || configuration.named[key] != nil
       session.limitReceived(to: isTrusted ? configuration.messageBytesMax : Self.observerMessageBytesMax)

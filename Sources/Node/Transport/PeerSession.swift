@@ -75,6 +75,9 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
 
   func silence(at now: Instant) -> Instant { now - max(heardAt, restsUntil, firstMessageDue) }
 
+  /// OBS-11: raises the limit on an observer's messages.
+  func allow(perSecond rate: Int64) { observerMessages = Allowance(perSecond: rate, burst: 8 * rate, at: 0) }
+
   func limitReceived(to bytes: Int) { secure.limitReceived(to: bytes) }
 
   func handlerAdded(context: ChannelHandlerContext) {

@@ -10,13 +10,14 @@ extension PeerMessage {
   static let kindsOfBlocks: [UInt8] = [7, 26]
 
   /// What validators alone say to each other, or `bound`, and tell whoever is connected of their tips and certificates.
-  static func isOfCommittee(_ kind: UInt8) -> Bool { [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20, 28].contains(kind) }
+  static func isOfCommittee(_ kind: UInt8) -> Bool { [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20, 28, 29].contains(kind) }
 
   /// OBS-2: what an observer listens to. It takes no part in agreement or lanes.
   var isForObservers: Bool {
     switch self {
     case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint, .successions:
       true
+    case .allowance: true
     case .repair, .links: false
     case .consensus, .lane, .readProbe, .getBlocks, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
       false

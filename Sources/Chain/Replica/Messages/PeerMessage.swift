@@ -54,6 +54,8 @@ public enum PeerMessage: Sendable {
   case successions([KeySuccession])
   /// Which shares of the group key the sender holds, and the repair of a lost one.
   indirect case repair(RepairMessage)
+  /// OBS-11: what a validator grants a gateway.
+  case allowance(GatewayAllowance)
 }
 
 /// A share that no vote carries.
@@ -118,7 +120,7 @@ extension PeerMessage {
       .none
     case .repair, .links: .none
     case .ancestorBlocks: .votes
-    case .splitCheckpoint: .none
+    case .splitCheckpoint, .allowance: .none
     case .echoed: .unhurried
     case .successions: .none
     case .bound(_, let message): message.promise
@@ -139,6 +141,7 @@ extension PeerMessage {
     case .repair: RepairMessage.minimumVersion
     case .successions, .links: 2
     case .ancestorBlocks, .splitCheckpoint: 2
+    case .allowance: 3
     case .bound(_, let message): message.minimumVersion
     }
   }
@@ -232,6 +235,9 @@ extension PeerMessage: WireCodable {
     case .splitCheckpoint(let bytes):
       writer.write(UInt8(27))
       writer.write(bytes: bytes)
+    case .allowance(let grant):
+      writer.write(UInt8(29))
+      writer.write(grant.transactionsPerSecond)
     case .getState(let query):
       writer.write(UInt8(18))
       writer.write(query)
@@ -248,7 +254,7 @@ extension PeerMessage: WireCodable {
     switch self {
     case .consensus, .lane, .nonces, .share, .repair, .echo, .links: true
     case .successions: false
-    case .ancestorBlocks, .splitCheckpoint: false
+    case .ancestorBlocks, .splitCheckpoint, .allowance: false
     case .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .certificate, .transaction, .overlay, .bound, .echoed,
       .getState, .state:
       false
@@ -294,6 +300,11 @@ extension PeerMessage: WireCodable {
     case 27:
       try reader.require(version: 2)
       self = .splitCheckpoint(try reader.readBytes(limit: Self.stateBytesMax))
+    case 29:
+      try reader.require(version: 3)
+      let rate: Int64 = try reader.read()
+      guard GatewayAllowance.rates.contains(rate) else { throw reader.invalid("allowance") }
+      self = .allowance(GatewayAllowance(transactionsPerSecond: rate))
     default: throw reader.invalid("peer message kind")
     }
   }

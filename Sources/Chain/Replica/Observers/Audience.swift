@@ -18,8 +18,11 @@ struct Audience: Sendable {
   static let strikesOfForbidden = 16
   /// Reads of the ledger under way for all observers together.
   static let loadsMax = 4
-  /// Transactions of one observer whose signature is being checked.
+  /// Transactions of one observer, and of one gateway, whose signature is being checked.
   static let checksMax = 64
+  static let gatewayChecksMax: Int = Outbox.entriesMax
+  /// OBS-3: each push of blocks is acknowledged, which counts against OBS-1. So only a gateway gets more than this.
+  static let pushesPerSecond: Int64 = 50
   /// Bytes a second that leave the ledger for observers that catch up, all together.
   static let historyBytesPerSecond: Int64 = 32 << 20
 
@@ -57,12 +60,23 @@ struct Audience: Sendable {
     var transactionBytes: Allowance
     /// Of a key generation, whose signatures are looked at in the turn itself.
     var keyMessages: Allowance
+    var pushes: Allowance
+    private(set) var isGateway: Bool = false
 
     init(at now: Instant) {
       messages = Allowance(perSecond: 256, burst: 512, at: now)
       transactionBytes = Allowance(perSecond: 1 << 20, burst: 4 << 20, at: now)
       keyMessages = Allowance(perSecond: 8, burst: 64, at: now)
       repeats = Allowance(perSecond: 1 << 20, burst: 8 << 20, at: now)
+      pushes = Allowance(perSecond: Audience.pushesPerSecond, burst: 16, at: now)
+    }
+
+    /// OBS-11. The bursts are beyond the gateway's own, since its messages may bunch on their way.
+    mutating func grant(_ allowance: GatewayAllowance, at now: Instant) {
+      let bytes = max(1 << 20, allowance.transactionsPerSecond * Int64(GatewayAllowance.bytesPerTransaction))
+      isGateway = true
+      messages = Allowance(perSecond: allowance.messagesPerSecond, burst: 4 * allowance.messagesPerSecond, at: now)
+      transactionBytes = Allowance(perSecond: bytes, burst: 4 * bytes, at: now)
     }
 
     var takesMore: Bool { next != nil && !isLoading && underway.count < Audience.answersAhead }
@@ -70,8 +84,8 @@ struct Audience: Sendable {
     /// Whether its next answer may come from memory. What it has had is in the ledger soon, where reading it has a price.
     func takesFromMemory(at now: Instant) -> Bool {
       guard takesMore, let next else { return false }
-      var left = repeats
-      return next >= sent || left.take(0, at: now)
+      var (left, pushes) = (repeats, pushes)
+      return pushes.take(0, at: now) && (next >= sent || left.take(0, at: now))
     }
 
     /// What it waits for that is there, in a ledger which ends at `committed`.
@@ -89,6 +103,8 @@ struct Audience: Sendable {
   private var history: Allowance
   /// Whose turn it is to be read for: nobody is always the first.
   private var turn = 0
+  /// Until then somebody has no push left.
+  private(set) var pausedUntil: Instant = .min
 
   init(after validators: Int, limit: Int) {
     first = validators
@@ -160,6 +176,9 @@ struct Audience: Sendable {
     if listener.underway.isEmpty { listener.unreadSince = now }
     listener.underway.append(start)
     if start < listener.sent { _ = listener.repeats.take(Int64(encoded), at: now) }
+    if encoded > 0, !listener.isGateway, listener.pushes.take(1, at: now), !listener.pushes.take(0, at: now) {
+      pausedUntil = now + Duration64.second / Self.pushesPerSecond
+    }
     (listener.next, listener.sent) = (next, max(next, listener.sent))
     self[number] = listener
   }

@@ -21,8 +21,7 @@ struct Follower {
   private var feed: Feed = Feed()
   private var outbox: Outbox = Outbox()
   private var passed: PassedTransactions = PassedTransactions()
-  /// Transactions sent so far, which rotates their recipients.
-  private var forwarded: UInt64 = 0
+  var routes: ForwardingRoutes = ForwardingRoutes()
   /// ANSWER-2: all transactions that are final here and not yet in the ledger. None of them needs forwarding.
   private var uncommitted: Set<Digest> = []
 
@@ -67,25 +66,44 @@ struct Follower {
   }
 
   /// The validators have new indices.
-  mutating func changeCommittee() { feed = Feed() }
+  mutating func changeCommittee() { (feed, routes) = (Feed(), ForwardingRoutes()) }
 
   // MARK: Transactions
 
-  var hasQueuedTransactions: Bool { !outbox.entries.isEmpty }
+  var hasQueuedTransactions: Bool { !outbox.isEmpty }
+  /// OBS-11: a transaction is due, and waits for an allowance.
+  var isThrottled: Bool { outbox.isThrottled }
 
   /// Queues a client's transaction until it is final or given up; false if the queue is full. A probe that is left over from
   /// this node's time as a validator is refused too, since a validator would take it for a forgery (DSR-1).
-  mutating func enqueue(_ hash: Digest, _ transaction: [UInt8], at now: Instant) -> Bool {
-    !ProbeMarker.isOne(transaction, under: .newest) && outbox.add(hash, transaction, at: now)
+  mutating func enqueue(_ hash: Digest, _ transaction: [UInt8], isOver: (Digest) -> Bool) -> Bool {
+    // OBS-11: no more wait than the allowance lets through in a second.
+    let granted = routes.grantedPerSecond
+    guard granted == 0 || outbox.unsentCount < granted else { return false }
+    return !ProbeMarker.isOne(transaction, under: .newest) && outbox.add(hash, transaction, isOver: isOver)
   }
 
-  /// The queued transactions that are due to be sent, and those that are given up. See `Outbox.due`.
-  mutating func takeDue(
-    at now: Instant, isOver: (Digest) -> Bool, isFutile: (Outbox.Entry) -> Bool
-  ) -> (due: [[UInt8]], givenUp: [Digest]) {
-    var givenUp: [Digest] = []
-    let due: [[UInt8]] = outbox.due(at: now, isOver: isOver, isFutile: isFutile, given: &givenUp)
-    return (due, givenUp)
+  /// Sends the queued transactions that are due, and returns those that are given up. A gateway sends new ones to one validator
+  /// as far as its allowance goes, so that they share a write, a verification and a lane's batch.
+  mutating func sendDue(
+    to peers: [ValidatorIndex], at now: Instant, isOver: (Digest) -> Bool, isFutile: (Outbox.Entry) -> Bool,
+    into effects: inout [Effect]
+  ) -> [Digest] {
+    let isGateway = routes.grantedPerSecond > 0
+    var current: ValidatorIndex?
+    return outbox.sendDue(at: now, isOver: isOver, isFutile: isFutile) { entry in
+      if isGateway {
+        current = routes.reserve(
+          bytes: entry.bytes.count, among: peers, current: entry.attempts == 0 ? current : nil, except: entry.recipient,
+          at: now)
+        guard current != nil else { return false }
+      } else {
+        current = routes.next(among: peers)
+      }
+      if let current { effects.append(.send(to: current, .transaction(entry.bytes))) }
+      entry.recipient = current
+      return true
+    }
   }
 
   /// Empties the queue of a node that has become a validator, and returns what is not over.
@@ -96,9 +114,7 @@ struct Follower {
 
   /// Sends a transaction to one of `peers`, a different one each time.
   mutating func send(_ transaction: [UInt8], toOneOf peers: [ValidatorIndex], into effects: inout [Effect]) {
-    guard !peers.isEmpty else { return }
-    forwarded &+= 1
-    effects.append(.send(to: peers[Int(forwarded % UInt64(peers.count))], .transaction(transaction)))
+    if let peer = routes.next(among: peers) { effects.append(.send(to: peer, .transaction(transaction))) }
   }
 
   func isUncommitted(_ transaction: Digest) -> Bool { uncommitted.contains(transaction) }

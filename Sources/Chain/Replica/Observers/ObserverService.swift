@@ -17,13 +17,16 @@ struct ObserverService {
   /// Empty between steps, except for what a change of committee leaves for the next one.
   private var overlayEffects: [Overlay.Effect] = []
   /// OBS-6, as the network was last told.
-  private var expected: [PublicKey] = []
+  private var expected: [PublicKey]?
   /// What everybody was told last, and when.
   private var told: (height: Height, heightAt: Instant, certified: Height, certifiedAt: Instant) = (0, 0, 0, 0)
   private let observersMax: Int
+  private let gateways: Set<NodeKey>
+  private let allowance: GatewayAllowance
 
   init(key: PublicKey, validators: Int, isValidator: Bool, settings: ReplicaSettings, seed: UInt64) {
-    observersMax = settings.observersMax
+    (observersMax, gateways, allowance) = (settings.observersMax, settings.gateways, settings.gatewayAllowance)
+    expected = gateways.isEmpty ? [] : nil
     audience = Audience(after: validators, limit: observersMax)
     overlay = Overlay(key: Self.nodeKey(of: key), isValidator: isValidator, settings: settings.overlay, seed: seed)
   }
@@ -45,6 +48,21 @@ struct ObserverService {
   func progress(of observer: ValidatorIndex) -> Height? { audience[observer]?.next.map { $0 > 0 ? $0 - 1 : 0 } }
 
   mutating func admit(_ observer: ValidatorIndex, at now: Instant) { audience.admit(observer, at: now) }
+
+  /// OBS-11: gives an observer that has just been admitted its allowance, if it is a gateway.
+  mutating func recognise(_ observer: ValidatorIndex, as key: NodeKey, at now: Instant, into effects: inout [Effect]) {
+    guard gateways.contains(key), isConnected(observer) else { return }
+    audience[observer]?.grant(allowance, at: now)
+    effects.append(.send(to: observer, .allowance(allowance)))
+  }
+
+  /// A gateway forgets its allowances when it reaches a new committee, which may be after this node did.
+  func remindGateways(into effects: inout [Effect]) {
+    guard !gateways.isEmpty else { return }
+    for observer in audience.numbers where audience[observer]?.isGateway == true {
+      effects.append(.send(to: observer, .allowance(allowance)))
+    }
+  }
 
   mutating func disconnected(_ observer: ValidatorIndex, at now: Instant, into effects: inout [Effect]) {
     audience.leave(observer)
@@ -88,7 +106,8 @@ struct ObserverService {
   mutating func beginCheck(
     of transaction: [UInt8], from observer: ValidatorIndex, hasRoom: Bool, at now: Instant, into effects: inout [Effect]
   ) -> Bool {
-    guard let checks = audience[observer]?.checks, checks < Audience.checksMax,
+    guard let listener = audience[observer],
+      listener.checks < (listener.isGateway ? Audience.gatewayChecksMax : Audience.checksMax),
       transaction.count <= TransactionCheck.bytesMax,
       audience[observer]?.transactionBytes.take(Int64(transaction.count), at: now) == true, hasRoom
     else { return false }
@@ -148,6 +167,9 @@ struct ObserverService {
 
   // MARK: Blocks and certificates from memory
 
+  /// Until then blocks may wait for an observer's next push.
+  var pausedUntil: Instant { audience.pausedUntil }
+
   /// The lowest height in this range from which an observer may be sent blocks from memory.
   func lowestAwaited(above floor: Height, through top: Height, at now: Instant) -> Height? {
     audience.waited(above: floor, through: top, at: now)
@@ -203,11 +225,11 @@ struct ObserverService {
 
   // MARK: Overlay
 
-  /// OBS-6: reserves places for the nodes with these keys.
+  /// OBS-6, OBS-11: reserves places for the nodes with these keys, and for the gateways.
   mutating func expect(_ keys: [PublicKey], at now: Instant, into effects: inout [Effect]) {
     guard keys != expected else { return }
     expected = keys
-    let nodes = Set(keys.map(Self.nodeKey))
+    let nodes = gateways.union(keys.map(Self.nodeKey))
     stepOverlay(.expected(nodes), at: now, into: &effects)
     effects.append(.expect(nodes))
   }

@@ -14,58 +14,81 @@ struct Outbox: Sendable {
   static let attemptsMax = 16
   /// Validators drop a transaction of an account that does not exist. The second attempt is for one that was just funded.
   static let attemptsWithoutAccount: Int = 2
+  /// How soon a transaction that found no allowance is tried again.
+  static let throttlePause: Instant = 10 * Duration64.millisecond
 
   struct Entry: Sendable {
-    var hash: Digest
-    var bytes: [UInt8]
-    var next: Instant
-    var attempts = 0
+    let hash: Digest
+    let bytes: [UInt8]
+    /// Of the latest attempt.
+    var recipient: ValidatorIndex?
+    fileprivate var next: Instant = .min
+    fileprivate(set) var attempts: Int = 0
   }
 
-  private(set) var entries: [Entry] = []
+  private var unsent: ArraySlice<Entry> = []
+  /// Ascending by `next`. An entry that is over stays until it is the first, or its room is needed.
+  private var sent: ArraySlice<Entry> = []
   private var bytes = 0
+  /// The latest `sendDue` left something that was due.
+  private(set) var isThrottled: Bool = false
 
-  mutating func add(_ hash: Digest, _ transaction: [UInt8], at now: Instant) -> Bool {
-    guard entries.count < Self.entriesMax, bytes + transaction.count <= Self.bytesMax else { return false }
-    entries.append(Entry(hash: hash, bytes: transaction, next: now))
+  var isEmpty: Bool { unsent.isEmpty && sent.isEmpty }
+  var unsentCount: Int { unsent.count }
+
+  mutating func add(_ hash: Digest, _ transaction: [UInt8], isOver: (Digest) -> Bool) -> Bool {
+    if !hasRoom(for: transaction) {
+      sent.removeAll { isOver($0.hash) }
+      bytes = [unsent, sent].joined().reduce(0) { $0 + $1.bytes.count }
+      guard hasRoom(for: transaction) else { return false }
+    }
+    unsent.append(Entry(hash: hash, bytes: transaction))
     bytes += transaction.count
     return true
   }
 
-  /// Everything that is not over, for a lane of this node's own.
-  mutating func takeAll(isOver: (Digest) -> Bool) -> [[UInt8]] {
-    let waiting = entries.filter { !isOver($0.hash) }.map(\.bytes)
-    (entries, bytes) = ([], 0)
-    return waiting
+  private func hasRoom(for transaction: [UInt8]) -> Bool {
+    unsent.count + sent.count < Self.entriesMax && bytes + transaction.count <= Self.bytesMax
   }
 
-  /// Those that are due, counted as attempted. What is over, by `isOver`, by `isFutile` or by too many attempts, is
-  /// forgotten; `given` is told of the last two.
-  mutating func due(at now: Instant, isOver: (Digest) -> Bool, isFutile: (Entry) -> Bool, given: inout [Digest])
-    -> [[UInt8]]
-  {
-    var due: [[UInt8]] = []
-    var kept: [Entry] = []
-    for var entry in entries {
-      if isOver(entry.hash) {
-        bytes -= entry.bytes.count
-        continue
-      }
-      if entry.next <= now {
-        guard entry.attempts < Self.attemptsMax, !isFutile(entry) else {
+  /// Everything that is not over, for a lane of this node's own.
+  mutating func takeAll(isOver: (Digest) -> Bool) -> [[UInt8]] {
+    defer { self = Outbox() }
+    return [sent, unsent].joined().filter { !isOver($0.hash) }.map(\.bytes)
+  }
+
+  /// Passes those that are due to `send`, repetitions first, until it returns false. What is over, by `isOver`, by `isFutile` or
+  /// by too many attempts, is forgotten; the last two kinds are returned.
+  mutating func sendDue(
+    at now: Instant, isOver: (Digest) -> Bool, isFutile: (Entry) -> Bool, send: (inout Entry) -> Bool
+  ) -> [Digest] {
+    var givenUp: [Digest] = []
+    var again: [Entry] = []
+    isThrottled = false
+    for queue in [\Outbox.sent, \Outbox.unsent] {
+      while var entry = self[keyPath: queue].first {
+        if isOver(entry.hash) {
           bytes -= entry.bytes.count
-          given.append(entry.hash)
-          continue
+        } else if entry.next > now {
+          break
+        } else if entry.attempts >= Self.attemptsMax || isFutile(entry) {
+          bytes -= entry.bytes.count
+          givenUp.append(entry.hash)
+        } else if send(&entry) {
+          (entry.attempts, entry.next) = (entry.attempts + 1, now + Self.patience)
+          again.append(entry)
+        } else {
+          isThrottled = true
+          break
         }
-        entry.attempts += 1
-        entry.next = now + Self.patience
-        due.append(entry.bytes)
+        self[keyPath: queue].removeFirst()
       }
-      kept.append(entry)
+      // An empty slice would keep its storage.
+      if self[keyPath: queue].isEmpty { self[keyPath: queue] = [] }
     }
-    entries = kept
-    invariant(bytes >= 0 && (bytes == 0 || !entries.isEmpty), "the byte count follows the entries")
-    return due
+    sent += again
+    invariant(bytes >= 0 && (bytes == 0 || !isEmpty), "the byte count follows the entries")
+    return givenUp
   }
 }
 

@@ -196,7 +196,8 @@ public struct Devnet: Sendable {
       let followed = node > options.validators ? "\(identities[node - 1].hex)@127.0.0.1:\(ports[node - 1])" : nil
       try writeConfiguration(
         of: node, layout, options, port: ports[node], followed: followed.flatMap { Peer($0) }, listener: listener,
-        trading: trading[node])
+        trading: trading[node],
+        gateway: node < options.validators ? identities.dropFirst(options.validators).first : nil)
       try NodeHome.initialize(ledger: layout.ledger(node), identity: identities[node])
     }
     if options.accounts > 0 { try crowd(layout, nodes, genesis, accounts: options.accounts) }
@@ -238,7 +239,7 @@ public struct Devnet: Sendable {
 
   private static func writeConfiguration(
     of node: Int, _ layout: DevnetLayout, _ options: DevnetOptions, port: UInt16, followed: Peer?,
-    listener: String?, trading: String?
+    listener: String?, trading: String?, gateway: PublicKey?
   ) throws {
     var configuration = NodeConfiguration()
     configuration.node.home = layout.home(node)
@@ -248,6 +249,7 @@ public struct Devnet: Sendable {
     if node >= options.validators { configuration.node.role = .observer }
     configuration.network.peers = (options.peers.dropFirst(node).first ?? []).compactMap { Peer($0) }
     if let followed { configuration.network.peers = [followed] }
+    if let gateway { configuration.network.gateways = [gateway.hex] }
     configuration.api.socket = layout.socket(node)
     configuration.api.listen = listener ?? ""
     if let trading { (configuration.trading.listen, configuration.trading.trustedProxies) = (trading, ["127.0.0.1"]) }

@@ -38,6 +38,9 @@ public struct NodeConfiguration: Sendable, Equatable {
     public var peers: [Peer] = []
     /// Observers served at once.
     public var maxPeers: Int64 = 64
+    /// OBS-11: identity keys of observers, in hexadecimal digits.
+    public var gateways: [String] = []
+    public var gatewayTransactionsPerSecond: Int64 = 5_000
   }
 
   public struct API: Sendable, Equatable {
@@ -80,7 +83,7 @@ public struct NodeConfiguration: Sendable, Equatable {
     public var concurrentRequests: Int64 = 4_096
     public var connections: Int64 = 4_096
     public var idleTimeout: Int64 = Duration64.minute
-    public var streams: Int64 = 256
+    public var streams: Int64 = 1_024
     /// Above the largest block that a leader can make of one lane (13 MB) and what others have in theirs.
     public var peerMessage: Int64 = 32 << 20
     public var peerQueue: Int64 = 64 << 20

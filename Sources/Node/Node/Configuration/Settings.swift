@@ -4,7 +4,9 @@
 import Networking
 import Platform
 import Primitives
+import Replica
 import ServiceKit
+import Sodium
 
 extension Setting<NodeConfiguration> {
   private var commentedByDefault: Setting {
@@ -66,6 +68,18 @@ extension Setting<NodeConfiguration> {
       setting(
         "network", "max_peers", .integer(\.network.maxPeers, 1...1024),
         "Maximum number of connected observers. Validators do not count."),
+      setting(
+        "network", "gateways",
+        .list(\.network.gateways, accepted: "a list of identity keys, each of 64 hexadecimal digits") {
+          PublicKey(hex: $0).flatMap(Ed25519.agreementKey) != nil
+        },
+        "Observers that this validator trusts with its lane: they always get a slot, and may forward more transactions."
+      ).commentedByDefault,
+      setting(
+        "network", "gateway_transactions_per_second",
+        .integer(\.network.gatewayTransactionsPerSecond, GatewayAllowance.rates),
+        "Maximum transaction rate of each gateway. Each full KiB counts as one more."
+      ).commentedByDefault,
       setting("api", "socket", .path(\.api.socket), "Path of the API's Unix socket, at most 103 bytes."),
       setting(
         "api", "socket_mode",
@@ -180,7 +194,7 @@ extension Setting<NodeConfiguration> {
         }, "Proxies whose X-Forwarded-For names the client. The clients of any other proxy share one set of limits."),
       setting(
         "trading", "transactions_per_second", .integer(\.trading.transactionsPerSecond, 1...10_000_000),
-        "Maximum transaction rate of all remote clients together. An observer takes at most 100."),
+        "Maximum transaction rate of all remote clients together. An observer that is no gateway takes at most 100."),
       setting(
         "trading", "client_transactions_per_second", .integer(\.trading.clientTransactionsPerSecond, 1...10_000_000),
         "Maximum transaction rate of one client: an IPv4 address, or an IPv6 /64. Each full KiB counts as one more.",

@@ -47,6 +47,8 @@ final class JournalDriver: @unchecked Sendable {
   func take(_ effects: [Effect], into ready: inout [Effect]) {
     for case .persist(.groupCertificate) in effects { certificateSince = certificateSince ?? Clock.monotonic }
     gate.take(effects, into: &ready)
+    // RTT-1: waiting for company would add its 2 ms to some round trips, and to no order.
+    for case .send(_, .echoed) in effects { gate.hurry(through: gate.taken) }
   }
 
   /// Begins a write if an effect waits for one, or the replica waits for `wanted` records.

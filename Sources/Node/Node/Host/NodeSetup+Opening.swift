@@ -93,6 +93,7 @@ extension NodeSetup {
     settings.tuning = tuning.model
     settings.measuresLinks = true
     settings.observersMax = observerPlaces
+    (settings.gateways, settings.gatewayAllowance) = (gateways, gatewayAllowance)
     settings.overlay.acceptedMax = Int(configuration.network.maxPeers)
     settings.overlay.port = SocketAddressText(configuration.network.listen)?.port ?? 0
     settings.rejoins = configuration.node.role == .validator && configuration.node.rejoin == .automatic

@@ -89,6 +89,14 @@ public struct NodeSetup: Sendable {
   /// With a few for those who are refused, and told where else to ask, and for those whom an observer dials.
   var observerPlaces: Int { Int(configuration.network.maxPeers) + 8 }
 
+  var gateways: Set<AgreementPublicKey> {
+    Set(configuration.network.gateways.compactMap { PublicKey(hex: $0).flatMap(Ed25519.agreementKey) })
+  }
+
+  var gatewayAllowance: GatewayAllowance {
+    GatewayAllowance(transactionsPerSecond: configuration.network.gatewayTransactionsPerSecond)
+  }
+
   /// As far as the ledger of a stopped node tells.
   public func knownValidators() -> KnownValidators {
     KnownValidators.read(ledger: configuration.node.home + "/ledger", genesis)
@@ -143,6 +151,7 @@ public struct NodeSetup: Sendable {
       listenPort: Int(listen.port), messageBytesMax: Int(configuration.limits.peerMessage),
       backlogBytesMax: Int(configuration.limits.peerQueue), life: life, newestVersion: newestVersion)
     network.named = named
+    network.gateways = (gateways, gatewayAllowance.messagesPerSecond)
     return network
   }
 }

@@ -47,6 +47,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let journal: JournalDriver
   private let committer: LedgerCommitter
   private let checker: BatchChecker
+  private var forwarded: ForwardedChecker
   private let judge: BackgroundJudge
   private var privateBatches: BatchAgenda = BatchAgenda()
   private let workers: NIOThreadPool
@@ -138,6 +139,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer = LedgerCommitter(
       store: store, retention: retention, states: states, thread: writer, loop: loop, metrics: metrics)
     checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
+    forwarded = ForwardedChecker(chain: replica.chain, store: store, workers: workers)
     self.judge = judge
     wake = LoopTimer(loop: loop)
     submissions = Submissions(loop: loop, metrics: metrics)
@@ -356,6 +358,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     effects.removeAll(keepingCapacity: true)
     for effect in ready where !isHalted { perform(effect, at: now) }
     ready.removeAll(keepingCapacity: true)
+    checkForwarded()
   }
 
   /// The journal goes first: its write takes longest, and runs on another thread meanwhile.
@@ -388,7 +391,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     case .rest(let peer, let until): network?.rest(Int(peer), until: until)
     case .dial(let contact): network?.dial(contact)
     case .expect(let nodes): network?.expect(nodes)
-    case .check(let bytes, let peer): check(bytes, from: peer)
+    case .check(let bytes, let peer): forwarded.add(bytes, from: peer)
     case .verify(let batch, let transactions, let rules): checker.add(batch, transactions, rules: rules)
     case .commit(let commit):
       if states.hasFetched, replica.stateProgress == nil { states.discardFetched() }
@@ -440,6 +443,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }
     let isNewCommittee: Bool = numbering != replica.committee.epoch
     if isNewCommittee {
+      checkForwarded()
       numbering = replica.committee.epoch
       committeeVersion.store(replica.committee.protocolRules.version, ordering: .relaxed)
       // What came while this turn's effects were performed is of the former numbers as well.
@@ -475,19 +479,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   // MARK: Work that leaves the loop
 
-  /// What an observer handed in: whether it is worth a place in the lane.
-  private func check(_ bytes: [UInt8], from peer: ValidatorIndex) {
-    let chain = replica.chain
-    let (store, numbering, rules, clock) = (self.store, self.numbering, self.rules, self.clock)
-    workers.runIfActive(eventLoop: loop) { () -> TransactionInput? in
-      let input = TransactionCheck.run(bytes, chain: chain, scheme: .ed25519, rules: rules)
-      guard input.signatureValid, let transaction = input.transaction else { return input }
-      // A stranger may send again what anybody can read on the chain.
-      let isKnown = (try? store.place(of: input.hash)).flatMap { $0 } != nil
-      return isKnown || transaction.expiry <= clock.wall ? nil : input
-    }.whenSuccess { [self] input in
-      // Another committee gives the number to somebody else.
-      if numbering == self.numbering { feed(.checked(bytes, input, from: peer)) }
+  /// What observers handed in: whether it is worth a place in the lane.
+  private func checkForwarded() {
+    forwarded.check(under: rules, at: clock.wall, on: loop)?.whenSuccess { [self, numbering] inputs in
+      // Another committee gives the numbers to somebody else.
+      if numbering == self.numbering { for input in inputs { feed(input) } }
     }
   }
 

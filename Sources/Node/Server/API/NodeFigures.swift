@@ -39,6 +39,7 @@ struct NodeFigures: Sendable {
   private let observers: Int
   private let followsObserver: Bool
   private let observerTraffic: PeerTraffic
+  private let gatewayAllowance: Int64
   private let streams: Int
   private let journalBytes: Int
   private let shares: ShareReport
@@ -76,6 +77,7 @@ struct NodeFigures: Sendable {
     followsObserver = replica.followsObserver
     observerTraffic = host.observerTraffic
     connected = traffic.indices.map { host.isConnected($0) }
+    gatewayAllowance = replica.gatewayAllowance
     streams = host.streams
     journalBytes = host.journalBytes
     shares = ShareReport(replica, host)
@@ -173,6 +175,9 @@ struct NodeFigures: Sendable {
       .counter(
         "novation_observers_dismissed_total", "Observers disconnected for misbehaving or reading too slowly."),
       Double(counters.observersDismissed))
+    text.add(
+      .gauge("novation_gateway_allowance", "Transactions a second that the connected validators grant this observer."),
+      Double(gatewayAllowance))
     text.add(.gauge("novation_streams", "Open event streams."), Double(streams))
   }
 

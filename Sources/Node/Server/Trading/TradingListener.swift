@@ -62,16 +62,19 @@ struct TradingListener: Sendable {
       throw APIError.operatorOnly("the action \(action.tag)")
     }
     let (account, signer, hash): (AccountID, PublicKey, Digest) = (transaction.account, transaction.signer, input.hash)
-    let (refusal, isObserver): (RejectionCode?, Bool) = try await api.host.readSpeculative { replica in
+    let (refusal, isStranger): (RejectionCode?, Bool) = try await api.host.readSpeculative { replica in
       let refusal: RejectionCode? = replica.isBehind ? nil : Self.refusal(of: signer, for: account, in: replica)
-      return (refusal == nil || replica.mayExecute(hash) ? nil : refusal, replica.index == nil)
+      return (
+        refusal == nil || replica.mayExecute(hash) ? nil : refusal,
+        replica.index == nil && replica.gatewayAllowance == 0
+      )
     }
     // A key without any rights must not fill the ledger with rejections. What it sent while it had them keeps its receipt.
     if let refusal, try api.host.store.place(of: hash) == nil {
       let pruned = api.prunedHint(nonceTime: Nonce.time(of: transaction.nonce)).map { " " + $0 } ?? ""
       throw APIError(.conflict, refusal.name, refusal.message, hint: refusal.hint + pruned)
     }
-    if isObserver { try clients.admit(.forwarded, units: 1 + extra, for: client) }
+    if isStranger { try clients.admit(.forwarded, units: 1 + extra, for: client) }
   }
 
   private static func refusal(of signer: PublicKey, for account: AccountID, in replica: Replica) -> RejectionCode? {

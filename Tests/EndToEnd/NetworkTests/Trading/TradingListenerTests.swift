@@ -8,7 +8,7 @@ import Testing
 import Wire
 
 extension NetworkTests {
-  @Suite(.serialized, TradingDevnetTrait(observers: 1)) struct TradingListenerTests {
+  @Suite(.serialized, TradingDevnetTrait(observers: 2)) struct TradingListenerTests {
     private let devnet: Devnet
 
     init() throws { devnet = try Devnet.current() }
@@ -85,9 +85,14 @@ extension NetworkTests {
       // More than the 100 KiB that a client may forward at once, and less than its 200 KiB of transactions.
       let withdrawal = Action.withdraw(amount: -1, destination: Array(repeating: 0x78, count: 128))
       let large = try signed(Array(repeating: withdrawal, count: 880), by: alice)
-      #expect(try RemoteClient(devnet, node: 1, from: 7).ask("/v1/transactions", body: large).status == 422)
-      let refusal = try RemoteClient(devnet, node: 1, from: 7).exhaust("/v1/transactions", body: large)
+      #expect(try RemoteClient(devnet, node: 2, from: 7).ask("/v1/transactions", body: large).status == 422)
+      let refusal = try RemoteClient(devnet, node: 2, from: 7).exhaust("/v1/transactions", body: large)
       #expect(refusal.body.contains("(forwarded)"), refusal.summary)
+      // OBS-11: the first observer is a gateway, where the client's own limit is the only one.
+      #expect(Moment.wait(10) { devnet.api(1).metric("novation_gateway_allowance") == 5000 })
+      #expect(devnet.api(2).metric("novation_gateway_allowance") == 0)
+      let own = try RemoteClient(devnet, node: 1, from: 7).exhaust("/v1/transactions", body: large)
+      #expect(own.body.contains("(transactions)"), own.summary)
     }
 
     @Test func aClientHasTwoScansAtOnce() throws {
