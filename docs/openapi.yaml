@@ -1355,9 +1355,11 @@ paths:
         - name: instruments
           in: query
           required: false
-          description: "Limit trades, books, orders, greeks and account to these instruments: a comma-separated list of at most 64."
+          description: "Limit trades, books, orders, greeks and account to these instruments: a comma-separated list of at most 64. The filters underlying and expiry limit the same topics, to any number of instruments."
           schema:
             type: string
+        - $ref: "#/components/parameters/FilterUnderlying"
+        - $ref: "#/components/parameters/FilterExpiry"
         - name: from
           in: query
           required: false

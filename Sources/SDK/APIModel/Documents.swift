@@ -20,7 +20,7 @@
 }
 
 /// What every read carries: which state it saw.
-public struct ReadPoint: Codable, Sendable {
+public struct ReadPoint: Equatable, Codable, Sendable {
   public var height: UInt64
   public var stateRoot: String
   /// linearizable | causal | local | speculative

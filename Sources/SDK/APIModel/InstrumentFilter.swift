@@ -5,7 +5,7 @@ public import Platform
 import Primitives
 
 /// An instrument passes if it meets every condition that was given.
-public struct InstrumentFilter: Sendable {
+public struct InstrumentFilter: Hashable, Sendable {
   /// A condition, named as its query parameter.
   public enum Parameter: String, CaseIterable, Sendable {
     case underlying, expiry, kind, strike, minStrike, maxStrike, state
@@ -25,6 +25,11 @@ public struct InstrumentFilter: Sendable {
   private var minStrike: Price?
   private var maxStrike: Price?
   private var states: [InstrumentState]?
+
+  /// Passes every instrument.
+  public init() {}
+
+  public var isEmpty: Bool { self == InstrumentFilter() }
 
   /// - Parameter underlyings: Those of the network. With nil, symbols are neither checked nor applied.
   public init(underlyings: [UnderlyingTerms]?, _ value: (Parameter) -> String?) throws(Fault) {

@@ -113,6 +113,21 @@ public final class HTTPConnection: Sendable {
   /// Sends `100 Continue` if the client waits for it.
   public func requestBody() { channel.triggerUserOutboundEvent(HTTPProtocolHandler.BodyWanted(), promise: nil) }
 
+  /// Hands the socket of an event stream to `borrower` once all that was written has left. The response must not be written to
+  /// until the borrower has stopped. `onInputClosed` is called if the client stops sending, and may have left.
+  public func lendSocket<Result>(onInputClosed: @escaping @Sendable () -> Void, to borrower: (LentSocket) -> Result)
+    async throws -> Result
+  {
+    let loan = SocketLoan(onInputClosed: onInputClosed)
+    try await withTaskCancellationHandler {
+      try await channel.triggerUserOutboundEvent(loan).get()
+    } onCancel: {
+      channel.close(promise: nil)
+    }
+    guard let socket = loan.take() else { throw ChannelError.operationUnsupported }
+    return borrower(socket)
+  }
+
   private func update(_ change: (inout (isClosed: Bool, isCancellable: Bool)) -> Void) {
     let isAbandoned: Bool = state.withLock { state in
       change(&state)

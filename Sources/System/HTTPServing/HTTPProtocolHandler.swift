@@ -48,6 +48,8 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
   private var isReceiving: Bool = false
   /// The request that is being received is the connection's last.
   private var isLast: Bool = false
+  /// Set while another thread writes the response's body. Nothing else may write meanwhile.
+  private var loan: SocketLoan?
 
   init(gate: InputGate, probe: HalfCloseProbe?, encoder: ChannelHandlerContext, idleTimeout: TimeAmount) {
     self.gate = gate
@@ -64,7 +66,7 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
 
   public func handlerRemoved(context: ChannelHandlerContext) {
     idle.stop()
-    encoder = nil
+    (encoder, loan) = (nil, nil)
   }
 
   // MARK: Requests
@@ -129,7 +131,9 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
 
   public func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if case ChannelEvent.inputClosed = event, probe != nil {
-      if case .responding(isEventStream: true) = phase {
+      if let loan {
+        loan.onInputClosed()
+      } else if case .responding(isEventStream: true) = phase {
         // A comment: a client that has closed answers it with a reset, and one that only stopped sending ignores it.
         context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: ":\n\n")))), promise: nil)
       } else if !exchanges.isEmpty {
@@ -144,6 +148,7 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
   // MARK: Responses
 
   public func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
+    if let loan = event as? SocketLoan { return lendSocket(loan, context: context, promise: promise) }
     guard event is BodyWanted else { return context.triggerUserOutboundEvent(event, promise: promise) }
     guard case .waiting = phase, exchanges.first?.awaitsContinue == true else {
       promise?.succeed(())
@@ -152,6 +157,24 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
     exchanges[exchanges.startIndex].awaitsContinue = false
     context.writeAndFlush(
       wrapOutboundOut(.head(HTTPResponseHead(version: .http1_1, status: .continue))), promise: promise)
+  }
+
+  private func lendSocket(_ loan: SocketLoan, context: ChannelHandlerContext, promise: EventLoopPromise<Void>?) {
+    guard case .responding(isEventStream: true) = phase, let encoder, let exchange = exchanges.first else {
+      promise?.fail(ChannelError.outputClosed)
+      return
+    }
+    self.loan = loan
+    let patience = context.eventLoop.assumeIsolated().scheduleTask(in: idle.timeout) { context.close(promise: nil) }
+    encoder.writeAndFlush(NIOAny(ByteBuffer())).assumeIsolated().whenComplete { result in
+      patience.cancel()
+      if case .success = result {
+        try? context.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) {
+          loan.grant(LentSocket(duplicating: $0, isChunked: !exchange.isVersion10))
+        }
+      }
+      promise?.completeWith(result)
+    }
   }
 
   public func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
@@ -166,7 +189,7 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
     case .body: context.write(data, promise: promise)
     case .end:
       let written: EventLoopPromise<Void> = promise ?? context.eventLoop.makePromise()
-      lastResponse = written.futureResult
+      (lastResponse, loan) = (written.futureResult, nil)
       idle.noteActivity()
       phase = exchanges.removeFirst().isPersistent ? .waiting : .draining
       context.write(data, promise: written)

@@ -5,7 +5,7 @@ import NIOCore
 
 /// Keeps one task scheduled, however many requests there are. Confined to the channel's event loop.
 final class IdleTimer {
-  private let timeout: TimeAmount
+  let timeout: TimeAmount
   private var lastActivity: NIODeadline = .now()
   private var task: Scheduled<Void>?
 

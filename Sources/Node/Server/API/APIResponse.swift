@@ -116,7 +116,12 @@ enum APIResponse {
     var buffer = ByteBufferAllocator().buffer(capacity: reply.json.count + 1)
     buffer.writeBytes(reply.json)
     buffer.writeInteger(UInt8(0x0a))
-    return Response(status: reply.status, headers: headers, body: ResponseBody(byteBuffer: buffer))
+    return response(buffer, status: reply.status)
+  }
+
+  /// An encoded document with its line feed.
+  static func response(_ document: ByteBuffer, status: HTTPResponse.Status = .ok) -> Response {
+    Response(status: status, headers: headers, body: ResponseBody(byteBuffer: document))
   }
 
   static func text(_ text: String, _ status: HTTPResponse.Status = .ok, type: String = contentType) -> Response {

@@ -35,11 +35,20 @@ extension APIServer {
   /// process have few descriptors.
   static func connectionCount(share: Int, _ configuration: NodeConfiguration) -> Int {
     var count = Int(configuration.limits.connections) / share
-    if let descriptors = Hardening.descriptors {
+    if let spare = spareDescriptors(configuration) {
       // Of what is left the socket gets four parts, and each listener one.
-      let left = descriptors - descriptorsKept - Int(configuration.network.maxPeers)
+      let left = spare - broadcastSeats(configuration)
       count = min(count, left / (configuration.trading.listen.isEmpty ? 5 : 6) * 4 / share)
     }
     return max(4, count)
+  }
+
+  /// Streams that `StreamBroadcaster` may write at once. Each has a second descriptor.
+  static func broadcastSeats(_ configuration: NodeConfiguration) -> Int {
+    min(Int(configuration.limits.streams), max(0, spareDescriptors(configuration) ?? .max) / 8)
+  }
+
+  private static func spareDescriptors(_ configuration: NodeConfiguration) -> Int? {
+    Hardening.descriptors.map { $0 - descriptorsKept - Int(configuration.network.maxPeers) }
   }
 }

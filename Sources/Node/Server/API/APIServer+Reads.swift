@@ -76,13 +76,12 @@ extension APIServer {
 
   func instruments(_ request: Request) async throws -> Response {
     let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: underlyings)
-    let (all, point): ([InstrumentView], ReadPoint) = try await read(try ReadOptions(request)) { replica, point in
-      (replica.clearing.instruments(), point)
+    let options = try ReadOptions(request)
+    let (all, point): ([InstrumentView], ReadPoint) = try await read(options) { [catalog] replica, point in
+      let root = replica.point(options.consistency).root
+      return (catalog.views(of: replica.clearing, root: root), point)
     }
-    return APIResponse.json(
-      InstrumentsDocument(
-        instruments: all.filter { filter.matches($0.id, state: $0.state) }.map { InstrumentDocument($0) },
-        height: point.height, stateRoot: point.stateRoot, consistency: point.consistency))
+    return APIResponse.response(catalog.reply(all, at: point, filter: filter))
   }
 
   func combos(_ request: Request) async throws -> Response {

@@ -27,6 +27,9 @@ struct APIServer: Sendable {
   let history: HistoryService
   let log: Logger
   let reporter: ReliabilityReporter = ReliabilityReporter()
+  let catalog: InstrumentCatalog = InstrumentCatalog()
+  let encoder: StreamEncoder
+  let broadcaster: StreamBroadcaster
   /// Nil without a trading listener.
   let remoteClients: RemoteClients?
   /// Set in the trading listener's copy, whose responses leave out what concerns only operators.

@@ -5,9 +5,13 @@ import Clearing
 import Hummingbird
 
 extension InstrumentFilter {
-  init(_ request: Request, underlyings: [UnderlyingTerms]) throws(APIError) {
+  init(
+    _ request: Request, underlyings: [UnderlyingTerms], parameters: [Parameter] = Parameter.allCases
+  ) throws(APIError) {
     do {
-      try self.init(underlyings: underlyings) { request.uri.queryParameters[$0.rawValue[...]].map { String($0) } }
+      try self.init(underlyings: underlyings) {
+        parameters.contains($0) ? request.uri.queryParameters[$0.rawValue[...]].map { String($0) } : nil
+      }
     } catch {
       throw .malformed(error.description, hint: "Correct or omit the filter.")
     }

@@ -4,23 +4,7 @@ import APIModel
 import Clearing
 import Primitives
 
-/// Levels of a book: all of them in a snapshot, those that changed in a difference (quantity 0: the level is gone).
-struct BookEventDocument: Codable, Sendable {
-  struct Level: Codable, Sendable {
-    var price: String
-    var quantity: String
-  }
-
-  var instrument: String
-  var height: UInt64
-  /// Place of the last change in the chain's sequence of events; left out of a snapshot.
-  var sequence: UInt64?
-  /// Best first.
-  var bids: [Level]
-  var asks: [Level]
-}
-
-/// Every order of a book in a snapshot; in a difference those that a block touched.
+/// Every order of a book, in a snapshot.
 struct OrdersEventDocument: Codable, Sendable {
   var height: UInt64
   var books: [OrderBookDocument]

@@ -86,6 +86,7 @@ public struct NodeProcess: Sendable {
     let works = try setup.open(ledger, identity: identity, life: life, metrics, log)
     let (host, loop) = (works.host, works.host.loop)
     let apiGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let streamGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let tradingGroup: MultiThreadedEventLoopGroup? =
       configuration.trading.listen.isEmpty ? nil : MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let network = PeerNetwork(
@@ -112,10 +113,14 @@ public struct NodeProcess: Sendable {
       ])
     let history: HistoryService = HistoryService(host: host, genesis: genesis, configuration: configuration, log: log)
     do {
+      let encoder = StreamEncoder { host.underlyings.all }
+      let broadcaster = StreamBroadcaster(
+        loop: streamGroup.next(), encoder: encoder, seats: APIServer.broadcastSeats(configuration),
+        idleTimeout: configuration.limits.idleTimeout)
       let api = APIServer(
         host: host, info: info, publisher: publisher, metrics: metrics,
         past: PastTrades(host.store, through: works.height, underlyings: host.underlyings.all),
-        history: history, log: log,
+        history: history, log: log, encoder: encoder, broadcaster: broadcaster,
         remoteClients: tradingGroup.map { _ in
           RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))
         })
@@ -124,11 +129,11 @@ public struct NodeProcess: Sendable {
         reloader: Reloader(path: setup.configurationPath, running: configuration, level: level, log: log))
     } catch {
       await history.stop()
-      await stop(works, network, [apiGroup, tradingGroup])
+      await stop(works, network, [apiGroup, tradingGroup, streamGroup])
       throw socket.failure ?? error
     }
     await history.stop()
-    await stop(works, network, [apiGroup, tradingGroup])
+    await stop(works, network, [apiGroup, tradingGroup, streamGroup])
     log.info("node stopped")
     if let reason = halted.reason { throw NodeError("stopped to protect the ledger: \(reason)") }
     if halted.isForRestart { try startAgain(ledger: ledger, socket, notifier) }

@@ -16,7 +16,7 @@ extension APIServer {
     let asked: StreamRequest = try StreamRequest(request, underlyings: underlyings)
     let wanted: StreamTopics = asked.wanted
     if wanted.account != nil { try await requireHistory(from: asked.from) }
-    let feed: StreamFeed = StreamFeed(asked)
+    let feed: StreamFeed = StreamFeed(asked, broadcaster: broadcaster)
     let books: (@Sendable (Replica) -> [BookView])? =
       wanted.has("books") || wanted.has("orders")
       ? { @Sendable replica in Self.snapshots(of: wanted, in: replica) } : nil
@@ -71,7 +71,7 @@ extension APIServer {
     let body: ResponseBody = ResponseBody { body in
       try await offLoop {
         var writer: StreamWriter = StreamWriter(
-          body: body, events: StreamEvents(known: { underlyings }, wanted: asked.wanted),
+          body: body, events: StreamEvents(encoder: encoder, wanted: asked.wanted),
           cursor: StreamCursor(next: height, after: asked.after), history: history, idleTimeout: limits.idleTimeout)
         try await write(&writer)
         try await writer.finish()
@@ -110,6 +110,7 @@ extension APIServer {
   }
 
   private func follow(_ feed: StreamFeed, with writer: inout StreamWriter) async throws {
+    if let seat = feed.seat { return try await writer.broadcast(from: seat) }
     try await writeGreeks(with: &writer)
     try await feed.run { entry in
       guard case .item(let item) = entry else { return try await writer.tick() }
@@ -129,11 +130,12 @@ extension APIServer {
           stateRoot: replica.finalRoot.hex, consistency: "local")
       }
     }
-    try await writer.write(greeks.map(events.event).joined())
+    try await writer.write(greeks.flatMap(events.event))
   }
 
   private static func snapshots(of wanted: StreamTopics, in replica: Replica) -> [BookView] {
     wanted.instruments.isEmpty
-      ? replica.clearing.books() : wanted.instruments.compactMap { replica.clearing.book($0, depth: .max) }
+      ? replica.clearing.books(where: wanted.concerns)
+      : wanted.instruments.filter(wanted.concerns).compactMap { replica.clearing.book($0, depth: .max) }
   }
 }

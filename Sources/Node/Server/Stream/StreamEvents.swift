@@ -13,7 +13,7 @@ import Replica
 import Threshold
 
 /// What a client wants to hear of.
-struct StreamTopics: Sendable {
+struct StreamTopics: Hashable, Sendable {
   static let names: Set<String> = [
     "blocks", "trades", "books", "orders", "marks", "settlements", "margin", "liquidations", "certificates", "greeks",
     "sealing", "account", "interchain", "private", "governance",
@@ -24,6 +24,8 @@ struct StreamTopics: Sendable {
   var topics: Set<String>
   /// Trades, books and orders of these alone; empty for all.
   var instruments: [InstrumentID] = []
+  /// Narrows the same topics.
+  var filter: InstrumentFilter = InstrumentFilter()
   /// Whose orders and fills; set with the topic `account`.
   var account: AccountID?
   /// Limits the topics `interchain` and `private` to the events of one account.
@@ -33,33 +35,33 @@ struct StreamTopics: Sendable {
   var isResumable: Bool { !topics.isSubset(of: ["certificates", "greeks"]) }
 
   func has(_ topic: String) -> Bool { topics.contains(topic) }
-  func concerns(_ instrument: InstrumentID) -> Bool { instruments.isEmpty || instruments.contains(instrument) }
+  func concerns(_ instrument: InstrumentID) -> Bool {
+    (instruments.isEmpty || instruments.contains(instrument)) && filter.matches(instrument, state: nil)
+  }
 }
 
-/// One of the events of a block.
-struct StreamEvent {
-  var id: String
-  var name: String
-  /// JSON.
-  var data: String
+struct StreamEvents: Sendable {
+  /// The events that one stream gets of one block.
+  private struct List {
+    let block: EncodedBlock
+    var events: [StreamEvent] = []
+  }
 
-  var text: String { "id: \(id)\nevent: \(name)\ndata: \(data)\n\n" }
-}
-
-struct StreamEvents {
-  /// A stream can outlast the addition of an underlying.
-  let known: @Sendable () -> [UnderlyingTerms]
+  let encoder: StreamEncoder
   let wanted: StreamTopics
 
-  var underlyings: [UnderlyingTerms] { known() }
+  var underlyings: [UnderlyingTerms] { encoder.underlyings }
 
   /// The events of a block in order, with their ids. `own` is what it did to the wanted account.
-  func events(of block: StreamBlock, own: AccountUpdate? = nil) -> [StreamEvent] {
-    var list: [StreamEvent] = []
-    for event in block.events { add(event, of: block, to: &list) }
-    if wanted.has("books") { addBooks(of: block, to: &list) }
-    if wanted.has("orders") { addOrders(of: block, to: &list) }
-    if let own { add(own, of: block, to: &list) }
+  func events(of encoded: EncodedBlock, own: AccountUpdate? = nil) -> [StreamEvent] {
+    let block = encoded.block
+    var list = List(block: encoded)
+    for event in encoded.others { add(event, of: block, to: &list) }
+    if wanted.has("books") {
+      for (instrument, event) in encoded.books(encoder) where wanted.concerns(instrument) { list.events.append(event) }
+    }
+    if wanted.has("orders") { list.events.append(orders(of: encoded)) }
+    if let own { add(own, of: block, to: &list.events) }
     if wanted.has("blocks") {
       add(
         "block", "\(block.height)",
@@ -68,62 +70,81 @@ struct StreamEvents {
           leaderBy: LeaderChoice(isElected: block.header.isCandidate), transactions: block.transactions,
           timestamp: ISO8601.format(block.header.timestamp)), to: &list)
     }
-    return list
+    return list.events
   }
 
   /// All that a block does before it is final, in one event of a name of its own: nobody takes it for final, and without an id
-  /// nobody resumes behind it. Nil where it does nothing that the client wants to hear of.
-  func event(of change: SpeculativeReader.Change) -> String? {
+  /// nobody resumes behind it. Empty where it does nothing that the client wants to hear of.
+  func event(of change: SpeculativeReader.Change) -> [UInt8] {
     switch change {
     case .executed(let block):
-      let events = events(of: StreamBlock(block.hash, block.header, block.executed))
-      guard !events.isEmpty else { return nil }
-      let list = events.map { "{\"data\":\($0.data),\"event\":\"\($0.name)\"}" }.joined(separator: ",")
-      return "event: speculative\n"
-        + "data: {\"events\":[\(list)],\"hash\":\"\(block.hash.hex)\",\"height\":\(block.header.height)}\n\n"
+      let events = events(of: encoder.shared(StreamBlock(block.hash, block.header, block.executed)))
+      guard !events.isEmpty else { return [] }
+      let list = events.map { Array("{\"data\":".utf8) + $0.data + ",\"event\":\"\($0.name)\"}".utf8 }
+      let end = "],\"hash\":\"\(block.hash.hex)\",\"height\":\(block.header.height)}"
+      return Self.text("speculative", Self.json("{\"events\":[", list, end))
     case .undone(let block):
-      return "event: undone\ndata: {\"hash\":\"\(block.hash.hex)\",\"height\":\(block.header.height)}\n\n"
+      return Self.text("undone", "{\"hash\":\"\(block.hash.hex)\",\"height\":\(block.header.height)}".utf8)
     }
   }
 
   /// Certificates come when they are made, not in their block's place, so they have no id to resume from.
-  func event(of certificate: GroupCertificate) -> String {
+  func event(of certificate: GroupCertificate) -> [UInt8] {
     let document = CertificateEventDocument(
       height: certificate.height, view: certificate.view, epoch: certificate.epoch,
       headerHash: certificate.headerHash.hex, stateRoot: certificate.stateRoot.hex,
       signature: Hex.encode(certificate.signature.bytes))
-    return "event: certificate\ndata: \(JSONText.render(document, pretty: false))\n\n"
+    return Self.text("certificate", Self.json(document))
   }
 
   /// Greeks follow from a state and not from a block, so they have no id to resume from either.
-  func event(of greeks: InstrumentGreeksDocument) -> String {
-    "event: greeks\ndata: \(JSONText.render(greeks, pretty: false))\n\n"
-  }
+  func event(of greeks: InstrumentGreeksDocument) -> [UInt8] { Self.text("greeks", Self.json(greeks)) }
 
   /// A book as it is after the block of `height`. It has no id: whoever has not had all of them begins anew.
-  func snapshot(_ book: BookView, height: Height) -> String {
-    var text = ""
-    func add(_ name: String, _ value: some Encodable) {
-      text += "event: \(name)\ndata: \(JSONText.render(value, pretty: false))\n\n"
-    }
+  func snapshot(_ book: BookView, height: Height) -> [UInt8] {
+    var text: [UInt8] = []
     if wanted.has("books") {
-      func levels(_ side: [BookLevelView]) -> [BookEventDocument.Level] {
-        side.map { .init(price: money($0.price), quantity: lots($0.quantity)) }
+      let data = encoder.write { writer in
+        writer.book(
+          book.instrument, height: height, sequence: nil, bids: book.bids.map { ($0.price, $0.quantity) },
+          asks: book.asks.map { ($0.price, $0.quantity) })
       }
-      add(
-        "bookSnapshot",
-        BookEventDocument(
-          instrument: name(book.instrument), height: height, sequence: nil, bids: levels(book.bids),
-          asks: levels(book.asks)))
+      text += Self.text("bookSnapshot", data)
     }
     if wanted.has("orders") {
-      add("orderSnapshot", OrdersEventDocument(height: height, books: [.init(book, name: name(book.instrument))]))
+      let document = OrdersEventDocument(height: height, books: [.init(book, name: name(book.instrument))])
+      text += Self.text("orderSnapshot", Self.json(document))
     }
     return text
   }
 
-  private func add(_ name: String, _ id: String, _ value: some Encodable, to list: inout [StreamEvent]) {
-    list.append(StreamEvent(id: id, name: name, data: JSONText.render(value, pretty: false)))
+  /// OB3: there is such an event for every block, so that the heights tell a client that it has missed none.
+  private func orders(of encoded: EncodedBlock) -> StreamEvent {
+    let (books, height) = (encoded.orders(encoder).filter { wanted.concerns($0.instrument) }, encoded.block.height)
+    let data = Self.json("{\"books\":[", books.map(\.json), "],\"height\":\(height)}")
+    return StreamEvent(id: "\(height).orders", name: "orders", data: data)
+  }
+
+  private static func text(_ name: String, _ data: some Sequence<UInt8>) -> [UInt8] {
+    var text: [UInt8] = []
+    StreamEvent.append(name: name, data: data, to: &text)
+    return text
+  }
+
+  private static func json(_ value: some Encodable) -> [UInt8] { Array(JSONText.render(value, pretty: false).utf8) }
+
+  private static func json(_ start: String, _ elements: [[UInt8]], _ end: String) -> [UInt8] {
+    var json = Array(start.utf8)
+    for (index, element) in elements.enumerated() {
+      if index > 0 { json.append(UInt8(ascii: ",")) }
+      json += element
+    }
+    return json + end.utf8
+  }
+
+  /// The document is made only if no other stream has had the event.
+  private func add(_ name: String, _ id: String, _ value: @autoclosure () -> some Encodable, to list: inout List) {
+    list.events.append(list.block.event(name, id, value))
   }
 
   private func name(_ instrument: InstrumentID) -> String {
@@ -131,56 +152,6 @@ struct StreamEvents {
   }
   private func name(_ underlying: UnderlyingID) -> String {
     underlyings.symbol(of: underlying)
-  }
-
-  // MARK: Books
-
-  /// What the levels of each book are after the block that changed them in it: one event a book.
-  private func addBooks(of block: StreamBlock, to list: inout [StreamEvent]) {
-    var order: [InstrumentID] = []
-    var changes: [InstrumentID: (bids: [Price: Quantity], asks: [Price: Quantity], sequence: UInt64)] = [:]
-    for event in block.events {
-      guard case .book(let now) = event.kind, wanted.concerns(now.instrument) else { continue }
-      var change = changes[now.instrument] ?? ([:], [:], 0)
-      if changes[now.instrument] == nil { order.append(now.instrument) }
-      if now.side == .buy { change.bids[now.price] = now.level } else { change.asks[now.price] = now.level }
-      change.sequence = event.sequence
-      changes[now.instrument] = change
-    }
-    for instrument in order {
-      guard let change = changes[instrument] else { continue }
-      func levels(_ side: [Price: Quantity], _ isBetter: (Price, Price) -> Bool) -> [BookEventDocument.Level] {
-        side.keys.sorted(by: isBetter).map { .init(price: money($0), quantity: lots(side[$0] ?? 0)) }
-      }
-      add(
-        "book", "\(block.height).\(change.sequence).book",
-        BookEventDocument(
-          instrument: name(instrument), height: block.height, sequence: change.sequence,
-          bids: levels(change.bids, >), asks: levels(change.asks, <)), to: &list)
-    }
-  }
-
-  /// OB3: what the block left of each order that it touched. There is such an event for every block, so that the heights
-  /// tell a client that it has missed none.
-  private func addOrders(of block: StreamBlock, to list: inout [StreamEvent]) {
-    var latest: [OrderID: BookEvent] = [:]
-    var orders: [OrderID] = []
-    for event in block.events {
-      guard case .book(let now) = event.kind, wanted.concerns(now.instrument) else { continue }
-      if latest.updateValue(now, forKey: now.order) == nil { orders.append(now.order) }
-    }
-    var books: [OrderBookDocument] = []
-    var places: [InstrumentID: Int] = [:]
-    for now in orders.compactMap({ latest[$0] }) {
-      let place = places[now.instrument] ?? books.count
-      if place == books.count {
-        places[now.instrument] = place
-        books.append(OrderBookDocument(instrument: name(now.instrument), bids: [], asks: []))
-      }
-      let order = BookOrderDocument(now.order, price: now.price, shown: now.shown, priority: now.priority)
-      if now.side == .buy { books[place].bids.append(order) } else { books[place].asks.append(order) }
-    }
-    add("orders", "\(block.height).orders", OrdersEventDocument(height: block.height, books: books), to: &list)
   }
 
   // MARK: One account
@@ -191,19 +162,20 @@ struct StreamEvents {
     where wanted.concerns(fill.instrument) || fill.combo.map(wanted.concerns) == true {
       let document: AccountFillDocument = AccountFillDocument(
         fill, of: account, height: block.height, time: block.header.timestamp, underlyings: underlyings)
-      add("fill", "\(block.height).fill.\(place)", document, to: &list)
+      list.append(StreamEvent(id: "\(block.height).fill.\(place)", name: "fill", data: Self.json(document)))
     }
     for changed in update.orders where wanted.concerns(changed.order.instrument) {
       let document: AccountOrderDocument = AccountOrderDocument(
         changed.order, changes: changed.changes, underlyings: underlyings)
-      add("order", "\(block.height).order.\(changed.order.id)", document, to: &list)
+      list.append(
+        StreamEvent(id: "\(block.height).order.\(changed.order.id)", name: "order", data: Self.json(document)))
     }
   }
 
   // MARK: Everything else
 
-  private func add(_ event: Event, of block: StreamBlock, to list: inout [StreamEvent]) {
-    let id = "\(block.height).\(event.sequence)"
+  private func add(_ event: Event, of block: StreamBlock, to list: inout List) {
+    var id: String { "\(block.height).\(event.sequence)" }
     let height = block.height
     switch event.kind {
     case .trade(let trade) where wanted.has("trades") && wanted.concerns(trade.instrument):
@@ -211,7 +183,7 @@ struct StreamEvents {
         "trade", id,
         TradeDocument(trade, height: height, time: block.header.timestamp, underlyings: underlyings), to: &list)
     case .comboTrade(let trade) where wanted.has("trades"):
-      let document: ComboTradeDocument = ComboTradeDocument(trade, block: block.header, underlyings: underlyings)
+      var document: ComboTradeDocument { ComboTradeDocument(trade, block: block.header, underlyings: underlyings) }
       // Each leg arrives once, so that a client can add up all that it receives.
       if wanted.concerns(trade.combo) { return add("comboTrade", id, document, to: &list) }
       for (place, leg) in trade.legs.enumerated() where wanted.concerns(leg.instrument) {
@@ -258,7 +230,7 @@ struct StreamEvents {
     }
   }
 
-  private func addLiquidation(_ event: Event, _ id: String, _ height: Height, to list: inout [StreamEvent]) {
+  private func addLiquidation(_ event: Event, _ id: String, _ height: Height, to list: inout List) {
     switch event.kind {
     case .liquidation(let liquidation):
       add(

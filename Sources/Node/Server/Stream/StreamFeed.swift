@@ -14,17 +14,24 @@ struct StreamFeed: Sendable {
   /// Entries that may wait for one slow client.
   private static let backlogMax: Int = 256
 
+  /// With a seat, the broadcaster gets the blocks in place of the queue.
+  let seat: StreamBroadcaster.Seat?
   private let request: StreamRequest
   private let entries: AsyncStream<Entry>
   private let continuation: AsyncStream<Entry>.Continuation
 
-  init(_ request: StreamRequest) {
+  init(_ request: StreamRequest, broadcaster: StreamBroadcaster) {
+    seat = request.isMarketData ? broadcaster.reserve() : nil
     self.request = request
     (entries, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.backlogMax))
   }
 
   /// False when the stream is over. A block moves the position even if it has no wanted event.
   func deliver(_ item: StreamItem) -> Bool {
+    if let seat {
+      seat.broadcaster.deliver(item)
+      return true
+    }
     switch item {
     case .block where request.wanted.topics == ["certificates"]: return true
     case .speculation where !request.speculates: return true

@@ -16,10 +16,15 @@ struct StreamRequest: Sendable {
   let speculates: Bool
 
   init(_ request: Request, underlyings: [UnderlyingTerms]) throws(APIError) {
-    wanted = try Self.topics(request, underlyings)
+    var wanted = try Self.topics(request, underlyings)
+    wanted.filter = try InstrumentFilter(request, underlyings: underlyings, parameters: [.underlying, .expiry])
+    self.wanted = wanted
     (from, after) = try Self.resumption(request)
     speculates = wanted.topics == ["certificates"] ? false : try Self.speculation(request)
   }
+
+  /// Whether the stream has nothing but what follows from final blocks alone, which is the same for everybody.
+  var isMarketData: Bool { !speculates && wanted.topics.isDisjoint(with: ["account", "certificates", "greeks"]) }
 
   private static func topics(_ request: Request, _ underlyings: [UnderlyingTerms]) throws(APIError) -> StreamTopics {
     let query = request.uri.queryParameters
@@ -37,7 +42,8 @@ struct StreamRequest: Sendable {
       if !instruments.contains(id) { instruments.append(id) }
       guard instruments.count <= StreamTopics.instrumentsMax else {
         throw .malformed(
-          "more than \(StreamTopics.instrumentsMax) instruments", hint: "Omit instruments to receive all of them.")
+          "more than \(StreamTopics.instrumentsMax) instruments",
+          hint: "Omit instruments to receive all of them, or narrow them by underlying and expiry.")
       }
     }
     guard !topics.contains("greeks") || !instruments.isEmpty else {

@@ -29,17 +29,14 @@ extension ReadPoint {
 
 /// Holds one document at a time: each `write` replaces the one before.
 public struct DocumentWriter: ~Copyable {
-  /// A refused order can name any instrument, so the cache of names starts again at this size.
-  private static let namesMax: Int = 8192
-
   public var underlyings: [UnderlyingTerms] {
-    didSet { if underlyings.count != oldValue.count { names = [:] } }
+    get { names.underlyings }
+    set { names.underlyings = newValue }
   }
   private var json: JSONBuffer = JSONBuffer()
-  /// Instrument names as JSON strings, by the raw identifier.
-  private var names: [UInt64: String] = [:]
+  private var names: InstrumentNames
 
-  public init(underlyings: [UnderlyingTerms]) { self.underlyings = underlyings }
+  public init(underlyings: [UnderlyingTerms]) { names = InstrumentNames(underlyings: underlyings) }
 
   public func withBytes<R>(_ body: (UnsafeRawBufferPointer) -> R) -> R { body(json.bytes) }
 
@@ -326,13 +323,7 @@ public struct DocumentWriter: ~Copyable {
     json.close("]")
   }
 
-  private mutating func name(_ id: InstrumentID) {
-    if let known = names[id.raw] { return json.literal(encoded: known) }
-    if names.count == Self.namesMax { names.removeAll(keepingCapacity: true) }
-    let name: String = JSONBuffer.quoted(InstrumentName.format(id, underlyings: underlyings))
-    names[id.raw] = name
-    json.literal(encoded: name)
-  }
+  private mutating func name(_ id: InstrumentID) { json.literal(encoded: names.quoted(id)) }
 }
 
 extension OrderOutcomeState {

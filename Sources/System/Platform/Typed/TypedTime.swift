@@ -14,7 +14,7 @@ public enum DateOrder: Sendable {
 ///
 /// `2026-03-27`, `2026-03-27 08:00 UTC`, `2026-03-27T08:00:00+0000`, `27MAR26`, `27 March 2026 8am`, `3/27/2026`,
 /// `Fri, 27 Mar 2026 08:00:00 GMT`, `20260327T080000Z`, and `1774598400` in seconds, ms, us or ns.
-public struct TypedTime: Equatable, Sendable {
+public struct TypedTime: Hashable, Sendable {
   /// For a date alone, its first instant.
   public let time: Timestamp
   public let hasTimeOfDay: Bool

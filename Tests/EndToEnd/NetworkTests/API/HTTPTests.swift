@@ -165,6 +165,21 @@ extension NetworkTests {
       #expect(text.matches(of: /\b(id|event):\s/).prefix(2).map(\.1) == ["event", "id"], "\(text)")
     }
 
+    @Test func aStreamIsNarrowedByUnderlyingAndExpiry() throws {
+      let future = try devnet.future()
+      let parts = future.name.split(separator: "-")
+      let other = parts[0] == "BTC" ? "ETH" : "BTC"
+      let streams = try ["underlying=\(parts[0])&expiry=\(parts[1])", "underlying=\(other)"].map {
+        try node.open(node.socket, get("/v1/stream?topics=blocks,books,trades&\($0)"))
+      }
+      for stream in streams { #expect(stream.text(until: "event: block").contains("event: block")) }
+      let end = "id: \(try trade())\nevent: block"
+      let texts = streams.map { $0.text(until: end) }
+      #expect(texts[0].contains("event: trade") && texts[0].contains(future.name), "\(texts[0])")
+      #expect(texts[1].contains(end) && !texts[1].contains(future.name), "\(texts[1])")
+      #expect(node.socket.get("/v1/stream?underlying=DOGE").status == 400)
+    }
+
     @Test func aStreamWithNothingToResumeHasNoPosition() throws {
       let text: String = try node.open(node.socket, get("/v1/stream?topics=certificates")).text(until: "certificate\n")
       #expect(text.contains("event: certificate") && ids(in: text).isEmpty, "\(text)")

@@ -174,7 +174,7 @@ extension NetworkTests {
       let pid = try #require(devnet.pid(1))
       #expect(!devnet.log(1).contains(" debug "))
       try devnet.configure(1, "level = \"info\"", "level = \"debug\"")
-      try devnet.configure(1, "streams = 256", "streams = 5")
+      try devnet.configure(1, "streams = 1024", "streams = 5")
       kill(pid, SIGHUP)
       #expect(Moment.wait(30) { devnet.log(1).contains("needs a restart=limits.streams") }, devnet.logs())
       // A peer that comes back is told at the level debug.

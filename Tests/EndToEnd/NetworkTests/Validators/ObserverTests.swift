@@ -138,7 +138,7 @@ extension NetworkTests {
       let reached = devnet.api(5).height
       let past = events(of: 5, whole, through: reached)
       #expect(past.count > reached && past == events(of: 1, whole, through: reached))
-      // Whoever hangs up before such a stream begins gives its place back: there are 256.
+      // Whoever hangs up before such a stream begins gives its place back.
       for _ in 0..<400 {
         let socket = try #require(Socket(unix: devnet.socket(5)))
         socket.send("GET \(whole) HTTP/1.1\r\nHost: node\r\n\r\n")

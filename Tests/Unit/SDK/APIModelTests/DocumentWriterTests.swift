@@ -1,4 +1,4 @@
-// `DocumentWriter` against the `Codable` documents, byte for byte.
+// `DocumentWriter` and `MarketDataWriter` against the `Codable` documents, byte for byte.
 
 import RandomMarkets
 import APIModel
@@ -75,6 +75,40 @@ import Testing
       }
     }
     #expect(seen == ["positions", "triggers", "delegations", "owner", "orders"])
+  }
+
+  @Test(arguments: [1, 2, 3] as [UInt64]) func instrumentsEqualTheirCodableForm(seed: UInt64) throws {
+    var run = Differential(seed: seed)
+    var values = Values(random: SeededRandom(seed: seed))
+    var writer = MarketDataWriter(underlyings: Generator.market(seed: seed).genesis.underlyings)
+    var views: [InstrumentView] = []
+    for commands in stride(from: 50, through: 400, by: 50) {
+      let difference = run.run(commands: commands)
+      try #require(difference == nil)
+      views = run.engine.instruments(updating: views)
+      try #require(views == run.engine.instruments())
+      for var view in views {
+        if values.flag() { view.auction = AuctionView(reason: .opening, until: 1, price: view.bestBid, quantity: 7) }
+        let written = String(decoding: writer.instrument(view), as: UTF8.self)
+        try #require(written == JSONText.render(InstrumentDocument(view), pretty: false))
+      }
+    }
+  }
+
+  @Test func booksHaveTheirReleasedForm() throws {
+    let genesis = Generator.market(seed: 1).genesis
+    let id = try #require(genesis.listings.first?.instrument)
+    let name = InstrumentName.format(id, underlyings: genesis.underlyings)
+    var writer = MarketDataWriter(underlyings: genesis.underlyings)
+    let levels = writer.book(id, height: 9, sequence: 4, bids: [(1_500_000, 2_000), (1_000_000, 0)], asks: [])
+    #expect(
+      String(decoding: levels, as: UTF8.self)
+        == #"{"asks":[],"bids":[{"price":"1.5","quantity":"2"},{"price":"1","quantity":"0"}],"height":9,"#
+        + #""instrument":"\#(name)","sequence":4}"#)
+    let event = BookEvent(order: 3, instrument: id, side: .sell, price: 1_500_000, priority: 8, shown: 2_000, level: 0)
+    #expect(
+      String(decoding: writer.orders(id, [event]), as: UTF8.self)
+        == #"{"asks":[{"order":"3","price":"1.5","priority":8,"quantity":"2"}],"bids":[],"instrument":"\#(name)"}"#)
   }
 }
 
