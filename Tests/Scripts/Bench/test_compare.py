@@ -3,6 +3,7 @@
 import subprocess
 import sys
 import unittest
+from collections import defaultdict
 from pathlib import Path
 from unittest import mock
 
@@ -79,7 +80,7 @@ class TableTests(unittest.TestCase):
 
     def test_the_previous_release_has_every_row_and_needs_no_other_system(self) -> None:
         targets = table.select(table.ROWS, ["0.2.0"])
-        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd"})
+        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "expiries", "gateway"})
         self.assertEqual({system for _, system in table.needed(targets)}, {"new", "previous"})
 
     def test_every_wanted_figure_is_measured_and_by_the_right_executable(self) -> None:
@@ -90,12 +91,20 @@ class TableTests(unittest.TestCase):
             mock.patch("systems.devnet"),
             mock.patch("systems.etcd"),
             mock.patch.object(session, "bench") as bench,
+            mock.patch("systems.ledger_bytes"),
+            mock.patch("time.sleep"),
             mock.patch("measure.number", str),
             mock.patch("measure.max", create=True, return_value=1.0),
         ):
+            names = [f"{count} of one expiry" for count in (50, 500)]
+            names += ["none", "50 subscribers", "4 pollers", "4 pollers without pause"]
+            report: measure.Report = defaultdict(mock.MagicMock)
+            report["loads"] = [defaultdict(mock.MagicMock, name=name) for name in names]
+            bench.return_value = report
             session.measure_round(0)
             for system in measure.CURRENT:
                 session.measure_network(measure.FILLED, system)
+                session.measure_disk(system)
                 session.measure_private_books(system)
         self.assertLessEqual(wanted, set(session.samples))
         self.assertEqual(
@@ -107,7 +116,7 @@ class TableTests(unittest.TestCase):
         networks = [value for value in vars(measure).values() if isinstance(value, measure.Network)]
         measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
         measured |= {*measure.PROOFS.figures, *measure.BATCHES.figures}
-        self.assertEqual(measured | {"puts"}, {figure for figure, _ in table.needed(table.TARGETS)})
+        self.assertEqual(measured | {"puts", "stored"}, {figure for figure, _ in table.needed(table.TARGETS)})
 
     def test_the_table_fits_80_columns(self) -> None:
         samples = {key: [1_234_567.0] for key in table.needed(table.TARGETS)}
@@ -133,6 +142,14 @@ class GuardTests(unittest.TestCase):
         self.assertEqual(measure.report_faults(report), [])
         self.assertEqual(measure.report_faults(report | {"warnings": ["ran out"]}), ["ran out"])
         self.assertEqual(len(measure.report_faults(report | {"check": {}})), 1)
+
+    def test_a_venue_may_be_slow_but_not_wrong(self) -> None:
+        streams = {"subscribers": 50, "behind": 20, "wrong": 0}
+        report: measure.Report = {"loads": [{"name": "none"}, {"name": "50", "streams": streams}], "rootsEqual": True}
+        self.assertEqual(measure.venue_faults(report), [])
+        streams["wrong"] = 1
+        self.assertEqual(measure.venue_faults(report), ["50: the streams differ from the ledger"])
+        self.assertEqual(measure.complete_streams(report["loads"][1]), 29)
 
     def test_a_directory_in_memory_and_an_unknown_row_or_baseline_are_refused(self) -> None:
         for option, code, text in (

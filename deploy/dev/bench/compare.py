@@ -99,6 +99,7 @@ def compare(options: argparse.Namespace) -> None:
         session.measure_round(index)
     for system in CURRENT:
         session.measure_network(FILLED, system)
+        session.measure_disk(system)
         session.measure_private_books(system)
     say(f"measured in {time.monotonic() - began:.0f} s")
 
@@ -106,8 +107,8 @@ def compare(options: argparse.Namespace) -> None:
     cores = len(os.sched_getaffinity(0))
     summary = (
         f"{sum(result.is_met for result in results)} of {len(results)} targets met. "
-        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory and private books are from one "
-        "run. The baseline is release 0.1.0 unless the row or column names another."
+        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory, disk and private books are "
+        "from one run. The baseline is release 0.1.0 unless the row or column names another."
     )
     print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}\nSamples and reports: {options.json}")
     document = {

@@ -1,6 +1,7 @@
 """Turns runs of `novation bench` into samples. The new executable generates every load, whatever it is aimed at."""
 
 import json
+import time
 from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -17,6 +18,9 @@ Report = dict[str, Any]
 # Rejections are cheaper than orders, so many of them would flatter a figure. A few are normal: a trade can fill a quote
 # before its cancellation arrives.
 REJECTED_SHARE_MAX: float = 0.05
+DISK_SECONDS: int = 60
+# Within which a node has committed what is final.
+COMMIT_SECONDS: float = 2
 # The systems that have every feature.
 CURRENT: tuple[str, ...] = ("new", "previous")
 
@@ -30,6 +34,9 @@ class Phase:
     figures: dict[str, Callable[[Report], float]]
     # Whether it measures the process of `novation bench` itself, and not a network.
     is_in_process: bool = False
+
+    def faults(self, report: Report) -> list[str]:
+        return venue_faults(report) if "--venue" in self.arguments else report_faults(report)
 
     def runner(self, system: str) -> str:
         """The system whose executable runs this phase."""
@@ -54,6 +61,19 @@ def reads_per_core(report: Report) -> float:
 
 def largest_megabytes(report: Report) -> float:
     return max(float(node["anonymousBytes"]) for node in report["memory"]) / 1e6
+
+
+def under(readers: str, read: Callable[[Report], float]) -> Callable[[Report], float]:
+    """A figure of the venue's load with these readers."""
+    return lambda report: float(read({load["name"]: load for load in report["loads"]}[readers]))
+
+
+def cancel(percentile: str, readers: str) -> Callable[[Report], float]:
+    return under(readers, lambda load: load["cancel"][f"{percentile}Milliseconds"])
+
+
+def complete_streams(load: Report) -> float:
+    return float(load["streams"]["subscribers"] - load["streams"]["behind"] - load["streams"]["wrong"])
 
 
 @dataclass(frozen=True)
@@ -120,6 +140,44 @@ def plain_orders(title: str, suffix: str, options: str, *percentiles: str) -> Ne
 ALL_ON: Network = plain_orders("sealing and fallback on", "On", "", "p50", "p99")
 SEALING_OFF: Network = plain_orders("sealing off", "Off", "--no-sealing", "p50")
 FALLBACK_OFF: Network = plain_orders("fallback off", "NoFallback", "--no-fallback", "p50", "p99")
+
+
+def venue(title: str, phases: str, figures: dict[str, Callable[[Report], float]]) -> Network:
+    return Network(title, "--observers 1 --trading", (Phase(phases, f"--venue --only {phases}", figures),))
+
+
+VENUE: Network = venue(
+    "venue",
+    "unread,subscribers,pollers,instruments,quotes",
+    {
+        "cancelP50": cancel("p50", "50 subscribers"),
+        "cancelP99": cancel("p99", "50 subscribers"),
+        "cancelP99Unread": cancel("p99", "none"),
+        "cancelP99Polled": cancel("p99", "4 pollers"),
+        # Of all the observer's processor time, its execution of blocks included.
+        "instruments": under("4 pollers without pause", lambda load: load["repliesPerSecond"] / load["observerCores"]),
+        "quotes": lambda report: float(report["quoteUpdatesPerProcessorSecond"]),
+    },
+)
+EXPIRIES: Network = venue(
+    "subscribers of one expiry",
+    "expiries",
+    {
+        "complete500": under("500 of one expiry", complete_streams),
+        "cores50": under("50 of one expiry", lambda load: load["observerCores"]),
+        "cores500": under("500 of one expiry", lambda load: load["observerCores"]),
+        "memory50": under("50 of one expiry", lambda load: load["observerBytes"] / 1e6),
+        "memory500": under("500 of one expiry", lambda load: load["observerBytes"] / 1e6),
+    },
+)
+GATEWAY: Network = venue(
+    "gateway",
+    "gateway",
+    {
+        "direct": lambda report: float(report["directPerSecond"]),
+        "gateway": lambda report: float(report["gatewayPerSecond"]),
+    },
+)
 # The load after which release 0.1.0 had 258 MB.
 FILLED: Network = Network(
     "memory",
@@ -169,6 +227,13 @@ def report_faults(report: Report) -> list[str]:
     return faults
 
 
+def venue_faults(report: Report) -> list[str]:
+    """A system that falls behind the venue's load is slow, which is a result. Wrong events or states are none."""
+    wrong = [load["name"] for load in report["loads"] if load.get("streams", {}).get("wrong")]
+    faults = [f"{name}: the streams differ from the ledger" for name in wrong]
+    return faults if report.get("rootsEqual") else [*faults, "the state roots could not be compared"]
+
+
 @dataclass
 class Session:
     """Measures the wanted figures, and keeps their samples and the reports behind them."""
@@ -195,6 +260,9 @@ class Session:
             *on(FALLBACK_OFF, "previous", "new"),
             *on(ALL_ON, "new"),
             *on(SEALING_OFF, *CURRENT),
+            *on(VENUE, *CURRENT),
+            *on(EXPIRIES, "new"),
+            *on(GATEWAY, "new"),
         ]
         for step in reversed(steps) if index % 2 else steps:
             step()
@@ -208,7 +276,7 @@ class Session:
             for phase in phases:
                 name = f"{system}, {network.title}, {phase.title}"
                 words = ["--dir", str(directory), *phase.arguments.split()]
-                report = self.bench(name, phase.runner(system), report_faults, *words)
+                report = self.bench(name, phase.runner(system), phase.faults, *words)
                 self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
 
     def measure_etcd(self) -> None:
@@ -218,6 +286,19 @@ class Session:
         with systems.etcd(self.executables["etcd"], self.directory) as ports:
             report = self.bench("etcd", "new", load_faults, *(f"--etcd={port}" for port in ports))
         self.record("puts", "etcd", {"puts": report["transactionsPerSecond"]})
+
+    def measure_disk(self, system: str) -> None:
+        """The growth of a ledger's live pages. Once, and long enough for the transaction index to reach the disk."""
+        if ("stored", system) not in self.wanted:
+            return
+        say(f"  {system}, stored bytes")
+        with systems.devnet(self.executables[system], self.directory) as directory:
+            before = systems.ledger_bytes(self.executables[system], directory)
+            words = ["--dir", str(directory), "--only=held", "--rate=1000", f"--seconds={DISK_SECONDS}"]
+            report = self.bench(f"{system}, stored bytes", "new", lambda report: report["warnings"], *words)
+            time.sleep(COMMIT_SECONDS)
+            grown = systems.ledger_bytes(self.executables[system], directory) - before
+        self.record("per order", system, {"stored": grown / report["actions"]})
 
     def measure_private_books(self, system: str) -> None:
         """Once, since both phases repeat their measurements themselves."""
@@ -235,7 +316,8 @@ class Session:
         self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
 
     def bench(self, name: str, runner: str, faults: Callable[[Report], list[str]], *arguments: str) -> Report:
-        command = [str(self.executables[runner]), "bench", "--json", f"--seconds={self.seconds}", *arguments]
+        length = [] if any(word.startswith("--seconds") for word in arguments) else [f"--seconds={self.seconds}"]
+        command = [str(self.executables[runner]), "bench", "--json", *length, *arguments]
         report: Report = json.loads(systems.run(command, 900))
         self.reports.append({"run": name, "report": report})
         if elections := report.get("fallback", {}).get("elections"):

@@ -2,6 +2,7 @@
 
 import contextlib
 import http.client
+import json
 import os
 import shutil
 import signal
@@ -86,6 +87,12 @@ def devnet(executable: Path, parent: Path, *options: str) -> Iterator[Path]:
             if (directory / "devnet.json").exists():
                 with uninterrupted():
                     run([executable, "devnet", "down", "--dir", directory], 60)
+
+
+def ledger_bytes(executable: Path, directory: Path) -> int:
+    """The live pages of a devnet's first ledger."""
+    status = run([executable, "status", "--json", "--socket", directory / "node0/novation.sock"], 30)
+    return int(json.loads(status)["ledger"]["liveBytes"])
 
 
 def free_ports(count: int) -> list[int]:

@@ -44,6 +44,14 @@ def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="
     return Target(row, title, (figure, "new"), (figure, "old"), bound, limit)
 
 
+def against_previous(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
+    return Target(row, title, (figure, "new"), (figure, "previous"), bound, limit)
+
+
+def against_own(row: str, title: str, figure: str, other: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
+    return Target(row, title, (figure, "new"), (other, "new"), bound, limit)
+
+
 def against_no_fallback(title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
     return Target("fallback", title, (f"{figure}On", "new"), (f"{figure}NoFallback", "new"), bound, limit)
 
@@ -55,7 +63,7 @@ def at_most(row: str, title: str, figure: str, limit: int) -> Target:
 THIRD: Fraction = Fraction(1, 3)
 TARGETS: tuple[Target, ...] = (
     against_release("single", "single-action transactions/s", "single", ">=", Fraction(3)),
-    Target("etcd", "  against etcd's puts/s", ("single", "new"), ("puts", "etcd"), ">=", Fraction(1)),
+    Target("etcd", "  against etcd's puts/s", ("single", "new"), ("puts", "etcd"), ">=", Fraction(3, 2)),
     against_release("batch", "actions/s, 64 a transaction", "batch", ">=", Fraction(3)),
     against_release("held1000", "p50 at 1,000 tx/s, ms", "p50At1000", "<=", THIRD),
     against_release("held1000", "p99 at 1,000 tx/s, ms", "p99At1000", "<=", THIRD),
@@ -92,6 +100,17 @@ TARGETS: tuple[Target, ...] = (
     Target(
         "books", "p99 with batches against none, ms", ("p99Books", "new"), ("p99Quiet", "new"), "<=", Fraction(6, 5)
     ),
+    against_own("venue", "cancel p99, subscribers or none", "cancelP99", "cancelP99Unread", "<=", Fraction(2)),
+    against_own("venue", "  four pollers or none", "cancelP99Polled", "cancelP99Unread", "<=", Fraction(2)),
+    Target("expiries", "complete streams of 500", ("complete500", "new"), None, ">=", Fraction(500)),
+    against_own("expiries", "  observer's cores against 50", "cores500", "cores50", "<=", Fraction(10)),
+    against_own("expiries", "  observer's MB against 50", "memory500", "memory50", "<=", Fraction(10)),
+    against_own("gateway", "tx/s, gateway against direct", "gateway", "direct", ">=", Fraction(7, 10)),
+    against_previous("venue", "cancel p50, 50 subscribers, ms", "cancelP50", "<=", Fraction(1, 10)),
+    against_previous("venue", "cancel p99, 50 subscribers, ms", "cancelP99", "<=", Fraction(1, 5)),
+    against_previous("venue", "instrument lists/processor-second", "instruments", ">=", Fraction(30)),
+    against_previous("venue", "quote updates/processor-second", "quotes", ">=", Fraction(2)),
+    against_previous("disk", "stored bytes/order at 1,000 tx/s", "stored", "<=", THIRD),
     no_slower("single", "single-action transactions/s", "single", "higher"),
     no_slower("batch", "actions/s, 64 a transaction", "batch", "higher"),
     no_slower("held1000", "p50 at 1,000 tx/s, ms", "p50At1000"),

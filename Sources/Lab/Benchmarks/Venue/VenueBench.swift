@@ -107,7 +107,8 @@ public struct VenueBench {
 
   private var height: Height {
     get async throws {
-      let status = try await NodeAPI(socket: bench.network.sockets[0]).read(RequestPath("status"), timeout: .seconds(10))
+      let status = try await NodeAPI(socket: bench.network.sockets[0]).read(
+        RequestPath("status"), timeout: .seconds(10))
       return JSONText.parse(StatusDocument.self, Array(JSONText.render(status).utf8))?.height ?? 0
     }
   }
@@ -173,7 +174,8 @@ public struct VenueBench {
       bench.progress("comparing the streams with the ledger")
       load.streams = try await audience.audit(
         through: receipts.map(\.height).max() ?? start, against: bench.network.endpoints[0],
-        receipts: Dictionary(receipts.filter { $0.at >= quoted.start }.map { ($0.height, $0.at) }, uniquingKeysWith: min))
+        receipts: Dictionary(
+          receipts.filter { $0.at >= quoted.start }.map { ($0.height, $0.at) }, uniquingKeysWith: min))
     }
     report.loads.append(load)
     for (who, outcome) in [("makers", quoted), ("takers", taken), ("cancels", cancelled), ("pollers", polled)] {

@@ -8,7 +8,6 @@ struct VenueTraders {
   static let quotesPerTransaction: Int = 100
   static let takerOrdersPerSecond: Double = 100
   private static let makerCount: Int = 2
-  private static let connectionsPerMaker: Int = 3
   private static let takerConnections: Int = 64
   private static let positionsEach: Int = 10
 
@@ -41,9 +40,9 @@ struct VenueTraders {
   /// At which both makers replace the whole chain once a second.
   var makerTransactionsPerSecond: Double { Double(Self.makerCount * transactionsPerRound) }
 
-  /// Each round replaces every quote at another price. A request counts its quotes' sides as actions.
+  /// Each round replaces every quote at another price, with a connection for each maker and part of the chain. A request counts its quotes' sides as actions.
   mutating func quotes(rounds: Int) throws -> [LoadScript] {
-    var scripts = [LoadScript](repeating: LoadScript(), count: Self.makerCount * Self.connectionsPerMaker)
+    var scripts = [LoadScript](repeating: LoadScript(), count: Self.makerCount * transactionsPerRound)
     for _ in 0..<rounds {
       round += 1
       for part in 0..<transactionsPerRound {
@@ -53,7 +52,7 @@ struct VenueTraders {
           }
           try makers[maker].sign(
             [.quote(quotes)], counting: 2 * quotes.count, on: network, at: Clock.wall,
-            into: &scripts[part % Self.connectionsPerMaker * Self.makerCount + maker])
+            into: &scripts[part * Self.makerCount + maker])
         }
       }
     }

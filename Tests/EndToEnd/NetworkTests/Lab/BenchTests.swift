@@ -39,6 +39,19 @@ extension NetworkTests {
       #expect(check["notCheckable"].integer == 0, result.summary)
     }
 
+    @Test func aVenuesSubscribersMissNothing() throws {
+      let devnet = try Devnet(["--validators", "1", "--observers", "1", "--trading"], nodes: 2)
+      defer { devnet.tearDown() }
+      let result = bench(devnet, ["--venue", "--only", "gateway,subscribers,expiries,pollers", "--scale", "4"])
+      try #require(result.code == 0, result.summary)
+      let loads = result.json["loads"].list
+      #expect(loads.map { $0["streams"]["subscribers"].integer }.prefix(3) == [2, 2, 20], result.summary)
+      for streams in loads.prefix(3).map({ $0["streams"] }) {
+        #expect(streams["events"].integer > 1_000 && streams["wrong"].integer == 0, result.summary)
+      }
+      #expect(loads.last?.keys.contains("repliesPerSecond") == true && result.json.keys.contains("gatewayPerSecond"))
+    }
+
     @Test func onlyTheChosenPhasesRunAndAHeldRateSendsItsWholeSchedule() throws {
       let devnet: Devnet = try Devnet(["--validators", "1"], nodes: 1)
       defer { devnet.tearDown() }
