@@ -21,5 +21,7 @@ package enum Candidates {
     Profile(batchDelay: milliseconds(1)),
     Profile(batchDelay: microseconds(2_500), expeditesPrices: true),
     Profile(timeout: .scaled(percent: 200), batchDelay: microseconds(2_500), pause: milliseconds(1)),
+    Profile(pause: milliseconds(2)),
+    Profile(pause: milliseconds(5)),
   ]
 }

@@ -23,7 +23,7 @@ public struct RegimeGenerator {
     ]
     count += 1
     // Where views are short, a second holds many and costs much to simulate. A p99 needs some hundred orders.
-    let least: Int64 = environment.latencies[1][2] < milliseconds(3) ? 2 : 5
+    let least: Int64 = environment.latencies[1][2] < milliseconds(3) || environment.orders.rate > 500 ? 2 : 5
     let duration: Int64 = max(least, min(200 / environment.orders.rate, 12))
     return Regime(
       "\(count) " + parts.filter { !$0.isEmpty }.joined(separator: " "), environment, for: seconds(duration))
@@ -56,7 +56,17 @@ public struct RegimeGenerator {
   }
 
   private mutating func drawLoad(_ environment: inout Environment) -> String {
-    switch uniform(0, 9) {
+    switch uniform(0, 11) {
+    case 10:
+      // Single orders that keep a processor of this speed 30 to 60 % busy, before it has done anything for blocks.
+      environment.slowdownPercent = scale(200, 500)
+      let each = (Self.transactionTime + Self.actionTime) * environment.slowdownPercent / 100
+      environment.orders = OrderFlow(rate: uniform(30, 60) * Duration64.second / 100 / each)
+      return "congested"
+    case 11:
+      // As many transactions and actions as in `novation bench --venue`, within a factor of two.
+      environment.orders = OrderFlow(rate: scale(65, 260), actions: Int(scale(24, 64)))
+      return "venue"
     case 0:
       environment.orders = OrderFlow(rate: scale(2, 15))
       return "idle"
@@ -115,7 +125,7 @@ public struct RegimeGenerator {
     ])
     environment.dailyVolatilityPercent = volatility
     // A load that aims at a limit stays as it is.
-    if environment.uplinkBytesPerSecond == nil, environment.slowdownPercent <= 250 {
+    if environment.uplinkBytesPerSecond == nil, environment.slowdownPercent <= 250, environment.orders.rate <= 500 {
       environment.orders.rate = environment.orders.rate * percent / 100
     }
     return name

@@ -14,6 +14,8 @@ extension Regime {
         $0.dailyVolatilityPercent = 9
       },
       steady("site-saturated", site(OrderFlow(rate: 90, actions: 40))) { $0.slowdownPercent = 1_200 },
+      steady("site-congested", site(OrderFlow(rate: 1_600))),
+      steady("site-venue", site(OrderFlow(rate: 130, actions: 45))),
       steady("metro-slow-disk", metro(4, OrderFlow(rate: 70))) { $0.sync = milliseconds(7) },
       steady("metro-7-pausing", metro(7, OrderFlow(rate: 20))) {
         $0.disturbance = .pausing(episodes(700, every: 3_000))
