@@ -22,6 +22,8 @@ struct Follower {
   private var outbox: Outbox = Outbox()
   private var passed: PassedTransactions = PassedTransactions()
   var routes: ForwardingRoutes = ForwardingRoutes()
+  /// OBS-11: the queue was filled under an allowance. Sent at once after losing it, it would end every other session.
+  private var isPaced: Bool = false
   /// ANSWER-2: all transactions that are final here and not yet in the ledger. None of them needs forwarding.
   private var uncommitted: Set<Digest> = []
 
@@ -79,7 +81,8 @@ struct Follower {
   mutating func enqueue(_ hash: Digest, _ transaction: [UInt8], isOver: (Digest) -> Bool) -> Bool {
     // OBS-11: no more wait than the allowance lets through in a second.
     let granted = routes.grantedPerSecond
-    guard granted == 0 || outbox.unsentCount < granted else { return false }
+    isPaced = granted > 0 || isPaced && !outbox.isEmpty
+    guard !isPaced || outbox.unsentCount < max(granted, ForwardingRoutes.ungrantedPerSecond) else { return false }
     return !ProbeMarker.isOne(transaction, under: .newest) && outbox.add(hash, transaction, isOver: isOver)
   }
 
@@ -89,12 +92,13 @@ struct Follower {
     to peers: [ValidatorIndex], at now: Instant, isOver: (Digest) -> Bool, isFutile: (Outbox.Entry) -> Bool,
     into effects: inout [Effect]
   ) -> [Digest] {
-    let isGateway = routes.grantedPerSecond > 0
+    let isPaced = isPaced && !peers.isEmpty
     var current: ValidatorIndex?
     return outbox.sendDue(at: now, isOver: isOver, isFutile: isFutile) { entry in
-      if isGateway {
+      if isPaced {
         current = routes.reserve(
-          bytes: entry.bytes.count, among: peers, current: entry.attempts == 0 ? current : nil, except: entry.recipient,
+          bytes: entry.bytes.count, among: peers, current: entry.attempts == 0 ? current : nil,
+          except: entry.isOverdue(at: now) ? nil : entry.recipient,
           at: now)
         guard current != nil else { return false }
       } else {

@@ -19,13 +19,15 @@ public struct GatewayAllowance: Sendable, Equatable {
 }
 
 struct ForwardingRoutes: Sendable {
+  /// What OBS-1 leaves beside reads and acknowledgements.
+  static let ungrantedPerSecond: Int64 = 50
+
   private struct Route: Sendable {
     let grant: GatewayAllowance?
     var tokens: Allowance
 
     init(_ grant: GatewayAllowance?, at now: Instant) {
-      // What OBS-1 leaves beside reads and acknowledgements.
-      let rate = grant?.transactionsPerSecond ?? 50
+      let rate = grant?.transactionsPerSecond ?? ForwardingRoutes.ungrantedPerSecond
       (self.grant, tokens) = (grant, Allowance(perSecond: rate, burst: rate, at: now))
     }
   }

@@ -24,6 +24,8 @@ struct Outbox: Sendable {
     var recipient: ValidatorIndex?
     fileprivate var next: Instant = .min
     fileprivate(set) var attempts: Int = 0
+
+    func isOverdue(at now: Instant) -> Bool { next <= now - Outbox.patience }
   }
 
   private var unsent: ArraySlice<Entry> = []
@@ -32,16 +34,18 @@ struct Outbox: Sendable {
   private var bytes = 0
   /// The latest `sendDue` left something that was due.
   private(set) var isThrottled: Bool = false
+  /// What is over has been removed since the latest `sendDue`.
+  private var isCompact: Bool = false
 
   var isEmpty: Bool { unsent.isEmpty && sent.isEmpty }
   var unsentCount: Int { unsent.count }
 
   mutating func add(_ hash: Digest, _ transaction: [UInt8], isOver: (Digest) -> Bool) -> Bool {
-    if !hasRoom(for: transaction) {
+    if !isCompact, !hasRoom(for: transaction) {
       sent.removeAll { isOver($0.hash) }
-      bytes = [unsent, sent].joined().reduce(0) { $0 + $1.bytes.count }
-      guard hasRoom(for: transaction) else { return false }
+      (bytes, isCompact) = ([unsent, sent].joined().reduce(0) { $0 + $1.bytes.count }, true)
     }
+    guard hasRoom(for: transaction) else { return false }
     unsent.append(Entry(hash: hash, bytes: transaction))
     bytes += transaction.count
     return true
@@ -62,30 +66,31 @@ struct Outbox: Sendable {
   mutating func sendDue(
     at now: Instant, isOver: (Digest) -> Bool, isFutile: (Entry) -> Bool, send: (inout Entry) -> Bool
   ) -> [Digest] {
-    var givenUp: [Digest] = []
-    var again: [Entry] = []
-    isThrottled = false
-    for queue in [\Outbox.sent, \Outbox.unsent] {
-      while var entry = self[keyPath: queue].first {
+    var (givenUp, again, freed, isHeld) = ([Digest](), [Entry](), 0, false)
+    func drain(_ queue: inout ArraySlice<Entry>) {
+      while var entry = queue.first {
         if isOver(entry.hash) {
-          bytes -= entry.bytes.count
+          freed += entry.bytes.count
         } else if entry.next > now {
           break
-        } else if entry.attempts >= Self.attemptsMax || isFutile(entry) {
-          bytes -= entry.bytes.count
+        } else if entry.attempts >= Self.attemptsMax || entry.attempts > 0 && isFutile(entry) {
+          freed += entry.bytes.count
           givenUp.append(entry.hash)
         } else if send(&entry) {
           (entry.attempts, entry.next) = (entry.attempts + 1, now + Self.patience)
           again.append(entry)
         } else {
-          isThrottled = true
+          isHeld = true
           break
         }
-        self[keyPath: queue].removeFirst()
+        queue.removeFirst()
       }
       // An empty slice would keep its storage.
-      if self[keyPath: queue].isEmpty { self[keyPath: queue] = [] }
+      if queue.isEmpty { queue = [] }
     }
+    drain(&sent)
+    drain(&unsent)
+    (bytes, isThrottled, isCompact) = (bytes - freed, isHeld, false)
     sent += again
     invariant(bytes >= 0 && (bytes == 0 || !isEmpty), "the byte count follows the entries")
     return givenUp
@@ -96,7 +101,7 @@ extension Outbox.Entry {
   /// ANSWER-2: whether this node's own state shows that validators drop the transaction (OBS-5). `finalTime` is that of
   /// the last final block. A missing account counts only if the state `isCurrent`.
   func isFutile(in clearing: borrowing ClearingHouse, finalTime: Timestamp, isCurrent: Bool) -> Bool {
-    guard attempts > 0, let transaction = try? WireReader.decode(Transaction.self, from: bytes) else { return false }
+    guard let transaction = try? WireReader.decode(Transaction.self, from: bytes) else { return false }
     if transaction.expiry < finalTime { return true }
     guard attempts >= Outbox.attemptsWithoutAccount, isCurrent else { return false }
     return !clearing.tables.accounts.contains(AccountKey(transaction.account))

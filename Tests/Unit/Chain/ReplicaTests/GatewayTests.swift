@@ -77,6 +77,24 @@ import Wire
     #expect(cluster.run(for: 5 * second) { cluster.nodes[observer].receipts.count == tickets.count })
   }
 
+  @Test func obs11_aGatewayThatLosesItsAllowanceDoesNotFloodTheOthers() throws {
+    let cluster = try cluster(naming: [0], rate: 5_000)
+    cluster.crash(0)
+    _ = submit(2_200, to: observer, in: cluster)
+    cluster.push(observer, .disconnected(0), after: second / 10)
+    cluster.run(for: 2 * second)
+    #expect(cluster.nodes[observer].dismissals.isEmpty && cluster.nodes[observer].receipts.count >= 300)
+  }
+
+  @Test func obs11_repetitionsReturnToTheOnlyValidatorWithRoom() throws {
+    let cluster = try cluster(naming: [0], rate: 1_000)
+    cluster.isCut = { from, to in from == 4 && to == 0 }
+    let tickets = submit(900, to: observer, in: cluster)
+    cluster.run(for: second / 2)
+    cluster.isCut = { _, _ in false }
+    #expect(cluster.run(for: 3 * second) { cluster.nodes[observer].receipts.count == tickets.count })
+  }
+
   @Test func obs3_anObserverFollowsValidatorsWhoseCommitsDoNotEnd() throws {
     let cluster = try cluster(naming: [])
     for node in cluster.nodes.prefix(4) { node.isDiskStuck = true }
