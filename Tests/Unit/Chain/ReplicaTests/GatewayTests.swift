@@ -37,10 +37,10 @@ import Wire
 
   @Test func obs11_aGatewayForwardsWhatWouldEndAStrangersSession() throws {
     let cluster = try cluster(naming: [0], rate: 1_000)
-    cluster.isCut = { from, to in from == 4 && to != 0 }
     #expect(cluster.nodes[observer].replica?.gatewayAllowance == 1_000)
-    let tickets = submit(700, to: observer, in: cluster)
-    #expect(cluster.run(for: 10 * second) { cluster.nodes[observer].receipts.count == tickets.count })
+    let tickets = submit(800, to: observer, in: cluster)
+    #expect(cluster.run(for: second / 2) { cluster.nodes[observer].receipts.count == tickets.count })
+    #expect(cluster.nodes[0].replica?.counters.observerTransactions ?? 0 > 600)
     #expect(cluster.nodes[observer].dismissals.isEmpty)
   }
 

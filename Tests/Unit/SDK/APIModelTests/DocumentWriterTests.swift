@@ -97,7 +97,8 @@ import Testing
 
   @Test func booksHaveTheirReleasedForm() throws {
     let genesis = Generator.market(seed: 1).genesis
-    let id = try #require(genesis.listings.first?.instrument)
+    let id = try #require(
+      InstrumentID(underlying: 0, kind: .future, expiry: 1_774_598_400 * Duration64.second, strike: 0))
     let name = InstrumentName.format(id, underlyings: genesis.underlyings)
     var writer = MarketDataWriter(underlyings: genesis.underlyings)
     let levels = writer.book(id, height: 9, sequence: 4, bids: [(1_500_000, 2_000), (1_000_000, 0)], asks: [])

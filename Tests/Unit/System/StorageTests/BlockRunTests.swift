@@ -13,7 +13,9 @@ import Wire
 
   /// With a lane's batch of transactions, one of which has no receipt, and a receipt whose transaction is in no batch.
   func block(_ height: Height, transactions count: Int, _ random: inout SeededRandom) -> StoredBlock {
-    let transactions = (0...count).map { _ in digest(Int(random.below(1 << 40))).bytes + [UInt8](repeating: 1, count: 150) }
+    let transactions = (0...count).map { _ in
+      digest(Int(random.below(1 << 40))).bytes + [UInt8](repeating: 1, count: 150)
+    }
     var batch = WireWriter()
     for _ in 0..<42 { batch.write(UInt8(2)) }
     batch.write(UInt32(transactions.count))
@@ -25,7 +27,9 @@ import Wire
     return block
   }
 
-  func events(_ height: Height) -> [UInt8]? { height % 3 == 0 ? nil : Array(digest(Int(height)).bytes.prefix(Int(height % 9))) }
+  func events(_ height: Height) -> [UInt8]? {
+    height % 3 == 0 ? nil : Array(digest(Int(height)).bytes.prefix(Int(height % 9)))
+  }
 
   /// In commits of every size; the first blocks are from before the upgrade.
   func fill(_ store: LMDBStore, count: Int, seed: UInt64, runsFrom: Height = 20) throws -> [StoredBlock] {
