@@ -19,7 +19,7 @@ public struct VenueBench {
     case expiries
     /// With four clients that read all instruments ten times a second.
     case pollers
-    /// With four that read them as fast as they can.
+    /// With four that read the observer's own state as fast as they can.
     case instruments
     /// The makers alone, as fast as they can.
     case quotes
@@ -143,7 +143,12 @@ public struct VenueBench {
     let cancels = plan([cancelling], .single(pause: Self.cancelPause), to: observer.listener)
     var poll = LoadScript()
     poll.repeats = true
-    poll.add(get: "/v1/instruments")
+    // Waiting for a quorum would keep four clients from loading the observer.
+    if case .closed = polling {
+      poll.add(get: "/v1/instruments?consistency=local")
+    } else {
+      poll.add(get: "/v1/instruments")
+    }
     let pollers = polling.map { plan(Array(repeating: poll, count: Self.pollers), $0, to: observer.socket) }
 
     let start = try await height

@@ -104,12 +104,13 @@ import Testing
     let levels = writer.book(id, height: 9, sequence: 4, bids: [(1_500_000, 2_000), (1_000_000, 0)], asks: [])
     #expect(
       String(decoding: levels, as: UTF8.self)
-        == #"{"asks":[],"bids":[{"price":"1.5","quantity":"2"},{"price":"1","quantity":"0"}],"height":9,"#
-        + #""instrument":"\#(name)","sequence":4}"#)
+        == #"{"asks":[],"bids":[{"price":"1.500000","quantity":"2.000"},{"price":"1.000000","quantity":"0.000"}],"#
+        + #""height":9,"instrument":"\#(name)","sequence":4}"#)
     let event = BookEvent(order: 3, instrument: id, side: .sell, price: 1_500_000, priority: 8, shown: 2_000, level: 0)
     #expect(
       String(decoding: writer.orders(id, [event]), as: UTF8.self)
-        == #"{"asks":[{"order":"3","price":"1.5","priority":8,"quantity":"2"}],"bids":[],"instrument":"\#(name)"}"#)
+        == #"{"asks":[{"order":"3","price":"1.500000","priority":8,"quantity":"2.000"}],"bids":[],"#
+        + #""instrument":"\#(name)"}"#)
   }
 }
 
