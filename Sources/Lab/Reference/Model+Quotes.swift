@@ -36,7 +36,7 @@ extension Model {
           instrument: quote.instrument, side: .sell, quantity: quote.askQuantity, price: quote.askPrice, postOnly: true),
       ]
       // QUOTE-1
-      for group in rules.replacesQuotesTogether ? [sides] : sides.map({ [$0] }) {
+      for group in protocolRules.replacesQuotesTogether ? [sides] : sides.map({ [$0] }) {
         let former = group.map { makeWay(for: $0, account) }
         for (new, old) in zip(group, former) { setQuote(new, after: old, place, account) }
       }
@@ -52,7 +52,7 @@ extension Model {
       if new.quantity < old.remaining { shrink(old, to: new.quantity) }
       return old
     }
-    guard new.quantity != 0, rules.replacesQuotesTogether else {
+    guard new.quantity != 0, protocolRules.replacesQuotesTogether else {
       remove(old, .requested)
       return nil
     }

@@ -51,7 +51,8 @@ struct StepMaker {
       commit.blocks.append(
         StoredBlock(
           height: height, hash: Blake2b.hash(Array("block \(height)".utf8)), timestamp: Timestamp(height),
-          stateRoot: tree.root, proposal: bytes(below(200)), batches: [bytes(below(5000))] + bulk, certificates: bytes(40),
+          stateRoot: tree.root, proposal: bytes(below(200)), batches: [bytes(below(5000))] + bulk,
+          certificates: bytes(40),
           transactions: hashes, receipts: hashes.map { Array($0.bytes.prefix(5)) }))
       height += 1
     }
