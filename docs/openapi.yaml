@@ -1355,7 +1355,7 @@ paths:
         - name: instruments
           in: query
           required: false
-          description: "Limit trades, books, orders, greeks and account to these instruments: a comma-separated list of at most 64. The filters underlying and expiry limit the same topics, to any number of instruments."
+          description: "Limit trades, books, orders, greeks and account to these instruments: a comma-separated list of at most 64. The filters underlying and expiry limit these topics except greeks, to any number of instruments."
           schema:
             type: string
         - $ref: "#/components/parameters/FilterUnderlying"
