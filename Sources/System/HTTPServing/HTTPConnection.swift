@@ -124,8 +124,8 @@ public final class HTTPConnection: Sendable {
     } onCancel: {
       channel.close(promise: nil)
     }
-    guard let socket = loan.take() else { throw ChannelError.operationUnsupported }
-    return borrower(socket)
+    guard let result = loan.hand(to: borrower) else { throw ChannelError.operationUnsupported }
+    return result
   }
 
   private func update(_ change: (inout (isClosed: Bool, isCancellable: Bool)) -> Void) {

@@ -132,7 +132,7 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
   public func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if case ChannelEvent.inputClosed = event, probe != nil {
       if let loan {
-        loan.onInputClosed()
+        loan.closeInput()
       } else if case .responding(isEventStream: true) = phase {
         // A comment: a client that has closed answers it with a reset, and one that only stopped sending ignores it.
         context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: ":\n\n")))), promise: nil)

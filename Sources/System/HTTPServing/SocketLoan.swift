@@ -26,11 +26,23 @@ public final class LentSocket: Sendable {
 
 /// An outbound event: the route asks for the socket. It succeeds when all that was written before has left.
 final class SocketLoan: Sendable {
-  let onInputClosed: @Sendable () -> Void
+  private let onInputClosed: @Sendable () -> Void
+  private let isInputClosed: Atomic<Bool> = Atomic(false)
   private let socket: Mutex<LentSocket?> = Mutex(nil)
 
   init(onInputClosed: @escaping @Sendable () -> Void) { self.onInputClosed = onInputClosed }
 
   func grant(_ lent: LentSocket?) { socket.withLock { $0 = lent } }
-  func take() -> LentSocket? { socket.withLock { $0.take() } }
+
+  func closeInput() {
+    isInputClosed.store(true, ordering: .sequentiallyConsistent)
+    onInputClosed()
+  }
+
+  /// Nil unless the socket was granted. An input that closed before the borrower had the socket is reported again.
+  func hand<Result>(to borrower: (LentSocket) -> Result) -> Result? {
+    guard let lent = socket.withLock({ $0.take() }) else { return nil }
+    defer { if isInputClosed.load(ordering: .sequentiallyConsistent) { onInputClosed() } }
+    return borrower(lent)
+  }
 }

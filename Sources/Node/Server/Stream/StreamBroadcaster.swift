@@ -128,7 +128,9 @@ final class StreamBroadcaster: @unchecked Sendable {
 
   /// A client that has closed answers a comment with a reset, and one that only stopped sending ignores it.
   private func probe(_ id: UInt64) {
-    endings[id].flatMap { groups[$0.topics] }?.members.first { $0.id == id }?.tick(silence: 0, at: Clock.monotonic)
+    guard let member = endings[id].flatMap({ groups[$0.topics] })?.members.first(where: { $0.id == id }) else { return }
+    member.tick(silence: 0, at: Clock.monotonic)
+    if member.isBroken { remove(id) }
   }
 
   private func startTicking() {

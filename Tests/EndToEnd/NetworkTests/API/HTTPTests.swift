@@ -221,6 +221,9 @@ extension NetworkTests {
         for _ in 0..<LimitedNode.streams + 1 {
           #expect(try node.open(api, quiet).text(until: /stream\n|\}\n/).hasPrefix("HTTP/1.1 200 "))
           try #require(hasNoStreams(within: 1.5))
+          // This one leaves while its stream is being handed to the broadcaster.
+          #expect(try node.open(api, quiet).text(until: "novation stream\n").hasPrefix("HTTP/1.1 200 "))
+          try #require(hasNoStreams(within: 1.5))
         }
       }
       let bytes: [UInt8] = try node.transaction()

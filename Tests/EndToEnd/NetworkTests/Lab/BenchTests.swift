@@ -48,6 +48,7 @@ extension NetworkTests {
       #expect(loads.map { $0["streams"]["subscribers"].integer }.prefix(3) == [2, 2, 20], result.summary)
       for streams in loads.prefix(3).map({ $0["streams"] }) {
         #expect(streams["events"].integer > 0 && streams["wrong"].integer == 0, result.summary)
+        #expect(streams["behind"].integer == 0, result.summary)
       }
       #expect(loads.last?.keys.contains("repliesPerSecond") == true && result.json.keys.contains("gatewayPerSecond"))
     }
