@@ -31,7 +31,7 @@ extension RejectionCode {
     case .wouldCross: "Use a price that does not cross the book, or omit --post-only."
     case .cannotFill: "Reduce the quantity or change the price; `novation book NAME` shows the liquidity."
     case .protected: "`novation query account NAME` shows the limits, their usage and when the freeze ends."
-    case .limitReached: "See 'Limits' in docs/spec/clearing.md."
+    case .limitReached: "See 'Limits' in docs/spec/market/clearing/parameters.md."
     case .dailyLimit: "Withdraw the remainder after midnight UTC."
     case .badTime: "Give a future time or height within the allowed range; `novation status` shows the current ones."
     case .badAmount: "`novation query account NAME` shows the balance, which excludes bonds and pending withdrawals."

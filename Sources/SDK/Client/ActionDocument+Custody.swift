@@ -104,7 +104,7 @@ extension ActionDocument {
         hint:
           """
           ticks must be multiples of 0.001 USD, and strikes need stepPpm, tick and lot; see LIST-1 to LIST-4 in \
-          docs/spec/clearing.md
+          docs/spec/market/clearing/orders.md
           """
       )
     }

@@ -19,28 +19,33 @@ import Testing
   }
 
   @Test func everyRelativeLinkAndAnchorResolves() {
-    #expect(pages["docs/spec/clearing.md"] != nil)
+    #expect(pages["docs/spec/market/clearing/README.md"] != nil)
     for (path, page) in pages {
       let broken: [String] = page.relativeLinks.filter { !resolves($0, from: path) }
       #expect(broken.isEmpty, "\(path) has broken links: \(broken)")
     }
   }
 
-  @Test(arguments: [("README.md", "docs"), ("docs/spec/README.md", "docs/spec")])
-  func everyPageIsInItsIndex(index: String, folder: String) throws {
-    let links: [String] = try #require(pages[index]).relativeLinks
-    let listed: Set<String> = Set(links.map { file(of: $0, from: index) })
-    let unlisted: [String] = pages.keys.filter { path in
-      path != index && path.split(separator: "/").dropLast().joined(separator: "/") == folder && !listed.contains(path)
+  @Test func everyPageIsInItsIndex() throws {
+    for path in pages.keys where path.hasPrefix("docs/") {
+      let index = index(of: path)
+      let listed = try #require(pages[index]).relativeLinks.map { file(of: $0, from: index) }
+      #expect(listed.contains(path), "\(index) does not link to \(path)")
     }
-    #expect(unlisted.isEmpty, "\(index) does not link to \(unlisted)")
+  }
+
+  @Test func theIndexIsTheNearestReadme() {
+    #expect(index(of: "docs/trading.md") == "README.md" && index(of: "docs/spec/README.md") == "README.md")
+    #expect(index(of: "docs/spec/networks/links.md") == "docs/spec/README.md")
+    #expect(index(of: "docs/spec/market/clearing/README.md") == "docs/spec/README.md")
+    #expect(index(of: "docs/spec/market/clearing/margin.md") == "docs/spec/market/clearing/README.md")
   }
 
   @Test func brokenLinksAreNoticed() {
-    let page: String = "docs/spec/storage.md"
-    #expect(resolves("../recovery.md#full-disk", from: page) && resolves("#retention", from: page))
+    let page: String = "docs/spec/operations/storage.md"
+    #expect(resolves("../../recovery.md#full-disk", from: page) && resolves("#retention", from: page))
     #expect(!resolves("recovery.md", from: page))
-    #expect(!resolves("../recovery.md#retention", from: page) && !resolves("#full-disk", from: page))
+    #expect(!resolves("../../recovery.md#retention", from: page) && !resolves("#full-disk", from: page))
   }
 
   @Test func codeHasNoLinksOrHeadings() {
@@ -55,6 +60,13 @@ import Testing
       """)
     #expect(page.relativeLinks == ["c.md#d"])
     #expect(page.anchors == ["pl-fees", "pl-fees-1"])
+  }
+
+  /// The nearest other README.md in the page's folder or above it.
+  private func index(of path: String) -> String {
+    let folders = path.split(separator: "/").dropLast()
+    let candidates = folders.indices.map { folders[...$0].joined(separator: "/") + "/README.md" }
+    return candidates.last { $0 != path && pages[$0] != nil } ?? "README.md"
   }
 
   private func resolves(_ link: String, from path: String) -> Bool {

@@ -2,7 +2,7 @@ import Foundation
 
 /// The links and heading anchors of a Markdown page. Fenced and inline code has neither.
 struct MarkdownPage {
-  /// Link and image targets within the repository, such as `spec/http.md#browsers` or `#limits`.
+  /// Link and image targets within the repository, such as `spec/operations/http.md#browsers` or `#limits`.
   private(set) var relativeLinks: [String] = []
   private(set) var anchors: Set<String> = []
 

@@ -3,7 +3,7 @@
 
 /// A rule number such as "12", "K3", "OB2" or "LIQ-11".
 struct RuleNumber: Hashable, CustomStringConvertible {
-  /// Empty for the rules of docs/spec/clearing.md that have only a number.
+  /// Empty for the clearing rules that have only a number.
   let series: String
   let number: Int
 

@@ -2,13 +2,12 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A rule number has one meaning in all of docs/spec, and every rule of clearing.md can be traced to a comment in the
+/// A rule number has one meaning in all of docs/spec, and every rule of the rulebook can be traced to a comment in the
 /// code that applies it and to the name of a test.
 @Suite struct RulebookTests {
   @Test func everyRuleNumberIsDefinedOnce() throws {
-    let pages: [String] = try FileManager.default.contentsOfDirectory(atPath: PackageRoot.path("docs/spec"))
     var definitions: [RuleNumber: [String]] = [:]
-    for page: String in pages.sorted() where page.hasSuffix(".md") {
+    for page in try pages(under: "docs/spec") {
       for rule: RuleNumber in try rules(of: page) { definitions[rule, default: []].append(page) }
     }
     #expect(definitions.count > 250)
@@ -18,7 +17,7 @@ import Testing
   }
 
   @Test func everyClearingRuleIsCitedInCodeAndInATestName() throws {
-    let rules: [RuleNumber] = try self.rules(of: "clearing.md")
+    let rules: [RuleNumber] = try pages(under: "docs/spec/market/clearing").flatMap(self.rules)
     #expect(rules.count > 100)
     let inComments: Set<RuleNumber> = Set(
       PackageRoot.swiftFiles(under: "Sources").flatMap { RuleNumbers.cited(in: $0.text, after: "//") })
@@ -72,8 +71,14 @@ import Testing
     Set(RuleNumbers.cited(in: Array(text.utf8)).map(\.description))
   }
 
+  /// Every page in a folder and its subfolders, as a path from the package's root.
+  private func pages(under folder: String) throws -> [String] {
+    let names = try FileManager.default.subpathsOfDirectory(atPath: PackageRoot.path(folder))
+    return names.filter { $0.hasSuffix(".md") }.sorted().map { "\(folder)/\($0)" }
+  }
+
   private func rules(of page: String) throws -> [RuleNumber] {
-    let data: Data = try #require(FileManager.default.contents(atPath: PackageRoot.path("docs/spec/\(page)")))
+    let data: Data = try #require(FileManager.default.contents(atPath: PackageRoot.path(page)))
     return RuleNumbers.defined(in: String(decoding: data, as: UTF8.self))
   }
 }

@@ -14,7 +14,7 @@ assert SPEC and SPEC.loader
 sys.dont_write_bytecode = True
 bot: Any = importlib.util.module_from_spec(SPEC)
 SPEC.loader.exec_module(bot)
-FILE = json.loads((DOCS / "spec/transaction-vectors.json").read_text())
+FILE = json.loads((DOCS / "spec/market/transaction-vectors.json").read_text())
 VECTORS = {vector["name"]: vector for vector in FILE["vectors"]}
 
 

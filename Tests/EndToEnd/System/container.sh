@@ -84,7 +84,7 @@ runbook() {
   local name=$1 script
   shift
   script=$(awk -v mark="<!-- runbook: $name -->" \
-    '$0 == mark { found = 1; next } /^```/ && found { found++; next } found == 3 { exit } found == 2' docs/*.md docs/spec/*.md)
+    '$0 == mark { found = 1; next } /^```/ && found { found++; next } found == 3 { exit } found == 2' docs/*.md docs/spec/*/*.md)
   [ -n "$script" ] || refuse "the manual has no runbook \"$name\""
   printf 'sudo() { "$@"; }\nssh() { shift; "$@"; }\n%s\n' "$script" | inside env "$@" bash -euo pipefail 2>&1
 }

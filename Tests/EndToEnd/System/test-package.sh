@@ -38,7 +38,8 @@ for phrase in 'Runtime Library Exception to the Apache' 'Apple Computer' 'The Sw
 done
 if grep -qF "$PWD/" "$notices"; then refuse "THIRD-PARTY-NOTICES contains a path of the build machine"; fi
 
-for page in README.md docs/quick-start.md docs/spec/clearing.md docs/openapi.yaml docs/examples/verify.py; do
+for page in README.md docs/quick-start.md docs/spec/market/clearing/margin.md docs/spec/market/transaction-vectors.json \
+  docs/openapi.yaml docs/examples/verify.py; do
   cmp -s "$page" "$documents/$page" || refuse "the package lacks $page"
 done
 while read -r page; do

@@ -18,7 +18,8 @@ extension NetworkTests {
       #expect(!alerts.isEmpty)
       #expect(Set(cases.matches(of: /alertname: (\w+)\n +exp_alerts:\n +-/).map(\.1)) == alerts)
       #expect(Set(cases.matches(of: /alertname: (\w+), exp_alerts: \[\]/).map(\.1)) == alerts)
-      #expect(Set(Package.text("docs/spec/monitoring.md").matches(of: /\| `(Novation\w+)` \|/).map(\.1)) == alerts)
+      let page = Package.text("docs/spec/operations/monitoring.md")
+      #expect(Set(page.matches(of: /\| `(Novation\w+)` \|/).map(\.1)) == alerts)
     }
 
     @Test(.enabled(if: hasPromtool, noPromtool)) func theCasesPass() {

@@ -1,4 +1,4 @@
-// "A day at the market, by hand" of docs/spec/clearing.md, typed as it stands there: every kind of order, a liquidation, a
+// docs/spec/market/clearing/example.md, typed as it stands there: every kind of order, a liquidation, a
 // default and an expiry on a devnet.
 
 import Foundation
@@ -27,7 +27,7 @@ extension NetworkTests {
         Program.run(["devnet", "down", "--dir", directory])
         folder.remove()
       }
-      let blocks = Package.commands(in: "docs/spec/clearing.md", section: "## A day at the market, by hand")
+      let blocks = Package.commands(in: "docs/spec/market/clearing/example.md", section: "## The session")
       try #require(blocks.count == 15, "the page has other commands than this test looks at")
       let (printed, code) = type(blocks, directory: directory)
       try #require(

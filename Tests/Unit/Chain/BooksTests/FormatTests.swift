@@ -1,4 +1,4 @@
-// The bytes of book actions and the names of records, as docs/spec/transactions.md and private-books.md give them.
+// The bytes of book actions and the names of records, as transactions.md and private-books.md in docs/spec/market give them.
 
 import Books
 import Clearing

@@ -7,17 +7,16 @@ import TestSupport
 import Testing
 
 @Suite struct RulebookTests {
-  private func rulebook() throws -> String {
-    try String(contentsOfFile: PackageRoot.path("docs/spec/clearing.md"), encoding: .utf8)
-  }
+  private let page = "docs/spec/market/clearing/rejection-codes.md"
 
   /// Programs know these codes: a number or a name that changes breaks them.
   @Test func `Rule 9: the rulebook lists every code with its number, its name and its sentence`() throws {
-    let rows = try rulebook().split(separator: "\n").map(String.init).filter { $0.contains(/^\| \d+ \| `/) }
+    let text = try String(contentsOfFile: PackageRoot.path(page), encoding: .utf8)
+    let rows = text.split(separator: "\n").map(String.init).filter { $0.contains(/^\| \d+ \| `/) }
     let codes = RejectionCode.allCases.sorted { $0.rawValue < $1.rawValue }
       .map { "| \($0.rawValue) | `\($0.name)` | \($0.message) |" }
-    for row in codes where !rows.contains(row) { Issue.record("docs/spec/clearing.md lacks this row: \(row)") }
-    for row in rows where !codes.contains(row) { Issue.record("docs/spec/clearing.md has a row of no code: \(row)") }
+    for row in codes where !rows.contains(row) { Issue.record("\(page) lacks this row: \(row)") }
+    for row in rows where !codes.contains(row) { Issue.record("\(page) has a row of no code: \(row)") }
     #expect(rows == codes, "the rows stand in the order of their numbers")
   }
 

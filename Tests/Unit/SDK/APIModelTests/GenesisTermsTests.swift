@@ -19,14 +19,14 @@ import Testing
   }
 
   @Test func everyParameterIsToldAndInTheRulebook() throws {
-    let path = PackageRoot.path("docs/spec/clearing.md")
+    let path = PackageRoot.path("docs/spec/market/clearing/parameters.md")
     let book = String(decoding: try FileAccess.read(path, limit: 1 << 20), as: UTF8.self)
     for section in sections {
       #expect(section.values.children.count > 5)
       for (label, value) in section.values.children {
         let name = "\(section.name).\(label ?? "")"
         #expect("\(value)" != "nil", "\(name) is missing in Sources/SDK/APIModel/Genesis/GenesisFile+Terms.swift")
-        #expect(book.contains("| `\(name)` |"), "\(name) is missing in docs/spec/clearing.md")
+        #expect(book.contains("| `\(name)` |"), "\(name) is missing in \(path)")
       }
     }
   }

@@ -1,4 +1,4 @@
-// Holds docs/spec/transactions.md and its vectors, which a second encoder wrote, against the node's encoder and decoder.
+// Holds docs/spec/market/transactions.md and its vectors, which a second encoder wrote, against the node's codec.
 
 import APIModel
 import Books
@@ -23,7 +23,7 @@ import Wire
   private let key: SigningKey
 
   init() throws {
-    let folder = URL(fileURLWithPath: PackageRoot.path("docs/spec"))
+    let folder = URL(fileURLWithPath: PackageRoot.path("docs/spec/market"))
     file = try JSONText.read(
       JSONValue.self, Array(Data(contentsOf: folder.appendingPathComponent("transaction-vectors.json"))))
     page = try String(contentsOf: folder.appendingPathComponent("transactions.md"), encoding: .utf8)
