@@ -41,9 +41,9 @@ extension NetworkTests {
     }
 
     @Test func aNodeThatIsIllIsMended() throws {
-      let book = try Runbook("## Repair a node", in: "docs/recovery.md", blocks: 5)
+      let book = try Runbook("## Repair a node", in: "docs/recovery.md", blocks: 4)
       defer { book.tearDown() }
-      _ = try book.run(0)
+      try book.startDevnet()
 
       // Where the entries of each page are said to be.
       #expect(book.stop("node3"))
@@ -54,9 +54,9 @@ extension NetworkTests {
         try database.write(contentsOf: Data(repeating: 0xa5, count: 8))
       }
       try database.close()
-      let mended = try book.run(1)
+      let mended = try book.run(0, onHostOf: "node3")
       #expect(mended.output.contains(/ledger +bad/) && mended.output.contains("quarantine"), mended.summary)
-      _ = try book.run(2)
+      _ = try book.run(1, onHostOf: "node3")
       // It counts as in sync until its peers have told it their heights.
       let height = book.api("node0").height
       #expect(
@@ -69,14 +69,16 @@ extension NetworkTests {
           book.api("node3").status["warnings"].list.contains { $0.text.contains("delays its votes") }
         },
         book.logs())
-      #expect(try book.run(3).output.contains(/clock is [45]\.\d+ s behind the network's/))
+      #expect(try book.run(2, onHostOf: "node3").output.contains(/clock is [45]\.\d+ s behind the network's/))
 
       try startCopy(of: "node3", in: book)
       #expect(Moment.wait(30) { !TemporaryFolder.contents(of: book.directory + "/copy/log").isEmpty }, "it starts")
       #expect(Moment.wait(30) { book.processes("copy").isEmpty }, "the second one stops")
-      let moved = try book.run(4)
+      #expect(book.stop("node3"))
+      let moved = try book.run(3, onHostOf: "copy")
       #expect(moved.output.contains("another process with this validator's identity key"), moved.summary)
-      #expect(moved.output.contains("role         validator 3"), moved.summary)
+      let status = try book.shell(#"novation status --socket "$D/copy/novation.sock""#)
+      #expect(status.output.contains("role         validator 3"), status.summary)
       // Three of four need its vote.
       #expect(Moment.wait(30) { book.api("copy").warnings.isEmpty }, book.logs())
       #expect(book.stop("node0"))
@@ -125,7 +127,7 @@ extension NetworkTests {
     private static let canMount = Program.runTool(["unshare", "-m", "mount", "-t", "tmpfs", "none", "/mnt"]).code == 0
 
     @Test(.enabled(if: canMount, "this account cannot mount a small disk")) func aNodeWaitsForRoom() throws {
-      let book = try Runbook("## Full disk", in: "docs/recovery.md", blocks: 2)
+      let book = try Runbook("## Full disk", in: "docs/recovery.md", blocks: 1)
       let ledger = book.directory + "/node3/ledger"
       defer {
         for pid in book.processes() { kill(pid, SIGKILL) }
@@ -133,7 +135,7 @@ extension NetworkTests {
         Program.runTool(["umount", ledger])
         book.tearDown()
       }
-      _ = try book.run(0)
+      try book.startDevnet()
       #expect(book.stop("node3"))
       let moved = try book.shell(
         """
@@ -146,8 +148,10 @@ extension NetworkTests {
         """)
       try #require(moved.code == 0, moved.summary)
       #expect(Moment.wait(30) { book.processes("node3").isEmpty }, book.logs())
-      let status = try book.run(1).output
+      let status = try book.run(0, onHostOf: "node3").output
       #expect(status.contains("No space left on device") && status.contains("100%"), "\(status)")
+      let freed = try book.shell(#"rm "$D/node3/ledger/core"; novation devnet restart --dir "$D" --node 3"#)
+      try #require(freed.code == 0, freed.summary)
       let goal = book.api("node0").height + 3
       #expect(Moment.wait(30) { book.api("node3").height >= goal }, book.logs())
     }

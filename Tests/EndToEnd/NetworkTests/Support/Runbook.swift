@@ -24,8 +24,34 @@ struct Runbook {
 
   /// Runs the next commands of the page, which have to succeed.
   func run(_ place: Int, seconds: Double = 180) throws -> Program.Result {
-    let result = try shell(blocks[place], seconds: seconds)
-    try #require(result.code == 0, "\(blocks[place])\n\(result.summary)\n\(logs())")
+    try succeed(blocks[place], seconds: seconds)
+  }
+
+  /// Runs commands that are written for a host under systemd, with a devnet's paths and process control in their place.
+  func run(_ place: Int, onHostOf home: String) throws -> Program.Result {
+    let restart = #"novation devnet restart --dir "$D" --node \#(home.dropFirst("node".count))"#
+    let replacements = [
+      "/etc/novation": "$H",
+      "/var/lib/novation": "$H",
+      "journalctl -u novation": "tail $H/log",
+      "systemctl restart novation": restart,
+      // A devnet's node has a wrong clock only until it is restarted.
+      "chronyc makestep": restart,
+      "systemctl reset-failed novation && systemctl start novation":
+        "novation start --config $H/novation.toml >> $H/log 2>&1 &",
+    ]
+    let script = replacements.reduce(blocks[place]) { $0.replacingOccurrences(of: $1.key, with: $1.value) }
+    try #require(!script.contains(/systemctl|chronyc|journalctl/), "this would act on the test's own host: \(script)")
+    return try succeed("H=$D/\(home); export NOVATION_SOCKET=$H/novation.sock\n" + script, seconds: 180)
+  }
+
+  func startDevnet() throws {
+    _ = try succeed(#"novation devnet up --dir "$D" --detach"#, seconds: 180)
+  }
+
+  private func succeed(_ script: String, seconds: Double) throws -> Program.Result {
+    let result = try shell(script, seconds: seconds)
+    try #require(result.code == 0, "\(script)\n\(result.summary)\n\(logs())")
     return result
   }
 
