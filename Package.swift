@@ -75,6 +75,7 @@ area("System") {
   tests("Platform", "Storage", "Throttle")
 }
 area("SDK") {
+  // The folder "Python" is no module: it holds the Python package.
   module("APIModel", uses: ["ChainModel", "CommitteeKey", "Outage", "Platform"])
   module("Verifier", uses: ["APIModel"], .unoptimised)
   module("Client", uses: ["Networking", "NIOHTTP1", "NIOHTTPCompression", "NIOSSL", "NIOTLS", "Verifier"])

@@ -49,7 +49,7 @@ side_package() {
 }
 
 # The tests that are not written in Swift, as options of run_tests.
-script_tests=(--script Tests/EndToEnd/System/test-package.sh)
+script_tests=(--script Tests/EndToEnd/System/test-package.sh --network-script Tests/EndToEnd/Python/run.sh)
 for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench; do
   script_tests+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
 done

@@ -264,6 +264,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--exclude", type=Path, metavar="FILE", help="patterns of the tests to leave out")
     parser.add_argument("--full", default="", help="run the suites that match this expression at full volume")
     parser.add_argument("--script", action="append", default=[], help="also run this command as a test")
+    parser.add_argument("--network-script", action="append", default=[], help="likewise, for one that starts nodes")
     parser.add_argument("--suites", type=int, help="suites with nodes to run at once (default: 5 on 2 processors)")
     parser.add_argument("--expected-skips", type=Path, help="patterns of the tests that may skip (default: any)")
     parser.add_argument("--strict", action="store_true", help="fail if any other test skips")
@@ -291,6 +292,7 @@ def main() -> int:
         print(f"No test matches {arguments.filter!r}. Names look like ConsensusTests.Suite/test().", file=sys.stderr)
         return 2
     jobs += [Job(script, "computing", tuple(shlex.split(script))) for script in arguments.script]
+    jobs += [Job(script, "waiting", tuple(shlex.split(script))) for script in arguments.network_script]
     processors: int = len(os.sched_getaffinity(0))
     slots: dict[Lane, int] = {"waiting": arguments.suites or 2 * processors + 1, "computing": processors}
     signal.signal(signal.SIGTERM, signal.default_int_handler)

@@ -26,7 +26,10 @@ unpacked=(
   'promtool prometheus the alert tests skip'
 )
 # Pinned, so that a linter's new rule fails no old commit.
-python_packages=(PyNaCl==1.6.2 embit==0.8.0)
+python_packages=(PyNaCl==1.6.2 httpx==0.29.0 embit==0.8.0)
+# All that it takes to build and install the Python package, so that its tests need no network.
+wheels=(flit_core==4.2.0 PyNaCl==1.6.2 cffi==2.0.0 pycparser==3.0
+  httpx==0.29.0 httpcore==1.0.9 h11==0.16.0 anyio==4.16.0 idna==3.13 certifi==2026.5.20 typing_extensions==4.16.0)
 if [ $# -gt 0 ]; then
   installed+=('make make no Makefile target runs' 'shellcheck shellcheck the scripts are not linted')
   python_packages+=(mypy==2.5.0 ruff==0.17.8)
@@ -75,12 +78,20 @@ sys.exit(any(version(name) != wanted for name, wanted in (pin.split("==") for pi
 END
 }
 
+has_wheels() { [ -x .build/python/bin/pip ] && [ "$(cat .build/python/wheels/pins 2>/dev/null)" = "${wheels[*]}" ]; }
+
+# The system's packages stay visible, so a failure here takes nothing away.
+run_pip() {
+  { [ -x .build/python/bin/pip ] || python3 -m venv --system-site-packages .build/python; } &&
+    .build/python/bin/pip --quiet --disable-pip-version-check --retries 1 "$@"
+}
+
 packages=()
 for row in "${installed[@]}"; do
   read -r program package _ <<<"$row"
   has "$program" || packages+=("$package")
 done
-has_python_packages || python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
+[ -x .build/python/bin/pip ] || python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 if [ ${#packages[@]} -gt 0 ] && can_install; then
   say "installing ${packages[*]}"
   fetch_lists
@@ -97,11 +108,16 @@ if is_root && [ ! -d .build/nss ]; then
   [ ! -d .build/nss ] || find .build/nss -mindepth 2 -name 'libnss_*.so.2' -exec cp -t .build/nss {} +
 fi
 
+if ! has_wheels; then
+  say "downloading the Python package's dependencies into .build/python/wheels"
+  rm -rf .build/python/wheels
+  run_pip download --no-deps --only-binary :all: --dest .build/python/wheels "${wheels[@]}" &&
+    echo "${wheels[*]}" >.build/python/wheels/pins || true
+  hash -r
+fi
 if ! has_python_packages; then
   say "installing ${python_packages[*]} into .build/python"
-  # The system's packages stay visible, so a failure here takes nothing away.
-  { [ -x .build/python/bin/pip ] || python3 -m venv --system-site-packages .build/python; } &&
-    .build/python/bin/pip install --quiet --disable-pip-version-check --retries 1 "${python_packages[@]}" || true
+  run_pip install --constraint <(printf '%s\n' "${wheels[@]}") "${python_packages[@]}" || true
   hash -r
 fi
 
@@ -112,6 +128,7 @@ for row in "${installed[@]}" "${unpacked[@]}"; do
 done
 ! is_root || [ -d .build/nss ] || missing+=("Debian's NSS modules: the name resolution tests check less")
 has_python_packages || missing+=("${python_packages[*]} (pip, python3-venv): the proof, quoting and swap tests may skip")
+has_wheels || missing+=("the Python package's dependencies (pip, python3-venv): its tests skip")
 [ ${#missing[@]} -gt 0 ] || exit 0
 
 say "these test tools are missing, and getting them needs apt, the network and for most of them root:"

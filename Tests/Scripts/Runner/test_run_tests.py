@@ -30,6 +30,7 @@ class RunnerTests(unittest.TestCase):
         self.assertEqual(failing.returncode, 1)
         self.assertIn("broken2", failing.stdout)
         self.assertEqual(run("--filter", QUICK, "--script", "sh -c 'exit 77'", "--strict").returncode, 1)
+        self.assertEqual(run("--filter", QUICK, "--network-script", "false").returncode, 1)
 
     def test_times_are_written_for_jobs_and_tests(self) -> None:
         with tempfile.NamedTemporaryFile("r") as file:

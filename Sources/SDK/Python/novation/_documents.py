@@ -1,0 +1,216 @@
+"""The node's JSON documents as typed values. A `document` field holds all that the node sent."""
+
+import json
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from datetime import datetime
+from decimal import Decimal
+from typing import Any, Self, TypeVar
+
+from ._actions import Side
+from ._errors import ReadError, malformed_as
+
+Document = dict[str, Any]
+T = TypeVar("T")
+
+
+def parse(text: bytes) -> Document:
+    document = json.loads(text, parse_float=Decimal)
+    if not isinstance(document, dict):
+        raise ValueError("not a JSON object")
+    return document
+
+
+def decimal(text: str) -> Decimal:
+    if not isinstance(text, str) or not (value := Decimal(text)).is_finite():
+        raise ValueError(f"{text!r} is not a decimal string")
+    return value
+
+
+def _optional(read: Callable[[Any], T], value: object) -> T | None:
+    return None if value is None else read(value)
+
+
+@dataclass(frozen=True)
+class Instrument:
+    """A listed future or option. A price is None while there is none."""
+
+    name: str
+    underlying: str
+    kind: str
+    expiry: datetime
+    state: str
+    tick: Decimal
+    lot: Decimal
+    strike: Decimal | None
+    mark_price: Decimal | None
+    index: Decimal | None
+    best_bid: Decimal | None
+    best_ask: Decimal | None
+
+    @classmethod
+    def read(cls, row: Document) -> Self:
+        return cls(
+            row["name"],
+            row["underlying"],
+            row["kind"],
+            datetime.fromisoformat(row["expiry"]),
+            row["state"],
+            decimal(row["tick"]),
+            decimal(row["lot"]),
+            *(_optional(decimal, row[key]) for key in ("strike", "markPrice", "index", "bestBid", "bestAsk")),
+        )
+
+
+@dataclass(frozen=True)
+class Fill:
+    """A trade of the account. On the stream also a liquidation, transfer or settlement, which has no `order`."""
+
+    instrument: str
+    side: Side
+    price: Decimal
+    quantity: Decimal
+    fee: Decimal
+    order: int | None
+    trade: int | None
+
+    @classmethod
+    def read(cls, row: Document) -> Self:
+        price, quantity, fee = (decimal(row[key]) for key in ("price", "quantity", "fee"))
+        order, trade = (_optional(int, row.get(key)) for key in ("order", "trade"))
+        return cls(row["instrument"], row["side"], price, quantity, fee, order, trade)
+
+
+@dataclass(frozen=True)
+class OrderResult:
+    """What a transaction did to an order or one side of a quote. `price` is where the remainder rests."""
+
+    id: int
+    instrument: str
+    state: str
+    price: Decimal | None
+    filled: Decimal
+    remaining: Decimal
+    error: str | None
+
+    @classmethod
+    def read(cls, row: Document) -> Self:
+        price, filled, remaining = _optional(decimal, row["price"]), decimal(row["filled"]), decimal(row["remaining"])
+        return cls(int(row["id"]), row["instrument"], row["state"], price, filled, remaining, row["error"])
+
+
+@dataclass(frozen=True)
+class Receipt:
+    """The final outcome of a transaction.
+
+    `rejection` is a rejection code, or None if it executed. `refused` has the codes of actions that were rejected
+    while others executed, by index. `envelope` is a sealed transaction's state, such as `opened`.
+    """
+
+    transaction: str
+    height: int
+    rejection: str | None
+    duplicate_of: str | None
+    orders: list[OrderResult]
+    fills: list[Fill]
+    withdrawals: list[int]
+    combos: list[str]
+    refused: dict[int, str]
+    envelope: str | None
+    document: Document = field(repr=False, compare=False)
+
+    @classmethod
+    def read(cls, document: Document) -> Self:
+        if document["status"] not in ("final", "rejected"):
+            raise ValueError("the transaction is not final")
+        return cls(
+            transaction=document["transaction"],
+            height=int(document["height"]),
+            rejection=str(document["error"]["code"]) if document["status"] == "rejected" else None,
+            duplicate_of=document.get("duplicateOf"),
+            orders=[OrderResult.read(row) for row in document["orders"]],
+            fills=[Fill.read(row) for row in document["fills"]],
+            withdrawals=[int(number) for number in document.get("withdrawals") or []],
+            combos=list(document.get("combos") or []),
+            refused={row["action"]: row["error"]["code"] for row in document.get("refused") or []},
+            envelope=_optional(lambda sealed: str(sealed["state"]), document.get("sealed")),
+            document=document,
+        )
+
+
+@dataclass(frozen=True)
+class Order:
+    """An open order."""
+
+    id: int
+    client_id: int | None
+    instrument: str
+    side: Side
+    price: Decimal
+    quantity: Decimal
+    remaining: Decimal
+
+    @classmethod
+    def read(cls, row: Document) -> Self:
+        amounts = (decimal(row[key]) for key in ("price", "quantity", "remaining"))
+        return cls(int(row["id"]), _optional(int, row["clientId"]), row["instrument"], row["side"], *amounts)
+
+
+@dataclass(frozen=True)
+class Position:
+    """`quantity` is negative for a short position."""
+
+    quantity: Decimal
+    average_price: Decimal
+
+
+@dataclass(frozen=True)
+class Holdings:
+    """The part of an account that can be proven. Positions are by instrument, and orders by ID."""
+
+    cash: Decimal
+    positions: dict[str, Position]
+    orders: dict[int, Order]
+
+    @classmethod
+    def read(cls, document: Document) -> Self:
+        positions = {
+            row["instrument"]: Position(decimal(row["quantity"]), decimal(row["averagePrice"]))
+            for row in document["positions"]
+        }
+        orders = {order.id: order for order in map(Order.read, document["orders"])}
+        return cls(decimal(document["balances"]["USD"]), positions, orders)
+
+
+@dataclass(frozen=True)
+class Account:
+    """An account after the block at `height`."""
+
+    height: int
+    holdings: Holdings
+    equity: Decimal
+    initial_margin: Decimal
+    maintenance_margin: Decimal
+    document: Document = field(repr=False, compare=False)
+
+    @classmethod
+    def read(cls, document: Document) -> Self:
+        equity, initial, maintenance = (
+            decimal(document["margin"][key]) for key in ("equity", "initial", "maintenance")
+        )
+        return cls(int(document["height"]), Holdings.read(document), equity, initial, maintenance, document)
+
+
+@dataclass(frozen=True)
+class Event:
+    """An event of a stream. `cursor` resumes the stream after it; snapshots, Greeks and certificates have none."""
+
+    name: str
+    document: Document
+    cursor: str | None
+
+    @property
+    def fill(self) -> Fill | None:
+        """The fill, if this is one of the topic `account`."""
+        with malformed_as(ReadError, "a fill"):
+            return Fill.read(self.document) if self.name == "fill" else None

@@ -1,0 +1,120 @@
+"""Which node to try next, and when."""
+
+import random
+import time
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from typing import TypeVar
+
+from ._documents import parse
+from ._errors import ProofError, ReadError, malformed_as
+from ._node import Failure, Node, Request
+
+T = TypeVar("T")
+
+# Less than an envelope's lifetime, so that one can still go to another node when the first hangs.
+_FIRST_PATIENCE_SECONDS: int = 3
+_PAUSE_SECONDS_MIN: float = 0.1
+_PAUSE_SECONDS_MAX: float = 2
+
+
+class Pool:
+    """The nodes of one network. Calls stay with a node until it fails."""
+
+    def __init__(self, nodes: Sequence[Node], chain_id: str | None, timeout: float) -> None:
+        self.chain_id: str | None = chain_id
+        self.timeout: float = timeout
+        self._nodes: list[Node] = list(nodes)
+        self._checked: set[Node] = set()
+
+    @property
+    def nodes(self) -> list[Node]:
+        """The preferred one first."""
+        return list(self._nodes)
+
+    def demote(self, node: Node) -> None:
+        self._nodes = [other for other in self._nodes if other is not node] + [node]
+
+    def check_chain(self, node: Node, seconds: float) -> None:
+        """Before a node's first use. Without a pinned chain ID, the first node that answers sets it."""
+        if node in self._checked:
+            return
+        try:
+            with malformed_as(ReadError, f"{node.name}: the genesis"):
+                chain_id = bytes.fromhex(parse(node.fetch(Request("/v1/genesis"), seconds))["chainId"]).hex()
+        except ReadError as error:
+            raise Failure(str(error), error.code, is_temporary=False, is_unsent=True) from None
+        except Failure as failure:
+            # This answer says nothing about the request that was to follow.
+            raise replace(failure, is_unsent=True, status=0, hint=None) from None
+        self.chain_id = self.chain_id or chain_id
+        if chain_id != self.chain_id:
+            message = f"{node.name} serves the chain {chain_id}, not {self.chain_id}"
+            raise Failure(message, "wrongChain", is_temporary=False, is_unsent=True)
+        self._checked.add(node)
+
+
+class Attempts:
+    """The attempts of one call: every node in turn, then a growing pause, until the timeout.
+
+    Unless `waits_for_nodes`, a node that is down gets only one attempt.
+    """
+
+    def __init__(self, pool: Pool, *, waits_for_nodes: bool = True) -> None:
+        self._pool: Pool = pool
+        self._waits_for_nodes: bool = waits_for_nodes
+        self._deadline: float = time.monotonic() + pool.timeout
+        self._round: int = 0
+        # When each node may be tried again. One that cannot help is removed.
+        self._ready: dict[Node, float] = dict.fromkeys(pool.nodes, 0)
+        self._turns: Iterator[Node] = self._take_turns()
+        self.last_failure: Failure = Failure("no time was left to ask a node", "unreachable", True, is_unsent=True)
+
+    def __iter__(self) -> Iterator[Node]:
+        return self._turns
+
+    @property
+    def patience(self) -> int:
+        """The seconds that a node gets for this attempt. It doubles in each round, so slow requests succeed too."""
+        return max(1, min(_FIRST_PATIENCE_SECONDS << min(self._round, 6), round(self._deadline - time.monotonic())))
+
+    def failed(self, node: Node, failure: Failure) -> None:
+        self.last_failure = failure
+        self._pool.demote(node)
+        is_down = failure.code == "unreachable" and not failure.is_silent
+        if failure.is_temporary and (self._waits_for_nodes or not is_down):
+            self._ready[node] = time.monotonic() + failure.retry_after
+        else:
+            self._ready.pop(node, None)
+
+    def read(self, ask: Callable[[Node, float], T]) -> T:
+        """The first answer that `ask` gets from a node within the given seconds, and accepts."""
+        unproven: ProofError | None = None
+        for node in self:
+            try:
+                self._pool.check_chain(node, self.patience + 1)
+                with malformed_as(ReadError, f"{node.name}: the answer"):
+                    return ask(node, self.patience + 1)
+            except ProofError as error:
+                unproven = error
+                self.failed(node, Failure(str(error), "badResponse", is_temporary=False))
+            except ReadError as error:
+                self.failed(node, Failure(str(error), error.code, is_temporary=False))
+            except Failure as failure:
+                # Every node would say the same.
+                if failure.hint is not None and (failure.status == 400 or failure.code == "notFound"):
+                    raise ReadError(failure.message, failure.code) from None
+                self.failed(node, failure)
+        raise unproven or ReadError(self.last_failure.message, self.last_failure.code)
+
+    def _take_turns(self) -> Iterator[Node]:
+        while True:
+            for node, ready in list(self._ready.items()):
+                if ready <= time.monotonic() < self._deadline:
+                    yield node
+            backoff = min(_PAUSE_SECONDS_MIN * 2 ** min(self._round, 6), _PAUSE_SECONDS_MAX) * random.uniform(0.5, 1)
+            resume = max(time.monotonic() + backoff, min(self._ready.values(), default=self._deadline))
+            if resume >= self._deadline:
+                return
+            time.sleep(max(0, resume - time.monotonic()))
+            self._round += 1

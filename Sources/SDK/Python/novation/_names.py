@@ -1,0 +1,76 @@
+"""Instrument names, and the 64-bit IDs that are signed in their place."""
+
+import re
+from collections.abc import Sequence
+from datetime import UTC, datetime, timedelta
+
+from ._errors import InvalidInput
+from ._wire import EPOCH
+
+_MONTHS: tuple[str, ...] = ("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC")
+_FUTURE, _CALL, _PUT, _COMBO = range(4)
+# Names leave out this hour of expiry.
+_USUAL_HOUR: int = 8
+_HOUR: timedelta = timedelta(hours=1)
+_NAME: re.Pattern[str] = re.compile(
+    r"(?P<symbol>\w+)-(?:COMBO-(?P<combo>\d{1,10})"
+    r"|(?P<day>\d\d?)(?P<month>[A-Z]{3})(?P<year>\d\d)(?:T(?P<hour>\d\d))?"
+    r"(?:-(?P<dollars>\d{1,7})(?:d(?P<fraction>\d{1,3}))?-(?P<kind>[CP]))?)"
+)
+
+
+class Names:
+    """An ID packs a contract's terms, so the conversion needs only the order of the network's underlyings."""
+
+    def __init__(self, underlyings: Sequence[str]) -> None:
+        self._symbols: tuple[str, ...] = tuple(underlyings[:256])
+
+    def underlying(self, symbol: str) -> int:
+        if symbol not in self._symbols:
+            raise InvalidInput(f"{symbol!r} is not an underlying of this network, which has {', '.join(self._symbols)}")
+        return self._symbols.index(symbol)
+
+    def id(self, name: str) -> int:
+        """Accepts only the spelling that nodes print. The instrument need not be listed."""
+        match = _NAME.fullmatch(name) if isinstance(name, str) else None
+        if match and (terms := _terms(match)) is not None:
+            number = self.underlying(match["symbol"]) << 56 | terms
+            if self.name(number) == name:
+                return number
+        raise InvalidInput(
+            f"{name!r} is not an instrument name such as BTC-27MAR26, BTC-27MAR26-90000-C or BTC-COMBO-7"
+        )
+
+    def name(self, number: int) -> str:
+        index, kind, strike = number >> 56, number >> 54 & 3, number & 0xFFFF_FFFF
+        symbol = self._symbols[index] if index < len(self._symbols) else f"?{index}"
+        if kind == _COMBO:
+            return f"{symbol}-COMBO-{strike}"
+        expiry = expiry_of(number)
+        hour = "" if expiry.hour == _USUAL_HOUR else f"T{expiry.hour:02}"
+        future = f"{symbol}-{expiry.day}{_MONTHS[expiry.month - 1]}{expiry.year % 100:02}{hour}"
+        if kind == _FUTURE:
+            return future
+        dollars = f"{strike // 1000}d{strike % 1000:03}".rstrip("0").rstrip("d")
+        return f"{future}-{dollars}-{'C' if kind == _CALL else 'P'}"
+
+
+def expiry_of(number: int) -> datetime:
+    return EPOCH + (number >> 32 & 0x3F_FFFF) * _HOUR
+
+
+def _terms(name: re.Match[str]) -> int | None:
+    """The ID without its underlying. None for a date or a strike that cannot exist."""
+    if name["combo"]:
+        return _COMBO << 54 | int(name["combo"])
+    try:
+        month = _MONTHS.index(name["month"]) + 1
+        expiry = datetime(
+            2000 + int(name["year"]), month, int(name["day"]), int(name["hour"] or _USUAL_HOUR), tzinfo=UTC
+        )
+    except ValueError:
+        return None
+    strike = int(name["dollars"] or 0) * 1000 + int((name["fraction"] or "").ljust(3, "0"))
+    if name["kind"] and not strike:
+        return None
+    return {None: _FUTURE, "C": _CALL, "P": _PUT}[name["kind"]] << 54 | (expiry - EPOCH) // _HOUR << 32 | strike

@@ -1,0 +1,109 @@
+"""Decodes proven bytes into the values that the node's documents print."""
+
+from typing import get_args
+
+from ._actions import Side
+from ._documents import Document, Fill, Order, OrderResult, Position, Receipt
+from ._errors import ProofError
+from ._names import Names
+from ._rejections import REJECTION_CODES
+from ._wire import CONTRACTS, DOLLARS, Reader, from_units
+
+_ORDER_STATES: tuple[str, ...] = ("open", "filled", "cancelled", "rejected", "waiting")
+_ENVELOPE_STATES: tuple[str, ...] = ("opened", "dropped", "abandoned", "refused")
+
+
+class BlockRecord:
+    """Table 64: the last block."""
+
+    def __init__(self, value: bytes) -> None:
+        reader = Reader(value)
+        self.height: int = reader.integer("Q")
+        self.receipts: int = reader.integer("I")
+        self.receipt_root: bytes = reader.take(32)
+        reader.take(32)
+        self.underlyings: list[str] = [reader.sized().decode() for _ in reader.count()]
+
+
+def position(value: bytes) -> Position:
+    lots, cost = Reader(value).fields("qq")
+    average = abs(cost) * 1000 // max(1, abs(lots))
+    return Position(from_units(lots, CONTRACTS), from_units(-average if cost * lots < 0 else average, DOLLARS))
+
+
+def order(key: bytes, value: bytes, names: Names) -> Order:
+    reader = Reader(value)
+    instrument, side, price, quantity, remaining, flags = reader.fields("32xQBqqq17xB")
+    return Order(
+        id=Reader(key).integer("Q"),
+        client_id=reader.integer("Q") if flags & 1 else None,
+        instrument=names.name(instrument),
+        side=get_args(Side)[side],
+        price=from_units(price, DOLLARS),
+        quantity=from_units(quantity, CONTRACTS),
+        remaining=from_units(remaining, CONTRACTS),
+    )
+
+
+def receipt(outcome: bytes, block: BlockRecord, document: Document) -> Receipt:
+    reader, names = Reader(outcome), Names(block.underlyings)
+    transaction, is_rejected = reader.fields("32s4x?")
+    rejection = _optional_code(reader)
+    duplicate_of = reader.take(32).hex() if reader.integer("B") else None
+    orders = [_order_result(reader, names) for _ in reader.count()]
+    fills = [_fill(reader, names) for _ in reader.count()]
+    withdrawals = [reader.integer("Q") for _ in range(reader.integer("H"))]
+    combos = [names.name(reader.integer("Q")) for _ in reader.count()]
+    errors = [(reader.integer("H"), _code(reader)) for _ in reader.count()]
+    return Receipt(
+        transaction=transaction.hex(),
+        height=block.height,
+        rejection=(rejection or errors[0][1]) if is_rejected else None,
+        duplicate_of=duplicate_of,
+        orders=orders,
+        fills=fills,
+        withdrawals=withdrawals,
+        combos=combos,
+        refused={} if is_rejected else dict(errors),
+        envelope=None if reader.is_at_end else _ENVELOPE_STATES[reader.integer("B")],
+        document=document,
+    )
+
+
+def _order_result(reader: Reader, names: Names) -> OrderResult:
+    number, _client_id = reader.integer("2xQ"), reader.optional("Q")
+    instrument, price = reader.integer("Q"), reader.optional("q")
+    filled, remaining, state = reader.fields("qqB")
+    return OrderResult(
+        id=number,
+        instrument=names.name(instrument),
+        state=_ORDER_STATES[state],
+        price=None if price is None else from_units(price, DOLLARS),
+        filled=from_units(filled, CONTRACTS),
+        remaining=from_units(remaining, CONTRACTS),
+        error=_optional_code(reader),
+    )
+
+
+def _fill(reader: Reader, names: Names) -> Fill:
+    number, trade, instrument, side, price, quantity, fee = reader.fields("QQQBqqq40x")
+    return Fill(
+        instrument=names.name(instrument),
+        side=get_args(Side)[side],
+        price=from_units(price, DOLLARS),
+        quantity=from_units(quantity, CONTRACTS),
+        fee=from_units(fee, DOLLARS),
+        order=number or None,
+        trade=trade,
+    )
+
+
+def _code(reader: Reader) -> str:
+    number = reader.integer("B")
+    if number not in REJECTION_CODES:
+        raise ProofError(f"the rejection code {number} is newer than this package")
+    return REJECTION_CODES[number]
+
+
+def _optional_code(reader: Reader) -> str | None:
+    return _code(reader) if reader.integer("B") else None

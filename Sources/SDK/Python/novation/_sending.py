@@ -1,0 +1,95 @@
+"""Sends a transaction until its outcome is known. ANSWER-3 of docs/spec/protocol/bounds.md: it is never guessed."""
+
+from ._documents import Receipt, parse
+from ._errors import NotSent, ProofError, ReadError, Rejected, Unknown, malformed_as
+from ._failover import Attempts, Pool
+from ._node import Failure, Node, Request
+from ._transaction import Transaction
+from ._trees import require
+from ._verifier import Verifier, inclusion_of
+
+# By their definition the request was not carried out. Proxies also give 403, 404 and 405 in place of a lost reply.
+_TURNED_AWAY: frozenset[int] = frozenset({301, 307, 308, 401, 407, 413, 429})
+_HISTORY_MISSING: str = "This node's history does not cover the transaction's validity period."
+# Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected like this.
+_REJECTIONS_OF_COPIES: frozenset[str] = frozenset({"nonceUsed", "nonceOutOfWindow", "expired"})
+
+
+class Sender:
+    """With a `verifier`, a receipt that was asked for with its proof counts only if that holds."""
+
+    def __init__(self, pool: Pool, verifier: Verifier | None) -> None:
+        self._pool: Pool = pool
+        self._verifier: Verifier | None = verifier
+
+    def send(self, transaction: Transaction, *, proof: bool, is_new: bool) -> Receipt:
+        """`is_new`: nobody else has had these bytes, so only this call's attempts can execute them."""
+        attempts = Attempts(self._pool)
+        may_execute = not is_new
+        for node in attempts:
+            try:
+                receipt = self._attempt(node, transaction, proof, attempts.patience)
+            except Failure as failure:
+                may_execute = may_execute or not _is_refusal(failure)
+                # The node has the blocks up to the expiry, and the transaction is in none of them.
+                has_lapsed = failure.code == "expired" and _is_from_node(failure) and not _lacks_history(failure)
+                if has_lapsed or (_is_from_node(failure) and not failure.is_temporary and not may_execute):
+                    raise NotSent(failure.message, failure.code) from None
+                # A node that is only behind will be able to tell.
+                failure.is_temporary = failure.is_temporary or (failure.code == "expired" and _lacks_history(failure))
+                attempts.failed(node, failure)
+                continue
+            if receipt.duplicate_of and transaction.is_sealed:
+                raise Unknown("it has used the client ID, and may have executed", transaction, receipt.duplicate_of)
+            if receipt.rejection is not None:
+                raise Rejected(receipt)
+            return receipt
+        last = attempts.last_failure
+        raise Unknown(last.message, transaction) if may_execute else NotSent(last.message, last.code)
+
+    def _attempt(self, node: Node, transaction: Transaction, proof: bool, seconds: int) -> Receipt:
+        self._pool.check_chain(node, seconds + 1)
+        query = {"wait": "proven" if proof else "final", "timeout": str(seconds)}
+        # The node should be the one to say that time is up: it knows more than a closed connection does.
+        body = node.fetch(Request("/v1/transactions", query, transaction.data), seconds + 1)
+        try:
+            with malformed_as(ReadError, "the receipt"):
+                receipt = Receipt.read(parse(body))
+                # Only a repeated client ID is answered with the receipt of another transaction.
+                is_own = receipt.transaction == transaction.hash
+                require(is_own or transaction.has_client_id, "this is the receipt of another transaction")
+                if proof and not receipt.document.get("proof"):
+                    raise Failure(f"{node.name}: the receipt has no proof yet", "notCertified", is_temporary=True)
+                if proof and self._verifier:
+                    _check_proof(receipt, transaction, self._verifier)
+                return receipt
+        except (ReadError, ProofError) as error:
+            raise Failure(f"{node.name}: {error}", "badResponse", is_temporary=False) from None
+
+
+def _check_proof(receipt: Receipt, sent: Transaction, verifier: Verifier) -> None:
+    verifier.receipt(receipt.document, receipt.transaction)
+    if receipt.transaction != sent.hash:
+        signed = inclusion_of(receipt.document).get("signed")
+        first = Transaction(bytes.fromhex(signed)) if signed else sent
+        require(first.hash == receipt.transaction and sent.repeats(first), "this is the receipt of another transaction")
+    require(
+        receipt.rejection not in _REJECTIONS_OF_COPIES or receipt.envelope is not None,
+        f"a copy was rejected as {receipt.rejection}, but the transaction may have executed before",
+    )
+
+
+def _is_refusal(failure: Failure) -> bool:
+    """Whether this attempt certainly does not execute the transaction."""
+    if failure.hint is None:
+        return failure.is_unsent or failure.status in _TURNED_AWAY or failure.code == "needsTLS"
+    return _is_from_node(failure) or (failure.status == 503 and failure.code in ("noLane", "noQuorum"))
+
+
+def _is_from_node(failure: Failure) -> bool:
+    """Whether it is a node's own 4xx."""
+    return failure.hint is not None and 400 <= failure.status < 500
+
+
+def _lacks_history(failure: Failure) -> bool:
+    return _HISTORY_MISSING in (failure.hint or "")

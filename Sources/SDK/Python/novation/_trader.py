@@ -1,0 +1,136 @@
+"""Signs and submits the transactions of one account."""
+
+import secrets
+import time
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from functools import partial
+
+from ._actions import Action, CreateCombo, encode_actions
+from ._client import Client
+from ._documents import Document, Receipt
+from ._errors import InvalidInput, NotSent, ProofError, ReadError, Rejected, Unknown
+from ._key import Key
+from ._sealing import padded_body, random_scalar, sealed_action
+from ._transaction import Header, Transaction
+from ._wire import hex32
+
+_LIFETIME_SECONDS: int = 30
+# This limits how long a node can hold an envelope back and still have it executed.
+_SEALED_LIFETIME_SECONDS: int = 5
+# SEAL-2: later, a node could pass off an abandoned batch, which may have been read, as a change of key.
+_RESEALING_SECONDS: int = 8
+
+
+class Trader:
+    """Acts for the key's main account, or for `account`: a sub-account, or an account that has delegated to the key.
+
+    It keeps no state, so threads and programs can trade for one account without coordination.
+    """
+
+    def __init__(self, client: Client, key: Key, account: str | None = None) -> None:
+        if not isinstance(key, Key):
+            raise InvalidInput("key must be a Key: use Key.load for a key file")
+        self._client: Client = client
+        self._key: Key = key
+        self.account: str = key.public if account is None else hex32(account, "account").hex()
+
+    def submit(
+        self,
+        *actions: Action,
+        sealed: bool = False,
+        proof: bool = False,
+        best_effort: bool = False,
+        client_id: int | None = None,
+        lifetime: float | None = None,
+    ) -> Receipt:
+        """Signs once, and sends the same bytes until they have a final receipt or the client's timeout passes.
+
+        Raises `Rejected`, `NotSent` or `Unknown` unless the transaction executed.
+
+        sealed: encrypts the actions until their place in the chain is fixed. It never falls back to plain text.
+        proof: waits for the receipt's proof, and verifies it if the client has a group key.
+        best_effort: a rejected action does not undo the others.
+        client_id: for three minutes, at most one of the account's transactions with this ID executes.
+        lifetime: the seconds after which it can no longer execute: 30, or 5 if it is sealed.
+        """
+        if not sealed:
+            transaction = self.sign(*actions, best_effort=best_effort, client_id=client_id, lifetime=lifetime)
+            return self._client._sender.send(transaction, proof=proof, is_new=True)
+        # Every envelope of this call carries the ID, so at most one executes. JSON readers see 53 bits exactly.
+        client_id = secrets.randbits(53) if client_id is None else client_id
+        body = padded_body(encode_actions(actions, self._client._names))
+        return self._submit_sealed(partial(self._seal, body, best_effort, client_id, lifetime), proof)
+
+    def sign(
+        self, *actions: Action, best_effort: bool = False, client_id: int | None = None, lifetime: float | None = None
+    ) -> Transaction:
+        """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash."""
+        header = self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime)
+        return header.sign(encode_actions(actions, self._client._names))
+
+    def combo(self, legs: Mapping[str, int]) -> str:
+        """The name of the combo with these ratios by instrument. If there is none, a plain transaction creates it."""
+
+        def find(page: Document) -> str | None:
+            for combo in page["combos"]:
+                if {leg["instrument"]: leg["ratio"] for leg in combo["legs"]} == dict(legs):
+                    return str(combo["name"])
+            return None
+
+        if name := self._client._read("/v1/combos", {}, find):
+            return name
+        try:
+            return self.submit(CreateCombo(legs)).combos[0]
+        except Rejected as rejection:
+            if rejection.code == "alreadyListed" and (name := self._client._read("/v1/combos", {}, find)):
+                return name
+            raise
+
+    def _header(self, best_effort: bool, client_id: int | None, lifetime: float) -> Header:
+        # A nonce is valid for 180 s.
+        if not 0 < lifetime <= 180:
+            raise InvalidInput("lifetime must be more than 0 and at most 180 seconds")
+        now = time.time_ns()
+        return Header(
+            chain=bytes.fromhex(self._client.chain_id),
+            key=self._key,
+            account=bytes.fromhex(self.account),
+            nonce=now // 10**6 << 20 | secrets.randbits(20),
+            expiry=now + int(lifetime * 10**9),
+            client_id=client_id,
+            best_effort=best_effort,
+        )
+
+    def _seal(self, body: bytes, best_effort: bool, client_id: int, lifetime: float | None, key: bytes) -> Transaction:
+        header = self._header(best_effort, client_id, _SEALED_LIFETIME_SECONDS if lifetime is None else lifetime)
+        return header.sign([sealed_action(body, key, header.label(key), random_scalar(), random_scalar())])
+
+    def _submit_sealed(self, seal: Callable[[bytes], Transaction], proof: bool) -> Receipt:
+        """SEAL-2: if the sealing key changes, seals again, but only to another proven key and only for a short time."""
+        key: bytes | None
+        try:
+            key = self._client._sealing_key([], time.monotonic() + self._client._pool.timeout)
+        except ReadError as error:
+            raise NotSent(str(error), error.code) from None
+        except ProofError as error:
+            raise NotSent(f"the sealing key is not proven: {error}", "unproven") from None
+        if key is None:
+            raise NotSent("the validators have not finished generating a sealing key", "sealingUnavailable")
+        used: list[bytes] = []
+        deadline = time.monotonic() + _RESEALING_SECONDS
+        while True:
+            envelope = seal(key)
+            try:
+                return self._client._sender.send(envelope, proof=proof, is_new=True)
+            except Rejected as rejection:
+                is_key_stale = rejection.code in ("sealKeyChanged", "sealingUnavailable")
+                if not is_key_stale or rejection.receipt.envelope == "abandoned":
+                    raise
+                used.append(key)
+                with suppress(ReadError, ProofError):
+                    key = self._client._sealing_key(used, deadline)
+                if key is None:
+                    raise Unknown("the node refused the sealing key, but proves no other", envelope) from None
+                if key in used or time.monotonic() >= deadline:
+                    raise

@@ -1,0 +1,77 @@
+"""Signed transactions: the layout of docs/spec/market/transactions.md."""
+
+import struct
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ._errors import InvalidInput
+from ._key import Key
+from ._sealing import SEALED_TAG
+from ._wire import counted, digest, optional_id
+
+_BYTES_MAX: int = 128 << 10
+# Offsets, after the version, the chain ID and the signer.
+_ACCOUNT: slice = slice(65, 97)
+_CLIENT_ID: int = 113
+_SIGNATURE_BYTES: int = 64
+# Without a client ID, and with an action of two bytes.
+_BYTES_MIN: int = _CLIENT_ID + 8 + _SIGNATURE_BYTES
+
+
+@dataclass(frozen=True, repr=False)
+class Transaction:
+    """The bytes of a signed transaction. However often they are sent, they execute at most once."""
+
+    data: bytes
+
+    def __post_init__(self) -> None:
+        if not isinstance(self.data, bytes) or not _BYTES_MIN <= len(self.data) <= _BYTES_MAX:
+            raise InvalidInput(f"a transaction must be {_BYTES_MIN} to {_BYTES_MAX:,} bytes")
+
+    def __repr__(self) -> str:
+        return f"<Transaction {self.hash}>"
+
+    @property
+    def hash(self) -> str:
+        """Its name in receipts."""
+        return digest(self.data).hex()
+
+    @property
+    def has_client_id(self) -> bool:
+        return self.data[_CLIENT_ID] == 1
+
+    @property
+    def is_sealed(self) -> bool:
+        # The mode and the number of actions come before the first tag.
+        return self.data[_CLIENT_ID + (9 if self.has_client_id else 1) + 5] == SEALED_TAG
+
+    def repeats(self, first: "Transaction") -> bool:
+        """Whether this is `first` signed again, with the same account, client ID, mode and actions."""
+        request = slice(_CLIENT_ID, -_SIGNATURE_BYTES)
+        return self.has_client_id and all(self.data[part] == first.data[part] for part in (_ACCOUNT, request))
+
+
+@dataclass(frozen=True)
+class Header:
+    """The fields before the actions. `expiry` is in nanoseconds since 1970."""
+
+    chain: bytes
+    key: Key
+    account: bytes
+    nonce: int
+    expiry: int
+    client_id: int | None
+    best_effort: bool
+
+    def sign(self, actions: Sequence[bytes]) -> Transaction:
+        body = b"\1" + self.chain + self._sender() + counted(actions)
+        return Transaction(body + self.key.sign(b"novation/transaction/v1" + body))
+
+    def label(self, sealing_key: bytes) -> bytes:
+        """SEAL-3: what binds an envelope to this transaction."""
+        return self.chain + sealing_key + self._sender()
+
+    def _sender(self) -> bytes:
+        times = struct.pack("<Qq", self.nonce, self.expiry)
+        mode = b"\1" if self.best_effort else b"\0"
+        return bytes.fromhex(self.key.public) + self.account + times + optional_id(self.client_id) + mode

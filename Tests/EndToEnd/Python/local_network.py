@@ -1,0 +1,97 @@
+"""Devnets for the tests, and waiting that tolerates a busy machine."""
+
+import atexit
+import functools
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, TypeVar
+
+from novation import Action, Client, Key, NotSent, Receipt, Rejected, Trader
+
+T = TypeVar("T")
+
+ROOT = Path(__file__).resolve().parents[3]
+PATIENCE = 180
+# What an order meets when the nodes get no processor time for a few seconds.
+DELAYS = ("stalePrice", "noMark", "expired")
+
+
+def until(find: Callable[[], T | None], what: str) -> T:
+    deadline = time.monotonic() + PATIENCE
+    while not (found := find()):
+        if time.monotonic() > deadline:
+            raise AssertionError(f"gave up waiting for {what}")
+        time.sleep(0.05)
+    return found
+
+
+def execute(trader: Trader, *actions: Action, **options: Any) -> Receipt:
+    """Submits again after a rejection that is only due to a delay."""
+
+    def attempt() -> Receipt | None:
+        try:
+            receipt = trader.submit(*actions, **{"lifetime": 120, **options})
+        except (Rejected, NotSent) as error:
+            if error.code in DELAYS:
+                return None
+            raise
+        return None if any(order.error in DELAYS for order in receipt.orders) else receipt
+
+    return until(attempt, "fresh prices")
+
+
+def run(*command: str | Path, **options: Any) -> str:
+    result = subprocess.run(command, capture_output=True, text=True, timeout=2 * PATIENCE, **options)
+    if result.returncode != 0:
+        raise AssertionError(f"{command} ended with {result.returncode}:\n{result.stdout}\n{result.stderr}")
+    return str(result.stdout)
+
+
+class Devnet:
+    def __init__(self, *options: str) -> None:
+        self.folder = Path(tempfile.mkdtemp(prefix="novation-python-"))
+        atexit.register(self.stop)
+        where = ("--dir", self.folder / "d", "--detach", "--json", "--trading")
+        document = json.loads(self.command("devnet", "up", *where, "--clock-start", "2026-03-25T09:00:00Z", *options))
+        self.chain: str = document["chainId"]
+        self.nodes: list[dict[str, Any]] = document["nodes"]
+        self.urls: list[str] = [node["url"] for node in self.nodes]
+        self.socket: str = self.nodes[0]["socket"]
+        self._clients: list[Client] = []
+        with Client(self.socket, timeout=PATIENCE) as client:
+            self.group_key: str = until(lambda: client.get("/v1/status")["groupKey"], "the group key")
+            until(lambda: client.instrument("BTC-22APR26-100000-C").mark_price, "marks")
+
+    def stop(self) -> None:
+        if self.folder.exists():
+            for client in getattr(self, "_clients", []):
+                client.close()
+            self.command("devnet", "down", "--dir", self.folder / "d")
+            shutil.rmtree(self.folder)
+
+    def command(self, *arguments: str | Path) -> str:
+        environment = {"HOME": str(self.folder), "NOVATION_ASSERTIONS": "1"}
+        return run(os.environ["NOVATION_EXECUTABLE"], *arguments, env=environment)
+
+    def key_file(self, name: str) -> Path:
+        return self.folder / f"d/keys/{name}.key"
+
+    def client(self, *nodes: str) -> Client:
+        client = Client(*nodes or self.urls, chain_id=self.chain, group_key=self.group_key, timeout=PATIENCE)
+        self._clients.append(client)
+        return client
+
+    def trader(self, name: str, client: Client) -> Trader:
+        return Trader(client, Key.load(self.key_file(name)))
+
+
+@functools.cache
+def shared() -> Devnet:
+    """One validator, for the tests that stop no node. Each of them trades instruments of its own."""
+    return Devnet("--validators", "1")

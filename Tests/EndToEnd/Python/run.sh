@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# The tests of the Python package. Arguments go to unittest: Tests/EndToEnd/Python/run.sh -v -k sealed
+source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
+
+if [ ! -f .build/python/wheels/pins ] || ! python3 -c 'import httpx, nacl' 2>/dev/null; then
+  echo "skipped: run deploy/dev/test-tools.sh first"
+  exit 77
+fi
+export NOVATION_EXECUTABLE=${NOVATION_EXECUTABLE:-$PWD/.build/novation}
+PYTHONPATH=$PWD/Sources/SDK/Python exec python3 -B -m unittest discover --start-directory Tests/EndToEnd/Python "$@"
