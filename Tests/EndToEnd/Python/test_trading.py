@@ -7,6 +7,7 @@ import unittest
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
+from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
@@ -46,6 +47,19 @@ def altered(document: Any, keys: set[str], key: str = "") -> Iterator[tuple[str,
         yield "", document + 1
     elif key in keys and document:
         yield "", document[:-1] + ("0" if document[-1] == "1" else "1")
+
+
+class RecordedTests(unittest.TestCase):
+    def test_a_receipt_is_proven_through_a_later_certificate(self) -> None:
+        """Nodes serve such a proof only by chance, so this one was recorded from a devnet with a paused validator."""
+        document = json.loads(Path(__file__).with_name("earlier-receipt.json").read_text())
+        verifier = Verifier(document["proof"]["chainId"], document["proof"]["groupKey"])
+        proven = verifier.receipt(document, document["transaction"])
+        self.assertEqual((proven.value.height, proven.height), (document["height"], document["proof"]["height"]))
+        self.assertLess(proven.value.height, proven.height)
+        for where, changed in altered(document, {"headers", "value", "path", "record"}):
+            with self.subTest(where), self.assertRaises(ProofError):
+                verifier.receipt(changed, document["transaction"])
 
 
 class NodeTests(unittest.TestCase):
@@ -174,28 +188,6 @@ class NodeTests(unittest.TestCase):
             self.verifier.account(account.document, self.maker.account)
         with self.assertRaisesRegex(ProofError, "not signed"):
             Verifier("0" * 64, self.net.group_key).receipt(receipt.document, receipt.transaction)
-
-    def test_a_receipt_is_proven_through_a_later_certificate(self) -> None:
-        def rewritten() -> dict[str, Any] | None:
-            """As a node serves a receipt whose block has no certificate. None if no header names the block's root."""
-            receipt = execute(self.alice, Cancel(label=1), proof=True)
-            inclusion = receipt.document["proof"]["receipt"]
-            blocks = []
-            for height in range(receipt.height + 1, receipt.height + 4):
-                execute(self.alice, Cancel(label=1), proof=True)
-                blocks.append(self.client.get(f"/v1/blocks/{height}", proof=True)["proof"])
-            headers = [(block["headers"] or [block["certificate"]["header"]])[0] for block in blocks]
-            if not inclusion or blocks[-1]["headers"] or receipt.document["stateRoot"] not in headers[0]:
-                return None
-            earlier = {**inclusion, "headers": headers[:-1]}
-            return {**receipt.document, "proof": {**blocks[-1]["certificate"], "earlierReceipt": earlier}}
-
-        document = until(rewritten, "a root that a header names")
-        proven = self.verifier.receipt(document, document["transaction"])
-        self.assertEqual(proven.height, proven.value.height + 3)
-        document["proof"]["earlierReceipt"]["headers"].pop()
-        with self.assertRaisesRegex(ProofError, "not the parent"):
-            self.verifier.receipt(document, document["transaction"])
 
     def test_a_sealing_key_needs_a_recent_proof(self) -> None:
         until(lambda: self.client.get("/v1/sealing")["key"], "the sealing key")
