@@ -16,6 +16,8 @@ class Fault(NamedTuple):
 
     forwards: bool
     status: int
+    # With a code, the reply looks like a node's.
+    code: str | None = None
 
 
 class FaultyProxy(ThreadingHTTPServer):
@@ -27,6 +29,10 @@ class FaultyProxy(ThreadingHTTPServer):
         self.faults: list[Fault] = []
         # By path.
         self.edits: dict[str, Callable[[dict[str, Any]], object]] = {}
+        # Added to every reply.
+        self.headers: dict[str, str] = {}
+        self.authorization: str | None = None
+        self.forwards_cursor = True
         self.stream_bytes = 0
         self.streams = 0
         self.transactions: list[bytes] = []
@@ -45,10 +51,11 @@ class Handler(BaseHTTPRequestHandler):
         pass
 
     def do_GET(self) -> None:
+        self.server.authorization = self.headers["Authorization"]
         if not self.path.startswith("/v1/stream"):
             return self.relay(self.server.node.get(self.path))
         self.server.streams += 1
-        headers = {"Last-Event-ID": self.headers.get("Last-Event-ID", "")}
+        headers = {"Last-Event-ID": self.headers.get("Last-Event-ID", "")} if self.server.forwards_cursor else {}
         with (
             contextlib.suppress(OSError, httpx.HTTPError),
             self.server.node.stream("GET", self.path, headers=headers) as reply,
@@ -70,7 +77,9 @@ class Handler(BaseHTTPRequestHandler):
             reply = self.server.node.post(self.path, content=body, headers={"Content-Type": "application/octet-stream"})
             if fault is None:
                 return self.relay(reply)
-        if fault.status:
+        if fault.code:
+            self.answer(fault.status, json.dumps({"error": {"code": fault.code, "message": "no", "hint": ""}}).encode())
+        elif fault.status:
             self.answer(fault.status, b'{"error": {"code": "gateway", "message": "no"}}')
 
     def relay(self, reply: httpx.Response) -> None:
@@ -84,5 +93,7 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self, status: int, body: bytes) -> None:
         with contextlib.suppress(OSError):
             self.send_response(status)
+            for name, value in self.server.headers.items():
+                self.send_header(name, value)
             self.end_headers()
             self.wfile.write(body)

@@ -66,7 +66,7 @@ class Devnet:
         self._clients: list[Client] = []
         with Client(self.socket, timeout=PATIENCE) as client:
             self.group_key: str = until(lambda: client.get("/v1/status")["groupKey"], "the group key")
-            until(lambda: client.instrument("BTC-22APR26-100000-C").mark_price, "marks")
+            until(lambda: any(row.mark_price for row in client.instruments(expiry="22APR26", kind="call")), "marks")
 
     def stop(self) -> None:
         if self.folder.exists():

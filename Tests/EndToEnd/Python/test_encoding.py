@@ -2,9 +2,11 @@
 
 import decimal
 import json
+import pickle
 import re
 import tomllib
 import unittest
+from dataclasses import replace
 from datetime import UTC, datetime
 from decimal import Decimal
 from typing import Any
@@ -19,13 +21,17 @@ from novation import (
     Key,
     Lease,
     MassQuote,
+    NotSent,
     Place,
     Quote,
     RawAction,
     Transfer,
+    Unknown,
     Withdraw,
 )
 from novation._actions import encode_actions
+from novation._documents import decimal as read_decimal
+from novation._documents import parse
 from novation._names import Names
 from novation._rejections import REJECTION_CODES
 from novation._sealing import padded_body, sealed_action
@@ -152,6 +158,7 @@ class InputTests(unittest.TestCase):
 
     def test_wrong_fields_are_named(self) -> None:
         wrong: Any = "Buy"
+        zero: Any = 0
         cases: list[tuple[Any, str]] = [
             (Place(CALL, wrong, 1, 1), "side must be one of buy, sell"),
             (Place(CALL, "buy", "0.0005", 1), "quantity 0.0005 has more than 3"),
@@ -161,6 +168,9 @@ class InputTests(unittest.TestCase):
             (Cancel(), "exactly one"),
             (Cancel(order=0, all=True), "exactly one"),
             (Cancel(expiry=CALL), "expiry"),
+            (Cancel(all=zero), "all must be True"),
+            (MassQuote([wrong]), "action 0 is malformed"),
+            (Withdraw(1, "\ud800"), "action 0 is malformed"),
             (Amend(price=1), "exactly one"),
             (MassQuote([Quote(CALL, wrong)]), "price, quantity"),
             (CreateCombo({CALL: -1, HIGH: 1}), f"ratio of {CALL} must be positive"),
@@ -171,6 +181,30 @@ class InputTests(unittest.TestCase):
         for action, message in cases:
             with self.subTest(action), self.assertRaisesRegex(InvalidInput, message):
                 encode_actions([action], NAMES)
+
+    def test_a_key_in_place_of_its_path_is_not_quoted(self) -> None:
+        paths: list[Any] = [f"format = novation-key-1\nsecret = {FILE['seed']}\n", FILE["seed"], "a\0b", None]
+        for path in paths:
+            with self.subTest(path), self.assertRaises(InvalidInput) as caught:
+                Key.load(path)
+            self.assertNotIn(FILE["seed"], str(caught.exception))
+
+    def test_a_node_s_number_cannot_fill_the_memory(self) -> None:
+        self.assertEqual(parse(b'{"chance": 5e-324}'), {"chance": Decimal("5e-324")})
+        self.assertRaises(ValueError, parse, b'{"height": 1e999999999}')
+        self.assertRaises(ValueError, read_decimal, "1e999999999")
+
+    def test_an_exception_can_cross_to_another_process(self) -> None:
+        sent = header(VECTORS["place"]).sign([b"\1\4"])
+        for error in (NotSent("no", "slowDown"), Unknown("lost", sent)):
+            copy = pickle.loads(pickle.dumps(error))
+            self.assertEqual((type(copy), str(copy), vars(copy)), (type(error), str(error), vars(error)))
+
+    def test_a_client_id_repeats_only_a_recent_transaction(self) -> None:
+        first = replace(header(VECTORS["place"]), client_id=7)
+        for seconds, repeats in ((180, True), (3600, False)):
+            later = replace(first, nonce=first.nonce + (seconds * 1000 << 20))
+            self.assertEqual(later.sign([b"\1\4"]).repeats(first.sign([b"\1\4"])), repeats)
 
     def test_an_envelope_takes_only_what_can_be_sealed(self) -> None:
         for actions in ([QUOTES], ACTIONS["cancel all"] * 65):

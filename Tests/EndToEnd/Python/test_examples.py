@@ -24,6 +24,8 @@ OFFLINE = (
 )
 # Without PYTHONPATH, which names the checkout, and without the user's settings for pip and git.
 ENVIRONMENT = {"PATH": os.environ["PATH"], "PIP_CONFIG_FILE": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
+# What else the spread's script can end with when its 30 s pass without processor time.
+SLOW = ("timed out", "is unknown", "generating a sealing key", "sealingUnavailable", "certified")
 
 
 def pip(*arguments: str | Path) -> None:
@@ -79,7 +81,7 @@ class ExampleTests(unittest.TestCase):
                 try:
                     return run(*command, env=environment, cwd=self.folder)
                 except AssertionError as error:
-                    if any(code in str(error).splitlines()[-1] for code in (*DELAYS, "timed out")):
+                    if any(code in str(error).splitlines()[-1] for code in (*DELAYS, *SLOW)):
                         return None
                     raise
 

@@ -1,5 +1,6 @@
 """Rejected, not sent or unknown: what the package concludes when replies are lost or false."""
 
+import base64
 import secrets
 import unittest
 from decimal import Decimal
@@ -9,7 +10,21 @@ from unittest.mock import patch
 
 from faulty_proxy import Fault, FaultyProxy
 from local_network import PATIENCE, execute, shared, until
-from novation import Cancel, Client, InvalidInput, Key, NotSent, Rejected, Trader, Transaction, Transfer, Unknown
+from novation import (
+    Cancel,
+    Client,
+    CreateCombo,
+    InvalidInput,
+    Key,
+    NotSent,
+    ProofError,
+    ReadError,
+    Rejected,
+    Trader,
+    Transaction,
+    Transfer,
+    Unknown,
+)
 
 LOST = Fault(forwards=True, status=0)
 
@@ -78,6 +93,63 @@ class OutcomeTests(unittest.TestCase):
         with self.assertRaises(NotSent) as caught:
             self.direct.send(transaction)
         self.assertEqual((caught.exception.code, self.cash()), ("expired", self.before))
+
+    def test_expired_settles_nothing_while_the_node_has_no_later_block(self) -> None:
+        """A node of 0.2.0 says this by its clock, however far behind its ledger is."""
+        self.proxy.faults = [LOST, Fault(False, 409, "expired")]
+        self.bob.submit(self.payment, lifetime=PATIENCE)
+        self.assertEqual((self.proxy.faults, self.cash() - self.before), ([], 1))
+
+    def test_a_used_nonce_after_a_lost_reply_is_unknown(self) -> None:
+        """A node of 0.2.0 that lacks the first copy's block gives the receipt of the second."""
+        self.proxy.faults = [LOST]
+        self.proxy.edits["/v1/transactions"] = methodcaller("update", status="rejected", error={"code": "nonceUsed"})
+        with self.assertRaises(Unknown):
+            execute(self.bob, self.payment)
+
+    def test_the_proven_rejection_of_a_stranger_s_imitation_is_unknown(self) -> None:
+        stranger = Trader(self.net.client(self.net.socket), Key(secrets.token_bytes(32)), self.bob.account)
+        with self.assertRaises(Rejected) as caught:
+            execute(stranger, self.payment, client_id=11, proof=True)
+        self.proxy.edits["/v1/transactions"] = methodcaller("update", caught.exception.receipt.document)
+        with self.assertRaises(Unknown):
+            execute(self.bob, self.payment, client_id=11, proof=True)
+        self.assertEqual(self.cash() - self.before, 1)
+
+    def test_a_lookup_refuses_the_receipt_of_another_transaction(self) -> None:
+        sent = execute(self.bob, Cancel(label=1)).transaction
+        self.proxy.edits[f"/v1/transactions/{sent}"] = methodcaller("update", transaction="0" * 64)
+        with self.assertRaisesRegex(ReadError, "another transaction"):
+            self.client.receipt(sent)
+
+    def test_a_combo_with_other_legs_is_refused(self) -> None:
+        wanted, other = ({"BTC-24JUN26-100000-C": 1, "BTC-24JUN26-120000-C": ratio} for ratio in (-1, -2))
+        names = [execute(self.bob, CreateCombo(legs)).combos[0] for legs in (wanted, other)]
+        self.assertEqual(self.bob.combo(wanted), names[0])
+        self.proxy.edits["/v1/combos"] = lambda page: [combo.update(name=names[1]) for combo in page["combos"]]
+        with self.assertRaisesRegex(ProofError, "other legs"):
+            self.bob.combo(wanted)
+
+    def test_a_stream_that_resumes_elsewhere_fails(self) -> None:
+        self.proxy.forwards_cursor, self.proxy.stream_bytes = False, 900
+        with self.assertRaisesRegex(ReadError, "Last-Event-ID"):
+            self.client.stream("trades", after=1)
+
+    def test_a_reply_that_is_compressed_twice_is_not_expanded(self) -> None:
+        self.proxy.headers["Content-Encoding"] = "gzip, gzip"
+        with self.assertRaisesRegex(ReadError, "encoding"):
+            Client(self.proxy.url, timeout=PATIENCE)
+
+    def test_the_password_of_a_url_is_sent_but_not_logged(self) -> None:
+        with self.assertLogs("httpx") as logs:
+            self.net.client(self.proxy.url.replace("//", "//desk:s%40cret@"))
+        self.assertEqual(self.proxy.authorization, "Basic " + base64.b64encode(b"desk:s@cret").decode())
+        self.assertNotIn("cret", str(logs.output))
+
+    def test_a_closed_client_sends_nothing(self) -> None:
+        self.client.close()
+        with self.assertRaisesRegex(NotSent, "closed"):
+            self.bob.submit(self.payment)
 
     def test_another_node_gets_what_the_first_lost(self) -> None:
         bob = self.net.trader("bob", self.net.client(self.proxy.url, self.net.socket))

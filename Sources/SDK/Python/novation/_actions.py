@@ -7,7 +7,7 @@ from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any, Literal, get_args
 
-from ._errors import InvalidInput
+from ._errors import InvalidInput, malformed_as
 from ._names import Names, expiry_of
 from ._wire import (
     SECONDS,
@@ -40,12 +40,15 @@ class Action(ABC):
 def encode_actions(actions: Sequence[Action], names: Names) -> list[bytes]:
     if not 1 <= len(actions) <= 1024:
         raise InvalidInput(f"a transaction holds 1 to 1,024 actions, not {len(actions)}")
-    for action in actions:
+    encoded: list[bytes] = []
+    for index, action in enumerate(actions):
         if not isinstance(action, Action):
             raise InvalidInput(
                 f"each argument must be an action, such as Place or MassQuote, not {type(action).__name__}"
             )
-    return [action._encode(names) for action in actions]
+        with malformed_as(InvalidInput, f"action {index}"):
+            encoded.append(action._encode(names))
+    return encoded
 
 
 def _instrument(name: str, names: Names) -> bytes:
@@ -135,6 +138,8 @@ class Cancel(Action):
         if len(given) != 1:
             raise InvalidInput(f"Cancel takes exactly one of {', '.join(selectors)}")
         name, value = given[0]
+        if name in ("quotes", "triggers", "all") and value is not True:
+            raise InvalidInput(f"{name} must be True or False, not {value!r}")
         tag, encode = selectors[name]
         return bytes([1, tag]) + encode(value)
 

@@ -19,7 +19,8 @@ from ._node import Node, Request
 from ._sending import Sender
 from ._stream import Stream
 from ._transaction import Transaction
-from ._verifier import UNDERLYINGS_REQUEST, Verifier
+from ._trees import require
+from ._verifier import UNDERLYINGS_REQUEST, Verifier, combo_request
 from ._wire import hex32
 
 T = TypeVar("T")
@@ -51,7 +52,7 @@ class Client:
         self._pool: Pool = Pool([Node(address, tls) for address in addresses], pinned_chain, timeout)
         try:
             attempts = Attempts(self._pool, waits_for_nodes=False)
-            self.chain_id: str = attempts.read(lambda *_: hex32(self._pool.chain_id or "", "chainId").hex())
+            self.chain_id: str = attempts.read(lambda *_: self._pool.chain_id or "")
             self._verifier: Verifier | None = None if group_key is None else Verifier(self.chain_id, group_key)
             self.underlyings: list[str] = self._read_underlyings()
         except BaseException:
@@ -106,6 +107,8 @@ class Client:
         """
 
         def read(document: Document) -> Receipt | None:
+            if document["transaction"] != transaction.lower():
+                raise ValueError("this is the receipt of another transaction")
             if document["status"] == "queued":
                 return None
             if proof and self._verifier:
@@ -127,7 +130,7 @@ class Client:
         """
         if not topics:
             raise InvalidInput("give at least one topic, such as trades, books or account")
-        if after is not None and not re.fullmatch(r"\d+[\w.]*", str(after), re.ASCII):
+        if after is not None and not re.fullmatch(r"(0|[1-9]\d*)(\.[\w.]+)?", str(after), re.ASCII):
             raise InvalidInput(f"after must be a height or an event's cursor, not {after!r}")
         return Stream(self._pool, _query({**filters, "topics": topics}), None if after is None else str(after))
 
@@ -160,6 +163,16 @@ class Client:
             if time.monotonic() >= deadline:
                 return None
             time.sleep(0.1)
+
+    def _check_combo(self, name: str, legs: Mapping[int, int]) -> None:
+        """With the name of another combo, a node could have an order signed for other legs."""
+        if verifier := self._verifier:
+            combo = self._names.id(name)
+            request = Request("/v1/records", {"proof": "true"}, combo_request(combo))
+            proven = Attempts(self._pool).read(
+                lambda node, seconds: verifier.combo_legs(node.fetch(request, seconds), combo)
+            )
+            require(proven == legs, f"the node named the combo {name}, which has other legs")
 
     def _read(self, path: str, parameters: Mapping[str, Parameter], read: Callable[[Document], T]) -> T:
         request = Request(path, _query(parameters))

@@ -15,14 +15,15 @@ T = TypeVar("T")
 
 
 def parse(text: bytes) -> Document:
-    document = json.loads(text, parse_float=Decimal)
+    document = json.loads(text, parse_float=decimal)
     if not isinstance(document, dict):
         raise ValueError("not a JSON object")
     return document
 
 
 def decimal(text: str) -> Decimal:
-    if not isinstance(text, str) or not (value := Decimal(text)).is_finite():
+    # The exponent is within that of a double: 1e999999999 as an int would fill the memory.
+    if not isinstance(text, str) or not (value := Decimal(text)).is_finite() or abs(value.adjusted()) > 400:
         raise ValueError(f"{text!r} is not a decimal string")
     return value
 

@@ -16,6 +16,10 @@ class NovationError(Exception):
     def __init__(self, message: str) -> None:
         super().__init__("".join(character if character.isprintable() else "?" for character in message[:1000]))
 
+    def __reduce__(self) -> tuple[object, ...]:
+        # By default, unpickling would call a subclass's constructor with the message alone.
+        return Exception.__new__, (type(self), *self.args), vars(self)
+
 
 class InvalidInput(NovationError, ValueError):
     """An argument or a key file is wrong. Nothing was sent."""
@@ -68,5 +72,7 @@ def malformed_as(kind: type[NovationError], what: str) -> Iterator[None]:
     try:
         yield
     except (LookupError, TypeError, ValueError, ArithmeticError, AttributeError, RecursionError, struct.error) as error:
+        if isinstance(error, kind):
+            raise
         message = f"{what} is malformed: {type(error).__name__}: {error}"
         raise (ReadError(message, "badResponse") if kind is ReadError else kind(message)) from None

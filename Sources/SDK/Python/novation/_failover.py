@@ -9,6 +9,7 @@ from typing import TypeVar
 from ._documents import parse
 from ._errors import ProofError, ReadError, malformed_as
 from ._node import Failure, Node, Request
+from ._wire import hex32
 
 T = TypeVar("T")
 
@@ -41,7 +42,7 @@ class Pool:
             return
         try:
             with malformed_as(ReadError, f"{node.name}: the genesis"):
-                chain_id = bytes.fromhex(parse(node.fetch(Request("/v1/genesis"), seconds))["chainId"]).hex()
+                chain_id = hex32(parse(node.fetch(Request("/v1/genesis"), seconds))["chainId"], "chainId").hex()
         except ReadError as error:
             raise Failure(str(error), error.code, is_temporary=False, is_unsent=True) from None
         except Failure as failure:

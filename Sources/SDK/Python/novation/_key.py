@@ -67,6 +67,10 @@ class Key:
 
 
 def _read(path: FilePath) -> str:
+    # Messages quote the path, so a key's text or seed must not pass for one.
+    name = os.fspath(path) if isinstance(path, str | os.PathLike) else "\0"
+    if "\0" in name or "\n" in name or (re.fullmatch("[0-9a-fA-F]{64}", name) and not os.path.exists(name)):
+        raise InvalidInput("give the path of a key file or password file, not its contents")
     try:
         with open(path, "rb") as file:
             data = file.read(_FILE_BYTES_MAX + 1)

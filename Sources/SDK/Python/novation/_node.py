@@ -66,9 +66,11 @@ class Node:
             url = httpx.URL()
         if url.scheme not in ("http", "https") or not url.host or url.query or (url.port or 0) > 65535:
             raise InvalidInput("a node's URL must have the form https://host[:port][/path], or http://")
-        # Messages must not show a proxy's password.
+        # Neither messages nor the log of httpx may show a proxy's password.
         self.name = str(url.copy_with(userinfo=b""))
-        self._http = httpx.Client(base_url=url, verify=tls, trust_env=url.host not in ("localhost", "127.0.0.1", "::1"))
+        auth = (url.username, url.password) if url.userinfo else None
+        is_local = url.host in ("localhost", "127.0.0.1", "::1")
+        self._http = httpx.Client(base_url=self.name, auth=auth, verify=tls, trust_env=not is_local)
 
     def close(self) -> None:
         self._http.close()
@@ -80,7 +82,9 @@ class Node:
     @contextmanager
     def open(self, request: Request, seconds: float) -> Iterator[httpx.Response]:
         """A reply with status 200, or 422 for a rejection. Raises `Failure`, also after `seconds` of silence."""
-        method, headers = "GET", dict(request.headers)
+        if self._http.is_closed:
+            raise Failure("the client is closed", "unreachable", is_temporary=False, is_unsent=True)
+        method, headers = "GET", {"Accept-Encoding": "gzip", **request.headers}
         if request.body is not None:
             method, headers["Content-Type"] = "POST", "application/octet-stream"
         try:
@@ -92,11 +96,14 @@ class Node:
                 headers=headers,
                 timeout=seconds,
             ) as response:
+                # With other or nested encodings, one chunk could expand without limit.
+                if response.headers.get("Content-Encoding", "gzip").lower() not in ("gzip", "identity"):
+                    raise Failure(f"{self.name}: the reply's encoding is not gzip", "badResponse", is_temporary=False)
                 if response.status_code != 200 and (response.status_code, method) != (422, "POST"):
                     raise self._refusal(response, self._body(response, seconds))
                 yield response
         except httpx.RequestError as error:
-            message = f"{self.name}: {error or type(error).__name__}"
+            message = f"{self.name}: {str(error) or type(error).__name__}"
             is_temporary = "CERTIFICATE_VERIFY_FAILED" not in message
             is_unsent, is_silent = isinstance(error, _NOT_CONNECTED), isinstance(error, httpx.TimeoutException)
             raise Failure(message, "unreachable", is_temporary, is_unsent, is_silent) from error

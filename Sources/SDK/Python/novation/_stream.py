@@ -84,6 +84,13 @@ class Stream:
         has_positions = not _TOPICS_WITHOUT_POSITIONS.issuperset(self._query["topics"].split(","))
         try:
             for _, frame in zip(range(_SNAPSHOTS_MAX), frames, strict=False):
+                # The first position repeats the cursor, except that 0 stands for the height of the genesis.
+                is_position = b"id" in frame and b"data" not in frame
+                if is_position and self._cursor and self._cursor != "0" and frame[b"id"] != self._cursor.encode():
+                    reason = "a proxy may have dropped Last-Event-ID"
+                    raise ReadError(
+                        f"{node.name}: the stream does not resume at {self._cursor}: {reason}", "badResponse"
+                    )
                 self._take(frame)
                 if b"id" in frame or not has_positions:
                     self._connection = node, frames
@@ -105,7 +112,10 @@ class Stream:
             if failure.is_silent:
                 return False
             raise
-        self._take(frame)
+        try:
+            self._take(frame)
+        except ReadError as error:
+            raise Failure(str(error), error.code, is_temporary=False) from None
         return True
 
     def _take(self, frame: Frame) -> None:

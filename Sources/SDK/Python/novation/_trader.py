@@ -13,7 +13,7 @@ from ._errors import InvalidInput, NotSent, ProofError, ReadError, Rejected, Unk
 from ._key import Key
 from ._sealing import padded_body, random_scalar, sealed_action
 from ._transaction import Header, Transaction
-from ._wire import hex32
+from ._wire import hex32, to_units
 
 _LIFETIME_SECONDS: int = 30
 # This limits how long a node can hold an envelope back and still have it executed.
@@ -70,22 +70,32 @@ class Trader:
         return header.sign(encode_actions(actions, self._client._names))
 
     def combo(self, legs: Mapping[str, int]) -> str:
-        """The name of the combo with these ratios by instrument. If there is none, a plain transaction creates it."""
+        """The name of the combo with these ratios by instrument. If there is none, a plain transaction creates it.
+
+        If the client has a group key, the combo's legs are verified.
+        """
+        names = self._client._names
+        ratios = {names.id(name): to_units(ratio, 0, "ratio") for name, ratio in legs.items()}
+        wanted = {names.name(number): ratio for number, ratio in ratios.items()}
 
         def find(page: Document) -> str | None:
             for combo in page["combos"]:
-                if {leg["instrument"]: leg["ratio"] for leg in combo["legs"]} == dict(legs):
-                    return str(combo["name"])
+                if {leg["instrument"]: leg["ratio"] for leg in combo["legs"]} == wanted:
+                    return names.name(names.id(combo["name"]))
             return None
 
-        if name := self._client._read("/v1/combos", {}, find):
-            return name
-        try:
-            return self.submit(CreateCombo(legs)).combos[0]
-        except Rejected as rejection:
-            if rejection.code == "alreadyListed" and (name := self._client._read("/v1/combos", {}, find)):
-                return name
-            raise
+        name = self._client._read("/v1/combos", {}, find)
+        if name is None:
+            try:
+                self.submit(CreateCombo(legs))
+            except Rejected as rejection:
+                if rejection.code != "alreadyListed":
+                    raise
+            name = self._client._read("/v1/combos", {}, find)
+        if name is None:
+            raise ReadError("the combo was created, but the node does not list it", "notFound")
+        self._client._check_combo(name, ratios)
+        return name
 
     def _header(self, best_effort: bool, client_id: int | None, lifetime: float) -> Header:
         # A nonce is valid for 180 s.

@@ -12,10 +12,14 @@ from ._wire import counted, digest, optional_id
 _BYTES_MAX: int = 128 << 10
 # Offsets, after the version, the chain ID and the signer.
 _ACCOUNT: slice = slice(65, 97)
+_NONCE: slice = slice(97, 105)
+_EXPIRY: slice = slice(105, 113)
 _CLIENT_ID: int = 113
 _SIGNATURE_BYTES: int = 64
 # Without a client ID, and with an action of two bytes.
 _BYTES_MIN: int = _CLIENT_ID + 8 + _SIGNATURE_BYTES
+# A client ID is remembered for 211 s, and the two nonces can each be at another end of their window of 210 s.
+_REPETITION_MILLISECONDS_MAX: int = 421_000
 
 
 @dataclass(frozen=True, repr=False)
@@ -37,6 +41,11 @@ class Transaction:
         return digest(self.data).hex()
 
     @property
+    def expiry(self) -> int:
+        """In nanoseconds since 1970."""
+        return int.from_bytes(self.data[_EXPIRY], "little", signed=True)
+
+    @property
     def has_client_id(self) -> bool:
         return self.data[_CLIENT_ID] == 1
 
@@ -46,9 +55,11 @@ class Transaction:
         return self.data[_CLIENT_ID + (9 if self.has_client_id else 1) + 5] == SEALED_TAG
 
     def repeats(self, first: "Transaction") -> bool:
-        """Whether this is `first` signed again, with the same account, client ID, mode and actions."""
+        """Whether this is `first` signed again soon after, with the same account, client ID, mode and actions."""
+        own, other = (int.from_bytes(signed.data[_NONCE], "little") >> 20 for signed in (self, first))
         request = slice(_CLIENT_ID, -_SIGNATURE_BYTES)
-        return self.has_client_id and all(self.data[part] == first.data[part] for part in (_ACCOUNT, request))
+        is_same = all(self.data[part] == first.data[part] for part in (_ACCOUNT, request))
+        return self.has_client_id and is_same and own - other <= _REPETITION_MILLISECONDS_MAX
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,7 @@ from ._wire import DOLLARS, EPOCH, Reader, counted, from_units, hex32, sized, ta
 T = TypeVar("T")
 Records = dict[tuple[int, bytes], bytes | None]
 
-_ACCOUNTS, _POSITIONS, _ORDERS = 2, 3, 5
+_ACCOUNTS, _POSITIONS, _ORDERS, _COMBOS = 2, 3, 5, 20
 _SOLVENCY: tuple[int, bytes] = (41, b"\0")
 _SEALING_PARAMETER: tuple[int, bytes] = (56, struct.pack("<H", 20))
 _BLOCK: tuple[int, bytes] = (64, b"\0")
@@ -28,8 +28,18 @@ _RECENT_ROOTS: tuple[int, bytes] = (73, b"\0")
 _HEADERS_MAX: int = 4096
 _SEALING_PROOF_AGE_MAX: timedelta = timedelta(minutes=1)
 
+
+def _request(table: int, key: bytes) -> bytes:
+    return counted([bytes([table]) + sized(key)])
+
+
 # The body of the `POST /v1/records` whose answer `Verifier.underlyings` reads.
-UNDERLYINGS_REQUEST: bytes = counted([bytes([_BLOCK[0]]) + sized(_BLOCK[1])])
+UNDERLYINGS_REQUEST: bytes = _request(*_BLOCK)
+
+
+def combo_request(combo: int) -> bytes:
+    """Likewise for `Verifier.combo_legs`."""
+    return _request(_COMBOS, struct.pack("<Q", combo))
 
 
 @dataclass(frozen=True)
@@ -126,13 +136,23 @@ class Verifier:
     def underlyings(self, answer: bytes) -> list[str]:
         """The network's underlyings, from the certified record of table 64 that `POST /v1/records` gives."""
         with malformed_as(ProofError, "the proof of the underlyings"):
-            reader = Reader(answer)
-            statement = reader.take(88)
-            self._check_signature(statement, reader.take(64))
-            reader.take(len(UNDERLYINGS_REQUEST) + 1)
-            value = reader.sized()
-            check_record(statement[-32:], *_BLOCK, value, reader.rest())
-            return _records.BlockRecord(value).underlyings
+            return _records.BlockRecord(self._record(answer, *_BLOCK)).underlyings
+
+    def combo_legs(self, answer: bytes, combo: int) -> dict[int, int]:
+        """Likewise a combo's ratios by instrument ID. They never change, so the proof can be of any age."""
+        with malformed_as(ProofError, "the proof of the combo"):
+            reader = Reader(self._record(answer, _COMBOS, struct.pack("<Q", combo)))
+            return dict(reader.fields("Qq") for _ in reader.count())
+
+    def _record(self, answer: bytes, table: int, key: bytes) -> bytes:
+        reader = Reader(answer)
+        statement = reader.take(88)
+        self._check_signature(statement, reader.take(64))
+        reader.take(len(_request(table, key)))
+        require(reader.integer("B") == 1, f"the node has no such record of table {table}")
+        value = reader.sized()
+        check_record(statement[-32:], table, key, value, reader.rest())
+        return value
 
     def _check_signature(self, statement: bytes, signature: bytes) -> None:
         try:
