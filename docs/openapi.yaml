@@ -4,7 +4,7 @@ info:
   title: Novation node
   version: "0.3.0"
   summary: "The read, write and event API of a Novation node."
-  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Every GET route also answers HEAD. A request over TCP needs exactly one Host header. One with an Upgrade header is answered in HTTP/1.1, with Connection: close. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
+  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Query parameters that a route does not take are named in the Ignored-Parameters header, and in a list ignoredParameters of a successful JSON reply. Every GET route also answers HEAD. A request over TCP needs exactly one Host header. One with an Upgrade header is answered in HTTP/1.1, with Connection: close. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -139,6 +139,18 @@ paths:
       description: "From the node's own index of final blocks. It answers 503 indexing while the index catches up, and 404 historyOff if it keeps none."
       parameters:
         - $ref: "#/components/parameters/AccountId"
+        - name: id
+          in: query
+          required: false
+          description: "Only the order with this ID."
+          schema:
+            type: string
+        - name: clientId
+          in: query
+          required: false
+          description: "Only orders with this client ID, from 0 to 18446744073709551615. There are several if it was used again."
+          schema:
+            type: string
         - name: instrument
           in: query
           required: false
@@ -475,19 +487,122 @@ paths:
     get:
       operationId: listTrades
       tags: [reads]
-      summary: "The latest trades of an instrument"
+      summary: "The trades of an instrument, also after it has expired"
+      description: "The latest 200 trades of a listed instrument need no history index. While a node has none, or that is catching up, a first page has only those of them that pass the filters, and its cursor gets 404 historyOff or 503 indexing."
       parameters:
         - $ref: "#/components/parameters/InstrumentName"
+        - $ref: "#/components/parameters/Since"
+        - $ref: "#/components/parameters/Until"
+        - $ref: "#/components/parameters/PageLimit"
+        - $ref: "#/components/parameters/PageCursor"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "At most 200 trades, newest first. Trades from before the node started are searched for in the newest 64 MiB of events."
+          description: "One page, newest first. Without the index, trades from before the node started are searched for in the newest 64 MiB of events."
           content:
             application/json:
               schema:
                 $ref: "#/components/schemas/Trades"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/candles/{name}:
+    get:
+      operationId: listCandles
+      tags: [reads]
+      summary: "Candles of an instrument's trades, or of an underlying's index price"
+      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. Intervals are in block time and aligned to midnight UTC. One without a trade or price has no candle. since and until select whole candles."
+      parameters:
+        - $ref: "#/components/parameters/MarketName"
+        - name: interval
+          in: query
+          required: false
+          description: "1m (default), 5m, 15m, 30m, 1h, 4h or 1d."
+          schema:
+            type: string
+        - $ref: "#/components/parameters/Since"
+        - $ref: "#/components/parameters/Until"
+        - $ref: "#/components/parameters/PageLimit"
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The newest candles of the range, oldest first."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Candles"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/ticker/{name}:
+    get:
+      operationId: getTicker
+      tags: [reads]
+      summary: "The last 24 hours of an instrument's trades, or of an underlying's index price"
+      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one."
+      parameters:
+        - $ref: "#/components/parameters/MarketName"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The ticker."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Ticker"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/settlements/{name}:
+    get:
+      operationId: listSettlements
+      tags: [reads]
+      summary: "Past settlement prices of an underlying, or of an instrument's expiry"
+      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. since and until select by expiry."
+      parameters:
+        - $ref: "#/components/parameters/MarketName"
+        - $ref: "#/components/parameters/Since"
+        - $ref: "#/components/parameters/Until"
+        - $ref: "#/components/parameters/PageLimit"
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "One page, latest expiry first. It is empty for an instrument that has not settled."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Settlements"
         "400":
           $ref: "#/components/responses/Malformed"
         "404":
@@ -503,6 +618,7 @@ paths:
       operationId: getOrder
       tags: [reads]
       summary: "An open order"
+      description: "404 once it has left the book. /v1/orders/{id}/history has an order in any state."
       parameters:
         - $ref: "#/components/parameters/OrderId"
         - $ref: "#/components/parameters/Consistency"
@@ -516,6 +632,34 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/OrderRead"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/orders/{id}/history:
+    get:
+      operationId: getAnyOrder
+      tags: [reads]
+      summary: "An order in any state"
+      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. For a client ID, use /v1/accounts/{id}/orders."
+      parameters:
+        - $ref: "#/components/parameters/OrderId"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The order."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/OrderLookup"
         "400":
           $ref: "#/components/responses/Malformed"
         "404":
@@ -1728,6 +1872,41 @@ components:
       in: path
       required: true
       description: "Such as BTC-27MAR26-100000-C, or BTC-27MAR26 for a future."
+      schema:
+        type: string
+    MarketName:
+      name: name
+      in: path
+      required: true
+      description: "An instrument such as BTC-27MAR26-100000-C, or an underlying such as BTC."
+      schema:
+        type: string
+    Since:
+      name: since
+      in: query
+      required: false
+      description: "From this date or time on."
+      schema:
+        type: string
+    Until:
+      name: until
+      in: query
+      required: false
+      description: "Up to this time, or through this date."
+      schema:
+        type: string
+    PageLimit:
+      name: limit
+      in: query
+      required: false
+      description: "The size of the page: 200 by default. More than 1000 counts as 1000."
+      schema:
+        type: integer
+    PageCursor:
+      name: cursor
+      in: query
+      required: false
+      description: "The value of next from the previous page, whose other parameters must be repeated."
       schema:
         type: string
     FilterUnderlying:
@@ -3175,8 +3354,11 @@ components:
           $ref: "#/components/schemas/Proof"
     Instrument:
       type: object
-      required: [name, kind, underlying, strike, expiry, state, tick, lot, markPrice, index, bestBid, bestAsk, lastPrice, volume, openInterest, settlementPrice, auction]
+      required: [id, name, kind, underlying, strike, expiry, state, tick, lot, markPrice, index, bestBid, bestAsk, lastPrice, volume, openInterest, settlementPrice, auction]
       properties:
+        id:
+          description: "The 64-bit instrument ID of transactions, in decimal."
+          type: string
         name:
           type: string
         kind:
@@ -3250,8 +3432,11 @@ components:
           $ref: "#/components/schemas/Decimal"
     Combo:
       type: object
-      required: [name, legs, tick, lot, volume, markPrice, bestBid, bestAsk, impliedBid, impliedAsk]
+      required: [id, name, legs, tick, lot, volume, markPrice, bestBid, bestAsk, impliedBid, impliedAsk]
       properties:
+        id:
+          description: "The 64-bit instrument ID of transactions, in decimal."
+          type: string
         name:
           type: string
         legs:
@@ -3589,6 +3774,201 @@ components:
           type: integer
         fromTime:
           $ref: "#/components/schemas/Time"
+    Candle:
+      type: object
+      required: [time, open, high, low, close, volume, turnover, trades]
+      properties:
+        time:
+          description: "The start of the interval."
+          $ref: "#/components/schemas/Time"
+        open:
+          $ref: "#/components/schemas/Decimal"
+        high:
+          $ref: "#/components/schemas/Decimal"
+        low:
+          $ref: "#/components/schemas/Decimal"
+        close:
+          $ref: "#/components/schemas/Decimal"
+        volume:
+          description: "Contracts; 0 for an index."
+          $ref: "#/components/schemas/Decimal"
+        turnover:
+          description: "The sum of price times quantity, in USD."
+          $ref: "#/components/schemas/Decimal"
+        trades:
+          type: integer
+    Candles:
+      type: object
+      description: "It includes every block up to height, and may include later ones."
+      required: [name, interval, candles, next, coverage, height, stateRoot, consistency]
+      properties:
+        name:
+          type: string
+        interval:
+          type: string
+        candles:
+          type: array
+          items:
+            $ref: "#/components/schemas/Candle"
+        next:
+          description: "The cursor of the next, older page; null on the last."
+          type: [string, "null"]
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    Ticker:
+      type: object
+      description: "It includes every block up to height, and may include later ones."
+      required: [name, from, time, open, high, low, last, change, volume, turnover, trades, bestBid, bestAsk, markPrice, coverage, height, stateRoot, consistency]
+      properties:
+        name:
+          type: string
+        from:
+          description: "The first whole minute of the 24 hours."
+          $ref: "#/components/schemas/Time"
+        time:
+          description: "The time of the latest block."
+          $ref: "#/components/schemas/Time"
+        open:
+          description: "Null without a trade or price in the period, as are high, low and change."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        high:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        low:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        last:
+          description: "The latest price, however old."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        change:
+          description: "last minus open."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        volume:
+          description: "Contracts; 0 for an index."
+          $ref: "#/components/schemas/Decimal"
+        turnover:
+          description: "The sum of price times quantity, in USD."
+          $ref: "#/components/schemas/Decimal"
+        trades:
+          type: integer
+        bestBid:
+          description: "Null unless it is a listed instrument, as are bestAsk and markPrice."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        bestAsk:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        markPrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    Settlement:
+      type: object
+      required: [expiry, price, positions, height, time]
+      properties:
+        expiry:
+          $ref: "#/components/schemas/Time"
+        price:
+          description: "Of the underlying."
+          $ref: "#/components/schemas/Decimal"
+        positions:
+          description: "How many positions were paid out."
+          type: integer
+        height:
+          type: integer
+        time:
+          description: "The time of that block."
+          $ref: "#/components/schemas/Time"
+    Settlements:
+      type: object
+      description: "It includes every block up to height, and may include later ones."
+      required: [underlying, settlements, next, coverage, height, stateRoot, consistency]
+      properties:
+        underlying:
+          type: string
+        settlements:
+          type: array
+          items:
+            $ref: "#/components/schemas/Settlement"
+        next:
+          description: "The cursor of the next, older page; null on the last."
+          type: [string, "null"]
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    OrderLookup:
+      type: object
+      description: "It includes every block up to height, and may include later ones."
+      required: [order, coverage, height, stateRoot, consistency]
+      properties:
+        order:
+          $ref: "#/components/schemas/AccountOrder"
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    RejectionFigures:
+      type: object
+      description: "The limit that the first rejected order, withdrawal or transfer broke. The node looks it up after the block, so it is not proven, and only the answer to the submission has it. See docs/spec/operations/http.md."
+      required: [action, height]
+      properties:
+        instrument:
+          description: "With badPrice, badQuantity and outsideBand, as are tick, lot and markPrice."
+          type: string
+        tick:
+          $ref: "#/components/schemas/Decimal"
+        lot:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          $ref: "#/components/schemas/Decimal"
+        requiredMargin:
+          description: "With insufficientMargin: initial margin plus outage add-on, with the order resting or the cash gone."
+          $ref: "#/components/schemas/Decimal"
+        equity:
+          description: "On the same assumption."
+          $ref: "#/components/schemas/Decimal"
+        shortfall:
+          description: "requiredMargin minus equity, and at least 0."
+          $ref: "#/components/schemas/Decimal"
+        action:
+          description: "The index of the rejected action."
+          type: integer
+        height:
+          description: "The state that the figures are from."
+          type: integer
     OrderHistory:
       type: object
       description: "One page of orders, newest first. It includes every block up to height, and may include later ones."
@@ -3722,12 +4102,18 @@ components:
           type: string
     Trades:
       type: object
-      required: [trades, height, stateRoot, consistency]
+      required: [trades, next, height, stateRoot, consistency]
       properties:
         trades:
           type: array
           items:
             $ref: "#/components/schemas/Trade"
+        next:
+          description: "The cursor of the next, older page; null on the last. A page can be short or empty and still have one."
+          type: [string, "null"]
+        coverage:
+          description: "Only on a page from the history index."
+          $ref: "#/components/schemas/Coverage"
         height:
           type: integer
         stateRoot:
@@ -5499,6 +5885,8 @@ components:
         duplicateOf:
           description: "With duplicateClientId: the transaction that has the client ID."
           $ref: "#/components/schemas/Hash"
+        figures:
+          $ref: "#/components/schemas/RejectionFigures"
         sealed:
           $ref: "#/components/schemas/SealedReceipt"
         proof:
@@ -5519,6 +5907,9 @@ components:
         id:
           type: string
           description: "0 for a rejected order, which has no id."
+        clientId:
+          description: "Absent if the order has none."
+          type: string
         instrument:
           type: string
         price:
@@ -5534,7 +5925,7 @@ components:
           type: ["string", "null"]
           description: "Why the order was rejected, or why its remainder was cancelled, unless its time in force explains that. selfTrade also marks the account's resting orders that self-trade prevention cancelled."
         side:
-          description: "buy or sell. Absent for a cancel, and for an amendment or a sealed order that did not trade."
+          description: "buy or sell. Absent for a cancel, an amendment that did not trade, and a sealed order that neither traded nor rests. The proof does not cover the side of a sealed order without fills."
           type: string
     Fill:
       type: object
