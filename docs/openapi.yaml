@@ -6213,7 +6213,7 @@ components:
           type: integer
         sequence:
           type: integer
-          description: "The sequence number of the last change in the chain's events; omitted in a snapshot."
+          description: "The sequence number of the last change in the chain's events, so gaps are normal; omitted in a snapshot."
         bids:
           type: array
           description: "Best first."

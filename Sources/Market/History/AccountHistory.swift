@@ -1,15 +1,13 @@
 // Order history, fills and P&L of every account, derived from final blocks (docs/spec/history.md). It is a node's own index:
 // nothing in it is replicated, and it can be rebuilt from the ledger.
 
-import ClearingModel
+public import ClearingModel
 public import Ledger
 public import Primitives
 import Wire
 
 /// Applies blocks in memory, and saves them in groups. After an error, open it again.
 public struct AccountHistory {
-  private typealias Change = (key: [UInt8], value: [UInt8]?)
-
   public private(set) var coverage: HistoryCoverage
   /// Sees what has been saved.
   public let reader: HistoryReader
@@ -18,7 +16,9 @@ public struct AccountHistory {
   private var orders: OrderTracker
   private var profits: ProfitTracker
   private var changedOrders: [OrderID: (entry: OrderEntry, isSaved: Bool)] = [:]
-  private var changes: [Change] = []
+  private var changes: [HistoryChange] = []
+  private var lookups: OrderLookups
+  private var market: MarketTracker
 
   /// Nil if the store is empty, of another chain or of another format.
   public init?(opening store: any HistoryStore, chain: Digest) throws(StoreError) {
@@ -32,6 +32,10 @@ public struct AccountHistory {
       return true
     }
     self.init(store, header, open: open)
+    lookups = try OrderLookups(in: reader, at: coverage.height)
+    if let saved: SavedMarketCoverage = try reader.record(HistoryKeys.market) {
+      market = MarketTracker(saved.value, saved: reader)
+    }
   }
 
   /// Saves the seed in an empty store. `held`: transactions before the seed that may still wait for a sealed batch.
@@ -51,11 +55,18 @@ public struct AccountHistory {
     finder = TransactionFinder(held: header.held)
     orders = OrderTracker(open: open)
     profits = ProfitTracker(saved: reader)
+    lookups = OrderLookups(height: coverage.height)
+    market = MarketTracker(MarketCoverage(), saved: reader)
   }
+
+  /// Behind `coverage` until `backfillMarket` has been given the blocks between.
+  public var marketCoverage: MarketCoverage { market.coverage }
+  /// False until `backfillLookups` has been through the orders of an older file.
+  public var hasLookups: Bool { lookups.isComplete }
 
   /// About how many records the next save would write.
   public var unsavedCount: Int {
-    changes.count + changedOrders.count + profits.positions.count + profits.accounts.count
+    changes.count + changedOrders.count + profits.positions.count + profits.accounts.count + market.unsavedCount
   }
 
   /// Applies the block after `coverage.height`, and returns what it did to each account.
@@ -75,27 +86,54 @@ public struct AccountHistory {
       changes.append((HistoryKeys.update(of: account, at: block.height), update.wireBytes))
     }
     if !updates.isEmpty { changes.append((HistoryKeys.block(block.height), updates.keys.sorted().flatMap(\.bytes))) }
+    if market.coverage.height == coverage.height { market.read(block.events, time: block.time) }
     coverage.height = block.height
     return updates
   }
+
+  /// Applies the block after `marketCoverage.height`, which the accounts' history has passed.
+  public mutating func backfillMarket(_ block: BlockEvents) {
+    invariant(market.coverage.height < coverage.height, "the market's history must not get ahead")
+    market.read(block.events, time: block.timestamp)
+  }
+
+  /// Skips that block, which is gone, and any others below `height`.
+  public mutating func skipMarket(to height: Height) {
+    market.skip(to: min(max(height, market.coverage.height + 2), coverage.height + 1))
+  }
+
+  /// Makes and saves the lookups of up to `limit` more orders.
+  public mutating func backfillLookups(limit: Int) throws(StoreError) {
+    if unsavedCount > 0 { try save() }
+    changes = try lookups.backfill(from: reader, limit: limit)
+    try save()
+  }
+
+  /// Sees what has been saved.
+  public var marketReader: MarketReader { MarketReader(coverage: market.coverage, store: reader.store) }
+  public var hasUnsavedMarket: Bool { market.hasUnsaved }
 
   public mutating func save() throws(StoreError) {
     changes += Self.changes(profits.positions, profits.accounts)
     for (entry, isSaved) in changedOrders.values {
       let bytes: [UInt8] = entry.wireBytes
       changes.append((HistoryKeys.order(entry), bytes))
+      if !isSaved { changes += OrderLookups.records(of: entry) }
       if isSaved || !entry.state.isClosed {
         changes.append((HistoryKeys.openOrder(entry.id), entry.state.isClosed ? nil : bytes))
       }
     }
     let header: HistoryHeader = HistoryHeader(chain: chain, coverage: coverage, held: finder.held)
     changes.append((HistoryKeys.header, header.wireBytes))
+    lookups.height = coverage.height
+    changes.append((HistoryKeys.lookups, lookups.wireBytes))
+    changes += try market.takeChanges()
     try reader.store.write(changes)
     (changes, changedOrders, profits) = ([], [:], ProfitTracker(saved: reader))
   }
 
-  /// Saves, and forgets the updates below `height` with the orders that they closed. It stops after the block in which it has
-  /// removed `limit` records. P&L and open orders stay.
+  /// Saves, and forgets the updates below `height` with the orders that they closed and the trades. It stops after the block in
+  /// which it has removed `limit` records of either kind. P&L, open orders, candles and settlement prices stay.
   public mutating func prune(below height: Height, limit: Int) throws(StoreError) {
     if unsavedCount > 0 { try save() }
     let end: Height = min(height, coverage.height + 1)
@@ -107,12 +145,14 @@ public struct AccountHistory {
       for account in accounts {
         for update in try reader.update(of: account, at: block)?.orders ?? [] where update.order.state.isClosed {
           changes.append((HistoryKeys.order(update.order), nil))
+          for lookup in OrderLookups.records(of: update.order) { changes.append((lookup.key, nil)) }
         }
         changes.append((HistoryKeys.update(of: account, at: block), nil))
       }
       changes.append((HistoryKeys.block(block), nil))
       coverage.first = block + 1
     }
+    try market.prune(below: height, limit: limit)
     try save()
   }
 
@@ -131,7 +171,7 @@ public struct AccountHistory {
   }
 
   private static func changes(_ positions: [PositionKey: PositionProfit], _ accounts: [AccountID: AccountProfit])
-    -> [Change]
+    -> [HistoryChange]
   {
     positions.map { (HistoryKeys.position(of: $0.account, in: $0.instrument), $1.wireBytes) }
       + accounts.map { (HistoryKeys.profit(of: $0), $1.wireBytes) }

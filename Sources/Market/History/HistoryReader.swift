@@ -7,24 +7,14 @@ import Wire
 
 /// Which of an account's orders to list, newest first.
 public struct OrderQuery: Sendable {
-  /// The first order of a page.
-  public struct Cursor: Hashable, Sendable {
-    public var placed: Timestamp
-    public var id: OrderID
-
-    public init(placed: Timestamp, id: OrderID) { (self.placed, self.id) = (placed, id) }
-  }
-
-  public static let limitMax: Int = 1_000
   /// A page ends after this many orders, even if the filter has passed none of them.
   public static let examinedMax: Int = 10_000
 
   public var account: AccountID
-  public var limit: Int = 100
-  /// The times of placement; both ends count.
-  public var since: Timestamp = .min
-  public var until: Timestamp = .max
-  public var cursor: Cursor?
+  /// By the time of placement.
+  public var page: HistoryPage = HistoryPage(limit: 100)
+  public var id: OrderID?
+  public var clientID: UInt64?
   public var filter: @Sendable (OrderEntry) -> Bool = { _ in true }
 
   public init(account: AccountID) { self.account = account }
@@ -66,29 +56,55 @@ public struct HistoryReader: Sendable {
     return (found, next)
   }
 
+  /// In any state.
+  public func order(_ id: OrderID) throws(StoreError) -> OrderEntry? {
+    guard let key = try store.value(for: HistoryKeys.orderLookup(id)) else { return nil }
+    return try record(key)
+  }
+
   /// One page; `next` is nil on the last.
-  public func orders(_ query: OrderQuery) throws(StoreError) -> (orders: [OrderEntry], next: OrderQuery.Cursor?) {
-    let prefix: [UInt8] = HistoryKeys.orders(of: query.account)
-    var start: OrderQuery.Cursor = OrderQuery.Cursor(placed: query.until, id: .max)
-    if let cursor = query.cursor, cursor.placed <= query.until { start = cursor }
+  public func orders(_ query: OrderQuery) throws(StoreError) -> (orders: [OrderEntry], next: HistoryCursor?) {
     var found: [OrderEntry] = []
-    var next: OrderQuery.Cursor?
+    var next: HistoryCursor?
     var examined: Int = 0
-    let first: [UInt8] = HistoryKeys.order(of: query.account, placed: start.placed, id: start.id)
-    try store.scan(from: first) { (key, value) throws(StoreError) in
-      guard key.starts(with: prefix) else { return false }
-      let order: OrderEntry = try Self.decode(value)
-      guard order.placed >= query.since else { return false }
+    func examine(_ order: OrderEntry?, at place: HistoryCursor) -> Bool {
       examined += 1
-      let isWanted: Bool = query.filter(order)
-      if examined > OrderQuery.examinedMax || isWanted && found.count >= query.limit {
-        next = OrderQuery.Cursor(placed: order.placed, id: order.id)
-      } else if isWanted {
-        found.append(order)
+      let wanted: OrderEntry? = order.flatMap { query.filter($0) ? $0 : nil }
+      if examined > OrderQuery.examinedMax || wanted != nil && found.count >= query.page.limit {
+        next = place
+      } else if let wanted {
+        found.append(wanted)
       }
       return next == nil
     }
+    let prefix: [UInt8] = HistoryKeys.orders(of: query.account)
+    if let places = try lookUp(query) {
+      for place in places {
+        guard examine(try record(prefix + place.key), at: place) else { break }
+      }
+    } else {
+      try store.scan(prefix, query.page) { (place, value) throws(StoreError) in
+        examine(try Self.decode(value) as OrderEntry, at: place)
+      }
+    }
     return (found, next)
+  }
+
+  /// Nil unless the query names an ID.
+  private func lookUp(_ query: OrderQuery) throws(StoreError) -> [HistoryCursor]? {
+    if let id = query.id {
+      guard let order = try order(id), order.clientID == query.clientID ?? order.clientID,
+        order.placed >= query.page.since, order.placed <= query.page.first.time
+      else { return [] }
+      return [order.cursor]
+    }
+    guard let client = query.clientID else { return nil }
+    var places: [HistoryCursor] = []
+    try store.scan(HistoryKeys.orders(of: query.account, client: client), query.page) { place, _ in
+      places.append(place)
+      return places.count <= OrderQuery.examinedMax
+    }
+    return places
   }
 
   func record<Record: WireDecodable>(_ key: [UInt8]) throws(StoreError) -> Record? {

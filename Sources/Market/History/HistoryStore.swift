@@ -15,6 +15,21 @@ public protocol HistoryStore: Sendable {
   func write(_ changes: [(key: [UInt8], value: [UInt8]?)]) throws(StoreError)
 }
 
+typealias HistoryChange = (key: [UInt8], value: [UInt8]?)
+
+extension HistoryStore {
+  /// The entries under `prefix` from the page's start to the end of its range, newest first, until `body` returns false.
+  func scan(
+    _ prefix: [UInt8], _ page: HistoryPage, _ body: (HistoryCursor, _ value: [UInt8]) throws(StoreError) -> Bool
+  ) throws(StoreError) {
+    try scan(from: prefix + page.first.key) { (key, value) throws(StoreError) in
+      guard key.starts(with: prefix) else { return false }
+      let place = HistoryCursor(key: key)
+      return place.time >= page.since ? try body(place, value) : false
+    }
+  }
+}
+
 /// The part of the chain that a history knows.
 public struct HistoryCoverage: Hashable, Sendable {
   /// The state that it began with, and that state's time. P&L counts from there.
@@ -73,28 +88,44 @@ enum HistoryKeys {
   static let header: [UInt8] = [0]
   static let openOrders: [UInt8] = [1]
   static let blocks: [UInt8] = [2]
+  static let allOrders: [UInt8] = [4]
+  // Release 0.2.0 ignores the keys from 7 on.
+  static let lookups: [UInt8] = [7]
+  static let market: [UInt8] = [10]
+  static let tradeBlocks: [UInt8] = [11]
+  static let tradeKeyBytes: Int = 25
 
   static func openOrder(_ id: OrderID) -> [UInt8] { openOrders + bytes(id) }
   /// The accounts that have an update in a block.
   static func block(_ height: Height) -> [UInt8] { blocks + bytes(height) }
   static func update(of account: AccountID, at height: Height) -> [UInt8] { [3] + account.bytes + bytes(height) }
-  static func orders(of account: AccountID) -> [UInt8] { [4] + account.bytes }
+  static func orders(of account: AccountID) -> [UInt8] { allOrders + account.bytes }
   static func positions(of account: AccountID) -> [UInt8] { [5] + account.bytes }
   static func profit(of account: AccountID) -> [UInt8] { [6] + account.bytes }
 
-  /// Newest first.
-  static func order(of account: AccountID, placed: Timestamp, id: OrderID) -> [UInt8] {
-    orders(of: account) + bytes(~UInt64(clamping: placed)) + bytes(~id)
-  }
+  static func order(_ entry: OrderEntry) -> [UInt8] { orders(of: entry.account) + entry.cursor.key }
+  static func orderLookup(_ id: OrderID) -> [UInt8] { [8] + bytes(id) }
+  /// The keys of a block's trades, for pruning.
+  static func tradeBlock(_ height: Height) -> [UInt8] { tradeBlocks + bytes(height) }
 
-  static func order(_ entry: OrderEntry) -> [UInt8] { order(of: entry.account, placed: entry.placed, id: entry.id) }
+  // These prefixes, like `orders(of:)`, are followed by a `HistoryCursor`.
+  static func orders(of account: AccountID, client: UInt64) -> [UInt8] { [9] + account.bytes + bytes(client) }
+  static func trades(of instrument: InstrumentID) -> [UInt8] { [12] + bytes(instrument.raw) }
+  static func settlements(of underlying: UnderlyingID) -> [UInt8] { [13, underlying] }
+
+  static func candles(of series: PriceSeries, _ interval: CandleInterval) -> [UInt8] {
+    switch series {
+    case .trades(let instrument): [14, UInt8(clamping: interval.minutes)] + bytes(instrument.raw)
+    case .index(let underlying): [15, UInt8(clamping: interval.minutes), underlying]
+    }
+  }
 
   static func position(of account: AccountID, in instrument: InstrumentID) -> [UInt8] {
     positions(of: account) + bytes(instrument.raw)
   }
 
   /// The height or instrument at the end of a key.
-  static func lastNumber(of key: [UInt8]) -> UInt64 { key.suffix(8).reduce(0) { $0 << 8 | UInt64($1) } }
+  static func lastNumber(of key: some Collection<UInt8>) -> UInt64 { key.suffix(8).reduce(0) { $0 << 8 | UInt64($1) } }
 
-  private static func bytes(_ value: UInt64) -> [UInt8] { withUnsafeBytes(of: value.bigEndian) { Array($0) } }
+  static func bytes(_ value: UInt64) -> [UInt8] { withUnsafeBytes(of: value.bigEndian) { Array($0) } }
 }

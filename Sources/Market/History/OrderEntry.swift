@@ -65,6 +65,8 @@ public struct OrderEntry: Hashable, Sendable {
 
   public var quantity: Quantity { filled.saturatingAdding(remaining) }
 
+  var cursor: HistoryCursor { HistoryCursor(placed, id) }
+
   /// Rounded towards zero. Nil without fills, or with unknown ones.
   public var averagePrice: Price? {
     filled > 0 && !hasEarlierFills ? Price(clamping: turnover / Int128(filled)) : nil

@@ -10,6 +10,8 @@ public struct ComboLegDocument: Codable, Hashable, Sendable {
 }
 
 public struct ComboDocument: Codable, Sendable {
+  /// As in transactions. Nodes of release 0.2.0 leave it out.
+  public var id: String?
   /// Such as BTC-COMBO-7; it stands where an instrument is asked for.
   public var name: String
   public var legs: [ComboLegDocument]
@@ -64,7 +66,7 @@ public struct ComboTradeDocument: Codable, Sendable {
 extension ComboDocument {
   public init(_ view: ComboView, underlyings: [UnderlyingTerms]) {
     self.init(
-      name: InstrumentName.format(view.id, underlyings: underlyings),
+      id: String(view.id.raw), name: InstrumentName.format(view.id, underlyings: underlyings),
       legs: view.legs.map { ComboLegDocument($0, underlyings: underlyings) },
       tick: money(view.tick), lot: lots(view.lot), volume: lots(view.volume), markPrice: view.markPrice.map(money),
       bestBid: view.bestBid.map(money), bestAsk: view.bestAsk.map(money), impliedBid: view.impliedBid.map(money),

@@ -138,7 +138,7 @@ extension DelegationDocument {
 extension InstrumentDocument {
   public init(_ view: InstrumentView) {
     self.init(
-      name: view.name, kind: view.kind.name, underlying: view.underlying,
+      id: String(view.id.raw), name: view.name, kind: view.kind.name, underlying: view.underlying,
       strike: view.kind.isOption ? money(view.strike) : nil, expiry: ISO8601.format(view.expiry),
       state: String(describing: view.state), tick: money(view.tick), lot: lots(view.lot),
       markPrice: view.markPrice.map(money), index: view.index.map(money), bestBid: view.bestBid.map(money),
@@ -291,7 +291,8 @@ extension ReceiptDocument {
       stateRoot: receipt.stateRoot.hex, status: outcome.status == .executed ? "final" : "rejected",
       orders: outcome.orders.map {
         ReceiptOrderDocument(
-          id: String($0.id), instrument: InstrumentName.format($0.instrument, underlyings: underlyings),
+          id: String($0.id), clientId: $0.clientID.map { String($0) },
+          instrument: InstrumentName.format($0.instrument, underlyings: underlyings),
           side: requests.side(of: $0, fills: outcome.fills)?.name, price: $0.price.map(money), filled: lots($0.filled),
           remaining: lots($0.remaining),
           state: String(describing: $0.state), error: $0.error?.name)

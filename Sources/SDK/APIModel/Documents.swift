@@ -418,6 +418,8 @@ public struct DelegationDocument: Codable, Sendable {
 }
 
 public struct InstrumentDocument: Codable, Sendable {
+  /// As in transactions. Nodes of release 0.2.0 leave it out.
+  public var id: String?
   public var name: String
   public var kind: String
   public var underlying: String
@@ -551,20 +553,6 @@ public struct TradeDocument: Codable, Sendable {
   public var time: String
   /// The combo that it is a leg of; left out otherwise.
   public var combo: String?
-}
-
-public struct TradesDocument: Codable, Sendable {
-  public var trades: [TradeDocument]
-  public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
-
-  public init(trades: [TradeDocument], height: UInt64, stateRoot: String, consistency: String) {
-    self.trades = trades
-    self.height = height
-    self.stateRoot = stateRoot
-    self.consistency = consistency
-  }
 }
 
 public struct OracleDocument: Codable, Sendable {
@@ -833,8 +821,9 @@ public struct FillDocument: Codable, Sendable {
 
 public struct ReceiptOrderDocument: Codable, Sendable {
   public var id: String
+  public var clientId: String?
   public var instrument: String
-  /// Left out for a cancel, and for an amendment or a sealed order that did not trade.
+  /// Left out for a cancel, an amendment that did not trade, and a sealed order that neither traded nor rests.
   public var side: String?
   /// Where what is left of it rests.
   @Nullable public var price: String?
@@ -866,6 +855,8 @@ public struct ReceiptDocument: Codable, Sendable {
   public var duplicateOf: String?
   /// Only for an envelope that was admitted to the queue, or refused as `badSeal`.
   public var sealed: SealedReceiptDocument?
+  /// Only in the answer to a submission.
+  public var figures: RejectionFiguresDocument?
   @Nullable public var proof: CertificateDocument?
   @Nullable public var error: ErrorDocument.Detail?
   /// Only where it is what was read.

@@ -1,4 +1,4 @@
-// What the commands on an account's history share: which account, and reads that wait for the node's index.
+// What the commands on a node's history share: which account or page, and reads that wait for the node's index.
 
 import ArgumentParser
 import Client
@@ -22,14 +22,20 @@ struct HistoryOptions: ParsableArguments {
     return try principal.account(socket: socket.socket, key: owner) ?? AccountID(owner)
   }
 
-  /// A node builds its index on the first request, which can take minutes. The timeout is for each answer.
   func read(_ path: RequestPath, timeout: Duration) async throws -> JSONValue {
+    try await socket.api.readHistory(path, timeout: timeout)
+  }
+}
+
+extension NodeAPI {
+  /// A node builds its index on the first request, which can take minutes. The timeout is for each answer.
+  func readHistory(_ path: RequestPath, timeout: Duration) async throws -> JSONValue {
     let progress: Progress = Progress("indexing")
     defer { progress.finish() }
     while true {
       let reply: HTTPReply
       do {
-        reply = try await socket.api.sendPatiently(.get(path.description), timeout + .seconds(9))
+        reply = try await sendPatiently(.get(path.description), timeout + .seconds(9))
       } catch {
         throw NodeAPI.failure(error)
       }
@@ -38,6 +44,50 @@ struct HistoryOptions: ParsableArguments {
       guard refusal.code == "indexing" else { throw refusal.failure }
       progress.update(refusal.failure.message)
       try await Task.sleep(for: .milliseconds(200))
+    }
+  }
+}
+
+/// One page of a history, and the lines that follow its table.
+struct PageOptions: ParsableArguments {
+  @Option(help: "Only from this date or time on.") var from: DateArgument?
+  @Option(help: "Only up to this time, or through this date.") var to: DateArgument?
+  @Option(help: "Number of rows, from 1 to 1000. (default: 200)") var limit: Int?
+  @Option(help: "Continue an earlier listing at the cursor that it printed.") var cursor: String?
+
+  var isEmpty: Bool { from == nil && to == nil && limit == nil && cursor == nil }
+
+  func validate() throws {
+    if let limit, !(1...1_000).contains(limit) {
+      throw ValidationError("--limit is \(limit), but must be from 1 to 1000.")
+    }
+    if let from, let to, to.value.end < from.value.time { throw ValidationError("--to must not be before --from.") }
+  }
+
+  func narrow(_ path: RequestPath) -> RequestPath {
+    path.with("since", from.map { ISO8601.format($0.value.time) }).with(
+      "until", to.map { ISO8601.format($0.value.end) }
+    )
+    .with("limit", limit.map { String($0) }).with("cursor", cursor)
+  }
+
+  /// Where the next page begins, and what the node lacks.
+  static func footer(_ document: JSONValue, of rows: String, lacking: String? = nil, _ style: Style) -> String {
+    let next = document["next"]?.string.map { "older \(rows): --cursor \(printable($0))\n" } ?? ""
+    guard let coverage = document["coverage"], coverage["complete"] == false else { return next }
+    return next + style(.yellow, "incomplete:")
+      + " this node lacks \(lacking ?? rows) before height \(printable(coverage.text("fromHeight"))), "
+      + "\(printable(HumanText.time(coverage.text("fromTime"))))\n"
+  }
+}
+
+extension Option where Value == UInt64? {
+  /// A client ID, whose help and error state its range.
+  init(clientID help: String) {
+    let range = "a whole number from 0 to \(UInt64.max)"
+    self.init(help: "\(help) It is \(range).") { (text: String) -> UInt64 in
+      guard let id = UInt64(text) else { throw ValidationError("it must be \(range).") }
+      return id
     }
   }
 }

@@ -1,4 +1,4 @@
-// `novation order history`: an account's orders, closed ones included.
+// `novation order history` and `order show`: orders, closed ones included.
 
 import ArgumentParser
 import Client
@@ -18,6 +18,8 @@ struct OrderHistoryCommand: AsyncParsableCommand {
   private static let pageMax: Int = 1_000
 
   @OptionGroup var options: HistoryOptions
+  @Option(help: "Only the order with this ID.") var id: UInt64?
+  @Option(clientID: "Only orders with this client order ID.") var clientId: UInt64?
   @Option(help: "Only this instrument.") var instrument: String?
   @Option(help: "Only these underlyings, such as BTC or BTC,ETH.") var underlying: String?
   @Option(help: "Only this expiry, such as 27MAR26 or 2026-03-27.") var expiry: String?
@@ -39,6 +41,7 @@ struct OrderHistoryCommand: AsyncParsableCommand {
 
   func run() async throws {
     let path: RequestPath = RequestPath("accounts", try options.accountID().hex, "orders")
+      .with("id", id.map { String($0) }).with("clientId", clientId.map { String($0) })
       .with("instrument", instrument).with("underlying", underlying).with("expiry", expiry).with("kind", kind)
       .with("state", state.isEmpty ? nil : state.map(\.rawValue).joined(separator: ","))
       .with("since", from.map { ISO8601.format($0.value.time) }).with("until", to.map { ISO8601.format($0.value.end) })
@@ -70,14 +73,7 @@ struct OrderHistoryCommand: AsyncParsableCommand {
       text +=
         style(.bold, printable(String(day))) + "\n" + table(ofDay).render(style: style) + (rest.isEmpty ? "" : "\n")
     }
-    if let next = document["next"]?.string { text += "older orders: --cursor \(printable(next))\n" }
-    if let coverage = document["coverage"], coverage["complete"] == false {
-      text +=
-        style(.yellow, "incomplete:")
-        + " this node lacks orders that closed before height \(coverage.text("fromHeight")), "
-        + "\(printable(HumanText.time(coverage.text("fromTime"))))\n"
-    }
-    return text
+    return text + PageOptions.footer(document, of: "orders", lacking: "orders that closed", style)
   }
 
   private static func table(_ orders: ArraySlice<JSONValue>) -> TextTable {
@@ -100,6 +96,31 @@ struct OrderHistoryCommand: AsyncParsableCommand {
       ])
     }
     return table
+  }
+}
+
+struct OrderShowCommand: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "show", abstract: "Show an order in any state: open, filled, cancelled or expired.",
+    discussion: "To find an order by its client ID, use `novation order history ACCOUNT --client-id N`.")
+
+  @Argument(help: "Order ID.") var id: UInt64
+  @OptionGroup var query: QueryOptions
+
+  func run() async throws {
+    query.print(try await query.readHistory(RequestPath("orders", String(id), "history"))) { document, style in
+      let order = document["order"] ?? .null
+      var facts = Facts()
+      for (label, text) in [
+        ("order", order.text("id")), ("client ID", order.text("clientId")), ("account", order.text("account")),
+        ("instrument", order.text("instrument")), ("side", order.text("side")), ("state", order.text("state")),
+        ("reason", order.text("reason")), ("limit", order.amount("price")),
+        ("filled", "\(order.amount("filled")) of \(order.amount("quantity"))"),
+        ("average price", order.amount("averagePrice")), ("fee", order.amount("fee")),
+        ("placed", HumanText.time(order.text("placed"))), ("last change", HumanText.time(order.text("time"))),
+      ] where !text.isEmpty { facts.add(label, printable(text)) }
+      return facts.render(style: style)
+    }
   }
 }
 

@@ -11,6 +11,7 @@ struct QueryCommand: AsyncParsableCommand {
     commandName: "query", abstract: "Show accounts, P&L, portfolio margin, Greeks, blocks and other state.",
     subcommands: [
       Account.self, Position.self, Margin.self, Greeks.self, Order.self, Book.self, Instrument.self, Trade.self,
+      CandlesQuery.self, TickerQuery.self, SettlementQuery.self,
       Block.self, TransactionQuery.self,
       CertificateQuery.self, KeysQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self,
       ListingRules.self,
@@ -51,7 +52,8 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Order: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "order", abstract: "Show an open order, or all those of an account.")
+      commandName: "order", abstract: "Show an open order, or all those of an account.",
+      discussion: "`novation order show` also finds a filled or cancelled order.")
     @Argument(help: "Order ID, key name or account ID.") var subject: String
     @Option(help: "Of an account's orders, show only those in this instrument.") var instrument: String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
@@ -114,11 +116,12 @@ struct QueryCommand: AsyncParsableCommand {
 
   struct Trade: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "trade", abstract: "Show an instrument's latest trades.")
+      commandName: "trade", abstract: "Show an instrument's trades, newest first.")
     @Argument(help: "Instrument, such as BTC-27MAR26-100000-C.") var instrument: String
+    @OptionGroup var page: PageOptions
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      query.print(try await query.read(RequestPath("trades", instrument)), MarketView.trades)
+      query.print(try await query.readHistory(page.narrow(RequestPath("trades", instrument))), page.trades)
     }
   }
 
@@ -257,6 +260,11 @@ struct QueryOptions: ParsableArguments {
 
   func read(_ path: RequestPath) async throws -> JSONValue {
     try await socket.api.read(state(path).with("proof", proof ? "true" : nil), timeout: timeout.timeout.duration)
+  }
+
+  /// The same, waiting for the node's history index if necessary.
+  func readHistory(_ path: RequestPath) async throws -> JSONValue {
+    try await socket.api.readHistory(state(path).with("proof", proof ? "true" : nil), timeout: timeout.timeout.duration)
   }
 
   /// The answer to a question about the same state that a read would see.

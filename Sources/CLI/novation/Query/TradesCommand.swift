@@ -8,21 +8,24 @@ import Synchronization
 
 struct TradesCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "trades", abstract: "Show recent trades, or stream them as they become final.",
+    commandName: "trades", abstract: "Show past trades, or stream them as they become final.",
     discussion: "With --watch and no instrument, streams all trades. An interrupted stream resumes without gaps.")
   @Argument(help: "Instrument, such as BTC-27MAR26-100000-C; any number with --watch.") var instruments: [String] = []
+  @OptionGroup var page: PageOptions
   @OptionGroup var options: WatchOptions
 
   func validate() throws {
     if !options.watch, instruments.count != 1 {
       throw ValidationError("Give exactly one instrument, or add --watch to follow several or all of them.")
     }
+    if options.watch, !page.isEmpty { throw ValidationError("--watch takes no --from, --to, --limit or --cursor.") }
   }
 
   func run() async throws {
     guard options.watch else {
-      let path = RequestPath("trades", instruments[0])
-      return try await options.run({ try await options.read(path) }, MarketView.trades)
+      let path = page.narrow(RequestPath("trades", instruments[0])).with("consistency", "local")
+      return try await options.run(
+        { try await options.socket.api.readHistory(path, timeout: .seconds(5)) }, page.trades)
     }
     let tape = TradeTape()
     guard options.isLive else { return try await read(into: tape, from: nil) }
@@ -123,6 +126,14 @@ private final class TradeTape: Sendable {
   var failure: CommandFailure? { content.withLock { $0.failure } }
   var newest: [JSONValue] { content.withLock { $0.trades } }
   var count: UInt64 { content.withLock { $0.count } }
+}
+
+extension PageOptions {
+  /// Scripts that ask for the latest trades get nothing but the table.
+  func trades(_ document: JSONValue, _ style: Style) -> String {
+    let isLatest = isEmpty && document["coverage"] == nil
+    return MarketView.trades(document, style) + (isLatest ? "" : Self.footer(document, of: "trades", style))
+  }
 }
 
 extension MarketView {

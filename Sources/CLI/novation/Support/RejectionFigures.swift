@@ -1,4 +1,4 @@
-// A receipt gives only the code of a rejection. This finds the value that was rejected and the limit that it broke.
+// Puts the value that was rejected, and the limit that it broke, into words. A receipt may have no figures, so this asks the node.
 
 import Clearing
 import Client
@@ -40,10 +40,11 @@ struct RejectionFigures {
       let figures: [String] = ["equity", "initial", "excess"].map { HumanText.decimal(margin.text($0)) }
       let sentence: String =
         "Without this request, equity is \(figures[0]) USD, initial margin \(figures[1]) and excess \(figures[2])."
-      guard name == RejectionCode.insufficientMargin.name, let addOn = await outageAddOn(beside: margin) else {
-        return sentence
-      }
-      return sentence + " " + addOn
+      guard name == RejectionCode.insufficientMargin.name else { return sentence }
+      let answer: JSONValue? = if !isSealed, let order { await whatIf(resting: order) } else { nil }
+      let addOn: String? = await outageAddOn(beside: margin, whatIf: answer)
+      return [Self.requirement(receipt["figures"], whatIf: answer), sentence, addOn].compactMap { $0 }
+        .joined(separator: " ")
     case .badAmount:
       guard let amount, let balance = await read("accounts", account.hex)?["balances"]?["USD"]?.string else {
         return nil
@@ -58,9 +59,23 @@ struct RejectionFigures {
     }
   }
 
+  /// From the receipt's figures, or else from the answer to the same question. Nil if the account is covered by now.
+  private static func requirement(_ figures: JSONValue?, whatIf answer: JSONValue?) -> String? {
+    func amount(_ document: JSONValue?, _ key: String) -> Amount? {
+      document.flatMap { Decimal.parse($0.text(key), scale: Decimal.moneyScale) }
+    }
+    let after: JSONValue? = answer?["after"]
+    let supposed: Amount? = amount(after, "initial")?.saturatingAdding(amount(after, "outageAddOn") ?? 0)
+    guard let required = amount(figures, "requiredMargin") ?? supposed,
+      let equity = amount(figures, "equity") ?? amount(after, "equity"), let shortfall = required.subtracting(equity),
+      shortfall > 0
+    else { return nil }
+    return "With this request, the account needs a margin of \(money(required)) USD, and is \(money(shortfall)) short."
+  }
+
   /// DSR-7: what the add-on has to do with a refusal for margin; nil if nothing.
-  private func outageAddOn(beside margin: JSONValue) async -> String? {
-    if !isSealed, let order, let answer = await whatIf(resting: order) {
+  private func outageAddOn(beside margin: JSONValue, whatIf answer: JSONValue?) async -> String? {
+    if let answer {
       guard answer["covered"]?.bool == true, answer["coversOutageAddOn"]?.bool == false else { return nil }
       let excess: String = HumanText.decimal(answer["after"]?.text("excess") ?? "")
       let addOn: String = OutageAddOnView.addOn(answer["after"])

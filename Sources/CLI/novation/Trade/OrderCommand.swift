@@ -9,7 +9,10 @@ import Primitives
 struct OrderCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "order", abstract: "Place, cancel, amend and list orders: limit, market, stop, iceberg.",
-    subcommands: [Place.self, Cancel.self, Amend.self, List.self, OrderHistoryCommand.self, OrderWatchCommand.self])
+    subcommands: [
+      Place.self, Cancel.self, Amend.self, List.self, OrderShowCommand.self, OrderHistoryCommand.self,
+      OrderWatchCommand.self,
+    ])
 
   enum SideArgument: String, WordArgument { case buy, sell }
   enum TimeInForceArgument: String, WordArgument { case gtc, ioc, fok, gtt, auctionOnly }
@@ -46,7 +49,7 @@ struct OrderCommand: AsyncParsableCommand {
     @Flag(help: "Only reduce the position.") var reduceOnly = false
     @Option(help: "Self-trade prevention: cancelMaker, cancelTaker, cancelBoth or decrement.")
     var selfTrade = SelfTradeArgument.cancelMaker
-    @Option(help: "Client order ID; a second order with the same ID is rejected.") var clientId: UInt64?
+    @Option(clientID: "Client order ID; a second order with the same ID is rejected.") var clientId: UInt64?
     @Option(help: "Number that groups orders, so that they can be cancelled together.") var label: UInt32?
     @OptionGroup(title: "Market orders") var market: MarketOptions
     @OptionGroup(title: "Stop, take-profit and iceberg orders") var triggers: TriggerOptions
@@ -140,7 +143,7 @@ struct OrderCommand: AsyncParsableCommand {
       commandName: "amend", abstract: "Change an order's price, its remaining quantity, or both.",
       discussion: "Reducing the quantity at the same price keeps the order's queue priority.")
     @Argument(help: "Order ID.") var id: UInt64?
-    @Option(help: "Select the order by its client order ID instead.") var clientId: UInt64?
+    @Option(clientID: "Select the order by its client order ID instead.") var clientId: UInt64?
     @Option(help: "New remaining quantity in contracts. (default: unchanged)") var quantity: QuantityArgument?
     @Option(help: "New price in USD per contract; a combo's may be negative: --price=-5 (default: unchanged)")
     var price: MoneyArgument?
@@ -202,7 +205,7 @@ struct OrderCommand: AsyncParsableCommand {
 /// Which orders a cancellation means.
 struct CancelSelection: ParsableArguments {
   @Argument(help: "Order ID.") var id: UInt64?
-  @Option(help: "Cancel the order with this client order ID.") var clientId: UInt64?
+  @Option(clientID: "Cancel the order with this client order ID.") var clientId: UInt64?
   @Option(help: "Cancel all orders with this label.") var label: UInt32?
   @Option(help: "Cancel all orders in this instrument.") var instrument: String?
   @Option(help: "Cancel all orders on this underlying, such as BTC.") var underlying: String?

@@ -95,6 +95,10 @@ enum ReceiptView {
       columns.append(.init("REASON"))
       fields.append("error")
     }
+    if orders.contains(where: { !$0.text("clientId").isEmpty }) {
+      columns.append(.init("CLIENT ID", priority: .low))
+      fields.append("clientId")
+    }
     var table = TextTable(columns)
     for order in orders {
       // One that was refused was never given an id.

@@ -43,7 +43,7 @@ struct APIError: Error {
   static func noOrder(_ id: OrderID) -> APIError {
     .notFound(
       "there is no open order \(id)",
-      hint: "For a filled or cancelled order, see its receipt; `novation export statement` lists its trades.")
+      hint: "For an order in any state, use `novation order show \(id)` or /v1/orders/\(id)/history.")
   }
 
   static let stopping: APIError = APIError(
@@ -146,7 +146,8 @@ struct FrontMiddleware: RouterMiddleware {
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
     let began = Clock.monotonic
-    let response = gate?.enter(at: began) != false ? await answer(request, context, next) : APIResponse.error(.busy)
+    var response = gate?.enter(at: began) != false ? await answer(request, context, next) : APIResponse.error(.busy)
+    IgnoredParameters(of: request, route: context.endpointPath)?.name(in: &response)
     // What no route takes is one route together.
     metrics.answered(
       context.endpointPath ?? "NotFound", status: Int(response.status.code), nanoseconds: Clock.monotonic - began)

@@ -128,7 +128,9 @@ extension APIServer {
       try? WireReader.decode(Transaction.self, from: $0)
     }
     try requireFirstUse(of: outcome, by: transaction)
-    return ReceiptDocument(receipt, of: transaction, underlyings: underlyings)
+    var document = ReceiptDocument(receipt, of: transaction, underlyings: underlyings)
+    ReceiptExplainer.addSides(to: &document, of: receipt, from: host.store)
+    return document
   }
 
   /// Nil if its bytes are pruned or out of reach (PROOF-2). Only `storedReceipt` says whether it executed.

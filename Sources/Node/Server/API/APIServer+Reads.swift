@@ -141,28 +141,8 @@ extension APIServer {
     }
   }
 
-  func trades(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let id = try instrumentID(context)
-    let (recent, point): ([TradeView], ReadPoint) = try await read(try ReadOptions(request)) { replica, point in
-      guard replica.clearing.instrument(id) != nil else {
-        throw self.unlisted(id, in: replica)
-      }
-      return (replica.clearing.trades(id), point)
-    }
-    var trades = recent.map { TradeDocument($0, underlyings: underlyings) }
-    if trades.count < Limits.maxTradesKept {
-      trades += await past.trades(of: id, limit: Limits.maxTradesKept - trades.count)
-    }
-    return APIResponse.json(
-      TradesDocument(
-        trades: trades, height: point.height, stateRoot: point.stateRoot, consistency: point.consistency))
-  }
-
   func order(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let text = context.text("id")
-    guard let id = OrderID(text) else {
-      throw APIError.malformed("order \"\(text.prefix(40))\" is not a number", hint: "Use the order ID from a receipt.")
-    }
+    let id: OrderID = try context.orderID()
     let terms = underlyings
     return try await answer(
       try ReadOptions(request, hasProof: true),
@@ -205,7 +185,7 @@ extension APIServer {
   }
 
   /// Suggests the listed instrument of the same kind that has the nearest expiry, and of those the nearest strike.
-  private func unlisted(_ id: InstrumentID, in replica: borrowing Replica) -> APIError {
+  func unlisted(_ id: InstrumentID, in replica: borrowing Replica) -> APIError {
     func distance(_ other: InstrumentID) -> (Int64, Int64) {
       (abs(other.expiry - id.expiry), abs(other.strike - id.strike))
     }
@@ -217,6 +197,9 @@ extension APIServer {
     guard let nearest: InstrumentID = similar.min(by: { distance($0) < distance($1) }) else {
       return .notFound("there is no instrument \(name(id))")
     }
-    return .notFound("there is no instrument \(name(id))", hint: "The nearest listed one is \(name(nearest)).")
+    let past: String =
+      id.expiry > replica.clearing.oracle().marketTime
+      ? "" : " For a past expiry, see `novation query settlement \(name(id))` or /v1/settlements."
+    return .notFound("there is no instrument \(name(id))", hint: "The nearest listed one is \(name(nearest)).\(past)")
   }
 }

@@ -98,8 +98,7 @@ extension APIServer {
         return try await respond(document, wait: wait)
       }
       try requireFirstUse(of: receipt.outcome, by: input.transaction)
-      return try await respond(
-        ReceiptDocument(receipt, of: input.transaction, underlyings: underlyings), wait: wait)
+      return try await respond(explainer.document(receipt, of: input.transaction, api: self), wait: wait)
     case .queued(let pending): return JSONReply(ReceiptDocument(pending), status: .accepted)
     case .refused(let refusal): throw APIError(refusal)
     case .unknown:

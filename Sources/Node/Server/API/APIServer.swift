@@ -28,6 +28,7 @@ struct APIServer: Sendable {
   let log: Logger
   let reporter: ReliabilityReporter = ReliabilityReporter()
   let catalog: InstrumentCatalog = InstrumentCatalog()
+  let explainer: ReceiptExplainer = ReceiptExplainer()
   let encoder: StreamEncoder
   let broadcaster: StreamBroadcaster
   /// Nil without a trading listener.
@@ -224,6 +225,14 @@ extension BasicRequestContext {
     let text: String = text("id")
     guard let id = AccountID(hex: text) else {
       throw .malformed("account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
+    }
+    return id
+  }
+
+  func orderID() throws(APIError) -> OrderID {
+    let text: String = text("id")
+    guard let id = OrderID(text) else {
+      throw .malformed("order \"\(text.prefix(40))\" is not a number", hint: "Use the order ID from a receipt.")
     }
     return id
   }

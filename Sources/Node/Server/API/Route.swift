@@ -44,16 +44,20 @@ struct Route: Sendable {
   let path: String
   let exposure: Exposure
   let direct: Direct?
+  /// The names of its query parameters, separated by spaces.
+  let query: String
   let handler: @Sendable (Call) async throws -> Response
 
   init(
     _ method: HTTPRequest.Method, _ path: String, _ exposure: Exposure = .socket, direct: Direct? = nil,
+    query: String = "",
     handler: @escaping @Sendable (Call) async throws -> Response
   ) {
     self.method = method
     self.path = path
     self.exposure = exposure
     self.direct = direct
+    self.query = query
     self.handler = handler
   }
 
@@ -67,6 +71,11 @@ struct Route: Sendable {
     case .operators, .everyone: true
     }
   }
+
+  /// The query parameters that each path takes. Clients send the options of a read with any request.
+  static let parameters: [String: Set<Substring>] = Dictionary(
+    all.map { ($0.path, Set("consistency atLeast timeout \($0.query)".split(separator: " "))) }
+  ) { $0.union($1) }
 
   /// The trading listener's allow-list, by path. A path whose methods differ in exposure is left out.
   static let costs: [String: Cost] = Dictionary(grouping: all, by: \.path).compactMapValues { routes in

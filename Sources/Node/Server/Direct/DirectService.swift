@@ -108,7 +108,7 @@ final class DirectService: @unchecked Sendable {
   private func conclude(_ exchange: DirectExchange, _ input: TransactionInput, _ outcome: SubmitOutcome) {
     guard exchange.handler != nil else { return }
     switch outcome {
-    case .final(let receipt) where !receipt.mayBeRepetition:
+    case .final(let receipt) where !receipt.mayBeRepetition && !api.explainer.hasMore(for: receipt.outcome):
       documents.underlyings = api.underlyings
       documents.write(receipt, of: input.transaction)
       respondWithDocument(to: exchange, receipt.outcome.status == .executed ? .ok : .unprocessableContent)

@@ -99,6 +99,14 @@ struct OrderHistoryDocument: Encodable, Sendable {
   let consistency: String
 }
 
+struct OrderLookupDocument: Encodable, Sendable {
+  let order: AccountOrderDocument
+  let coverage: CoverageDocument
+  let height: UInt64
+  let stateRoot: String
+  let consistency: String
+}
+
 struct HeightDocument: Encodable, Sendable {
   let time: String
   /// The first block at or after `time`; null if there is none yet.

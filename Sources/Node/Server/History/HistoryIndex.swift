@@ -16,6 +16,9 @@ final class HistoryIndex {
   private static let unsavedRecordsMax: Int = 50_000
   /// Blocks without updates are saved in groups, fewer than the shortest history that a ledger keeps.
   private static let unsavedBlocksMax: Height = 50
+  /// The steps of a backfill are short, so that the accounts' history keeps up with the chain.
+  private static let backfillBlocks: Int = 16
+  private static let backfillOrders: Int = 5_000
 
   private let file: IndexFile
   private let source: HistorySource
@@ -23,8 +26,9 @@ final class HistoryIndex {
   private let duties: DutyBoard
   private var history: AccountHistory
   private var unsaved: [Height: [AccountID: AccountUpdate]] = [:]
-  /// A crash would lose the blocks after this one, so the ledger keeps them.
-  private var savedHeight: Height { didSet { duties.holdForAccountHistory(from: savedHeight + 1) } }
+  private var savedHeight: Height
+  /// At most `savedHeight`. A crash would lose the blocks after this one, so the ledger keeps them.
+  private var savedMarketHeight: Height { didSet { duties.holdForAccountHistory(from: savedMarketHeight + 1) } }
   private var savedAt: Instant = Clock.monotonic
 
   /// Opens the file. Without a usable one, HISTORY-3 chooses the state to begin with.
@@ -54,18 +58,45 @@ final class HistoryIndex {
       history = try AccountHistory(seed: seed, held: held, in: file, chain: chain)
       log.info("building the account history", metadata: ["from": "\(seed.height)"])
     }
-    savedHeight = history.coverage.height
-    duties.holdForAccountHistory(from: savedHeight + 1)
+    (savedHeight, savedMarketHeight) = (history.coverage.height, history.marketCoverage.height)
+    duties.holdForAccountHistory(from: savedMarketHeight + 1)
   }
 
   func close() { file.close() }
 
   var coverage: HistoryCoverage { history.coverage }
+  var marketHeight: Height { history.marketCoverage.height }
+  var hasLookups: Bool { history.hasLookups }
 
   func apply(_ block: HistoryBlock) throws {
     let updates: [AccountID: AccountUpdate] = try history.apply(block)
     if !updates.isEmpty { unsaved[block.height] = updates }
-    let hasEnough: Bool = history.unsavedCount > 0 || block.height - savedHeight >= Self.unsavedBlocksMax
+    try saveIfDue()
+  }
+
+  /// HISTORY-6: one step of the market's history towards the accounts'. False if it needs a block that the ledger has yet to commit.
+  func backfillMarket() throws -> Bool {
+    guard marketHeight < coverage.height else { return true }
+    let (first, head) = try source.extent()
+    guard marketHeight < head else { return false }
+    for _ in 0..<Self.backfillBlocks where marketHeight < min(head, coverage.height) {
+      if let block = try source.events(at: marketHeight + 1) {
+        history.backfillMarket(block)
+      } else {
+        history.skipMarket(to: first)
+      }
+    }
+    try saveIfDue()
+    return true
+  }
+
+  func backfillLookups() throws {
+    try Self.requireRoom(home)
+    try history.backfillLookups(limit: Self.backfillOrders)
+  }
+
+  private func saveIfDue() throws {
+    let hasEnough: Bool = history.unsavedCount > 0 || marketHeight - savedMarketHeight >= Self.unsavedBlocksMax
     guard history.unsavedCount >= Self.unsavedRecordsMax || hasEnough && Clock.monotonic - savedAt >= Self.savePause
     else { return }
     let added: Int = history.unsavedCount
@@ -78,13 +109,18 @@ final class HistoryIndex {
   func save() throws {
     try Self.requireRoom(home)
     try history.save()
-    (unsaved, savedHeight, savedAt) = ([:], coverage.height, Clock.monotonic)
+    (unsaved, savedHeight, savedMarketHeight, savedAt) = ([:], coverage.height, marketHeight, Clock.monotonic)
   }
 
   /// A reader that sees every applied block.
   func reader() throws -> HistoryReader {
     if history.unsavedCount > 0 { try save() }
     return history.reader
+  }
+
+  func marketReader() throws -> MarketReader {
+    if history.hasUnsavedMarket { try save() }
+    return history.marketReader
   }
 
   func update(of account: AccountID, at height: Height) throws(StoreError) -> AccountUpdate? {

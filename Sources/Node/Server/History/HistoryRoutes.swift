@@ -19,23 +19,48 @@ struct HistoryRoutes: Sendable {
 
   func orders(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let query: OrderQuery = try OrderQuery(request, account: try context.accountID(), underlyings: underlyings)
-    let point: ReadPoint = try await catchUp(with: try options(request), for: query.account)
+    let part: HistoryService.Part = query.id == nil && query.clientID == nil ? .accounts : .lookups
+    let point: ReadPoint = try await catchUp(with: try ReadOptions(final: request), for: query.account, in: part)
     let (reader, covered): (HistoryReader, HistoryCoverage) = try await api.history.reader()
     return try await offLoop {
-      let page: (orders: [OrderEntry], next: OrderQuery.Cursor?) = try reader.orders(query)
-      let isPruned: Bool = covered.first > covered.start + 1
-      let oldest: Height = max(covered.first, try api.host.store.firstHeight() ?? 0)
-      let time: Timestamp =
-        isPruned ? try api.host.store.block(at: oldest)?.timestamp ?? api.host.clock.wall : covered.startTime
+      let page = try reader.orders(query)
       return APIResponse.json(
         OrderHistoryDocument(
           account: query.account.hex, orders: page.orders.map { AccountOrderDocument($0, underlyings: underlyings) },
-          next: page.next.map { "\($0.placed)-\($0.id)" },
-          coverage: CoverageDocument(
-            complete: covered.isFromGenesis && !isPruned, fromHeight: isPruned ? oldest : covered.first,
-            fromTime: ISO8601.format(time)),
-          height: point.height, stateRoot: point.stateRoot, consistency: point.consistency))
+          next: page.next?.description, coverage: try orderCoverage(covered), height: point.height,
+          stateRoot: point.stateRoot, consistency: point.consistency))
     }
+  }
+
+  /// An order in any state.
+  func order(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let (id, options) = (try context.orderID(), try ReadOptions(final: request))
+    let point: ReadPoint = try await api.read(options) { $1 }
+    try await api.history.reach(point.height, in: .lookups, within: options.timeout)
+    let (reader, covered) = try await api.history.reader()
+    return try await offLoop {
+      let coverage = try orderCoverage(covered)
+      guard let order = try reader.order(id) else {
+        throw APIError.notFound(
+          "there is no order \(id)"
+            + (coverage.complete ? "" : ", unless it closed before height \(coverage.fromHeight)"),
+          hint: coverage.complete ? "Use the order ID from a receipt." : "Use a node with more history.")
+      }
+      return APIResponse.json(
+        OrderLookupDocument(
+          order: AccountOrderDocument(order, underlyings: underlyings), coverage: coverage, height: point.height,
+          stateRoot: point.stateRoot, consistency: point.consistency))
+    }
+  }
+
+  private func orderCoverage(_ covered: HistoryCoverage) throws -> CoverageDocument {
+    let isPruned: Bool = covered.first > covered.start + 1
+    let oldest: Height = max(covered.first, try api.host.store.firstHeight() ?? 0)
+    let time: Timestamp =
+      isPruned ? try api.host.store.block(at: oldest)?.timestamp ?? api.host.clock.wall : covered.startTime
+    return CoverageDocument(
+      complete: covered.isFromGenesis && !isPruned, fromHeight: isPruned ? oldest : covered.first,
+      fromTime: ISO8601.format(time))
   }
 
   func profit(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
@@ -45,7 +70,7 @@ struct HistoryRoutes: Sendable {
       guard let raw = UInt64(text) else { throw APIError.badCursor(text) }
       cursor = InstrumentID(raw: raw)
     }
-    let options: ReadOptions = try options(request)
+    let options: ReadOptions = try ReadOptions(final: request)
     _ = try await catchUp(with: options, for: account)
     let (answers, answer): (AsyncThrowingStream<ProfitDocument, any Error>, AsyncThrowingStream.Continuation) =
       AsyncThrowingStream.makeStream(of: ProfitDocument.self)
@@ -85,15 +110,10 @@ struct HistoryRoutes: Sendable {
     }
   }
 
-  /// The history holds only final blocks.
-  private func options(_ request: Request) throws -> ReadOptions {
-    var options: ReadOptions = try ReadOptions(request)
-    if options.consistency == .speculative { options.consistency = .local }
-    return options
-  }
-
   /// Waits until the history has the state that the read must see.
-  private func catchUp(with options: ReadOptions, for account: AccountID) async throws -> ReadPoint {
+  private func catchUp(with options: ReadOptions, for account: AccountID, in part: HistoryService.Part = .accounts)
+    async throws -> ReadPoint
+  {
     guard !SystemAccount.isReserved(account) else {
       throw APIError.malformed("the house's accounts have no history", hint: "See /v1/events.")
     }
@@ -103,7 +123,15 @@ struct HistoryRoutes: Sendable {
       }
       return point
     }
-    try await api.history.reach(point.height, within: options.timeout)
+    try await api.history.reach(point.height, in: part, within: options.timeout)
     return point
+  }
+}
+
+extension ReadOptions {
+  /// For a read of the history, which holds only final blocks.
+  init(final request: Request) throws(APIError) {
+    try self.init(request)
+    if consistency == .speculative { consistency = .local }
   }
 }

@@ -21,6 +21,9 @@ import Synchronization
 final class HistoryService: @unchecked Sendable {
   typealias Read = @Sendable (Result<(HistoryReader, HistoryCoverage), APIError>) -> Void
 
+  /// What a request reads. The last two are filled in afterwards where the file lacks them (HISTORY-6).
+  enum Part { case accounts, lookups, market }
+
   /// What the replica's loop hands over.
   private struct Inbox {
     var isStarted: Bool = false
@@ -77,7 +80,9 @@ final class HistoryService: @unchecked Sendable {
   // MARK: Requests
 
   /// Starts the index if necessary, and waits until it has the block. Without a timeout it waits until the task is cancelled.
-  @discardableResult func reach(_ height: Height, within timeout: Int64?) async throws -> HistoryCoverage {
+  @discardableResult func reach(_ height: Height, in part: Part = .accounts, within timeout: Int64?) async throws
+    -> HistoryCoverage
+  {
     guard configuration.api.accountHistory != .off else {
       throw APIError(
         .notFound, "historyOff", "this node keeps no account history",
@@ -86,12 +91,13 @@ final class HistoryService: @unchecked Sendable {
     if !inbox.withLock({ $0.isStarted }) { schedule { $0.isStarted = true } }
     let began: Instant = Clock.monotonic
     while true {
-      let coverage: HistoryCoverage = try await withIndex { $0.coverage }
-      if coverage.height >= height { return coverage }
+      let (coverage, marketHeight, hasLookups) = try await withIndex { ($0.coverage, $0.marketHeight, $0.hasLookups) }
+      let reached: Height = part == .market ? marketHeight : coverage.height
+      if reached >= height, hasLookups || part != .lookups { return coverage }
       if let timeout, Clock.monotonic - began >= timeout {
-        throw APIError(
-          .serviceUnavailable, "indexing", "the account history has reached block \(coverage.height) of \(height)",
-          hint: "Retry in a moment.")
+        let name = part == .market ? "market" : "account"
+        let progress = reached < height ? "has reached block \(reached) of \(height)" : "is indexing its orders by ID"
+        throw APIError(.serviceUnavailable, "indexing", "the \(name) history \(progress)", hint: "Retry in a moment.")
       }
       if try host.store.head()?.height ?? 0 <= coverage.height { await host.flushLedger() }
       schedule()
@@ -101,6 +107,11 @@ final class HistoryService: @unchecked Sendable {
 
   func reader() async throws -> (HistoryReader, HistoryCoverage) {
     try await withIndex { (try $0.reader(), $0.coverage) }
+  }
+
+  func marketReader(at height: Height, within timeout: Int64) async throws -> MarketReader {
+    try await reach(height, in: .market, within: timeout)
+    return try await withIndex { try $0.marketReader() }
   }
 
   /// What these final blocks did to the account.
@@ -197,20 +208,28 @@ final class HistoryService: @unchecked Sendable {
     }
   }
 
-  /// Returns false if there is no next block yet.
+  /// Returns false if there is nothing more to do yet.
   private func applyNext(readingLedger: Bool) throws -> Bool {
     let index: HistoryIndex =
       try self.index
       ?? HistoryIndex(
         file, source: source, hasGap: hasGap, home: configuration.node.home, duties: host.duties, log: log)
     (self.index, failure) = (index, nil)
+    // The accounts wait for the ledger's commit here, or the market would stay behind them for ever.
+    guard try index.backfillMarket() else {
+      try answerReads(from: index)
+      return false
+    }
     let next: Height = index.coverage.height + 1
     let lookup: HistorySource.Lookup = try takeFinalized(next) ?? (readingLedger ? source.block(at: next) : .notYet)
     // After the lookup: a read at the present height was registered before the next block existed.
     try answerReads(from: index)
     switch lookup {
     case .found(let block): try index.apply(block)
-    case .notYet: return false
+    case .notYet:
+      guard readingLedger else { return false }
+      if !index.hasLookups { try index.backfillLookups() }
+      return !index.hasLookups || index.marketHeight < index.coverage.height
     case .gone:
       hasGap = true
       self.index.take()?.close()

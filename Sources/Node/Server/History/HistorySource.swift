@@ -46,6 +46,24 @@ struct HistorySource: Sendable {
     }
   }
 
+  /// Nil if the ledger has not reached that height, or no longer has it.
+  func events(at height: Height) throws(Fault) -> BlockEvents? {
+    do {
+      return try store.events(at: height).map { try WireReader.decode(BlockEvents.self, from: $0) }
+    } catch {
+      throw Fault(description: "the events of block \(height) cannot be read: \(error)")
+    }
+  }
+
+  /// The ledger's oldest and newest block.
+  func extent() throws(Fault) -> (first: Height, head: Height) {
+    do {
+      return (try store.firstHeight() ?? 0, try store.head()?.height ?? 0)
+    } catch {
+      throw Fault(description: "the ledger cannot be read: \(error)")
+    }
+  }
+
   /// The newest state, with the transactions that wait in it for a sealed batch.
   func newestState() throws(Fault) -> (seed: HistorySeed, held: [Digest: [UInt8]]) {
     let seed: HistorySeed

@@ -1,4 +1,4 @@
-// The query parameters of the order history.
+// The query parameters of the history routes.
 
 import APIModel
 import Clearing
@@ -12,22 +12,9 @@ extension OrderQuery {
   init(_ request: Request, account: AccountID, underlyings: [UnderlyingTerms]) throws(APIError) {
     self.init(account: account)
     let query: FlatDictionary<Substring, Substring> = request.uri.queryParameters
-    if let text = query["limit"] {
-      guard let value = Int(text), (1...Self.limitMax).contains(value) else {
-        throw .malformed("limit \"\(text.prefix(40))\" is out of range", hint: "Use 1 to \(Self.limitMax).")
-      }
-      limit = value
-    }
-    if let text = query["cursor"] {
-      let parts: [Substring] = text.split(separator: "-", maxSplits: 1)
-      guard parts.count == 2, let placed = Timestamp(parts[0]), let id = OrderID(parts[1]) else {
-        throw .badCursor(text)
-      }
-      cursor = Cursor(placed: placed, id: id)
-    }
-    since = try request.time("since")?.time ?? .min
-    until = try request.time("until")?.end ?? .max
-    guard since <= until else { throw .malformed("since is later than until", hint: "Swap the two times.") }
+    if let text = query["limit"], Int(text) ?? 0 > HistoryPage.limitMax { throw .badLimit(text) }
+    page = try HistoryPage(request, limit: page.limit)
+    (id, clientID) = (try query.identifier("id"), try query.identifier("clientId"))
     filter = try Self.filter(query, underlyings)
   }
 
@@ -55,6 +42,36 @@ extension OrderQuery {
   }
 }
 
+extension HistoryPage {
+  /// `limit` is the default. One above `limitMax` is reduced to it.
+  init(_ request: Request, limit: Int) throws(APIError) {
+    self.init(limit: limit)
+    let query = request.uri.queryParameters
+    if let text = query["limit"] {
+      guard let value = Int(text), value > 0 else { throw .badLimit(text) }
+      self.limit = min(value, Self.limitMax)
+    }
+    if let text = query["cursor"] {
+      guard let place = HistoryCursor(text) else { throw .badCursor(text) }
+      cursor = place
+    }
+    since = try request.time("since")?.time ?? .min
+    until = try request.time("until")?.end ?? .max
+    guard since <= until else { throw .malformed("since is later than until", hint: "Swap the two times.") }
+  }
+}
+
+extension FlatDictionary<Substring, Substring> {
+  fileprivate func identifier(_ name: Substring) throws(APIError) -> UInt64? {
+    guard let text = self[name] else { return nil }
+    guard let id = UInt64(text) else {
+      throw .malformed(
+        "\(name) \"\(text.prefix(40))\" is not an ID", hint: "Use a whole number from 0 to \(UInt64.max).")
+    }
+    return id
+  }
+}
+
 extension Request {
   /// A date or time in the query.
   func time(_ name: Substring) throws(APIError) -> TypedTime? {
@@ -68,6 +85,10 @@ extension Request {
 }
 
 extension APIError {
+  fileprivate static func badLimit(_ text: Substring) -> APIError {
+    .malformed("limit \"\(text.prefix(40))\" is out of range", hint: "Use 1 to \(HistoryPage.limitMax).")
+  }
+
   static func badCursor(_ text: Substring) -> APIError {
     .malformed("cursor \"\(text.prefix(60))\" is not valid", hint: "Use the value of next from the previous page.")
   }

@@ -119,7 +119,7 @@ public struct NodeProcess: Sendable {
         idleTimeout: configuration.limits.idleTimeout)
       let api = APIServer(
         host: host, info: info, publisher: publisher, metrics: metrics,
-        past: PastTrades(host.store, through: works.height, underlyings: host.underlyings.all),
+        past: PastTrades(host.store, through: works.height),
         history: history, log: log, encoder: encoder, broadcaster: broadcaster,
         remoteClients: tradingGroup.map { _ in
           RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))

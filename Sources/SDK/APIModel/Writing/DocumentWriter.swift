@@ -97,6 +97,10 @@ public struct DocumentWriter: ~Copyable {
 
   private mutating func append(_ order: OrderOutcome, side: Side?) {
     json.open("{")
+    if let client = order.clientID {
+      json.key("clientId")
+      json.identifier(client)
+    }
     json.key("error")
     json.string(order.error?.name)
     json.key("filled")

@@ -90,6 +90,8 @@ public struct MarketDataWriter: ~Copyable {
     money("bestAsk", view.bestAsk)
     money("bestBid", view.bestBid)
     string("expiry", expiry.text)
+    json.key("id")
+    json.identifier(view.id.raw)
     money("index", view.index)
     string("kind", view.kind.name)
     money("lastPrice", view.lastPrice)

@@ -19,6 +19,8 @@ extension NetworkTests {
       try page.expect("Spreads and combos", /BTC-COMBO-1 +buy +1 +0 +filled/)
       try page.expect("Spreads and combos", /BTC-22APR26-100000-C +1 +7000\s/)
       try page.expect("Spreads and combos", /BTC-22APR26-110000-C +-1 +3000\s/)
+      try page.expect("Order history and fills", /filled +1 of 5/)
+      try page.expect("Trades, candles and settlement prices", /last +100500\s/)
       // Alice's spread comes from the request for quote.
       try page.expect("Positions, P&L and Greeks", /BTC-22APR26-110000-C +-2\s/)
       try page.expect("Portfolio margin", /BTC-22APR26 +-2\s/)

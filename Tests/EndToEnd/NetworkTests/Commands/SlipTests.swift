@@ -54,7 +54,7 @@ extension NetworkTests {
       #expect(devnet.ask(["query", "order", id]).json["order"]["price"].text.hasPrefix("1000"))
       #expect(devnet.ask(["cancel", id] + key).code == 0)
       let gone = devnet.ask(["query", "order", id])
-      #expect(gone.code == 1 && gone.error.contains("receipt"), gone.summary)
+      #expect(gone.code == 1 && gone.error.contains("novation order show \(id)"), gone.summary)
     }
 
     @Test func aMarketOrderLooksPastOrdersOfItsOwner() {

@@ -96,6 +96,17 @@ extension NetworkTests {
       let network: RevivedNetwork = try RevivedNetwork(FrozenRelease(version).market)
       defer { network.stop() }
       try expectHistory(of: "node0", in: network)
+      // HISTORY-6: the recorded file has neither candles nor settlement prices.
+      let instruments = network.api("node0").get("/v1/instruments?consistency=local").json["instruments"].list
+      let traded = instruments.filter { $0["lastPrice"] != .null }
+      try #require(traded.contains { $0["settlementPrice"] != .null })
+      for instrument in traded {
+        let days = try indexed("/v1/candles/\(instrument["name"].text)?interval=1d&", on: "node0", in: network)
+        let volume = days["candles"].list.compactMap { $0["volume"].decimal }.reduce(0, +)
+        #expect(volume == instrument["volume"].decimal && days["coverage"]["complete"].flag, "\(days)")
+        let settled = try indexed("/v1/settlements/\(instrument["name"].text)?", on: "node0", in: network)
+        #expect(settled["settlements"][0]["price"] == instrument["settlementPrice"])
+      }
     }
 
     @Test(arguments: FrozenRelease.versions) func doctorFindsNothing(version: ProtocolVersion) throws {
@@ -252,7 +263,21 @@ extension NetworkTests {
         try #require(Moment.wait(30) { network.api(node).get(path).status == 200 }, network.logs)
         let today: JSON = network.api(node).get(path).json
         #expect(isKept(answer["document"], in: today), "\(node) \(path): \(today)")
+        for order in today["orders"].list {
+          #expect(try indexed("/v1/orders/\(order["id"].text)/history?", on: node, in: network)["order"] == order)
+        }
       }
+    }
+
+    /// Waits for the index. `target` ends where another parameter can follow.
+    private func indexed(_ target: String, on node: String, in network: RevivedNetwork) throws -> JSON {
+      var answer = Answer()
+      _ = Moment.wait(60) {
+        answer = network.api(node).get(target + "consistency=local")
+        return answer.status != 503
+      }
+      try #require(answer.status == 200, answer.summary)
+      return answer.json
     }
 
     /// Whether every recorded value is still there. Keys may have been added.

@@ -146,6 +146,16 @@ extension NetworkTests {
       #expect(seen.count == 1, "\(seen)")
     }
 
+    @Test func aRestingOrderHasItsSideOnEveryNode() {
+      let receipt = direct(resting + ["--client-id", "5151", "--proven"]).json
+      let order = receipt["orders"][0]
+      #expect(order["side"].text == "buy" && order["clientId"].text == "5151", "\(receipt)")
+      #expect(devnet.ask(["query", "transaction", receipt["transaction"].text], node: 1).json["orders"][0] == order)
+      let verdict = devnet.run(
+        ["verify", "-", "--chain", devnet.chain, "--group-key", devnet.groupKey, "--json"], input: receipt.rendered)
+      #expect(verdict.json["unproven"].list.map { $0["field"].text } == ["orders.0.side"], verdict.summary)
+    }
+
     @Test func aRejectedOrderStillNamesTheLimitThatItBroke() {
       let result = direct(order("buy", future.name, "--price", future.low + ".000001"))
       #expect(result.code == 1 && result.error.contains("the tick size is"), result.summary)

@@ -264,6 +264,9 @@ extension NetworkTests {
       #expect(parts.reduce(0, +) == profit["reconciliation"]["equity"].decimal)
       #expect(devnet.run(["pnl", "bob", "--socket", devnet.socket(0)]).output.contains("incomplete:"))
       #expect(devnet.api(0).get("/v1/stream?topics=account&account=\(devnet.account("bob"))&from=1").status == 410)
+      let candles = devnet.ask(["query", "candles", future.name]).json
+      #expect(candles["candles"].list.map { $0["volume"].text } == ["0.010"])
+      #expect(candles["coverage"]["complete"] == .bool(false) && candles["coverage"]["fromHeight"].integer > traded)
       let export = devnet.ask(["export", "trades", "--from", "2020-01-01"])
       #expect(export.code == 1 && export.summary.description.contains("pruned"), export.summary)
     }

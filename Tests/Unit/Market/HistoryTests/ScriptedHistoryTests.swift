@@ -4,29 +4,11 @@ import Clearing
 import History
 import Ledger
 import Primitives
-import Synchronization
 import Testing
 import Wire
 
 private let (alice, bob) = (AccountID(words: (1, 1, 1, 1)), AccountID(words: (2, 2, 2, 2)))
 private let usd: Int64 = 1_000_000
-
-private final class PlainStore: HistoryStore {
-  private let entries = Mutex<[[UInt8]: [UInt8]]>([:])
-
-  func value(for key: [UInt8]) -> [UInt8]? { entries.withLock { $0[key] } }
-
-  func scan(from start: [UInt8], _ body: ([UInt8], [UInt8]) throws(StoreError) -> Bool) throws(StoreError) {
-    let following = entries.withLock { $0.filter { compareBytes($0.key, start) >= 0 } }
-    for (key, value) in following.sorted(by: { compareBytes($0.key, $1.key) < 0 }) {
-      guard try body(key, value) else { return }
-    }
-  }
-
-  func write(_ changes: [(key: [UInt8], value: [UInt8]?)]) {
-    entries.withLock { for (key, value) in changes { $0[key] = value } }
-  }
-}
 
 private struct Script {
   var history: AccountHistory
@@ -65,15 +47,17 @@ private struct Script {
   }
 
   /// Alice's bid, with the receipt and the book event of its resting.
-  mutating func bid() -> (sent: [Digest: [UInt8]], outcome: TransactionOutcome, event: EventKind) {
+  mutating func bid(clientID: UInt64? = nil) -> (sent: [Digest: [UInt8]], outcome: TransactionOutcome, event: EventKind)
+  {
     next += 1
-    let order = PlaceOrder(instrument: instrument, side: .buy, quantity: 1_000, price: usd, clientID: next)
+    let order = PlaceOrder(instrument: instrument, side: .buy, quantity: 1_000, price: usd, clientID: clientID ?? next)
     let transaction = Transaction(
       chain: .zero, signer: .zero, account: alice, nonce: 0, expiry: 0, actions: [.place(order)])
     var outcome = TransactionOutcome(hash: Digest(words: (next, 0, 0, 0)), input: 0)
     outcome.orders = [
       OrderOutcome(
-        action: 0, id: next, clientID: next, instrument: instrument, price: usd, filled: 0, remaining: 1_000,
+        action: 0, id: next, clientID: clientID ?? next, instrument: instrument, price: usd, filled: 0,
+        remaining: 1_000,
         state: .open,
         error: nil)
     ]
@@ -133,13 +117,67 @@ private struct Script {
     query.filter = { $0.id == 2 }
     let first = try script.history.reader.orders(query)
     #expect(first.orders.isEmpty && first.next != nil)
-    query.cursor = first.next
+    query.page.cursor = first.next
     let second = try script.history.reader.orders(query)
     #expect(second.orders.map(\.id) == [2] && second.next == nil)
     var dated = OrderQuery(account: alice)
-    dated.until = Duration64.second
+    dated.page.until = Duration64.second
     #expect(try script.history.reader.orders(dated).orders.map(\.id) == [2])
-    (dated.since, dated.until) = (3 * Duration64.second, .max)
+    (dated.page.since, dated.page.until) = (3 * Duration64.second, .max)
     #expect(try script.history.reader.orders(dated).orders.map(\.placed) == [3 * Duration64.second])
+  }
+
+  /// Places a bid for each client ID, and cancels the first.
+  private func scriptWithBids(_ clientIDs: [UInt64]) throws -> Script {
+    var script = try Script(.call)
+    for client in clientIDs {
+      let bid = script.bid(clientID: client)
+      try script.block([bid.event], sending: bid.sent, outcomes: [bid.outcome])
+    }
+    try script.block([.orderCancelled(2, account: alice, instrument: script.instrument, remaining: 1_000, .requested)])
+    try script.history.save()
+    return script
+  }
+
+  private func ids(_ script: Script, of account: AccountID = alice, id: OrderID? = nil, client: UInt64? = nil) throws
+    -> [OrderID]
+  {
+    var query = OrderQuery(account: account)
+    (query.id, query.clientID, query.page.limit) = (id, client, 1)
+    var found: [OrderID] = []
+    repeat {
+      let page = try script.history.reader.orders(query)
+      found += page.orders.map(\.id)
+      query.page.cursor = page.next
+    } while query.page.cursor != nil
+    return found
+  }
+
+  @Test func `An order is found by either ID until it is pruned`() throws {
+    var script = try scriptWithBids([7, .max, 7])
+    #expect(try script.history.reader.order(2)?.state == .cancelled && script.history.reader.order(9) == nil)
+    #expect(try ids(script, client: 7) == [4, 2] && ids(script, client: .max) == [3] && ids(script, client: 8) == [])
+    #expect(try ids(script, id: 2) == [2] && ids(script, id: 3, client: 7) == [])
+    #expect(try ids(script, of: bob, id: 2) == [] && ids(script, of: bob, client: 7) == [])
+    let lookups = script.store.count(of: 8...9)
+    try script.history.prune(below: 5, limit: 100)
+    #expect(try ids(script, client: 7) == [4] && script.store.count(of: 8...9) == lookups - 2)
+  }
+
+  /// With `wasDowngraded`, the file has the progress record of an earlier height, and no lookups for later orders.
+  @Test(arguments: [false, true]) func `HISTORY-6: a file without lookups gains them across restarts`(
+    wasDowngraded: Bool
+  ) throws {
+    var script = try scriptWithBids([7, 8, 7, 9, 7])
+    let whole = script.store.entries(of: 0...9)
+    script.store.remove(7...9)
+    if wasDowngraded { script.store.write(try Script(.call).store.entries(of: 7...7).map { ($0.key, $0.value) }) }
+    var steps = 0
+    while var reopened = try AccountHistory(opening: script.store, chain: .zero), !reopened.hasLookups, steps < 9 {
+      try reopened.backfillLookups(limit: 2)
+      script.history = reopened
+      steps += 1
+    }
+    #expect(try steps == 3 && script.store.entries(of: 0...9) == whole && ids(script, client: 7) == [6, 4, 2])
   }
 }

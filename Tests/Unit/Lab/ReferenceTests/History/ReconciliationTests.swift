@@ -172,6 +172,7 @@ struct Follower {
     #expect(Set(kept) == Set(Array(follower.open.values) + follower.closed.values.filter { $0.height >= 50 }))
     for order in follower.closed.values {
       #expect(try (follower.history.reader.update(of: order.account, at: order.height) != nil) == (order.height >= 50))
+      #expect(try follower.history.reader.order(order.id) == (order.height >= 50 ? order : nil))
     }
     try follower.check(&market)
   }
@@ -181,13 +182,13 @@ extension HistoryReader {
   /// In small pages.
   func everyOrder(of account: AccountID) throws -> [OrderEntry] {
     var query = OrderQuery(account: account)
-    query.limit = 3
+    query.page.limit = 3
     var all: [OrderEntry] = []
     repeat {
       let page = try orders(query)
       all += page.orders
-      query.cursor = page.next
-    } while query.cursor != nil
+      query.page.cursor = page.next
+    } while query.page.cursor != nil
     return all
   }
 }

@@ -1,0 +1,55 @@
+// The records that find an order by its ID or client ID, and how far they have been made for a file that lacked them (HISTORY-6).
+
+import ClearingModel
+import Ledger
+import Primitives
+import Wire
+
+struct OrderLookups {
+  /// The history's height at the last save. A release without lookups leaves it behind.
+  var height: Height
+  /// The key of the first saved order that may lack them; empty if none does.
+  private var next: [UInt8] = []
+
+  /// For a history whose orders all have them.
+  init(height: Height) { self.height = height }
+
+  init(in saved: HistoryReader, at height: Height) throws(StoreError) {
+    let found: OrderLookups? = try saved.record(HistoryKeys.lookups)
+    self.height = height
+    next = found.flatMap { $0.height == height ? $0.next : nil } ?? HistoryKeys.allOrders
+  }
+
+  var isComplete: Bool { next.isEmpty }
+
+  /// Each leads to the order's key.
+  static func records(of order: OrderEntry) -> [HistoryChange] {
+    let byID: HistoryChange = (HistoryKeys.orderLookup(order.id), HistoryKeys.order(order))
+    guard let client = order.clientID else { return [byID] }
+    return [byID, (HistoryKeys.orders(of: order.account, client: client) + order.cursor.key, [0])]
+  }
+
+  /// Those of the next `limit` saved orders.
+  mutating func backfill(from saved: HistoryReader, limit: Int) throws(StoreError) -> [HistoryChange] {
+    var (records, count, rest): ([HistoryChange], Int, [UInt8]) = ([], 0, [])
+    try saved.store.scan(from: next) { (key, value) throws(StoreError) in
+      guard key.starts(with: HistoryKeys.allOrders) else { return false }
+      if count < limit { records += Self.records(of: try HistoryReader.decode(value)) } else { rest = key }
+      count += 1
+      return rest.isEmpty
+    }
+    next = rest
+    return records
+  }
+}
+
+extension OrderLookups: WireCodable {
+  func encode(to writer: inout WireWriter) {
+    writer.write(height)
+    writer.write(bytes: next)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    (height, next) = (try reader.readOrdinal(), try reader.readBytes(limit: 64))
+  }
+}

@@ -1,0 +1,125 @@
+// Adds to a receipt what its proven bytes lack: the limit behind a rejection, and the side of a sealed order that rests.
+
+import APIModel
+import Clearing
+import Execution
+import Ledger
+import Node
+import Platform
+import Primitives
+import Replica
+import Storage
+import Wire
+
+struct ReceiptExplainer: Sendable {
+  /// Figures are found on the replica's loop. Rejections beyond this rate go without them.
+  private let gate: RequestGate = RequestGate(concurrentMax: 20, perSecond: 20)
+
+  /// Whether `document` would add anything.
+  func hasMore(for outcome: TransactionOutcome) -> Bool {
+    guard Self.sidelessOrders(of: outcome).isEmpty else { return true }
+    guard Self.explicableError(of: outcome) != nil, gate.enter(at: Clock.monotonic) else { return false }
+    gate.withdraw()
+    return true
+  }
+
+  /// For a receipt that has just become final. It reads the executed state, because reading the final one would pause execution.
+  func document(_ receipt: Receipt, of transaction: Transaction?, api: APIServer) async throws -> ReceiptDocument {
+    let outcome = receipt.outcome
+    var document = ReceiptDocument(receipt, of: transaction, underlyings: api.underlyings)
+    if let error = Self.explicableError(of: outcome), gate.enter(at: Clock.monotonic) {
+      defer { gate.leave() }
+      document.figures = try await api.host.readSpeculative { Self.figures(error, outcome, transaction, in: $0) }
+    }
+    let sideless = Self.sidelessOrders(of: outcome)
+    guard !sideless.isEmpty else { return document }
+    let sides: [Side?] = try await api.host.readSpeculative { replica in
+      sideless.map { replica.clearing.order(outcome.orders[$0].id)?.side }
+    }
+    for (place, side) in zip(sideless, sides) { document.orders[place].side = side?.name }
+    if sides.contains(nil) {
+      // It has left the book already.
+      await api.host.flushLedger()
+      Self.addSides(to: &document, of: receipt, from: api.host.store)
+    }
+    return document
+  }
+
+  // MARK: Sides
+
+  /// From the book events of the receipt's block, if the ledger has them.
+  static func addSides(to document: inout ReceiptDocument, of receipt: Receipt, from store: LMDBStore) {
+    let sideless = sidelessOrders(of: receipt.outcome)
+    guard !sideless.isEmpty, let bytes = try? store.events(at: receipt.height),
+      let block = try? WireReader.decode(BlockEvents.self, from: bytes)
+    else { return }
+    let places = Dictionary(grouping: sideless) { receipt.outcome.orders[$0].id }
+    for event in block.events {
+      guard case .book(let book) = event.kind else { continue }
+      for place in places[book.order] ?? [] { document.orders[place].side = book.side.name }
+    }
+  }
+
+  /// The places of the sealed orders that rest without a fill.
+  private static func sidelessOrders(of outcome: TransactionOutcome) -> [Int] {
+    guard outcome.sealed != nil else { return [] }
+    return outcome.orders.indices.filter { outcome.orders[$0].state == .open && outcome.orders[$0].filled == 0 }
+  }
+
+  // MARK: Figures
+
+  private static func explicableError(of outcome: TransactionOutcome) -> ActionError? {
+    func isExplicable(_ code: RejectionCode?) -> Bool {
+      code == .badPrice || code == .badQuantity || code == .outsideBand || code == .insufficientMargin
+    }
+    // One side of a quote is rejected without its action.
+    return outcome.errors.first { isExplicable($0.code) }
+      ?? outcome.orders.first { isExplicable($0.error) }.flatMap { order in
+        order.error.map { ActionError(action: order.action, code: $0) }
+      }
+  }
+
+  private static func figures(
+    _ error: ActionError, _ outcome: TransactionOutcome, _ transaction: Transaction?, in replica: borrowing Replica
+  ) -> RejectionFiguresDocument? {
+    var figures = RejectionFiguresDocument(action: error.action, height: replica.point(.speculative).height)
+    guard error.code == .insufficientMargin else {
+      guard let order = outcome.orders.first(where: { $0.action == error.action && $0.error == error.code }),
+        let terms = terms(of: order.instrument, in: replica.clearing)
+      else { return nil }
+      figures.instrument = InstrumentName.format(order.instrument, underlyings: replica.clearing.terms.underlyings)
+      (figures.tick, figures.lot, figures.markPrice) = (money(terms.tick), lots(terms.lot), terms.mark.map(money))
+      return figures
+    }
+    guard let transaction, let question = question(about: Int(error.action), of: transaction),
+      let margin = try? replica.clearing.whatIf(transaction.account, question).after.margin
+    else { return nil }
+    let required = margin.initial.saturatingAdding(margin.outageAddOn)
+    (figures.requiredMargin, figures.equity) = (money(required), money(margin.equity))
+    figures.shortfall = money(max(0, Amount(clamping: Int128(required) - Int128(margin.equity))))
+    return figures
+  }
+
+  private static func terms(of id: InstrumentID, in clearing: borrowing ClearingHouse) -> (
+    tick: Price, lot: Quantity, mark: Price?
+  )? {
+    guard let record = clearing.tables.instruments[id] else { return nil }
+    return (record.tick, record.lot, clearing.instrument(id)?.markPrice)
+  }
+
+  /// What the transaction would have done up to this action. Nil unless that is plain orders, withdrawals and transfers.
+  private static func question(about place: Int, of transaction: Transaction) -> WhatIf? {
+    guard transaction.actions.indices.contains(place) else { return nil }
+    var question = WhatIf()
+    for action in transaction.actions[(transaction.mode == .allOrNothing ? 0 : place)...place] {
+      switch action {
+      case .place(let order):
+        question.orders.append(
+          WhatIf.Order(instrument: order.instrument, side: order.side, lots: order.quantity, price: order.price))
+      case .withdraw(let amount, _, _), .transfer(_, let amount): question.cash &-= amount
+      default: return nil
+      }
+    }
+    return question
+  }
+}
