@@ -89,7 +89,7 @@ enum HistoryKeys {
   static let openOrders: [UInt8] = [1]
   static let blocks: [UInt8] = [2]
   static let allOrders: [UInt8] = [4]
-  // Release 0.2.0 ignores the keys from 7 on.
+  // A file of release 0.2.0 lacks the keys from 7 on.
   static let lookups: [UInt8] = [7]
   static let market: [UInt8] = [10]
   static let tradeBlocks: [UInt8] = [11]

@@ -4,6 +4,7 @@ public import ArgumentParser
 import Client
 import History
 import Platform
+import Primitives
 
 extension CandleInterval: ExpressibleByArgument {}
 
@@ -49,7 +50,11 @@ struct TickerQuery: AsyncParsableCommand {
         ("24h volume", "volume"), ("24h turnover", "turnover"), ("24h trades", "trades"), ("best bid", "bestBid"),
         ("best ask", "bestAsk"), ("mark", "markPrice"),
       ] where !ticker.text(key).isEmpty { facts.add(label, printable(ticker.amount(key))) }
-      return facts.render(style: style) + PageOptions.footer(ticker, of: "prices", style)
+      let (known, from) = (
+        ISO8601.parse(ticker["coverage"]?.text("fromTime") ?? ""), ISO8601.parse(ticker.text("from"))
+      )
+      return facts.render(style: style)
+        + (known ?? 0 > from ?? 0 ? PageOptions.footer(ticker, of: "prices", style) : "")
     }
   }
 }

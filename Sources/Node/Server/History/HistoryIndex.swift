@@ -29,7 +29,8 @@ final class HistoryIndex {
   private var savedHeight: Height
   /// At most `savedHeight`. A crash would lose the blocks after this one, so the ledger keeps them.
   private var savedMarketHeight: Height { didSet { duties.holdForAccountHistory(from: savedMarketHeight + 1) } }
-  private var savedAt: Instant = Clock.monotonic
+  /// The last save that was not for a reader. Only those prune, so frequent reads must not put them off.
+  private var regularSave: (marketHeight: Height, time: Instant) = (0, Clock.monotonic)
 
   /// Opens the file. Without a usable one, HISTORY-3 chooses the state to begin with.
   init(
@@ -96,11 +97,14 @@ final class HistoryIndex {
   }
 
   private func saveIfDue() throws {
-    let hasEnough: Bool = history.unsavedCount > 0 || marketHeight - savedMarketHeight >= Self.unsavedBlocksMax
-    guard history.unsavedCount >= Self.unsavedRecordsMax || hasEnough && Clock.monotonic - savedAt >= Self.savePause
+    let hasEnough: Bool = history.unsavedCount > 0 || marketHeight - regularSave.marketHeight >= Self.unsavedBlocksMax
+    guard
+      history.unsavedCount >= Self.unsavedRecordsMax
+        || hasEnough && Clock.monotonic - regularSave.time >= Self.savePause
     else { return }
     let added: Int = history.unsavedCount
     try save()
+    regularSave = (marketHeight, Clock.monotonic)
     if let first = try? source.store.firstHeight(), first > coverage.first {
       try history.prune(below: first, limit: max(Self.unsavedRecordsMax, 2 * added))
     }
@@ -109,7 +113,7 @@ final class HistoryIndex {
   func save() throws {
     try Self.requireRoom(home)
     try history.save()
-    (unsaved, savedHeight, savedMarketHeight, savedAt) = ([:], coverage.height, marketHeight, Clock.monotonic)
+    (unsaved, savedHeight, savedMarketHeight) = ([:], coverage.height, marketHeight)
   }
 
   /// A reader that sees every applied block.

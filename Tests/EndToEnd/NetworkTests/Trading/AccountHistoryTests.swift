@@ -269,6 +269,14 @@ extension NetworkTests {
       #expect(candles["coverage"]["complete"] == .bool(false) && candles["coverage"]["fromHeight"].integer > traded)
       let export = devnet.ask(["export", "trades", "--from", "2020-01-01"])
       #expect(export.code == 1 && export.summary.description.contains("pruned"), export.summary)
+      // HISTORY-4, although these reads keep saving the index.
+      var page = JSON.null
+      let isPruned = Moment.wait(120) {
+        page = devnet.api(0).get("/v1/trades/\(future.name)?limit=1000").json
+        return page["trades"] == .array([]) && page["coverage"] != .null
+      }
+      #expect(isPruned && page["coverage"]["fromHeight"].integer > candles["coverage"]["fromHeight"].integer, "\(page)")
+      #expect(devnet.ask(["query", "candles", future.name]).json["candles"] == candles["candles"])
     }
   }
 }

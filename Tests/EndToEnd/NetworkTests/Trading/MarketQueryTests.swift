@@ -177,14 +177,14 @@ extension NetworkTests {
 
     private func switchIndex(from old: String, to new: String) throws {
       #expect(devnet.signal(SIGTERM, 0))
-      try devnet.configure(0, "account_history = \"\(old)\"", "account_history = \"\(new)\"")
+      try devnet.configure(0, old, new)
       try #require(devnet.restart(0).code == 0, devnet.logs())
     }
 
     @Test func withoutAnIndexTheLatestTradesAreStillServed() throws {
       for offset in 1...2 { try trade("0.01", at: offset) }
       let latest = get("/v1/trades/{name}", future.name)["trades"]
-      try switchIndex(from: "auto", to: "off")
+      try switchIndex(from: "# account_history = \"auto\"", to: "account_history = \"off\"")
       let page = get("/v1/trades/{name}", future.name, "since=2020-01-01&limit=1")
       #expect(page["trades"].list == [latest[0]] && get("/v1/trades/{name}", future.name)["trades"] == latest)
       for (path, name, query) in [
@@ -192,7 +192,7 @@ extension NetworkTests {
         ("/v1/ticker/{name}", "BTC", ""), ("/v1/settlements/{name}", "BTC", ""), ("/v1/orders/{id}/history", "1", ""),
       ] { #expect(get(path, name, query, is: 404)["error"]["code"].text == "historyOff") }
       #expect(get("/v1/trades/{name}", "BTC-1JAN70", is: 404)["error"]["code"].text == "notFound")
-      try switchIndex(from: "off", to: "auto")
+      try switchIndex(from: "account_history = \"off\"", to: "")
       try expectCandlesOfExportedTrades()
     }
   }
