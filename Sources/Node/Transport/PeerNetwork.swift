@@ -345,7 +345,8 @@ public final class PeerNetwork: @unchecked Sendable {
         level: index == nil ? .notice : .error,
         "cannot bind the listen address; peers cannot connect to this node",
         metadata: [
-          "listen": "\(configuration.listenHost):\(configuration.listenPort)", "reason": "\(error)",
+          "listen": "\(configuration.listenHost):\(configuration.listenPort)",
+          "reason": "\(SocketFailure.reason(error))",
         ])
     }
     let isUrgent: Bool = index != nil || (error as? HostLookupError)?.isTemporary == true
@@ -542,7 +543,9 @@ public final class PeerNetwork: @unchecked Sendable {
     guard isDue || failures.next(at: now) != nil else { return }
     log.log(
       level: isDue ? .warning : .debug, "cannot connect to peer",
-      metadata: ["peer": "\(name)", "address": "\(target.host):\(target.port)", "reason": "\(error)"])
+      metadata: [
+        "peer": "\(name)", "address": "\(target.host):\(target.port)", "reason": "\(SocketFailure.reason(error))",
+      ])
   }
 
   /// Connects and begins the handshake; `failed` where there is no connection.

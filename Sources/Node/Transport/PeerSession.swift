@@ -3,6 +3,7 @@
 import Channel
 import Consensus
 import NIOCore
+import Networking
 import Platform
 import Primitives
 import Sodium
@@ -211,6 +212,6 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    fail("\(error)")
+    fail(SocketFailure.reason(error))
   }
 }

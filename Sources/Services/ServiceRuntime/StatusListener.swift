@@ -6,6 +6,7 @@ import Hummingbird
 public import HummingbirdCore
 import Logging
 import NIOCore
+import Networking
 import Platform
 
 struct StatusListener: Sendable {
@@ -34,7 +35,7 @@ struct StatusListener: Sendable {
         onServerRunning: { _ in onListening() }, logger: Logger(label: "status") { _ in SwiftLogNoOpLogHandler() }
       ).run()
     } catch  where !Task.isCancelled {
-      throw CommandFailure(.failed, "\(option): cannot listen on \(address): \(error)")
+      throw CommandFailure(.failed, "\(option): cannot listen on \(address): \(SocketFailure.reason(error))")
     }
   }
 }

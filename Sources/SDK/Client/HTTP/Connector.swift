@@ -174,16 +174,12 @@ final class Connector: Sendable {
   private static func reason(_ error: any Error) -> String {
     let tooLong: String = "the path is too long for a socket, whose limit is \(UnixSocketPath.bytesMax) bytes"
     switch error {
-    case let error as NIOConnectionError:
-      return error.connectionErrors.last.map { reason($0.error) } ?? "no address could be reached"
-    case let error as IOError:
-      return error.errnoCode == ENAMETOOLONG ? tooLong : String(cString: strerror(error.errnoCode)).lowercased()
+    case let error as IOError where error.errnoCode == ENAMETOOLONG: return tooLong
     case SocketAddressError.unixDomainSocketPathTooLong: return tooLong
-    case ChannelError.connectTimeout: return "the connection timed out"
     case TLSHandshake.Failure.untrusted, TLSHandshake.Failure.wrongHost: return "its certificate is not trusted"
     case is TLSHandshake.Failure: return "the TLS handshake failed"
     case is CancellationError: return "cancelled"
-    default: return "\(error)"
+    default: return SocketFailure.reason(error)
     }
   }
 }

@@ -6,6 +6,7 @@ import Hummingbird
 import HummingbirdCore
 import Logging
 import NIOCore
+import Networking
 public import Platform
 import Primitives
 import ServiceRuntime
@@ -47,7 +48,8 @@ public struct ArchiveServer: Sendable {
         logger: Logger(label: "archive") { _ in SwiftLogNoOpLogHandler() }
       ).run()
     } catch  where !Task.isCancelled {
-      throw CommandFailure(.failed, "cannot listen on \(address): \(error)", hint: "choose another --listen")
+      throw CommandFailure(
+        .failed, "cannot listen on \(address): \(SocketFailure.reason(error))", hint: "choose another --listen")
     }
   }
 
