@@ -92,7 +92,8 @@ struct JSONReply: Sendable {
   let json: Data
 
   init(_ value: some Encodable, status: HTTPResponse.Status = .ok) {
-    let encoded: Data? = try? Self.encoder.encode(value)
+    var encoded: Data? = try? Self.encoder.encode(value)
+    if let escaped = encoded?.withUnsafeBytes(JSONText.escapingControls) { encoded = Data(escaped.utf8) }
     self.status = encoded == nil ? .internalServerError : status
     json =
       encoded

@@ -81,7 +81,7 @@ struct JSONBuffer: ~Copyable {
   mutating func string(_ text: String?) {
     guard var text else { return literal("null") }
     let isWritten: Bool = text.withUTF8 { bytes in
-      guard bytes.allSatisfy({ $0 >= 0x20 && $0 != 0x22 && $0 != 0x5c }) else { return false }
+      guard bytes.allSatisfy({ $0 &- 0x20 < 0x5f && $0 != 0x22 && $0 != 0x5c }) else { return false }
       begin(reserving: bytes.count + 2)
       put("\"")
       if let start = bytes.baseAddress { put(start, count: bytes.count) }

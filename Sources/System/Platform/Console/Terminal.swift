@@ -20,12 +20,12 @@ public struct Terminal: Sendable {
   /// For the size that the terminal has now.
   public var style: Style { Style(isOn: hasColour, width: width) }
 
-  /// The terminal's own width. Without one, `COLUMNS` or 80.
+  /// The terminal's own width. Without one, `COLUMNS` or no limit.
   private var width: Int {
     var size: winsize = winsize()
     if isInteractive, ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 { return Int(size.ws_col) }
     let named: Int? = getenv("COLUMNS").flatMap { Int(String(cString: $0)) }
-    return named.flatMap { (1...10_000).contains($0) ? $0 : nil } ?? TextLayout.standardWidth
+    return named.flatMap { (1...10_000).contains($0) ? $0 : nil } ?? TextLayout.unlimitedWidth
   }
 
   public static let output = Terminal(descriptor: STDOUT_FILENO)
@@ -96,6 +96,9 @@ public struct Style: Sendable {
     self.width = width
   }
 
+  /// Whether the output goes to a program or a file, where every row is one line.
+  public var isPiped: Bool { width == TextLayout.unlimitedWidth }
+
   public func callAsFunction(_ colour: Colour, _ text: String) -> String {
     isOn ? "\u{1b}[\(colour.rawValue)m\(text)\u{1b}[0m" : text
   }
@@ -112,4 +115,9 @@ func isControl(_ scalar: Unicode.Scalar) -> Bool {
   case 0..<0x20, 0x7f...0x9f, 0x061c, 0x200e, 0x200f, 0x2028...0x202e, 0x2066...0x2069: true
   default: false
   }
+}
+
+/// As in JSON. Every control character has at most four hex digits.
+func unicodeEscape(_ scalar: Unicode.Scalar) -> String {
+  "\\u" + ("000" + String(scalar.value, radix: 16)).suffix(4)
 }

@@ -1,8 +1,10 @@
 // Measures and wraps text for a terminal. Colour codes take no room, and a word is never cut.
 
 public enum TextLayout {
-  /// The width of a screen whose terminal is unknown, such as a pipe.
+  /// The width of text for people whose terminal is unknown.
   public static let standardWidth: Int = 80
+  /// The width of a pipe or a file.
+  public static let unlimitedWidth: Int = .max
 
   /// The terminal columns that one line takes.
   public static func width(of line: some StringProtocol) -> Int {
@@ -67,7 +69,8 @@ public enum TextLayout {
 
   /// Wraps every line that is too long, with a hanging indent.
   public static func fit(_ text: String, width limit: Int) -> String {
-    text.split(separator: "\n", omittingEmptySubsequences: false)
+    guard limit != unlimitedWidth else { return text }
+    return text.split(separator: "\n", omittingEmptySubsequences: false)
       .flatMap { wrap($0, width: limit, indent: $0.prefix { $0 == " " }.count + 2) }.joined(separator: "\n")
   }
 

@@ -3,7 +3,7 @@
 /// A table with a heading line. Cells are plain text.
 ///
 /// A table that is wider than the screen loses its empty columns, wraps its titles and text, hides its optional columns
-/// and then moves columns to a line below each row. No value is ever cut.
+/// and then moves columns to a line below each row. No value is ever cut. In a pipe, it has every column and one line a row.
 public struct TextTable: Sendable {
   public enum Alignment: Sendable {
     case left
@@ -49,8 +49,13 @@ public struct TextTable: Sendable {
 
   public let columns: [Column]
   public private(set) var rows: [[Cell]] = []
+  private let pipeOrder: [String]
 
-  public init(_ columns: [Column]) { self.columns = columns }
+  /// - Parameter pipeOrder: The titles of the columns that come first in a pipe, where scripts read them by position.
+  public init(_ columns: [Column], pipeOrder: [String] = []) {
+    self.columns = columns
+    self.pipeOrder = pipeOrder
+  }
 
   /// Missing cells are empty; there must not be more cells than columns.
   public mutating func add(_ cells: [Cell]) {
@@ -60,6 +65,7 @@ public struct TextTable: Sendable {
 
   /// Lines that end in a line end, without trailing spaces.
   public func render(style: Style = Style(isOn: false)) -> String {
+    if style.isPiped, !pipeOrder.isEmpty { return inPipeOrder.render(style: style) }
     let body: [[String]] = columns.indices.map(padDecimals)
     let layout: TableLayout = TableLayout(columns: columns, body: body, width: style.width)
     var text: String = grid(layout, style, alignsBottom: true) { (columns[$0].title, .dim) }
@@ -78,6 +84,14 @@ public struct TextTable: Sendable {
   public func fits(width: Int) -> Bool {
     let layout: TableLayout = TableLayout(columns: columns, body: columns.indices.map(padDecimals), width: width)
     return layout.folded.isEmpty && layout.hidden.isEmpty
+  }
+
+  private var inPipeOrder: TextTable {
+    let first = pipeOrder.compactMap { title in columns.firstIndex { $0.title == title } }
+    let order = first + columns.indices.filter { !first.contains($0) }
+    var table = TextTable(order.map { columns[$0] })
+    table.rows = rows.map { row in order.map { row[$0] } }
+    return table
   }
 
   /// One row of the grid, on as many lines as its tallest cell needs.

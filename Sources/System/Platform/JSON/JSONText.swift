@@ -26,14 +26,29 @@ public enum JSONText {
     try? read(type, bytes)
   }
 
-  /// The text of a value, with sorted keys.
+  /// The text of a value, with sorted keys and escaped control characters.
   public static func render(_ value: some Encodable, pretty: Bool = true) -> String {
     let encoder: JSONEncoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     if pretty { encoder.outputFormatting.insert(.prettyPrinted) }
     // Encoding fails on floating-point infinities only, which nothing here produces.
     guard let data = try? encoder.encode(value) else { return "null" }
-    return String(decoding: data, as: UTF8.self)
+    return data.withUnsafeBytes { escapingControls($0) ?? String(decoding: $0, as: UTF8.self) }
+  }
+
+  /// `JSONEncoder` escapes only the C0 controls. This escapes the other characters that could drive a terminal or reorder
+  /// its text, which leaves the value as it is. Nil if `json` is printable ASCII, which takes one vectorised pass to see.
+  public static func escapingControls(_ json: UnsafeRawBufferPointer) -> String? {
+    var highest: UInt8 = 0
+    for byte in json { highest = max(highest, byte) }
+    guard highest >= 0x7f else { return nil }
+    return String(decoding: json, as: UTF8.self).unicodeScalars.reduce(into: "") { text, scalar in
+      if scalar.value >= 0x7f, isControl(scalar) {
+        text += unicodeEscape(scalar)
+      } else {
+        text.unicodeScalars.append(scalar)
+      }
+    }
   }
 
   private static func decode<Value: Decodable>(_ bytes: [UInt8], isStrict: Bool) throws(JSONFault) -> Value {

@@ -26,10 +26,7 @@ public struct LogLine: Sendable {
       return "\(time) \(level) \(Self.escaped(message))" + pairs.joined()
     case .json:
       let values: [String: String] = fields.merging(["time": time, "level": level, "message": message]) { $1 }
-      // The encoder escapes only the C0 controls.
-      return JSONText.render(values, pretty: false).unicodeScalars.reduce(into: "") { text, scalar in
-        if isControl(scalar) { text += Self.unicodeEscape(scalar) } else { text.unicodeScalars.append(scalar) }
-      }
+      return JSONText.render(values, pretty: false)
     }
   }
 
@@ -51,10 +48,5 @@ public struct LogLine: Sendable {
       default: result.unicodeScalars.append(scalar)
       }
     }
-  }
-
-  /// As in JSON. Every control character has at most four hex digits.
-  private static func unicodeEscape(_ scalar: Unicode.Scalar) -> String {
-    "\\u" + ("000" + String(scalar.value, radix: 16)).suffix(4)
   }
 }

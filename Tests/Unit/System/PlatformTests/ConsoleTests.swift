@@ -99,6 +99,13 @@ import Testing
         == #"{"a":[true,null,"x/y"],"b":1,"c":18446744073709551615,"d":-9223372036854775808}"#)
   }
 
+  @Test func charactersThatDriveATerminalAreEscaped() {
+    let value: JSONValue = ["k\u{202e}": "\u{7f}\u{9b}é\u{2066}東\n"]
+    let text = JSONText.render(value)
+    #expect(text == "{\n" + #"  "k\u202e" : "\u007f\u009bé\u2066東\n""# + "\n}")
+    #expect(JSONText.parse(JSONValue.self, Array(text.utf8)) == value)
+  }
+
   @Test func documentsReadBack() {
     let text = #"{"a":[1,18446744073709551615,-2,0.5,"s",null,true,{}]}"#
     let value = JSONText.parse(JSONValue.self, Array(text.utf8))

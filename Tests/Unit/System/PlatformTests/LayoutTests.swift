@@ -71,6 +71,20 @@ import Testing
     #expect(TextLayout.fit("one two three\n  four five six\n", width: 11) == "one two\n  three\n  four five\n    six\n")
   }
 
+  @Test func aPipeGetsOneLineARow() {
+    let pipe = Style(isOn: false, width: TextLayout.unlimitedWidth)
+    var table = TextTable(
+      [.init("KEY"), .init("EMPTY"), .init("NAME", priority: .optional)], pipeOrder: ["NAME", "GONE"])
+    table.add([.init(hash + hash), "", "node0"])
+    let lines = table.render(style: pipe).split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
+    #expect(lines == [["NAME", "KEY", "EMPTY"], ["node0", hash + hash]])
+    #expect(table.render(style: Style(isOn: false, width: 200)).hasPrefix("KEY"))
+    var facts = Facts()
+    facts.add("signature", hash + hash)
+    facts.add("keys", "\(hash) \(hash)" as String)
+    #expect(facts.render(style: pipe) == "signature  \(hash)\(hash)\nkeys       \(hash) \(hash)\n")
+  }
+
   @Test func anyTableFitsAndLosesNoValue() {
     var random = SeededRandom(seed: 80)
     for _ in 0..<200 {
