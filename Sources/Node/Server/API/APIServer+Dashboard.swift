@@ -31,7 +31,7 @@ extension APIServer {
         try await host.readLocal { [host, info] replica in
           DashboardData(host, &replica, info: info, status: status, finality: finality)
         }, reliability: try await reliabilityReport(ReliabilityQuery(deadlines: ReliabilityCurve.deadlines)),
-        stress: try await stress.recent())
+        stress: try await stress.recent(), history: DashboardPrices.History(info.configuration))
     }
     let nonce = Hex.encode(withUnsafeBytes(of: SecureRandom.uint64()) { Array($0) })
     var response = APIResponse.text(page.render(nonce: nonce), type: "text/html; charset=utf-8")

@@ -11,7 +11,7 @@ enum DashboardAssets {
     *{box-sizing:border-box}body{margin:0 auto;max-width:1400px;padding:16px;background:var(--bg);color:var(--ink);
     font:14px/1.45 system-ui,sans-serif}h1{font-size:22px;margin:0}h2{font-size:15px;margin:0 0 8px}
     header{display:flex;gap:16px;align-items:baseline;flex-wrap:wrap;margin-bottom:12px}header p{margin:0}
-    section,.tiles>div{background:var(--card);border:1px solid var(--rule);border-radius:8px;padding:14px;min-width:0}
+    section,article,.tiles>div{background:var(--card);border:1px solid var(--rule);border-radius:8px;padding:14px;min-width:0}
     main>section,#interchain>section,.two{margin-bottom:12px}.two{display:grid;gap:12px;grid-template-columns:repeat(auto-fit,minmax(min(100%,520px),1fr));
     align-items:start}.tiles{display:grid;gap:12px;grid-template-columns:repeat(auto-fit,minmax(150px,1fr));margin-bottom:12px}
     .tiles span,.tiles small,.quiet,caption{color:var(--soft)}.tiles strong{display:block;font-size:24px;font-weight:600;
@@ -37,12 +37,16 @@ enum DashboardAssets {
     #halts ul{color:var(--bad);border:2px solid;font-size:16px;font-weight:600;list-style:none;padding:10px 14px}
     .lost #state{display:none}.lost main{filter:grayscale(1)}.lost #live{color:var(--bad);font-weight:600;
     border:1px solid;border-radius:6px;padding:2px 8px;display:inline-block}
+    .quote h2{display:flex;flex-wrap:wrap;gap:0 10px;align-items:baseline;margin:0}.quote b{margin-left:auto}.quote p{margin:0}
+    .quote strong{font-size:24px;font-variant-numeric:tabular-nums}figure{margin:6px 0 0}figcaption,button{font-size:12px}
+    #prices svg{height:190px}#prices .line{stroke-linecap:round;stroke-linejoin:round}figcaption{min-height:24px}
     .iv{background:var(--bg)}.chain th,.chain td{padding:3px 6px}h1,.warnings{overflow-wrap:anywhere}
     .market{grid-template-columns:minmax(0,1fr)}@media (min-width:1240px){.market{grid-template-columns:minmax(0,2fr) minmax(0,1fr)}}
     .market svg{max-width:460px}.legend .k0{color:var(--s0)}.legend .k1{color:var(--s1)}.legend .k2{color:var(--s2)}
     .legend .k3{color:var(--s3)}.legend .k4{color:var(--s4)}.legend .k5{color:var(--s5)}.market .legend i{border-top:2px solid}
     @media (min-width:761px){.chain th:first-child::before{content:"Call "}.chain th:nth-child(7)::before{content:"Put "}}
-    @media (max-width:760px){body{padding:8px}section,.tiles>div{padding:10px}.tiles strong{font-size:20px}
+    @media (max-width:760px){body{padding:8px}section,article,.tiles>div{padding:10px}.tiles strong{font-size:16px}
+    .tiles{grid-template-columns:repeat(auto-fit,minmax(104px,1fr));gap:8px;font-size:12px}#prices svg{height:130px}
     table{font-size:12px}th,td,.chain th,.chain td{padding:2px 3px}th,#funds td:first-child{white-space:normal}
     #concentration td:last-child{white-space:normal;overflow-wrap:anywhere}#concentration th.n{width:1%}
     .chain tr,#validators tr,#trades tr,#liquidations tr{display:grid;padding:2px 0;border-bottom:1px solid var(--rule)}
@@ -73,7 +77,7 @@ enum DashboardAssets {
     try{const r=await fetch('/',{cache:'no-store',signal:AbortSignal.timeout(5000)});if(!r.ok)throw 0;
     const text=await r.text(),page=new DOMParser().parseFromString(text.slice(text.indexOf('<body>')),'text/html');
     for(const id of ['halts','state','warnings','tiles','interchain','foot'])swap(document.getElementById(id),page.getElementById(id));
-    for(const old of document.querySelectorAll('section'))swap(old,page.getElementById(old.id));
+    for(const old of document.querySelectorAll('section,.quote'))swap(old,page.getElementById(old.id));charts.forEach(plot);
     reachable=true;updated=new Date()}catch{reachable=false}busy=false;show()}
     function swap(old,fresh){if(!old||!fresh)return;for(const d of fresh.querySelectorAll('details')){
     const was=document.getElementById(d.id);if(was)d.open=was.open}

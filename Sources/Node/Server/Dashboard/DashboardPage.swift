@@ -1,5 +1,5 @@
-// The page at `/` of the read-only listener: written by the node, so that its numbers need no script; a small script only
-// fetches it again when something became final.
+// The page at `/` of the read-only listener: written by the node, so that its numbers need no script; a small script
+// fetches it again when something became final, and draws the price charts.
 
 import APIModel
 import Clearing
@@ -11,12 +11,15 @@ struct DashboardPage {
   private let data: DashboardData
   /// Drawn once for all who get this page.
   private let reliability: String
+  private let prices: String
   private let markets: String
   private let waterfall: String
 
-  init(_ data: DashboardData, reliability: ReliabilityDocument, stress: StressReport) {
+  init(_ data: DashboardData, reliability: ReliabilityDocument, stress: StressReport, history: DashboardPrices.History)
+  {
     self.data = data
     self.reliability = ReliabilitySections.html(reliability)
+    prices = DashboardPrices(data: data, history: history).html
     markets = Self.markets(data)
     waterfall = DashboardWaterfall.html(stress)
   }
@@ -31,18 +34,19 @@ struct DashboardPage {
       \(Self.alerts(status.marketWarnings ?? [], id: "halts"))
       <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p></header>
       <main>\(Self.alerts(status.warnings, id: "warnings"))
-      \(tiles)\(DashboardInterchain(status: status.interchain, links: data.links).html)
+      \(prices)\(tiles)
+      \(markets)
+      <div class=two>\(HTML.section("funds", "Margin and funds", funds))\(HTML.section("trades", "Latest trades", trades))</div>
+      \(DashboardInterchain(status: status.interchain, links: data.links).html)
       \(reliability)
       <div class=two>\(HTML.section("finality", "Time to finality of blocks", DashboardCharts.histogram(data.finality)))
       \(HTML.section("validators", "Validators", validators))</div>
-      \(markets)
-      <div class=two>\(HTML.section("funds", "Margin and funds", funds))\(HTML.section("trades", "Latest trades", trades))</div>
       \(waterfall)
       \(HTML.section("liquidations", "Liquidations", liquidations))</main>
       <footer id=foot><p>Height \(status.height) of chain <code>\(status.chainId)</code>, state root
       <code>\(status.stateRoot)</code>. All figures come from this final state as reported by one node. Verify them with
       <code>novation query --proof</code> and <code>novation verify</code>. <a href="/metrics">Metrics</a></p></footer>
-      <script nonce=\(nonce)>\(DashboardAssets.script)</script></body></html>
+      <script nonce=\(nonce)>\(DashboardPrices.script)\(DashboardAssets.script)</script></body></html>
 
       """
   }
@@ -116,12 +120,11 @@ struct DashboardPage {
     data.underlyings.map { terms in
       let symbol = terms.symbol
       let feeds = data.feeds.filter { $0.underlying == symbol }
-      let index = feeds.first { $0.expiry == 0 }.map { HTML.usd($0.price) } ?? "no price yet"
       let surfaces = feeds.filter { $0.expiry != 0 }
       let smile = HTML.section(
         "smile-\(escaped(symbol))", "\(symbol) volatility smile", DashboardCharts.smile(surfaces, underlying: symbol))
       let chain = HTML.section(
-        "chain-\(escaped(symbol))", "\(symbol) \(index)",
+        "chain-\(escaped(symbol))", "\(symbol) option chain",
         DashboardChains(data: data).html(of: symbol, surfaces: surfaces))
       return "<div class=\"two market\">\(chain)\(smile)</div>"
     }.joined()

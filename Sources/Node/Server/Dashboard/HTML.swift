@@ -3,10 +3,10 @@
 import Platform
 import Primitives
 
-/// Text as content or as the value of a quoted attribute.
+/// Text as content or as the value of a quoted attribute, without characters that control or reorder text.
 func escaped(_ text: String) -> String {
   var out = ""
-  for scalar in text.unicodeScalars {
+  for scalar in printable(text).unicodeScalars {
     switch scalar {
     case "&": out += "&amp;"
     case "<": out += "&lt;"
