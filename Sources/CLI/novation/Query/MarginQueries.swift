@@ -41,13 +41,16 @@ extension QueryCommand {
       query.print(answer) { MarginReport.render($0, isSupposed: whatIf != nil, moves: moves, $1) }
     }
 
-    /// A move as it will be read. Refuses what looks like a percentage without its sign, which the node would accept.
+    /// A move as it will be read. Warns of what looks like a percentage without its sign.
     private static func describe(_ move: JSONValue, at place: Int) throws(CommandFailure) -> String {
       var parts: [String] = []
       for (key, unit) in [("spot", "%"), ("volatility", " points")] {
         guard let text: String = move[key]?.string else { continue }
         do {
-          let change: Int64 = try TypedDecimal.change(text)
+          let change: Int64 = try TypedDecimal.fraction(text, scale: 6)
+          if (try? TypedDecimal.change(text)) == nil {
+            Terminal.warn(BareFraction.warning("moves[\(place)].\(key)", text, millionths: change))
+          }
           parts.append("\(key) \(change > 0 ? "+" : "")\(HumanText.decimal(Decimal.format(change, scale: 4)))\(unit)")
         } catch {
           throw CommandFailure(.failed, "moves[\(place)].\(key): \(error)")

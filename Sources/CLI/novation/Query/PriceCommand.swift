@@ -35,10 +35,16 @@ struct PriceCommand: ParsableCommand {
   /// In 1e-9.
   struct Volatility: TypedArgument {
     let value: Int64
+    /// Set if the number looks like a percentage without its sign.
+    let warning: String?
 
     init(typed text: String) throws(TypedValueError) {
-      value = try TypedDecimal.volatility(text, scale: 9)
-      guard (0...20 * 1_000_000_000).contains(value) else { throw TypedValueError(text, "is not from 0% to 2000%") }
+      value = try TypedDecimal.fraction(text, scale: 9)
+      let isDoubtful = (try? TypedDecimal.volatility(text, scale: 9)) == nil
+      warning = isDoubtful ? BareFraction.warning("--volatility", text, millionths: value / 1_000) : nil
+      guard (0...20 * 1_000_000_000).contains(value) else {
+        throw TypedValueError(text, "is not from 0% to 2000%; write 65% as 65% or 0.65")
+      }
     }
   }
 
@@ -48,6 +54,7 @@ struct PriceCommand: ParsableCommand {
   }
 
   func run() throws {
+    if let warning = volatility.warning { Terminal.warn(warning) }
     let value = TheoreticalPrice.evaluate(
       kind == .call ? .call : .put, forward: forward.value, strike: strike.value, nanoseconds: days.value * 86_400,
       volatility: volatility.value)

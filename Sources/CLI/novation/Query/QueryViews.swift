@@ -224,13 +224,15 @@ enum MarketView {
     guard !instruments.isEmpty else { return "no instruments\n" }
     // A list stays at one line for each instrument; a single instrument shows everything.
     let detail: TextTable.Priority = instruments.count > 1 ? .optional : .low
-    var table = TextTable([
+    let columns: [TextTable.Column] = [
       .init("INSTRUMENT"), .init("STATE"), .init("BID", .decimal), .init("ASK", .decimal),
       .init("MARK", .decimal), .init("SETTLEMENT PRICE", .decimal, priority: .low), .init("OPEN INTEREST", .decimal),
       .init("LAST", .decimal, priority: detail), .init("VOLUME", .decimal, priority: detail),
       .init("TICK", .decimal, priority: detail), .init("LOT", .decimal, priority: detail),
       .init("INDEX", .decimal, priority: detail), .init("EXPIRY", priority: detail),
-    ])
+    ]
+    var table = TextTable(
+      columns, pipeOrder: ["INSTRUMENT", "STATE", "BID", "ASK", "LAST", "MARK", "INDEX", "SETTLEMENT PRICE", "VOLUME"])
     let figures: [String] = [
       "bestBid", "bestAsk", "markPrice", "settlementPrice", "openInterest", "lastPrice", "volume", "tick", "lot",
       "index",

@@ -11,10 +11,11 @@ struct ReliabilityView {
   let outages: [(underlying: String, record: JSONValue)]
   let tuning: JSONValue?
 
-  private static let width: Int = 80
+  private static func width(_ style: Style) -> Int { style.isPiped ? style.width : TextLayout.standardWidth }
 
   func render(_ style: Style) -> String {
-    let opening: String = Self.wrap(printable(summary), width: Self.width).map { style(.bold, $0) + "\n" }.joined()
+    let opening: String = Self.wrap(printable(summary), width: Self.width(style)).map { style(.bold, $0) + "\n" }
+      .joined()
     let parts: [String] = [opening] + probes(style) + validators(style) + accepted(style) + [context(style)]
     return parts.filter { !$0.isEmpty }.joined(separator: "\n")
   }
@@ -239,7 +240,7 @@ struct ReliabilityView {
     let nameWidth: Int = 13
     var facts: Facts = Facts()
     for case (let name, let value?) in lines {
-      for (index, line) in wrap(value, width: width - nameWidth - 2).enumerated() {
+      for (index, line) in wrap(value, width: width(style) - nameWidth - 2).enumerated() {
         facts.add(padded(index == 0 ? name : "", to: nameWidth), TextTable.Cell(line))
       }
     }

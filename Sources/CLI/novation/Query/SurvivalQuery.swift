@@ -40,7 +40,6 @@ extension QueryCommand {
   }
 }
 
-/// At most 80 columns.
 enum SurvivalScreen {
   static func render(_ document: JSONValue, _ style: Style) -> String {
     let figures: [(name: String, figure: JSONValue)] = ["hedge", "liquidation"].compactMap { name in
@@ -126,9 +125,11 @@ enum SurvivalScreen {
   }
 
   /// Rounded down to two significant digits of what is missing from 100 %, so that only certainty reads 100 %.
+  /// No sample of latencies supports more than four nines.
   private static func percent(_ text: String) -> String {
     var value: Int64 = max(0, Decimal.parse(text, scale: SurvivalFigure.scale) ?? 0)
     var (missing, scale): (Int64, Int) = (1_000_000_000_000 - value, SurvivalFigure.scale - 2)
+    if (1..<100_000_000).contains(missing) { return "over 99.99 %" }
     while missing >= 100, scale > 1 { (value, missing, scale) = (value / 10, missing / 10, scale - 1) }
     return HumanText.decimal(Decimal.format(value, scale: scale)) + " %"
   }

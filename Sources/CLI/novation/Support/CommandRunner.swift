@@ -56,7 +56,7 @@ enum CommandRunner {
 
   /// ArgumentParser wraps all of its help but the usage line.
   private static func wrappingUsage(_ message: String, for terminal: Terminal) -> String {
-    let width: Int = terminal.style.width
+    let width = terminal.style.isPiped ? TextLayout.standardWidth : terminal.style.width
     return message.split(separator: "\n", omittingEmptySubsequences: false)
       .flatMap { $0.lowercased().hasPrefix("usage: ") ? TextLayout.wrap($0, width: width, indent: 9) : [String($0)] }
       .joined(separator: "\n")

@@ -23,11 +23,11 @@ final class LiveScreen {
 
   /// Line by line over what was there, so that nothing flickers.
   func draw(_ text: String) {
-    var lines = TextLayout.fit(text, width: Terminal.output.style.width).split(
-      separator: "\n", omittingEmptySubsequences: false)
-    if lines.last?.isEmpty == true { lines.removeLast() }
-    lines = Array(lines.prefix(Self.size().rows))
-    Terminal.output.write("\u{1b}[H" + lines.map { $0 + "\u{1b}[K" }.joined(separator: "\r\n") + "\u{1b}[J")
+    let (rows, width) = (Self.size().rows, Terminal.output.style.width)
+    let lines = TextLayout.fit(text, width: width).split(separator: "\n", omittingEmptySubsequences: false).prefix(rows)
+    // After a full line the cursor stays on its last character, which erasing from there would remove.
+    let body = lines.map { TextLayout.width(of: $0) < width ? $0 + "\u{1b}[K" : $0 }.joined(separator: "\r\n")
+    Terminal.output.write("\u{1b}[H" + body + (lines.count < rows ? "\r\n\u{1b}[J" : ""))
   }
 
   /// Waits; true as soon as q, escape, Ctrl-C or the end of the input is read.

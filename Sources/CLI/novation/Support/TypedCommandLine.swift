@@ -5,7 +5,7 @@ import Platform
 
 enum TypedCommandLine {
   /// Accepts subcommands in the singular or plural, and negative numbers as the values of options.
-  /// Throws if a word is a slip for a subcommand, naming it.
+  /// Throws if a word is not a subcommand but suggests one, naming it.
   static func normalised(_ arguments: [String], root: any ParsableCommand.Type) throws -> [String] {
     var words: [String] = joiningNegativeValues(arguments)
     var command: any ParsableCommand.Type = root
@@ -19,11 +19,12 @@ enum TypedCommandLine {
       guard let name: String = forms.compactMap({ TypedName.match($0, in: names) }).first,
         let child: Int = names.firstIndex(of: name)
       else {
-        guard command.configuration.defaultSubcommand == nil,
-          let guess: String = TypedName.closest(to: word, in: names + names.map { $0 + "s" })
-        else { break }
-        let path: String = (["novation"] + words[start..<place] + [guess]).joined(separator: " ")
-        throw CommandFailure(.usage, "\"\(printable(word))\" is not a command", hint: "did you mean `\(path)`?")
+        guard command.configuration.defaultSubcommand == nil else { break }
+        let guesses = CommandSuggestions(root: root).guesses(
+          for: forms, after: Array(words[start..<place]), among: names)
+        guard !guesses.isEmpty else { break }
+        let list = guesses.map { "`novation \($0)`" }.joined(separator: " or ")
+        throw CommandFailure(.usage, "\"\(printable(word))\" is not a command", hint: "did you mean \(list)?")
       }
       (words[place], command) = (name, children[child])
     }

@@ -38,6 +38,7 @@ struct RFQCommand: AsyncParsableCommand {
     @OptionGroup var socket: SocketOption
     @OptionGroup var pin: PinOptions
     @OptionGroup var timeout: TimeoutOption
+    @Flag(help: "Has no effect: the quote is always printed as JSON.") var json: Bool = false
 
     func validate() throws {
       guard let span = TimeSpan.parse(valid), (Duration64.second...Limits.nonceLifetime).contains(span) else {

@@ -99,7 +99,8 @@ enum ReceiptView {
       columns.append(.init("CLIENT ID", priority: .low))
       fields.append("clientId")
     }
-    var table = TextTable(columns)
+    var table = TextTable(
+      columns, pipeOrder: ["ORDER", "INSTRUMENT", "FILLED", "REMAINING", "STATE", "RESTING PRICE", "REASON"])
     for order in orders {
       // One that was refused was never given an id.
       table.add(
@@ -117,10 +118,11 @@ enum ReceiptView {
 
   private static func fills(_ receipt: JSONValue, _ style: Style) -> String {
     guard let fills = receipt["fills"]?.array, !fills.isEmpty else { return "" }
-    var table = TextTable([
+    let columns: [TextTable.Column] = [
       .init("FILL", priority: .high), .init("SIDE"), .init("PRICE", .decimal), .init("QUANTITY", .decimal),
       .init("FEE", .decimal), .init("MAKER", priority: .low),
-    ])
+    ]
+    var table = TextTable(columns, pipeOrder: ["FILL", "PRICE", "QUANTITY", "MAKER"])
     for fill in fills {
       table.add([
         TextTable.Cell(fill.text("instrument")), TextTable.Cell(fill.text("side")),

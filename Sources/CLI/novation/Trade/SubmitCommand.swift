@@ -13,10 +13,12 @@ struct SubmitCommand: AsyncParsableCommand {
     discussion: """
       The file contains either a signed transaction in its canonical encoding (raw or hexadecimal) or, with \
       --key, JSON actions to sign:
-        {"mode": "allOrNothing", "actions": [{"type": "place", "instrument": "BTC-27MAR26-100000-C", "side": \
-      "buy",
-         "quantity": "0.5", "price": "1250.25", "postOnly": true}, {"type": "cancel", "order": "17"}]}
-      An action's type is \(ActionDocument.types).
+        {"mode": "allOrNothing", "actions": [
+          {"type": "place", "instrument": "BTC-27MAR26-100000-C", "side": "buy",
+           "quantity": "0.5", "price": "1250.25", "postOnly": true},
+          {"type": "cancel", "order": "17"}]}
+      An action's type is \(ActionDocument.types). The type link places linked orders, such as a bracket. What \
+      `novation link` sends to another network has the type interchain.
 
       With --sealed, the file contains JSON actions of the types place, trigger, link, amend and cancel, or a signed \
       envelope. The document's own clientId and mode stay public.

@@ -146,7 +146,7 @@ extension BenchReport.Load {
       allNodeCores: outcome.processCores.isEmpty ? nil : outcome.processCores.reduce(0, +))
   }
 
-  /// Three narrow tables: speed, processor use, and what became of the requests.
+  /// Three narrow tables: speed, processor use, and what became of the requests. A pipe gets them as one.
   public static func render(_ loads: [BenchReport.Load], style: Style) -> String {
     func count(_ value: Int, _ colour: Style.Colour? = nil) -> TextTable.Cell {
       TextTable.Cell(HumanText.count(Int64(value)), value > 0 ? colour : nil)
@@ -174,7 +174,14 @@ extension BenchReport.Load {
         count(load.unknown, .yellow), count(load.failed, .red),
       ])
     }
-    return [speed, cores, requests].map { $0.render(style: style) }.joined(separator: "\n")
+    guard style.isPiped else {
+      return [speed, cores, requests].map { $0.render(style: style) }.joined(separator: "\n")
+    }
+    var all = TextTable(speed.columns + requests.columns.dropFirst() + cores.columns.dropFirst().reversed())
+    for row in loads.indices {
+      all.add(speed.rows[row] + requests.rows[row].dropFirst() + cores.rows[row].dropFirst().reversed())
+    }
+    return all.render(style: style)
   }
 }
 

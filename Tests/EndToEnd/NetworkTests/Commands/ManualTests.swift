@@ -10,13 +10,13 @@ extension NetworkTests {
       let page = try ManualPage(following: "docs/quick-start.md")
       try page.expect("Trade", /BTC-27MAR26-100000-C +1 +2000 +\d/)
       try page.expect("Verify the result", /positions\.0\.quantity/)
-      try page.expect("Kill a validator", /BTC-27MAR26-100000-C +sell +0 +1 +open +2500/)
+      try page.expect("Kill a validator", /BTC-27MAR26-100000-C +0 +1 +open +2500 +sell/)
     }
 
     @Test func theTradingPageTradesASpread() throws {
       let page = try ManualPage(following: "docs/trading.md")
-      try page.expect("Orders", /BTC-22APR26 +buy +100500 +1\s/)
-      try page.expect("Spreads and combos", /BTC-COMBO-1 +buy +1 +0 +filled/)
+      try page.expect("Orders", /BTC-22APR26 +100500 +1 +\S+ +buy/)
+      try page.expect("Spreads and combos", /BTC-COMBO-1 +1 +0 +filled +buy/)
       try page.expect("Spreads and combos", /BTC-22APR26-100000-C +1 +7000\s/)
       try page.expect("Spreads and combos", /BTC-22APR26-110000-C +-1 +3000\s/)
       try page.expect("Order history and fills", /filled +1 of 5/)
@@ -38,14 +38,14 @@ extension NetworkTests {
       let page = try ManualPage(following: "docs/reliability.md")
       try page.expect("Read the report", /were final within 200 ms in the last \d/)
       try page.expect("The outage add-on", /outage add-on +none/)
-      try page.expect("Will an account survive?", /survival, stressed +\d/)
+      try page.expect("Will an account survive?", /survival, stressed +(?:over )?\d/)
       try page.expect("Tuning", /mode +\w+/)
     }
 
     @Test func theSealedOrdersPageFillsAndCancelsInEnvelopes() throws {
       let page = try ManualPage(following: "docs/sealed-orders.md")
       try page.expect("Send a sealed order", /sealed +queued at \d+, closed at \d+, opened at \d+/)
-      try page.expect("Send a sealed order", /BTC-22APR26 +buy +2 +0 +filled/)
+      try page.expect("Send a sealed order", /BTC-22APR26 +2 +0 +filled +buy/)
       try page.expect("Pin the group key", /BTC-22APR26 +2 +3 +cancelled/)
     }
 
@@ -73,7 +73,7 @@ extension NetworkTests {
       try page.expect("Halt and resume", /"stepPpm":50000,"strikes":5,"tick":"5.0+","underlying":"BTC","weeks":4/)
       try page.expect("Halt and resume", /"underlying":"ETH","weeks":2/)
       try page.expect("Halt and resume", /the best ask, 60000, is far from the mark/)
-      try page.expect("Halt and resume", /BTC-22APR26-200000-C +buy +1 +0 +filled/)
+      try page.expect("Halt and resume", /BTC-22APR26-200000-C +1 +0 +filled +buy/)
     }
 
     @Test func theReplayPageInfersUnitsAndTrades() throws {

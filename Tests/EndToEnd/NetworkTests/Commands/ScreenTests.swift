@@ -1,4 +1,4 @@
-// What the screens show of a market with large numbers and long names, and that each fits 80 columns.
+// What the screens show of a market with large numbers and long names, on 80 columns, in a pipe and in a browser.
 
 import Foundation
 import Testing
@@ -32,11 +32,81 @@ extension NetworkTests {
         #expect(account.contains(figure), "\(figure) is missing from\n\(account)")
       }
       try chain(devnet)
+      try piped(devnet)
+      try top(devnet)
+    }
+
+    /// A terminal would erase the last character of a full line if "erase to the end of the line" followed it.
+    private func top(_ devnet: Devnet) throws {
+      let once = devnet.run(["top", "--once", "--socket", devnet.socket(0)]).output
+      let line = try #require(once.split(separator: "\n").first { $0.hasSuffix("in liquidation") })
+      let command = "stty rows 60 cols \(line.count); \(try #require(Program.path)) top --socket \(devnet.socket(0))"
+      let live = Program.runTool(["script", "-qec", command, "/dev/null"], input: "q\n")
+      #expect(
+        live.code == 0 && live.output.contains("in liquidation") && !live.output.contains("liquidation\u{1b}[K"),
+        live.summary)
+    }
+
+    /// One line a row, with the columns of 0.1.0 first.
+    private func piped(_ devnet: Devnet) throws {
+      func lines(_ command: String) -> [[Substring]] {
+        devnet.run(command.components(separatedBy: " ") + ["--socket", devnet.socket(0)]).output.split(separator: "\n")
+          .map { $0.split(separator: /\s{2,}/) }
+      }
+      let instrument = lines("query instrument \(call)")
+      #expect(
+        instrument.first?.joined(separator: ",")
+          == "INSTRUMENT,STATE,BID,ASK,LAST,MARK,INDEX,SETTLEMENT PRICE,VOLUME,OPEN INTEREST,TICK,LOT,EXPIRY")
+      #expect(instrument.dropFirst().first?.prefix(5) == [call[...], "open", "5005", "7000", "7000"])
+      let validators = lines("validator list")
+      #expect(
+        validators.first?.count == 9 && validators.dropFirst().first?.contains { $0.count == 64 } == true,
+        "\(validators)")
+      let strike = try #require(lines("chain BTC --expiry 22APR26").first { $0.contains("5005") })
+      #expect(strike.count == 17 && strike[5] == "100000" && strike[11...13] == ["5005", "7000", "3.21"], "\(strike)")
+      let orders = lines("order list bob").first { $0.contains(call[...]) }
+      #expect(orders?.suffix(3) == ["18446744073709551615", "4294967295", "1.79"], "\(orders ?? [])")
+      let quote = lines(
+        "rfq quote --json --key \(devnet.keyPath("bob")) --taker alice --leg \(call) --side sell --quantity 1 --price 7000"
+      )
+      #expect(JSON.parse(String(quote.joined().joined()))?["legs"][0]["instrument"].text == call)
+    }
+
+    @Test func aNameCannotDriveATerminalOrReorderAPage() throws {
+      let devnet = try Devnet(["--validators", "1", "--dashboard", "--epoch-blocks", "64"] + Devnet.brisk, nodes: 1)
+      defer { devnet.tearDown() }
+      let name = "a\u{202e}b\u{9b}c\u{1b}d"
+      let proposed = devnet.ask([
+        "validator", "propose", "data", "node0", "--operator", name, "--key", devnet.home(0) + "/identity.key",
+      ])
+      try #require(proposed.code == 0, proposed.summary)
+      let url = "http://\(devnet.document["nodes"][0]["listener"].text)/"
+      let isShown = Moment.wait(90) {
+        Program.runTool(["curl", "-s", "--noproxy", "*", url]).output.contains(">a\u{fffd}b\u{fffd}c\u{fffd}d (1)<")
+      }
+      #expect(isShown, devnet.logs())
+      for text in [devnet.ask(["reliability"]).output, devnet.api(0).get("/v1/reliability").body] {
+        #expect(text.contains(#""a\u202eb\u009bc\u001bd""#), "\(text)")
+      }
+    }
+
+    @Test(.enabled(if: Program.runTool(["sh", "-c", "command -v chromium"]).code == 0, "chromium is not installed"))
+    func theDashboardLeadsWithPrices() throws {
+      let devnet = try Devnet(["--validators", "1", "--dashboard"], nodes: 1)
+      defer { devnet.tearDown() }
+      _ = try devnet.future()
+      let url = "http://\(devnet.document["nodes"][0]["listener"].text)/"
+      let pictures = ProcessInfo.processInfo.environment["NOVATION_SCREENSHOTS"].map { ["--screenshots", $0] } ?? []
+      let script = Package.path("Tests/EndToEnd/Browser/prices.py")
+      let result = Program.runTool(
+        ["HOME=\(devnet.folder.directory)", "python3", "-B", script, url] + pictures, seconds: 180)
+      #expect(result.code == 0, result.summary)
     }
 
     @discardableResult private func show(_ command: String, _ devnet: Devnet, key: String? = nil) -> String {
       let signer = key.map { ["--key", devnet.keyPath($0)] } ?? []
-      let result = devnet.run(command.components(separatedBy: " ") + signer + ["--socket", devnet.socket(0)])
+      let result = devnet.run(
+        command.components(separatedBy: " ") + signer + ["--socket", devnet.socket(0)], columns: 80)
       #expect(result.code == 0 && !result.output.isEmpty, "\(command): \(result.summary)")
       let wide = result.output.split(separator: "\n").filter { $0.count > 80 }
       #expect(wide.isEmpty, "\(command):\n\(wide.joined(separator: "\n"))")

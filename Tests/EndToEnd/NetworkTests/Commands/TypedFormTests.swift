@@ -77,8 +77,10 @@ extension NetworkTests {
       #expect((988_000...992_000).contains(fallen.json["after"]["equity"].decimal ?? 0), fallen.summary)
       for move in [#""spot": 5"#, #""volatility": "5""#] {
         let bare = equity(after: move)
-        #expect(bare.code == 1 && bare.error.contains("0.05 or 5%"), bare.summary)
+        #expect(bare.code == 0 && bare.error.contains("5 is read as 500%; write 5%"), bare.summary)
+        #expect(bare.json["after"]["equity"].decimal != nil)
       }
+      #expect(!fallen.error.contains("is read as"))
     }
 
     private func pricesInCoin(_ devnet: Devnet) {
@@ -109,14 +111,22 @@ extension NetworkTests {
       }
       let plain = price("100000", "0.5", "0.65")
       #expect(plain.code == 0 && price("1e5", "12h", "65%").output == plain.output)
-      #expect(price("100000", "1", "15").code == 2)
       // 100,000 x (2 N(15 sqrt(1 / 365) / 2) - 1)
       #expect(price("100000", "1", "1500%").json["price"].text.hasPrefix("30536."))
+      let bare = price("100000", "1", "15")
+      #expect(bare.json["price"].text.hasPrefix("30536.") && bare.error.contains("15 is read as 1500%"), bare.summary)
+      #expect(bare.code == 0 && plain.error.isEmpty)
     }
 
     @Test func aSlipInACommandIsNamed() {
-      let slip = Program.run(["query", "postion", "alice"])
-      #expect(slip.code == 2 && slip.error.contains("novation query position"), slip.summary)
+      for (typed, meant) in [
+        ("query postion alice", "query position"), ("ordr", "order"), ("balance", "query account"),
+        ("positions", "query position"), ("deposit", "attest deposit"), ("halt", "instrument halt"),
+        ("account alice", "query account alice"), ("query pnl alice", "pnl"), ("account balances", "query account"),
+      ] {
+        let slip = Program.run(typed.components(separatedBy: " "))
+        #expect(slip.code == 2 && slip.error.contains("`novation \(meant)`"), slip.summary)
+      }
       #expect(Program.run(["help", "keys", "list"]).output == Program.run(["help", "key", "list"]).output)
     }
 

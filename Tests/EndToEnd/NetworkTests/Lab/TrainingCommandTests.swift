@@ -9,7 +9,9 @@ extension NetworkTests {
 
     init() throws { folder = try #require(TemporaryFolder()) }
 
-    private func tune(_ arguments: String...) -> Program.Result { Program.run(["tune"] + arguments, seconds: 240) }
+    private func tune(_ arguments: String...) -> Program.Result {
+      Program.run(["tune"] + arguments, seconds: 240, columns: 80)
+    }
 
     @Test func aModelDependsOnTheSeedAndNotOnTheThreads() {
       defer { folder.remove() }

@@ -63,7 +63,7 @@ extension NetworkTests {
       let price = Int(Double(call["markPrice"].text) ?? 0) / 5 * 5
       shell.setting += "CALL=\(call["name"].text) PRICE=\(price)\n"
       let printed = try commands("first-trade").map { try shell.run($0) }
-      #expect(printed[2].contains("100000") && printed[4].contains(/buy +0\.1 +0 +filled/), "\(printed)")
+      #expect(printed[2].contains("100000") && printed[4].contains(/\s0\.1 +0 +filled +buy/), "\(printed)")
       #expect(api.get("/v1/instruments/\(call["name"].text)").json["instrument"]["openInterest"].text == "0.100")
       #expect(api.get("/v1/genesis").json["network"].text == "main")
       #expect(api.get("/v1/instruments?underlying=ETH").json["instruments"].list.count > 100)

@@ -8,7 +8,7 @@ extension Devnet {
   fileprivate func reliability(_ more: [String] = []) -> JSON { ask(["query", "reliability", "BTC"] + more).json }
 
   fileprivate func screen(_ arguments: [String], input: String? = nil) -> Program.Result {
-    run(arguments + ["--socket", socket(0)], input: input)
+    run(arguments + ["--socket", socket(0)], input: input, columns: 80)
   }
 
   fileprivate func verify(_ document: JSON) -> Program.Result {

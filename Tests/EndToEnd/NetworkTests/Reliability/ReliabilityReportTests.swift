@@ -25,7 +25,7 @@ extension NetworkTests {
       var shown = ""
       #expect(
         Moment.wait(30) {
-          shown = devnet.run(["reliability", "--socket", devnet.socket(0)]).output
+          shown = devnet.run(["reliability", "--socket", devnet.socket(0)], columns: 80).output
           return shown.hasPrefix("Orders have been failing for ") && shown.contains("2 of 4 reachable")
         }, "\(shown)")
       #expect(shown.contains("2 of 4 reachable, 3 needed, too few"), "\(shown)")
@@ -69,7 +69,7 @@ extension NetworkTests {
       let socket = folder.path("s")
       let node = try #require(Trap(path: socket))
       let served = Thread.detached { node.serve(answer["document"].rendered) }
-      let shown = Program.run(["reliability", "--window", "24h", "--socket", socket])
+      let shown = Program.run(["reliability", "--window", "24h", "--socket", socket], columns: 80)
       _ = API(socket: socket).post("/end", [], seconds: 1)
       _ = served()
       #expect(shown.code == 0, shown.summary)
@@ -151,7 +151,8 @@ extension NetworkTests {
     }
 
     private func expectTheScreen(_ devnet: Devnet) throws {
-      let shown = devnet.run(["reliability", "--window", "24h", "--target", "59999", "--socket", devnet.socket(0)])
+      let shown = devnet.run(
+        ["reliability", "--window", "24h", "--target", "59999", "--socket", devnet.socket(0)], columns: 80)
       #expect(shown.code == 0, shown.summary)
       let words = shown.output.replacing("\n", with: " ")
       #expect(words.contains(/9[67](\.\d)? % of orders were final within 59,999 ms in the last 20 h/), shown.summary)
@@ -173,7 +174,7 @@ extension NetworkTests {
       var shown = ""
       #expect(
         Moment.wait(10) {
-          shown = devnet.run(["reliability", "--socket", devnet.socket(observer)]).output
+          shown = devnet.run(["reliability", "--socket", devnet.socket(observer)], columns: 80).output
           return shown.replacing("\n", with: " ").contains("% of the transactions that this node accepted")
             && shown.contains("1 from clients")
         }, "\(shown)")

@@ -41,8 +41,10 @@ final class Devnet: Sendable {
 
   // MARK: Commands
 
-  @discardableResult func run(_ arguments: [String], input: String? = nil, seconds: Double = 60) -> Program.Result {
-    Program.run(arguments, home: folder.directory, input: input, seconds: seconds)
+  @discardableResult func run(_ arguments: [String], input: String? = nil, seconds: Double = 60, columns: Int? = nil)
+    -> Program.Result
+  {
+    Program.run(arguments, home: folder.directory, input: input, seconds: seconds, columns: columns)
   }
 
   /// A command that talks to a node, with `--json`.

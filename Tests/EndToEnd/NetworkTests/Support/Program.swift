@@ -39,13 +39,15 @@ enum Program {
     }
   }
 
-  /// Runs a command to its end; 124 as exit code if it does not end in time.
+  /// Runs a command to its end; 124 as exit code if it does not end in time. With `columns`, it prints as for a terminal.
   @discardableResult static func run(
-    _ arguments: [String], home: String = "/nonexistent", input: String? = nil, seconds: Double = 60
+    _ arguments: [String], home: String = "/nonexistent", input: String? = nil, seconds: Double = 60,
+    columns: Int? = nil
   ) -> Result {
     guard let path else { return Result(code: 127, output: "", error: "no executable") }
     let environment = ["HOME=\(home)", "XDG_DATA_HOME=\(home)", "PATH=/usr/bin:/bin", "NO_COLOR=1"]
-    return execute(path, arguments, environment, input: input, seconds: seconds)
+    let width = columns.map { ["COLUMNS=\($0)"] } ?? []
+    return execute(path, arguments, environment + width, input: input, seconds: seconds)
   }
 
   /// Runs another program of this machine, found like a shell finds it.

@@ -36,7 +36,7 @@ extension NetworkTests {
     }
 
     private func screen(_ arguments: [String]) throws -> String {
-      let result = devnet.run(arguments + ["--socket", devnet.socket(0)])
+      let result = devnet.run(arguments + ["--socket", devnet.socket(0)], columns: 80)
       try #require(result.code == 0, result.summary)
       #expect(result.output.split(separator: "\n").allSatisfy { $0.count <= 80 }, result.summary)
       return result.output

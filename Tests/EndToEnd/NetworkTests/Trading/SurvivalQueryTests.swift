@@ -54,11 +54,12 @@ extension NetworkTests {
 
       var screen = ""
       _ = Moment.wait(30) {
-        screen = devnet.run(["query", "survival", "bob", "--socket", devnet.socket(0)]).output
+        screen = devnet.run(["query", "survival", "bob", "--socket", devnet.socket(0)], columns: 80).output
         return screen.contains("advice")
       }
       #expect(
         screen.contains("gone if BTC falls") && screen.contains("advice") && !screen.contains("100 %"), "\(screen)")
+      #expect(!screen.contains("99.999"), "\(screen)")
       #expect(screen.split(separator: "\n").allSatisfy { $0.count <= 80 }, "\(screen)")
 
       for reaction in ["-1", "3600001", "1.5", "soon", "99999999999999999999"] {
