@@ -14,12 +14,32 @@ seed=${SEED:-1}
 clock_start=2026-01-05T00:00:00Z
 clock_rate=7200
 
+# A line of the replay's report, without its name.
+figure() { sed -n "s/^$1   *//p" <<<"$report"; }
+
+summarise() {
+  say "summary"
+  cat <<END
+Four validators cleared two days of trading, with a crash of the market.
+
+  trades        $(figure trades)
+  settled       $(figure settled)
+  liquidations  $(figure liquidations), with $(figure 'bad debt') of bad debt
+  finality      $(figure finality)
+
+Next, start a network that keeps running, and trade on it (docs/quick-start.md):
+
+  $novation devnet up --dir /tmp/novation --detach --clock-start 2026-03-25T09:00:00Z
+END
+}
+
 directory=$(mktemp -d "${TMPDIR:-/tmp}/novation-demo.XXXXXX")
 stop() {
   status=$?
   trap - EXIT INT TERM
   "$novation" devnet down --dir "$directory" || true
   if [ -n "${KEEP:-}" ]; then say "kept: $directory"; else rm -rf "$directory"; fi
+  if [ "$status" = 0 ]; then summarise; fi
   exit "$status"
 }
 trap stop EXIT
@@ -32,7 +52,8 @@ say "four validators under $directory"
 
 say "a session from seed $seed"
 "$novation" replay --tape "$seed" --dir "$directory" | tee "$directory/replay.txt"
-error_ppm=$(sed -n 's/.*settled within.* \([0-9,]*\) ppm.*/\1/p' "$directory/replay.txt" | tr -d ,)
+report=$(<"$directory/replay.txt")
+error_ppm=$(figure 'settled within' | sed -n 's/^\([0-9,]*\) ppm.*/\1/p' | tr -d ,)
 [ -n "$error_ppm" ] || refuse "no expiry settled"
 [ "$error_ppm" -le 10000 ] || refuse "a settlement price is more than 1 % from the tape's last half hour"
 
