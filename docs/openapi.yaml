@@ -12,7 +12,7 @@ servers:
   - url: "http://localhost"
     description: "The host name is ignored, because clients connect to the Unix socket: /run/novation/novation.sock, unless api.socket is set. If api.listen is set, that address also serves the read routes and the dashboard."
   - url: "https://node.example.org"
-    description: "A trading listener (trading.listen) behind a TLS proxy. It serves the public reads, the stream, what-if margin and transactions, with limits for each client. Operators' reads and actions get 403 (operatorOnly), and the routes that take prices do not exist. See docs/spec/http.md."
+    description: "A trading listener (trading.listen) behind a TLS proxy. It serves the public reads, the stream, what-if margin and transactions, with limits for each client. Operators' reads and actions get 403 (operatorOnly), and the routes that take prices do not exist. See docs/spec/operations/http.md."
 tags:
   - name: reads
     description: "State at the height given in the response."
@@ -279,7 +279,7 @@ paths:
       operationId: getAccountSurvival
       tags: [reads]
       summary: "The chance that an account's buffer lasts until a hedge or a liquidation is final"
-      description: "Advice from this node's own latencies, which changes no margin. See docs/spec/survival.md."
+      description: "Advice from this node's own latencies, which changes no margin. See docs/spec/market/survival.md."
       parameters:
         - $ref: "#/components/parameters/AccountId"
         - name: reaction
@@ -965,7 +965,7 @@ paths:
         - $ref: "#/components/parameters/Proof"
       responses:
         "200":
-          description: "The record of the last 30 days (DSR-5 to DSR-8 in spec/clearing.md)."
+          description: "The record of the last 30 days (DSR-5 to DSR-8 in docs/spec/market/clearing/margin.md)."
           content:
             application/json:
               schema:
@@ -1722,7 +1722,7 @@ paths:
       operationId: reportDuty
       tags: [operation]
       summary: "Tell the node what a service on its machine needs of it (Unix socket only)"
-      description: "Shard signers and attesters send this several times a second. See SERVICE-1 and SERVICE-2 in docs/spec/archives.md."
+      description: "Shard signers and attesters send this several times a second. See SERVICE-1 and SERVICE-2 in docs/spec/networks/shards.md."
       requestBody:
         required: true
         content:
@@ -2645,7 +2645,7 @@ components:
           description: "local"
     RiskTerms:
       type: object
-      description: "Portfolio margin parameters, in parts per million (rules 21 to 23, Z1, Z2 and Y3 of docs/spec/clearing.md)."
+      description: "Portfolio margin parameters, in parts per million (rules 21 to 23, Z1, Z2 and Y3 of docs/spec/market/clearing)."
       required: [priceRangePpm, priceRangeMostPpm, shortOptionPpm, deltaPpm, maintenancePpm, maintenanceShortOptionPpm, basisPpm, vegaPpm, skewPpm, termPpm, haircutPpm, surfaceMovePpm]
       properties:
         priceRangePpm:
@@ -2713,7 +2713,7 @@ components:
           type: integer
     LiquidationTerms:
       type: object
-      description: "Liquidation parameters (LIQ-1 to LIQ-11 of docs/spec/clearing.md)."
+      description: "Liquidation parameters (LIQ-1 to LIQ-11 of docs/spec/market/clearing)."
       required: [enabled, insurance, houseCapital, graceSeconds, fundNoticeSeconds, bookTurns, auctionTurns, lastTurns]
       properties:
         enabled:
@@ -3046,7 +3046,7 @@ components:
           description: "A number that the trader chooses to group orders."
     Custody:
       type: object
-      description: "Custody sources and withdrawal limits (CUSTODY-1 to CUSTODY-8 of docs/spec/clearing.md); omitted if the custodian alone books funds."
+      description: "Custody sources and withdrawal limits (CUSTODY-1 to CUSTODY-8 of docs/spec/market/clearing); omitted if the custodian alone books funds."
       required: [sources]
       properties:
         sources:
@@ -3304,7 +3304,7 @@ components:
           type: string
     ListingRule:
       type: object
-      description: "An automatic listing rule (LIST-1 to LIST-4 of docs/spec/clearing.md)."
+      description: "An automatic listing rule (LIST-1 to LIST-4 of docs/spec/market/clearing)."
       required: [underlying, days, weeks, months, quarters, hour, strikes, stepPpm, tick, lot, futureTick, futureLot, limit]
       properties:
         underlying:
@@ -3665,7 +3665,7 @@ components:
           type: string
     AccountOrder:
       type: object
-      description: "An order over its whole life. docs/spec/history.md says when a field is null."
+      description: "An order over its whole life. docs/spec/market/history.md says when a field is null."
       required: [account, id, clientId, instrument, side, price, quantity, filled, remaining, averagePrice, fee, state, reason, timeInForce, origin, placed, height, time]
       properties:
         account:
@@ -4311,7 +4311,7 @@ components:
           $ref: "#/components/schemas/Hash"
         layer:
           type: integer
-          description: "The waterfall layer, 2 to 8 (LIQ-9 of docs/spec/clearing.md)."
+          description: "The waterfall layer, 2 to 8 (LIQ-9 of docs/spec/market/clearing)."
         payer:
           $ref: "#/components/schemas/Hash"
         amount:
@@ -5953,7 +5953,7 @@ components:
           type: string
     Certificate:
       type: object
-      description: "A group certificate. docs/spec/proofs.md explains how to verify it."
+      description: "A group certificate. docs/spec/cryptography/proofs.md explains how to verify it."
       required: [height, header, headerHash, stateRoot, message, signature, groupKey, votes, chainId, certificate, epoch, view, receipt]
       properties:
         height:

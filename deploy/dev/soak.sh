@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Networks under load, with a fault every minute (docs/spec/testing.md). `--help` lists the options.
+# Networks under load, with a fault every minute (docs/spec/development/testing.md). `--help` lists the options.
 #
 #   deploy/dev/soak.sh             four validators with retention
 #   deploy/dev/soak.sh services    an anchor, a shard, a link, a private book and feeders

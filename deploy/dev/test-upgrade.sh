@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Upgrades a running network of a release to this checkout, with leveraged accounts and during a replay (docs/spec/fixtures.md).
+# Upgrades a running network of a release to this checkout, with leveraged accounts and during a replay (docs/spec/development/testing.md).
 #
 #   deploy/dev/test-upgrade.sh [--from VERSION] [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
 #

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Quote options around their marks on a Novation network.
 
-Needs Python 3.11 and PyNaCl. docs/spec/transactions.md specifies everything that this program sends and reads.
+Needs Python 3.11 and PyNaCl. docs/spec/market/transactions.md specifies everything that this program sends and reads.
 Give it an account of its own: if it dies, its lease cancels all the account's orders.
 """
 

@@ -102,7 +102,7 @@ def output_script(address: str, chain: str) -> bytes:
 
 
 def lock_script(digest: bytes, claim_key_hash: bytes, refund_key_hash: bytes, refund_time: int) -> bytes:
-    """The script of docs/spec/swaps.md."""
+    """The script of docs/spec/networks/swaps.md."""
     deadline = refund_time.to_bytes(4 if refund_time < 2**31 else 5, "little")
     claim = b"\x82\x01\x20\x88\xa8" + push(digest) + b"\x88\x76\xa9" + push(claim_key_hash)
     refund = push(deadline) + b"\xb1\x75\x76\xa9" + push(refund_key_hash)

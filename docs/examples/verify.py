@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks what a Novation network proves, knowing only its chain id and its group key: docs/spec/proofs.md in code.
+"""Checks what a Novation network proves, knowing only its chain id and its group key: docs/spec/cryptography/proofs.md in code.
 
     novation query certificate latest --json | verify.py CHAIN GROUP_KEY
     novation query transaction HASH --proof --json | verify.py CHAIN GROUP_KEY

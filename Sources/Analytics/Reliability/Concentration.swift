@@ -1,4 +1,4 @@
-// How few operators, hosts, networks, countries or program versions the network depends on (DSR-4; docs/spec/prediction.md).
+// How few operators, hosts, networks, countries or program versions the network depends on (DSR-4; docs/spec/operations/reliability.md).
 
 import Consensus
 public import Governance

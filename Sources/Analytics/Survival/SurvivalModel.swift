@@ -1,4 +1,4 @@
-// DSR-9: combines the moves that exhaust a buffer with the time that the network takes. See docs/spec/survival.md.
+// DSR-9: combines the moves that exhaust a buffer with the time that the network takes. See docs/spec/market/survival.md.
 
 public import Clearing
 public import Primitives

@@ -1,4 +1,4 @@
-// Splitting the chunks of a state that are too large for one message (BOUND-2 of docs/spec/bounds.md).
+// Splitting the chunks of a state that are too large for one message (BOUND-2 of docs/spec/protocol/bounds.md).
 //
 // Users choose their keys, so they can put any number of records into one chunk. Such a chunk is halved by the next bit of its
 // records' paths until every part is small enough. The halves are the children of its node in the state tree, so the root

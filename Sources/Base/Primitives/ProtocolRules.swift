@@ -1,4 +1,4 @@
-// Everything in which protocol versions differ, as one value (VER-1 of docs/spec/versions.md).
+// Everything in which protocol versions differ, as one value (VER-1 of docs/spec/protocol/versions.md).
 //
 // Code asks for a named rule, never for a version number. A rule that a released version has is never changed: replaying that
 // version's blocks must give the same state.

@@ -1,4 +1,4 @@
-// Ed25519 verification through `CEdwards`, with libsodium's verdict on every input (docs/spec/signatures.md).
+// Ed25519 verification through `CEdwards`, with libsodium's verdict on every input (docs/spec/cryptography/signatures.md).
 
 import CEdwards
 public import Primitives

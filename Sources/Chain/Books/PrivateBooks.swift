@@ -1,5 +1,5 @@
 // Private books as a part of the replicated state: their tables, and what happens for a request and at the end of a block.
-// The rules are in docs/spec/private-books.md.
+// The rules are in docs/spec/market/private-books.md.
 
 @_exported public import ChainModel
 public import Clearing

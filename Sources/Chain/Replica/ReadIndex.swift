@@ -1,4 +1,4 @@
-// Linearizable reads (docs/spec/protocol.md): one round of questions serves every read that waited for
+// Linearizable reads (docs/spec/protocol/consensus.md): one round of questions serves every read that waited for
 // it, so their cost does not grow with the number of readers.
 
 import Primitives

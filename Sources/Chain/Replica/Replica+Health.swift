@@ -1,4 +1,4 @@
-// What a final block shows of the validators (rule H1 of docs/spec/validators.md), and this node's own word on them (H4) and on
+// What a final block shows of the validators (rule H1 of docs/spec/protocol/validators.md), and this node's own word on them (H4) and on
 // itself (H9).
 
 import Clearing

@@ -1,4 +1,4 @@
-// What the overlay (OVERLAY-1 to OVERLAY-9 of docs/spec/protocol.md) asks for, in terms of a replica: its neighbours
+// What the overlay (OVERLAY-1 to OVERLAY-9 of docs/spec/protocol/consensus.md) asks for, in terms of a replica: its neighbours
 // are peers whose numbers lie above the validators'. They are served as validators serve observers, by
 // `ObserverService` and `Replica+Observers`.
 

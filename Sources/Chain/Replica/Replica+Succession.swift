@@ -1,4 +1,4 @@
-// One committee hands over to the next: rules RECONF-1 to RECONF-5 of docs/spec/protocol.md.
+// One committee hands over to the next: rules RECONF-1 to RECONF-5 of docs/spec/protocol/consensus.md.
 //
 // RECONF-1  The last block of a committee is the one whose execution makes another one the committee. What the old one
 //           orders above it is void: nobody executes it.

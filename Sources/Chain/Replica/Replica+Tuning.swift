@@ -1,4 +1,4 @@
-// Connects the tuner (docs/spec/tuning.md) to what it measures and what it sets. All decisions are the tuner's.
+// Connects the tuner (docs/spec/protocol/tuning.md) to what it measures and what it sets. All decisions are the tuner's.
 
 import Clearing
 import Consensus

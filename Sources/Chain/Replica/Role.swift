@@ -1,4 +1,4 @@
-// Whether a node votes in the current committee (RECONF-2 and RECONF-5 of docs/spec/protocol.md).
+// Whether a node votes in the current committee (RECONF-2 and RECONF-5 of docs/spec/protocol/consensus.md).
 
 import Consensus
 import Execution

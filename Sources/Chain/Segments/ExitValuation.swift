@@ -1,4 +1,4 @@
-// What a closed shard owes each owner (SEG-5 of docs/spec/segments.md).
+// What a closed shard owes each owner (SEG-5 of docs/spec/networks/shards.md).
 //
 // It reads tables and runs no engine. It therefore has a result for any records, even those of a fraud that nobody challenged.
 

@@ -1,4 +1,4 @@
-// What a shard publishes for each checkpoint (SEG-1 of docs/spec/segments.md).
+// What a shard publishes for each checkpoint (SEG-1 of docs/spec/networks/shards.md).
 //
 // Every honest signer must arrive at the same bytes. A segment therefore holds only what the headers' hashes cover: the
 // signatures of leaders and lanes, and all certificates, can differ between honest nodes.

@@ -1,4 +1,4 @@
-// The bounds that keep storing and replaying a segment affordable (SEG-2 and SEG-3 of docs/spec/segments.md).
+// The bounds that keep storing and replaying a segment affordable (SEG-2 and SEG-3 of docs/spec/networks/shards.md).
 
 import Consensus
 import Gossip

@@ -1,4 +1,4 @@
-// Judges a checkpoint by building it again from its predecessor's state (SEG-4 of docs/spec/segments.md).
+// Judges a checkpoint by building it again from its predecessor's state (SEG-4 of docs/spec/networks/shards.md).
 
 import Consensus
 public import Execution

@@ -1,4 +1,4 @@
-// Checks and executes a shard's blocks one after the other, as its replicas do (SEG-4 of docs/spec/segments.md).
+// Checks and executes a shard's blocks one after the other, as its replicas do (SEG-4 of docs/spec/networks/shards.md).
 
 import Clearing
 import Consensus

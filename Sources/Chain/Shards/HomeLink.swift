@@ -1,4 +1,4 @@
-// A shard's side of the shard protocol (docs/spec/shards.md): it executes what the anchor has certified, and counts what
+// A shard's side of the shard protocol (docs/spec/networks/shards.md): it executes what the anchor has certified, and counts what
 // each owner sends home. It sends no answers: the anchor reads these records under accepted roots.
 
 public import Clearing

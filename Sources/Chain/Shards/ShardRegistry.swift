@@ -1,4 +1,4 @@
-// The anchor's side of the shard protocol (docs/spec/shards.md). It hands each request to the part that owns its
+// The anchor's side of the shard protocol (docs/spec/networks/shards.md). It hands each request to the part that owns its
 // records, and moves each shard through its statuses. It executes nothing of a shard and trusts nothing that one says.
 
 @_exported public import ChainModel

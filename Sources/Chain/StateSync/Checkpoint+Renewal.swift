@@ -1,5 +1,5 @@
 // A checkpoint of a ledger that ends at any block, outside the schedule of CKPT-2 (SYNC-2 and SYNC-3 of
-// docs/spec/state-sync.md).
+// docs/spec/protocol/blocks.md).
 
 import Execution
 public import Ledger

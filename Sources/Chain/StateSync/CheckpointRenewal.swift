@@ -1,5 +1,5 @@
 // When a node cuts a checkpoint outside the schedule of CKPT-2, which would leave a lagging node without a usable state
-// (SYNC-2 and SYNC-3 of docs/spec/state-sync.md).
+// (SYNC-2 and SYNC-3 of docs/spec/protocol/blocks.md).
 
 import Consensus
 import Primitives

@@ -1,4 +1,4 @@
-// From the chunks of a state to a ledger (rule CKPT-5 of docs/spec/protocol.md).
+// From the chunks of a state to a ledger (rule CKPT-5 of docs/spec/protocol/consensus.md).
 
 import Execution
 public import Ledger

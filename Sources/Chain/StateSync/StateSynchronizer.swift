@@ -1,5 +1,5 @@
 // Decides when a lagging node fetches a state instead of executing blocks, which one, and from whom (rules CKPT-1 and
-// CKPT-3 to CKPT-6 of docs/spec/protocol.md). The node keeps executing blocks meanwhile, and whichever finishes first
+// CKPT-3 to CKPT-6 of docs/spec/protocol/consensus.md). The node keeps executing blocks meanwhile, and whichever finishes first
 // counts.
 
 public import Consensus

@@ -1,4 +1,4 @@
-// Networks with their links, shards and private books, run step by step under faults and adversaries (docs/spec/simulation.md).
+// Networks with their links, shards and private books, run step by step under faults and adversaries (docs/spec/development/simulation.md).
 //
 // In each step time advances, the actors read the networks and send transactions, every network makes a block, and the checkers
 // see it. The same options always give the same run.

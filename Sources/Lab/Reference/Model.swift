@@ -1,4 +1,4 @@
-// The rulebook (docs/spec/clearing.md) a second time, slow and obvious: the measure of the clearing engine. It shares no
+// The rulebook (docs/spec/market/clearing) a second time, slow and obvious: the measure of the clearing engine. It shares no
 // code with the engine but the values that go in and come out.
 
 public import Clearing

@@ -1,4 +1,4 @@
-// Order history, fills and P&L of every account, derived from final blocks (docs/spec/history.md). It is a node's own index:
+// Order history, fills and P&L of every account, derived from final blocks (docs/spec/market/history.md). It is a node's own index:
 // nothing in it is replicated, and it can be rebuilt from the ledger.
 
 public import ClearingModel

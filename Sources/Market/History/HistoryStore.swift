@@ -1,4 +1,4 @@
-// Where the account history is saved, and the layout of its keys (docs/spec/history.md).
+// Where the account history is saved, and the layout of its keys (docs/spec/market/history.md).
 
 import ClearingModel
 public import Ledger

@@ -1,4 +1,4 @@
-// The constants of DSR-5 to DSR-8 (docs/spec/clearing.md). Times are real seconds unless they are a `Timestamp`.
+// The constants of DSR-5 to DSR-8 (docs/spec/market/clearing). Times are real seconds unless they are a `Timestamp`.
 
 public import Ledger
 public import Primitives

@@ -1,4 +1,4 @@
-// How long a node waits for its peers' connections (ASYNC-11 of docs/spec/asynchrony.md).
+// How long a node waits for its peers' connections (ASYNC-11 of docs/spec/protocol/asynchrony.md).
 
 public import Primitives
 

@@ -1,4 +1,4 @@
-// Which committee key of one purpose is in use, and when the next one is made (ASYNC-9 of docs/spec/committee-keys.md). A pure
+// Which committee key of one purpose is in use, and when the next one is made (ASYNC-9 of docs/spec/cryptography/committee-keys.md). A pure
 // function of the chain, without secrets.
 
 public import Primitives

@@ -1,4 +1,4 @@
-// How schedules are stored under the state root. The layouts are in docs/spec/committee-keys.md.
+// How schedules are stored under the state root. The layouts are in docs/spec/cryptography/committee-keys.md.
 
 public import Ledger
 public import Primitives

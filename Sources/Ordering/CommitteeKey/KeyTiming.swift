@@ -1,4 +1,4 @@
-// The periods of docs/spec/committee-keys.md. Durations are nanoseconds of block time.
+// The periods of docs/spec/cryptography/committee-keys.md. Durations are nanoseconds of block time.
 
 import Primitives
 

@@ -1,4 +1,4 @@
-// A committee key's public side, and the members who make and hold it (ASYNC-9 of docs/spec/committee-keys.md).
+// A committee key's public side, and the members who make and hold it (ASYNC-9 of docs/spec/cryptography/committee-keys.md).
 
 public import Primitives
 public import Threshold

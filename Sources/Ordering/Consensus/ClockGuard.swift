@@ -1,4 +1,4 @@
-// CLOCK-1 (docs/spec/liveness.md): which time a running node goes by when the system clock jumps.
+// CLOCK-1 (docs/spec/protocol/liveness.md): which time a running node goes by when the system clock jumps.
 
 public import Primitives
 

@@ -1,4 +1,4 @@
-// CONS-14 and TIME-1 (docs/spec/liveness.md): a block with an old timestamp gets no first vote, and its fallback vote
+// CONS-14 and TIME-1 (docs/spec/protocol/liveness.md): a block with an old timestamp gets no first vote, and its fallback vote
 // waits until the other correct validators have had time to nullify the view.
 
 import Primitives

@@ -1,4 +1,4 @@
-// ASYNC-10 (docs/spec/liveness.md): a committee's last block always becomes final and gets its state certificate, although nobody
+// ASYNC-10 (docs/spec/protocol/liveness.md): a committee's last block always becomes final and gets its state certificate, although nobody
 // executes the void blocks above it (RECONF-1).
 
 public import Primitives

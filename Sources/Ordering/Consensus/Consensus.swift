@@ -3,7 +3,7 @@
 //
 // SPECIFICATION. n validators, at most f = floor((n-1)/3) Byzantine, partial synchrony. A view has one leader. Order is
 // final after two message delays when n - p validators vote, after three otherwise. Rules CONS-1 to CONS-17 stand as
-// numbers at their code; docs/spec/protocol.md has them in full, with liveness.
+// numbers at their code; docs/spec/protocol/consensus.md has them in full, with liveness.
 //   CONS-1 enter, timers: +Timers                  CONS-2, CONS-13 propose: +Propose
 //   CONS-3, CONS-10 first vote, casting: +Vote     CONS-4 headers, evidence: +Messages
 //   CONS-5 to CONS-8 certificates: +Certificates, +Finality

@@ -1,4 +1,4 @@
-// D, the estimate of a message delay that the timers of CONS-1 use (TUNE-5 of docs/spec/liveness.md). It is local to a
+// D, the estimate of a message delay that the timers of CONS-1 use (TUNE-5 of docs/spec/protocol/liveness.md). It is local to a
 // node and decides only when the node stops waiting.
 
 public import Primitives

@@ -1,4 +1,4 @@
-// The tuned part of the proposal timer (TUNE-3 of docs/spec/tuning.md). Every other timer uses D as it is measured.
+// The tuned part of the proposal timer (TUNE-3 of docs/spec/protocol/tuning.md). Every other timer uses D as it is measured.
 
 public import Primitives
 

@@ -1,4 +1,4 @@
-// The size of a block as voters count it (BOUND-1 of docs/spec/bounds.md).
+// The size of a block as voters count it (BOUND-1 of docs/spec/protocol/bounds.md).
 
 /// Batches that a cut adds to its parent's, and their bytes.
 ///

@@ -1,4 +1,4 @@
-// BOUND-5 of docs/spec/bounds.md: the data of one proposed block never evicts that of another.
+// BOUND-5 of docs/spec/protocol/bounds.md: the data of one proposed block never evicts that of another.
 
 public import Primitives
 

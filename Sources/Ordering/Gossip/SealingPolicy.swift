@@ -1,4 +1,4 @@
-// The tuned part of D2 (TUNE-3 of docs/spec/tuning.md): when a lane's owner seals its open batch.
+// The tuned part of D2 (TUNE-3 of docs/spec/protocol/tuning.md): when a lane's owner seals its open batch.
 
 public import Primitives
 

@@ -1,4 +1,4 @@
-// The learned part of a model (TUNE-1 of docs/spec/tuning.md).
+// The learned part of a model (TUNE-1 of docs/spec/protocol/tuning.md).
 
 /// Maps features to the number of a profile.
 public indirect enum DecisionTree: Hashable, Sendable {

@@ -1,4 +1,4 @@
-// Turns what a validator counts during a second into smoothed features (TUNE-2 of docs/spec/tuning.md).
+// Turns what a validator counts during a second into smoothed features (TUNE-2 of docs/spec/protocol/tuning.md).
 
 public import Primitives
 

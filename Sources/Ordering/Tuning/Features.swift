@@ -1,4 +1,4 @@
-// What a validator measures each second to choose a profile (TUNE-2 of docs/spec/tuning.md).
+// What a validator measures each second to choose a profile (TUNE-2 of docs/spec/protocol/tuning.md).
 
 /// One input of the decision tree. The raw value is its name in a model's text.
 public enum Feature: String, CaseIterable, Sendable {

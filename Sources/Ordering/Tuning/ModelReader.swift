@@ -1,4 +1,4 @@
-// Reads the text format of a model (docs/spec/tuning.md). The input may be anything: time, memory and recursion are bounded.
+// Reads the text format of a model (docs/spec/protocol/tuning.md). The input may be anything: time, memory and recursion are bounded.
 
 import Primitives
 

@@ -1,4 +1,4 @@
-// Writes the text format of a model (docs/spec/tuning.md), which `ModelReader` reads.
+// Writes the text format of a model (docs/spec/protocol/tuning.md), which `ModelReader` reads.
 
 import Primitives
 

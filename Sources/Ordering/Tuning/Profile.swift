@@ -1,4 +1,4 @@
-// The settings that a validator may change while it runs (TUNE-3 of docs/spec/tuning.md). They decide when it acts, never
+// The settings that a validator may change while it runs (TUNE-3 of docs/spec/protocol/tuning.md). They decide when it acts, never
 // what it votes for.
 
 public import Primitives

@@ -1,4 +1,4 @@
-// The guards between a model's choice and the profile in force (TUNE-5 of docs/spec/tuning.md).
+// The guards between a model's choice and the profile in force (TUNE-5 of docs/spec/protocol/tuning.md).
 
 public import Primitives
 

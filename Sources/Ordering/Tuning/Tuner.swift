@@ -1,4 +1,4 @@
-// Chooses a validator's profile from what it measures: rules TUNE-1 to TUNE-3 and TUNE-5 of docs/spec/tuning.md.
+// Chooses a validator's profile from what it measures: rules TUNE-1 to TUNE-3 and TUNE-5 of docs/spec/protocol/tuning.md.
 //
 // The module is pure and uses only integers, so a node and the simulator make the same choices from the same measurements. It
 // knows nothing of consensus: the replica reports events to it, and applies `profile`.

@@ -1,6 +1,6 @@
 // The documents of the asynchronous fallback: the `fallback` member of `/v1/status`, and how a block's leader was chosen.
 
-/// Whether this node can elect leaders by coin, and whether it does (docs/spec/asynchrony.md).
+/// Whether this node can elect leaders by coin, and whether it does (docs/spec/protocol/asynchrony.md).
 public struct FallbackDocument: Codable, Sendable {
   /// Why the fallback is not available.
   public enum Reason: String, Codable, Sendable {

@@ -52,7 +52,7 @@ extension RejectionCode {
       .standbyDecided:
       "`novation validator status` lists the validators, standbys and pending changes."
     case .tooFewValidators: "Add a validator before removing this one."
-    case .badSeal: "Seal it with `--sealed`, or compare the envelope with docs/spec/sealing-cryptography.md."
+    case .badSeal: "Seal it with `--sealed`, or compare the envelope with docs/spec/protocol/sealing.md."
     case .sealKeyChanged: "Seal it again with the same client ID; `novation query sealing` shows the present key."
     case .sealQueueFull: "Seal it again after the next batch, or put several orders into one envelope."
     case .sealingUnavailable: "`novation query sealing` shows whether sealing is enabled and has a key."

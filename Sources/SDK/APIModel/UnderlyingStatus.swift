@@ -1,4 +1,4 @@
-// Whether an underlying can be traded now, as a node's status tells it (docs/spec/monitoring.md).
+// Whether an underlying can be traded now, as a node's status tells it (docs/spec/operations/monitoring.md).
 
 public struct UnderlyingStatus: Codable, Sendable {
   /// From best to worst.

@@ -2,7 +2,7 @@
 // the group signed, or named as one that cannot be proven; one that differs makes the whole document refused.
 //
 // Trusted are a chain id and a group key. With the genesis of the chain as well, lists of single votes are checked
-// too, which no past holders of the group key can make (see docs/spec/proofs.md).
+// too, which no past holders of the group key can make (see docs/spec/cryptography/proofs.md).
 
 public import ChainModel
 import ClearingModel

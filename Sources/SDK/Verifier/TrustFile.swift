@@ -1,4 +1,4 @@
-// A light client's pin as a JSON file, and how one run of `novation verify --trust` moves it (REKEY-3 of docs/spec/rekey.md).
+// A light client's pin as a JSON file, and how one run of `novation verify --trust` moves it (REKEY-3 of docs/spec/cryptography/threshold.md).
 
 import APIModel
 import ChainModel

@@ -1,4 +1,4 @@
-// STORE-6: consecutive blocks with their events, compressed together (docs/spec/pacing.md).
+// STORE-6: consecutive blocks with their events, compressed together (docs/spec/protocol/blocks.md).
 
 import CZstd
 import Ledger

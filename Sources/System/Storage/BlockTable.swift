@@ -1,4 +1,4 @@
-// How blocks lie in the ledger's `blocks` table (docs/spec/pacing.md).
+// How blocks lie in the ledger's `blocks` table (docs/spec/protocol/blocks.md).
 //
 // A plain block is its encoding under its height. A packed block, which ledger format 2 adds, is a marker, the encoding's length and
 // its zlib stream. LMDB rounds a large value up to whole pages, so a short end of a packed block gets an entry of its own, under the

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Records the fixtures of a release with its own executable: record.py EXECUTABLE ../Recorded/release-N
 
-The folder must not exist: a release is recorded once. docs/spec/fixtures.md lists what is in it.
+The folder must not exist: a release is recorded once. docs/spec/development/testing.md lists what is in it.
 """
 
 import argparse

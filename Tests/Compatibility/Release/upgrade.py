@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Upgrades a network of a released executable to the new one and to its protocol version, during a market replay.
 
-deploy/dev/test-upgrade.sh builds the executables and calls this; docs/spec/fixtures.md lists what it checks.
+deploy/dev/test-upgrade.sh builds the executables and calls this; docs/spec/development/testing.md lists what it checks.
 """
 
 import argparse

@@ -1,6 +1,6 @@
 """Runs an anchor, a shard, a link, a private book and feeders, with one fault after another and a final forgery.
 
-`deploy/dev/soak.sh services` builds the executable and calls this; docs/spec/testing.md lists what it checks.
+`deploy/dev/soak.sh services` builds and calls this; docs/spec/development/testing.md lists what it checks.
 """
 
 import argparse

@@ -1,6 +1,6 @@
 """Runs four validators with retention under load, with one fault after another, and judges the run.
 
-deploy/dev/soak.sh builds the executable and calls this; docs/spec/testing.md lists what it checks.
+deploy/dev/soak.sh builds the executable and calls this; docs/spec/development/testing.md lists what it checks.
 """
 
 import argparse
@@ -22,7 +22,7 @@ from monitors import CertificateWatch, UsageSampler
 from network import Failure, Program, say, wait
 
 CERTIFICATE_PAUSE_LIMIT = 5.0
-# CKPT-3 of docs/spec/protocol.md allows 40 s of executing blocks and 20 s to agree on a state; a share repair follows.
+# CKPT-3 allows 40 s of executing blocks and 20 s to agree on a state; a share repair follows.
 RECOVERY_LIMIT = 90.0
 
 

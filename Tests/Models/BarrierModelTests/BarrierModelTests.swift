@@ -1,4 +1,4 @@
-// The exhaustive check of the barrier of sealed orders at n = 4. docs/spec/sealing-model.md describes the model.
+// The exhaustive check of the barrier of sealed orders at n = 4. docs/spec/protocol/sealing.md describes the model.
 
 import TestSupport
 import Testing

@@ -1,4 +1,4 @@
-// The bounds of one run of the model check (docs/spec/sealing-model.md), and the weakened rules that it must reject.
+// The bounds of one run of the model check (docs/spec/protocol/sealing.md), and the weakened rules that it must reject.
 
 /// What the adversary may do in one run. Everything within these bounds is explored.
 struct Scenario: Sendable {

@@ -1,4 +1,4 @@
-// The exhaustive check of a coin view. docs/spec/election-model.md describes the models.
+// The exhaustive check of a coin view. docs/spec/protocol/asynchrony.md describes the models.
 
 import Glibc
 import TestSupport

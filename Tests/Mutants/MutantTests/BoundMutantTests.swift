@@ -1,4 +1,4 @@
-// The mutants of docs/spec/bounds.md break the checker's rule that is meant for them. These tests belong to the serialized suite,
+// The mutants of docs/spec/protocol/bounds.md break the checker's rule that is meant for them. These tests belong to the serialized suite,
 // because one mutant is active for the whole process.
 
 import Primitives

@@ -1,4 +1,4 @@
-// The attacks of docs/spec/liveness.md in the simulator.
+// The attacks of docs/spec/protocol/liveness.md in the simulator.
 
 import TestSupport
 import Scenarios

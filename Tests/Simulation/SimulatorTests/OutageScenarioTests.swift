@@ -44,7 +44,7 @@ private let latency: Instant = 75 * Duration64.millisecond
   }
 }
 
-/// The table in docs/spec/clearing.md; printed with NOVATION_MEASURE=1.
+/// The table in docs/spec/market/clearing; printed with NOVATION_MEASURE=1.
 @Suite(.enabled(if: getenv("NOVATION_MEASURE") != nil)) struct OutageMeasurements {
   @Test(arguments: [4, 7, 13, 31]) func faultyValidators(validators: Int) {
     for attack in attacks {

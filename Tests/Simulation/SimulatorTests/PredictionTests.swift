@@ -1,4 +1,4 @@
-// The prediction of docs/spec/prediction.md against the latencies of real replicas in the simulator.
+// The prediction of docs/spec/operations/reliability.md against the latencies of real replicas in the simulator.
 
 import Scenarios
 import Primitives

@@ -1,4 +1,4 @@
-// Sealed orders on real replicas: the fault table, the random family, and the front-runner (docs/spec/simulation.md).
+// Sealed orders on real replicas: the fault table, the random family, and the front-runner (docs/spec/development/simulation.md).
 
 import Scenarios
 import Primitives

@@ -1,4 +1,4 @@
-// The profiles and guards of docs/spec/tuning.md in the simulator.
+// The profiles and guards of docs/spec/protocol/tuning.md in the simulator.
 
 import Scenarios
 import Primitives

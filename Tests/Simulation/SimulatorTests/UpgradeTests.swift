@@ -1,4 +1,4 @@
-// Networks that are upgraded node by node, under faults (docs/spec/simulation.md).
+// Networks that are upgraded node by node, under faults (docs/spec/development/simulation.md).
 
 import Primitives
 import Simulator

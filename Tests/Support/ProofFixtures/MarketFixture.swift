@@ -1,4 +1,4 @@
-// A market in the fixture's state: its records byte by byte as docs/spec/proofs.md has them, and what is printed of them.
+// A market in the fixture's state: its records byte by byte as docs/spec/cryptography/proofs.md has them, and what is printed of them.
 
 import Clearing
 import Consensus

@@ -1,4 +1,4 @@
-// A certified state with or without sealing: its records byte by byte as docs/spec/proofs.md has them, and its document.
+// A certified state with or without sealing: its records byte by byte as docs/spec/cryptography/proofs.md has them, and its document.
 
 import Ledger
 package import Platform

@@ -1,4 +1,4 @@
-// f validators lie about round trips on a calm network (RTT-3 of docs/spec/prediction.md).
+// f validators lie about round trips on a calm network (RTT-3 of docs/spec/operations/reliability.md).
 
 public import Simulator
 import Consensus

@@ -1,4 +1,4 @@
-// Attacks on the rules of docs/spec/liveness.md. Those rules promise something only while the network is synchronous, so each
+// Attacks on the rules of docs/spec/protocol/liveness.md. Those rules promise something only while the network is synchronous, so each
 // scenario runs on a calm network and adds its own checks to those of `Checker`.
 
 public import Simulator
@@ -18,7 +18,7 @@ public enum LivenessScenario: CaseIterable, Sendable {
   case lateVoters
   /// TIME-1: f leaders backdate their blocks.
   case backdating
-  /// PACE-1 of docs/spec/pacing.md: an idle network with prices, which f validators withhold under odd seeds.
+  /// PACE-1 of docs/spec/protocol/blocks.md: an idle network with prices, which f validators withhold under odd seeds.
   case withheldPrices
   /// CONS-16: one of four validators gets too few votes to form any certificate.
   case withheldVotes

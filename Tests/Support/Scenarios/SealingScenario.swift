@@ -1,4 +1,4 @@
-// The fault table of sealed orders (docs/spec/simulation.md). Each scenario is a script on a calm network, under all checkers.
+// The fault table of sealed orders (docs/spec/development/simulation.md). Each scenario is a script on a calm network, under all checkers.
 // It fails if a rule is broken, and also if its fault did not happen.
 
 public import Simulator

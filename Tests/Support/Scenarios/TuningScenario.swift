@@ -1,4 +1,4 @@
-// Checks of docs/spec/tuning.md that hold only while the network is synchronous. Each scenario runs on a calm network and adds its
+// Checks of docs/spec/protocol/tuning.md that hold only while the network is synchronous. Each scenario runs on a calm network and adds its
 // own check to those of `Checker`.
 
 public import Simulator

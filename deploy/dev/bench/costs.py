@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the simulator's processor costs (docs/spec/simulation.md): profiles
+"""Measures the simulator's processor costs (docs/spec/development/simulation.md): profiles
 a devnet at several loads, and fits each part of the profile to the nodes'
 counters. Needs perf, ss and swift-demangle, and the right to profile the kernel."""
 

@@ -1,4 +1,4 @@
-// Predicted DSR(T) for the present network and for networks with more validators down (DSR-3; docs/spec/prediction.md).
+// Predicted DSR(T) for the present network and for networks with more validators down (DSR-3; docs/spec/operations/reliability.md).
 
 import Consensus
 public import Primitives

@@ -1,4 +1,4 @@
-// Everything that a prediction is made from (PREDICT-1 of docs/spec/prediction.md). None of it is an observed finality.
+// Everything that a prediction is made from (PREDICT-1 of docs/spec/operations/reliability.md). None of it is an observed finality.
 
 import Consensus
 public import Primitives

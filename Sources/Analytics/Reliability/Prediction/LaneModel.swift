@@ -1,4 +1,4 @@
-// When the transactions of one lane are sealed and reach other validators (PREDICT-3 of docs/spec/prediction.md).
+// When the transactions of one lane are sealed and reach other validators (PREDICT-3 of docs/spec/operations/reliability.md).
 
 import Primitives
 

@@ -1,4 +1,4 @@
-// Draws the latencies of orders offered at random instants (PREDICT-5 of docs/spec/prediction.md).
+// Draws the latencies of orders offered at random instants (PREDICT-5 of docs/spec/operations/reliability.md).
 
 import Consensus
 import Primitives

@@ -1,4 +1,4 @@
-// One-way delays between validators, derived from round trips (PREDICT-2 of docs/spec/prediction.md).
+// One-way delays between validators, derived from round trips (PREDICT-2 of docs/spec/operations/reliability.md).
 
 import Primitives
 

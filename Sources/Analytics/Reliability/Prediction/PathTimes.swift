@@ -1,5 +1,5 @@
 // The part of finality that distance alone explains: from a node to the next leader, as a proposal to everyone, and back as votes.
-// It also chooses which validators the scenarios take down (PREDICT-6 of docs/spec/prediction.md).
+// It also chooses which validators the scenarios take down (PREDICT-6 of docs/spec/operations/reliability.md).
 
 import Consensus
 import Primitives

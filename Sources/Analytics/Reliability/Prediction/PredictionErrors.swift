@@ -1,4 +1,4 @@
-// How far each minute's prediction was from the probes of the following minute (PREDICT-7 of docs/spec/prediction.md).
+// How far each minute's prediction was from the probes of the following minute (PREDICT-7 of docs/spec/operations/reliability.md).
 
 public import Primitives
 

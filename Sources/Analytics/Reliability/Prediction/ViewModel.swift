@@ -1,4 +1,4 @@
-// The times of consecutive views, computed from link delays without exchanging messages (PREDICT-4 of docs/spec/prediction.md).
+// The times of consecutive views, computed from link delays without exchanging messages (PREDICT-4 of docs/spec/operations/reliability.md).
 
 import Consensus
 import Primitives

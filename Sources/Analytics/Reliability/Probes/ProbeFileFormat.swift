@@ -1,5 +1,5 @@
 // The bytes of the probe file: a header that names its owner, a record of the whole log, and appended records of later
-// changes. docs/spec/reliability.md gives the layout.
+// changes. docs/spec/operations/reliability.md gives the layout.
 
 public import Primitives
 import Sodium

@@ -1,4 +1,4 @@
-// What became of one second's probe (DSR-1 of docs/spec/reliability.md).
+// What became of one second's probe (DSR-1 of docs/spec/operations/reliability.md).
 
 import Primitives
 

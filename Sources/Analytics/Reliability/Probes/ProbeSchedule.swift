@@ -1,4 +1,4 @@
-// Gives every second a result (DSR-1 of docs/spec/reliability.md): decides when a real probe is sent and when the latest one
+// Gives every second a result (DSR-1 of docs/spec/operations/reliability.md): decides when a real probe is sent and when the latest one
 // stands in for it, and follows each second until its result is definite. It reads no clock and sends nothing itself.
 
 public import Primitives

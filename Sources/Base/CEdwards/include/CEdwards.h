@@ -1,4 +1,4 @@
-// Edwards25519 and ristretto255 arithmetic, and Ed25519 verification (docs/spec/signatures.md).
+// Edwards25519 and ristretto255 arithmetic, and Ed25519 verification (docs/spec/cryptography/signatures.md).
 //
 // For public data only: running time and memory accesses depend on the values. All functions are thread-safe.
 // Encodings and scalars are 32 little-endian bytes, and a scalar must be below 2^253.

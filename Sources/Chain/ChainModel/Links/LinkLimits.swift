@@ -1,4 +1,4 @@
-// The constants of docs/spec/links.md.
+// The constants of docs/spec/networks/links.md.
 
 import Primitives
 

@@ -1,4 +1,4 @@
-// Every bound of the shard protocol. docs/spec/shards.md says what happens at each.
+// Every bound of the shard protocol. docs/spec/networks/shards.md says what happens at each.
 
 public import Primitives
 

@@ -1,4 +1,4 @@
-// Proof of misbehaviour: what a report carries, and what it proves (rules J1 and J2 of docs/spec/validators.md).
+// Proof of misbehaviour: what a report carries, and what it proves (rules J1 and J2 of docs/spec/protocol/validators.md).
 //
 // The check needs the bytes and the chain, and no state: a report brings the keys of the committee that it is about, and
 // whether they are right is for the engine, which remembers every committee. So it runs where the transaction's

@@ -1,4 +1,4 @@
-// Proof that a block is final through a descendant that is not in the same answer (BOUND-3 of docs/spec/bounds.md).
+// Proof that a block is final through a descendant that is not in the same answer (BOUND-3 of docs/spec/protocol/bounds.md).
 
 public import Consensus
 public import Ledger

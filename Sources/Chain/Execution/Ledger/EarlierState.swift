@@ -1,4 +1,4 @@
-// CLOCK-4 (docs/spec/liveness.md): the state from which a chain that is ahead of the clocks resumes.
+// CLOCK-4 (docs/spec/protocol/liveness.md): the state from which a chain that is ahead of the clocks resumes.
 
 import Clearing
 import Consensus

@@ -1,5 +1,5 @@
 // Reads what stands behind a stored receipt: its transaction, and its way to a certificate (PROOF-1 and PROOF-2 of
-// docs/spec/proofs.md). Every walk over the ledger is bounded.
+// docs/spec/cryptography/proofs.md). Every walk over the ledger is bounded.
 
 public import ClearingModel
 import Consensus

@@ -1,4 +1,4 @@
-// What the state keeps between the close of a batch and its opening (SEAL-8 and SEAL-10 of docs/spec/sealing.md).
+// What the state keeps between the close of a batch and its opening (SEAL-8 and SEAL-10 of docs/spec/protocol/sealing.md).
 
 public import Clearing
 import Gossip

@@ -1,4 +1,4 @@
-// How a share bundle travels in a lane (SEAL-7 of docs/spec/sealing.md).
+// How a share bundle travels in a lane (SEAL-7 of docs/spec/protocol/sealing.md).
 
 public import Primitives
 public import Threshold

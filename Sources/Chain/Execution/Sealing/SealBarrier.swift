@@ -1,4 +1,4 @@
-// The barrier between the close of a batch and its opening (SEAL-8 to SEAL-10 of docs/spec/sealing.md).
+// The barrier between the close of a batch and its opening (SEAL-8 to SEAL-10 of docs/spec/protocol/sealing.md).
 //
 // While the engine's queue is locked, each block passes through here before the engine sees it. The barrier collects share
 // bundles, keeps the block's transactions back, and hands them over together with the plain texts once there are enough

@@ -1,4 +1,4 @@
-// How the messages of committee keys travel in lanes (docs/spec/committee-keys.md).
+// How the messages of committee keys travel in lanes (docs/spec/cryptography/committee-keys.md).
 
 public import CommitteeKey
 import Primitives

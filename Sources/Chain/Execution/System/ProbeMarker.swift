@@ -1,4 +1,4 @@
-// How a probe is told apart from a transaction (DSR-1 of docs/spec/reliability.md).
+// How a probe is told apart from a transaction (DSR-1 of docs/spec/operations/reliability.md).
 
 public import Primitives
 import Wire

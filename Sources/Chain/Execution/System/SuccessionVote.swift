@@ -1,4 +1,4 @@
-// How a validator's signature on a key succession reaches the chain (REKEY-2 of docs/spec/rekey.md).
+// How a validator's signature on a key succession reaches the chain (REKEY-2 of docs/spec/cryptography/threshold.md).
 
 import Gossip
 public import Primitives

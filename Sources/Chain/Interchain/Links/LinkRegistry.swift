@@ -1,4 +1,4 @@
-// All links of one network (docs/spec/links.md). The registry keeps the links themselves and decides who may do what;
+// All links of one network (docs/spec/networks/links.md). The registry keeps the links themselves and decides who may do what;
 // `Outbox` and `Inbox` move the money.
 
 public import Clearing

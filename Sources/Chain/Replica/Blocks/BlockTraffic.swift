@@ -1,4 +1,4 @@
-// What a final block tells a validator's probe schedule (DSR-1 of docs/spec/reliability.md).
+// What a final block tells a validator's probe schedule (DSR-1 of docs/spec/operations/reliability.md).
 
 import Clearing
 import Execution

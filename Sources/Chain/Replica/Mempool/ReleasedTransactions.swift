@@ -1,4 +1,4 @@
-// Transactions that a node passed on and no longer tracks (ANSWER-1 of docs/spec/bounds.md).
+// Transactions that a node passed on and no longer tracks (ANSWER-1 of docs/spec/protocol/bounds.md).
 
 import Primitives
 

@@ -1,4 +1,4 @@
-// The round trips that a validator sends with each echo (RTT-2 of docs/spec/prediction.md). They inform predictions only.
+// The round trips that a validator sends with each echo (RTT-2 of docs/spec/operations/reliability.md). They inform predictions only.
 
 public import Wire
 

@@ -1,5 +1,5 @@
 // Who follows this node without being a validator, and what each of them may ask: rules OBS-1 to OBS-3 of
-// docs/spec/protocol.md.
+// docs/spec/protocol/consensus.md.
 //
 // An observer costs what stands here and not more: a few words of memory, its allowances, and the answers on their way.
 

@@ -1,4 +1,4 @@
-// Decides when a block is due (PACE-1 to PACE-5 of docs/spec/pacing.md), so that an idle network makes one block per round of prices.
+// Decides when a block is due (PACE-1 to PACE-5 of docs/spec/protocol/blocks.md), so that an idle network makes one block per round of prices.
 
 import Clearing
 import Gossip

@@ -1,4 +1,4 @@
-// What a node reports about the asynchronous fallback (docs/spec/asynchrony.md).
+// What a node reports about the asynchronous fallback (docs/spec/protocol/asynchrony.md).
 
 import Consensus
 

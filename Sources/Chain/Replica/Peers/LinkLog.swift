@@ -1,4 +1,4 @@
-// The round trips of every link in the committee, second by second (RTT-1 to RTT-3 of docs/spec/prediction.md). It follows the
+// The round trips of every link in the committee, second by second (RTT-1 to RTT-3 of docs/spec/operations/reliability.md). It follows the
 // same echoes as `RoundTrips`, but nothing here affects a validator's health.
 
 import Primitives

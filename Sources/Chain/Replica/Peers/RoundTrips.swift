@@ -1,5 +1,5 @@
 // How long the way to each other validator and back takes, as this node measures it: what it says of them once an epoch (rule
-// H4 of docs/spec/validators.md). It changes no vote and no timer.
+// H4 of docs/spec/protocol/validators.md). It changes no vote and no timer.
 //
 // Each second a node asks every other one for an echo, which leaves when all is durable that the other one has promised
 // before: so a slow network, a slow processor and a slow disk count alike. Nobody but the two takes part. That is why this

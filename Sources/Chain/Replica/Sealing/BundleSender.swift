@@ -1,4 +1,4 @@
-// When a validator releases its decryption shares (SEAL-7 of docs/spec/sealing.md).
+// When a validator releases its decryption shares (SEAL-7 of docs/spec/protocol/sealing.md).
 
 import CommitteeKey
 import Execution

@@ -1,4 +1,4 @@
-// The blocks that sealed orders need on a network with nothing else to order (PACE-4 and PACE-5 of docs/spec/pacing.md).
+// The blocks that sealed orders need on a network with nothing else to order (PACE-4 and PACE-5 of docs/spec/protocol/blocks.md).
 
 import CommitteeKey
 import Consensus

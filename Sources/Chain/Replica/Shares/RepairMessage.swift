@@ -1,4 +1,4 @@
-// What validators tell each other about their shares of the group key (docs/spec/share-repair.md).
+// What validators tell each other about their shares of the group key (docs/spec/cryptography/threshold.md).
 
 public import Primitives
 public import Threshold

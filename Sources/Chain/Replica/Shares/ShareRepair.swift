@@ -1,5 +1,5 @@
 // The share repair state machine of one validator in one committee: tracks which shares it lacks, asks for them, and
-// helps others (SHARE-1 to SHARE-4 of docs/spec/share-repair.md). The arithmetic is in `Threshold/Repair`.
+// helps others (SHARE-1 to SHARE-4 of docs/spec/cryptography/threshold.md). The arithmetic is in `Threshold/Repair`.
 
 import Consensus
 import Primitives

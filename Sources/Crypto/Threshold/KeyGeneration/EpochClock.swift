@@ -1,4 +1,4 @@
-// When an epoch of key shares ends (EPOCH-1 of docs/spec/rekey.md).
+// When an epoch of key shares ends (EPOCH-1 of docs/spec/cryptography/threshold.md).
 
 public import Primitives
 public import Wire

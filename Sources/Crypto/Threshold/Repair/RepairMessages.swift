@@ -1,4 +1,4 @@
-// The two messages of a share repair (docs/spec/share-repair.md). Neither contains a secret in the clear.
+// The two messages of a share repair (docs/spec/cryptography/threshold.md). Neither contains a secret in the clear.
 
 public import Primitives
 public import Sodium

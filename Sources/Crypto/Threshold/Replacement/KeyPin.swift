@@ -1,4 +1,4 @@
-// What a light client trusts, and how that trust moves to a replacement key (REKEY-3 of docs/spec/rekey.md).
+// What a light client trusts, and how that trust moves to a replacement key (REKEY-3 of docs/spec/cryptography/threshold.md).
 
 public import Primitives
 public import Sodium

@@ -1,4 +1,4 @@
-// Decides when a lost group key is replaced and tracks the replacement (REKEY-1 and REKEY-2 of docs/spec/rekey.md).
+// Decides when a lost group key is replaced and tracks the replacement (REKEY-1 and REKEY-2 of docs/spec/cryptography/threshold.md).
 // `KeySchedule` runs the key generation itself.
 
 import Primitives

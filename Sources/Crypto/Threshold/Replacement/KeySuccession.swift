@@ -1,4 +1,4 @@
-// The signed statement by which one group key replaces another (REKEY-2 of docs/spec/rekey.md).
+// The signed statement by which one group key replaces another (REKEY-2 of docs/spec/cryptography/threshold.md).
 
 public import Primitives
 public import Sodium

@@ -1,4 +1,4 @@
-// The decisions of the barrier between closing and opening a batch (SEAL-6 to SEAL-10 of docs/spec/sealing.md). It holds
+// The decisions of the barrier between closing and opening a batch (SEAL-6 to SEAL-10 of docs/spec/protocol/sealing.md). It holds
 // no state and checks no proof, so the model check can drive exactly what the block executor and the replica use.
 
 import Primitives

@@ -1,5 +1,5 @@
 // SEAL-3: one body encrypted to a committee's key, by TDH2 (Shoup and Gennaro, "Securing threshold cryptosystems against
-// chosen ciphertext attack", 2001). docs/spec/sealing-cryptography.md gives every byte.
+// chosen ciphertext attack", 2001). docs/spec/protocol/sealing.md gives every byte.
 //
 // The payload proves that its author knows r, and the proof covers the label and the ciphertext. Without that, anybody
 // could copy U into an envelope of their own, and the shares released for the copy would open the original.

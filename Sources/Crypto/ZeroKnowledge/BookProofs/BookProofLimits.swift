@@ -1,4 +1,4 @@
-// BookProofs states, proves and verifies ZK-6 of docs/spec/private-books.md: that every seat of a private book covers its
+// BookProofs states, proves and verifies ZK-6 of docs/spec/market/private-books.md: that every seat of a private book covers its
 // margin, and that the seats add up to public totals. It knows nothing of tables, prices or time; those belong to `Books`.
 
 public import Primitives

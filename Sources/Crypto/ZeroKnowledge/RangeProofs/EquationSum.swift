@@ -1,4 +1,4 @@
-// The two equations of a range proof, as coefficients of points. docs/spec/range-proofs.md writes them out.
+// The two equations of a range proof, as coefficients of points. docs/spec/cryptography/range-proofs.md writes them out.
 
 import Curve
 import Primitives

@@ -1,4 +1,4 @@
-// An aggregated Bulletproof (Bünz and others, 2018, sections 4.2 and 4.3) and its encoding: docs/spec/range-proofs.md.
+// An aggregated Bulletproof (Bünz and others, 2018, sections 4.2 and 4.3) and its encoding: docs/spec/cryptography/range-proofs.md.
 
 import Primitives
 import Sodium

@@ -1,5 +1,5 @@
 // The prover (RANGE-6). Values, bits, blindings and masks stay in `SecretScalars`, and meet points only in `Pedersen`.
-// Single letters are those of the paper and of docs/spec/range-proofs.md.
+// Single letters are those of the paper and of docs/spec/cryptography/range-proofs.md.
 
 import Curve
 public import Primitives

@@ -1,4 +1,4 @@
-// Whether the loads of a benchmark ran on the fast path alone, or made the validators elect leaders (docs/spec/asynchrony.md).
+// Whether the loads of a benchmark ran on the fast path alone, or made the validators elect leaders (docs/spec/protocol/asynchrony.md).
 
 import APIModel
 import Client

@@ -1,4 +1,4 @@
-// One run of a regime on a devnet of real processes (TUNE-6; docs/spec/training.md). It replays the script that the simulator
+// One run of a regime on a devnet of real processes (TUNE-6; docs/spec/protocol/tuning.md). It replays the script that the simulator
 // would run: delays through `LinkProxy`, stalls and crashes by signals, and orders through the load generator.
 
 import Client

@@ -18,7 +18,7 @@ package struct Dice {
   }
 }
 
-/// What users may rely on, whatever the rules say (docs/spec/simulation.md).
+/// What users may rely on, whatever the rules say (docs/spec/development/simulation.md).
 enum Promise: String {
   /// A custodian who pays every proof that the released verifier accepts never pays more than was debited.
   case custody = "PROMISE-1"

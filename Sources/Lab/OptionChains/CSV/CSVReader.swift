@@ -1,4 +1,4 @@
-// The CSV reader of the whole program (docs/spec/input.md). It streams a file of any size in a few megabytes of memory.
+// The CSV reader of the whole program (docs/spec/operations/files.md). It streams a file of any size in a few megabytes of memory.
 
 import Platform
 

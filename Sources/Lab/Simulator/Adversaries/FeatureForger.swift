@@ -1,4 +1,4 @@
-// Tries to make the others' profiles flap (TUNE-5 of docs/spec/tuning.md). It sends its batches in bursts, so that the load seems to
+// Tries to make the others' profiles flap (TUNE-5 of docs/spec/protocol/tuning.md). It sends its batches in bursts, so that the load seems to
 // come and go, and in every other period it answers echoes late.
 
 import Gossip

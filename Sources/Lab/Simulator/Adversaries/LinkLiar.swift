@@ -1,4 +1,4 @@
-// Lies about round trips (RTT-3 of docs/spec/prediction.md): that every link is instant, dead or random, at any age and for
+// Lies about round trips (RTT-3 of docs/spec/operations/reliability.md): that every link is instant, dead or random, at any age and for
 // committees of any size. It also answers echoes that nobody sent.
 
 import Consensus

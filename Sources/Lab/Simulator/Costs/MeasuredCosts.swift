@@ -1,7 +1,7 @@
 // The prices of work on the benchmark machine.
 
 extension ProcessorCosts {
-  /// Printed by `deploy/dev/bench/costs.py`. docs/spec/simulation.md gives the method and the residuals.
+  /// Printed by `deploy/dev/bench/costs.py`. docs/spec/development/simulation.md gives the method and the residuals.
   public static let measured: ProcessorCosts = ProcessorCosts([
     .check: 31_000,
     .transactionChecked: 12_000,

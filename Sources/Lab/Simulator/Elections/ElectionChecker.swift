@@ -1,4 +1,4 @@
-// The rules of docs/spec/asynchrony.md, checked against what honest nodes send and what was sent to them. `Checker` has the rules
+// The rules of docs/spec/protocol/asynchrony.md, checked against what honest nodes send and what was sent to them. `Checker` has the rules
 // for a validator's proposals and ballots, and for evidence.
 
 import Consensus

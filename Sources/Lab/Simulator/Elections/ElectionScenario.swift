@@ -1,4 +1,4 @@
-// The fault table of elections (docs/spec/simulation.md), and the family of runs that goes through it. Each scenario is a script
+// The fault table of elections (docs/spec/development/simulation.md), and the family of runs that goes through it. Each scenario is a script
 // under the scheduler and all checkers. It fails if a rule is broken, and also if its fault did not happen.
 
 public import Primitives

@@ -6,7 +6,7 @@
 public import Primitives
 
 public struct History: Sendable {
-  /// How new an answer has to be, as clients ask for it (docs/spec/protocol.md, 'Read consistency').
+  /// How new an answer has to be, as clients ask for it (docs/spec/protocol/consensus.md, 'Read consistency').
   public enum Consistency: String, CaseIterable, Sendable { case linearizable, causal, local, speculative }
 
   public enum Action: Hashable, Sendable {

@@ -1,4 +1,4 @@
-// Runs in which more shares are lost than the group key tolerates (docs/spec/rekey.md).
+// Runs in which more shares are lost than the group key tolerates (docs/spec/cryptography/threshold.md).
 
 import Clearing
 import Governance

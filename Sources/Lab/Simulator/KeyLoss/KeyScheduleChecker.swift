@@ -1,4 +1,4 @@
-// EPOCH-1 and REKEY-2 (docs/spec/rekey.md), checked against the final state of honest nodes.
+// EPOCH-1 and REKEY-2 (docs/spec/cryptography/threshold.md), checked against the final state of honest nodes.
 
 import Consensus
 import Primitives

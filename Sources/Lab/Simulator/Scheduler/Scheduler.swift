@@ -1,4 +1,4 @@
-// The network adversary of docs/spec/simulation.md: it reads all traffic and delays whatever helps a known leader. It never
+// The network adversary of docs/spec/development/simulation.md: it reads all traffic and delays whatever helps a known leader. It never
 // loses or alters a message. `AttackedView` decides what is held; this file holds it and tracks the views.
 
 import Consensus

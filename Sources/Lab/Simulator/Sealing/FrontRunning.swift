@@ -1,4 +1,4 @@
-// Measures what a front-running validator gains from plain orders and from sealed ones (docs/spec/simulation.md).
+// Measures what a front-running validator gains from plain orders and from sealed ones (docs/spec/development/simulation.md).
 
 import Clearing
 import Execution

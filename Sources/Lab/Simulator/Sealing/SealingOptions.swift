@@ -1,4 +1,4 @@
-// Sealed orders in a simulated network, and the family of runs that mixes them with faults (docs/spec/simulation.md).
+// Sealed orders in a simulated network, and the family of runs that mixes them with faults (docs/spec/development/simulation.md).
 
 import Governance
 public import Primitives

@@ -1,4 +1,4 @@
-// The family of runs whose clients also use custody, swaps, links, shards and private books (docs/spec/simulation.md).
+// The family of runs whose clients also use custody, swaps, links, shards and private books (docs/spec/development/simulation.md).
 
 public import Primitives
 

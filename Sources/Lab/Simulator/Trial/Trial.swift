@@ -1,4 +1,4 @@
-// A short run that measures speed under one tuning model, for training and evaluation (docs/spec/training.md). It uses the real
+// A short run that measures speed under one tuning model, for training and evaluation (docs/spec/protocol/tuning.md). It uses the real
 // replicas and the measured costs, but leaves out the checkers, which other runs exercise and which would take most of its time.
 
 import Clearing

@@ -1,4 +1,4 @@
-// Which tuning model each simulated node runs (docs/spec/tuning.md).
+// Which tuning model each simulated node runs (docs/spec/protocol/tuning.md).
 
 public import Tuning
 

@@ -1,4 +1,4 @@
-// The rules of protocol versions (docs/spec/versions.md), checked against the committees and final blocks of honest nodes.
+// The rules of protocol versions (docs/spec/protocol/versions.md), checked against the committees and final blocks of honest nodes.
 
 import Clearing
 import Consensus

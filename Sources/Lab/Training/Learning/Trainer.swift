@@ -1,4 +1,4 @@
-// Trains a model in the simulator: TUNE-1, TUNE-3 and TUNE-4 of docs/spec/training.md. The model is a function of the seed, the
+// Trains a model in the simulator: TUNE-1, TUNE-3 and TUNE-4 of docs/spec/protocol/tuning.md. The model is a function of the seed, the
 // number of regimes and the program.
 
 import Primitives

@@ -1,4 +1,4 @@
-// The registry of actions: the first byte of each, and the protocol version that introduced it (VER-2 of docs/spec/versions.md).
+// The registry of actions: the first byte of each, and the protocol version that introduced it (VER-2 of docs/spec/protocol/versions.md).
 //
 // `tag`, encoding and execution switch over `Action`; `since` and decoding switch over `ActionTag`. None has a default, so an
 // action that lacks any of them does not compile.

@@ -1,4 +1,4 @@
-// What the state remembers of the health of validators and of those who stand by (rules H1 to H10, docs/spec/validators.md).
+// What the state remembers of the health of validators and of those who stand by (rules H1 to H10, docs/spec/protocol/validators.md).
 
 public import Ledger
 public import Primitives

@@ -1,4 +1,4 @@
-// What the first block of a protocol version does to the state (VER-3, VER-6 and VER-7 of docs/spec/versions.md).
+// What the first block of a protocol version does to the state (VER-3, VER-6 and VER-7 of docs/spec/protocol/versions.md).
 //
 // A migration is part of executing that block. It writes through the tables like any rule, so it is deterministic, is undone with
 // the block, and reaches the disk in the block's transaction.

@@ -1,4 +1,4 @@
-// The numbers that a quorum of validators can change on a running network (VER-8 of docs/spec/versions.md).
+// The numbers that a quorum of validators can change on a running network (VER-8 of docs/spec/protocol/versions.md).
 //
 // To add one, add a case and its terms. The command line, the API, the genesis file and the migration all read this list.
 

@@ -9,13 +9,13 @@ public import ServiceKit
 public struct NodeConfiguration: Sendable, Equatable {
   public enum Role: String, Sendable, CaseIterable { case validator, observer }
   public enum History: String, Sendable, CaseIterable { case full, pruned }
-  /// When a node builds its index of orders and P&L (docs/spec/history.md).
+  /// When a node builds its index of orders and P&L (docs/spec/market/history.md).
   public enum AccountHistory: String, Sendable, CaseIterable { case auto, always, off }
   /// What a node does that finds its ledger damaged when it starts.
   public enum OnDamage: String, Sendable, CaseIterable { case resync, stop }
   /// Who says that a validator that was put on standby is ready again: the node, or its operator.
   public enum Rejoin: String, Sendable, CaseIterable { case automatic, manual }
-  /// What chooses timeouts, batching and pacing (docs/spec/tuning.md).
+  /// What chooses timeouts, batching and pacing (docs/spec/protocol/tuning.md).
   public enum TuningMode: String, Sendable, CaseIterable { case heuristic, learned }
 
   public struct Node: Sendable, Equatable {

@@ -1,5 +1,5 @@
 // The account history's file beside a ledger, as a whole: copying it and putting it aside. On a pruned node it holds P&L that
-// cannot be derived again, so nothing here deletes it (docs/spec/history.md).
+// cannot be derived again, so nothing here deletes it (docs/spec/market/history.md).
 
 public import History
 public import Ledger

@@ -1,4 +1,4 @@
-// Decides how long a node keeps its checkpoints (SYNC-4 of docs/spec/state-sync.md).
+// Decides how long a node keeps its checkpoints (SYNC-4 of docs/spec/protocol/blocks.md).
 
 public import Primitives
 

@@ -1,5 +1,5 @@
 // Predicts this validator's finality off the loop, and compares each minute's prediction with the probes that follow (DSR-3;
-// docs/spec/prediction.md).
+// docs/spec/operations/reliability.md).
 
 import Consensus
 import Gossip

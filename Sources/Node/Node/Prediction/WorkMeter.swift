@@ -1,4 +1,4 @@
-// Times this validator's own work and counts what the lanes carry (PREDICT-1 of docs/spec/prediction.md). It never sees when a
+// Times this validator's own work and counts what the lanes carry (PREDICT-1 of docs/spec/operations/reliability.md). It never sees when a
 // transaction becomes final.
 
 import Clearing

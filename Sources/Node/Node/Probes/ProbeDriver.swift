@@ -1,4 +1,4 @@
-// Connects a `ProbeSchedule` to the node's clocks, lane and probe file (DSR-1 of docs/spec/reliability.md).
+// Connects a `ProbeSchedule` to the node's clocks, lane and probe file (DSR-1 of docs/spec/operations/reliability.md).
 
 import Clearing
 import Consensus

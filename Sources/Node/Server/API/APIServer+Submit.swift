@@ -204,7 +204,7 @@ extension APIServer {
         }
         reason = "\(error)"
       }
-      throw APIError.malformed("transaction: \(reason)", hint: "See docs/spec/transactions.md for the encoding.")
+      throw APIError.malformed("transaction: \(reason)", hint: "See docs/spec/market/transactions.md for the encoding.")
     }
     guard transaction.chain == info.chain else {
       throw APIError.malformed(

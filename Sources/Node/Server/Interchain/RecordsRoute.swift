@@ -57,7 +57,7 @@ struct RecordsRoute: Sendable {
       return try WireReader.decode(RecordsRequest.self, from: Array(body.readableBytesView)).names
     } catch {
       throw APIError.malformed(
-        "the body is not a list of record names: \(error)", hint: "See 'Records' in docs/spec/http.md.")
+        "the body is not a list of record names: \(error)", hint: "See 'Records' in docs/spec/operations/http.md.")
     }
   }
 

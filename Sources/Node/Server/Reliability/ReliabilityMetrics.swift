@@ -1,4 +1,4 @@
-// The reliability report as Prometheus gauges (docs/spec/monitoring.md).
+// The reliability report as Prometheus gauges (docs/spec/operations/monitoring.md).
 
 import APIModel
 import Clearing

@@ -1,4 +1,4 @@
-// Writes the final blocks to all streams of market data, on a thread of its own (docs/spec/http.md).
+// Writes the final blocks to all streams of market data, on a thread of its own (docs/spec/operations/http.md).
 //
 // Streams with equal topics and positions share one buffer. A stream holds no queue, only its position among the recent blocks and
 // one chunk, so a slow client costs little and delays nobody.

@@ -1,4 +1,4 @@
-// The TCP listener for remote traders (docs/spec/http.md): public reads, streams and signed transactions.
+// The TCP listener for remote traders (docs/spec/operations/http.md): public reads, streams and signed transactions.
 
 import APIModel
 import Clearing

@@ -1,4 +1,4 @@
-// The threshold coin of Cachin, Kursawe and Shoup, over Edwards25519 (ASYNC-5; the bytes are in docs/spec/committee-keys.md).
+// The threshold coin of Cachin, Kursawe and Shoup, over Edwards25519 (ASYNC-5; the bytes are in docs/spec/cryptography/committee-keys.md).
 //
 // Each view has a point H whose logarithm nobody knows. The holder of key share x publishes xH and proves that it used the x of
 // its public share. Any f + 1 such points interpolate to the same point, whose hash names the leader.

@@ -1,4 +1,4 @@
-// A proposal that is made in an election (ASYNC-4 of docs/spec/asynchrony.md).
+// A proposal that is made in an election (ASYNC-4 of docs/spec/protocol/asynchrony.md).
 
 public import Primitives
 public import Wire

@@ -1,4 +1,4 @@
-// Connects the current view's `Election` to the proposal timer and the votes (docs/spec/asynchrony.md).
+// Connects the current view's `Election` to the proposal timer and the votes (docs/spec/protocol/asynchrony.md).
 
 public import Primitives
 

@@ -1,4 +1,4 @@
-// One validator's side of the election in one view (ASYNC-3 to ASYNC-6 of docs/spec/asynchrony.md), as a pure state machine.
+// One validator's side of the election in one view (ASYNC-3 to ASYNC-6 of docs/spec/protocol/asynchrony.md), as a pure state machine.
 //
 // It counts messages and names a decision. Its owner checks signatures, judges candidates and casts the votes.
 

@@ -1,4 +1,4 @@
-// The source of an election's randomness (ASYNC-5 of docs/spec/asynchrony.md).
+// The source of an election's randomness (ASYNC-5 of docs/spec/protocol/asynchrony.md).
 
 public import Primitives
 

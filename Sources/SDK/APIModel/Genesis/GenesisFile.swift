@@ -21,7 +21,7 @@ public struct GenesisError: Error, CustomStringConvertible {
   }
 }
 
-/// The document. docs/spec/clearing.md lists the market's parameters with their defaults.
+/// The document. docs/spec/market/clearing lists the market's parameters with their defaults.
 public struct GenesisFile: Codable, Sendable {
   public struct Validator: Codable, Sendable {
     public var name: String
@@ -126,7 +126,7 @@ public struct GenesisFile: Codable, Sendable {
     public var makerPpm: Int64
   }
 
-  /// Liquidation and default; what is left out has the engine's value (see `docs/spec/clearing.md`).
+  /// Liquidation and default; what is left out has the engine's value (see `docs/spec/market/clearing`).
   public struct Liquidation: Codable, Sendable {
     public var enabled: Bool?
     /// What the insurance fund and the house's own capital begin with, USD.
@@ -153,7 +153,7 @@ public struct GenesisFile: Codable, Sendable {
     }
   }
 
-  /// Key generation, in blocks; what is left out has its default (see `docs/spec/threshold.md`).
+  /// Key generation, in blocks; what is left out has its default (see `docs/spec/cryptography/threshold.md`).
   public struct Keys: Codable, Sendable {
     public var epochBlocks: UInt64?
     public var windowBlocks: UInt64?
@@ -200,7 +200,7 @@ public struct GenesisFile: Codable, Sendable {
     }
   }
 
-  /// Who attests money elsewhere, and how much of it may leave; the custodian alone if left out (see `docs/spec/clearing.md`).
+  /// Who attests money elsewhere, and how much of it may leave; the custodian alone if left out (see `docs/spec/market/clearing`).
   public struct Custody: Codable, Sendable {
     public var sources: [String]
     /// Least that one withdrawal takes.

@@ -1,4 +1,4 @@
-// Decides the index of one underlying from up to three venues' prices. docs/spec/price-feed.md states the rules.
+// Decides the index of one underlying from up to three venues' prices. docs/spec/market/price-feed.md states the rules.
 // Pure: time is an input.
 
 import Clearing

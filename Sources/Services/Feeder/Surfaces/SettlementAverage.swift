@@ -1,5 +1,5 @@
 // Under protocol version 1 the engine values an expiry on its forward to the end, although it settles at an average. The
-// feeder makes up for that, as docs/spec/price-feed.md prescribes.
+// feeder makes up for that, as docs/spec/market/price-feed.md prescribes.
 
 import Clearing
 import Glibc

@@ -1,6 +1,6 @@
 // The limits of the JSON reader, and the error that it throws.
 
-/// The limits of every JSON document. Most readers set a smaller size (docs/spec/input.md).
+/// The limits of every JSON document. Most readers set a smaller size (docs/spec/operations/files.md).
 public enum JSONLimits {
   public static let bytes: Int = 64 << 20
   /// Lists and objects inside one another.

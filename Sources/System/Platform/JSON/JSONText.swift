@@ -1,4 +1,4 @@
-// Reading and writing JSON. docs/spec/input.md lists what the reader accepts.
+// Reading and writing JSON. docs/spec/operations/files.md lists what the reader accepts.
 
 import FoundationEssentials
 

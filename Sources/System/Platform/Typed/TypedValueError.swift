@@ -1,4 +1,4 @@
-// The error of every parser in this folder. They read values as people type them (docs/spec/input.md, "Typed values").
+// The error of every parser in this folder. They read values as people type them (docs/spec/operations/files.md, "Typed values").
 
 /// Why a typed value was refused. The caller adds where it stood: an option, a JSON key or a CSV cell.
 public struct TypedValueError: Error, Equatable, Sendable, CustomStringConvertible {

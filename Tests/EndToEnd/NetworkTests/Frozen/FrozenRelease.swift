@@ -1,4 +1,4 @@
-// The networks that a released executable recorded, unpacked into a temporary folder (docs/spec/fixtures.md).
+// The networks that a released executable recorded, unpacked into a temporary folder (docs/spec/development/testing.md).
 
 import Foundation
 import Primitives

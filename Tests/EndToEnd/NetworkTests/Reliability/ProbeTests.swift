@@ -1,4 +1,4 @@
-// Probes on real processes (DSR-1 of docs/spec/reliability.md). A busy machine can fail any probe, so these tests require the
+// Probes on real processes (DSR-1 of docs/spec/operations/reliability.md). A busy machine can fail any probe, so these tests require the
 // failures that they cause and wait for successes.
 
 import Foundation

@@ -1,4 +1,4 @@
-// Four validators and an observer whose links are all slower than the largest consensus timeout (docs/spec/asynchrony.md).
+// Four validators and an observer whose links are all slower than the largest consensus timeout (docs/spec/protocol/asynchrony.md).
 
 import Benchmarks
 import Clearing

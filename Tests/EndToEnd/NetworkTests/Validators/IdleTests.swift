@@ -1,4 +1,4 @@
-// An idle network with prices (docs/spec/pacing.md).
+// An idle network with prices (docs/spec/protocol/blocks.md).
 
 import Foundation
 import Testing

@@ -10,7 +10,7 @@ extension NetworkTests {
     static let verifier = Package.path("docs/examples/verify.py")
     static let hasPyNaCl = Program.runTool(["python3", "-c", "import nacl.signing"]).code == 0
 
-    /// `docs/spec/proofs.md` in Python with PyNaCl.
+    /// `docs/spec/cryptography/proofs.md` in Python with PyNaCl.
     private func verify(_ document: String, _ devnet: Devnet, _ key: String) -> Program.Result {
       Program.runTool(["python3", Self.verifier, devnet.chain, key], input: document)
     }

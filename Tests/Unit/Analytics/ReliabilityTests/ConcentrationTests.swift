@@ -1,4 +1,4 @@
-// DSR-4 of docs/spec/prediction.md.
+// DSR-4 of docs/spec/operations/reliability.md.
 
 import Governance
 import Primitives

@@ -1,4 +1,4 @@
-// PREDICT-7 of docs/spec/prediction.md.
+// PREDICT-7 of docs/spec/operations/reliability.md.
 
 import Primitives
 import Reliability

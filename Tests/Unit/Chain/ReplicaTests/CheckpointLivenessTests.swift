@@ -1,5 +1,5 @@
 // A node that needs a state gets one that it can verify: after an upgrade, from a stalled network, and where the group did not
-// sign the block of the last checkpoint (SYNC-1 to SYNC-3 of docs/spec/state-sync.md).
+// sign the block of the last checkpoint (SYNC-1 to SYNC-3 of docs/spec/protocol/blocks.md).
 
 import Clearing
 import Consensus

@@ -2,7 +2,7 @@
 //
 // When a change to bytes or rules breaks this, the change belongs to the next version of the protocol (V10), beside what was
 // before. Nothing records these files again, and Tests/Compatibility/Recorded/SHA256SUMS pins them. They have mock signatures, so that a
-// simulated cluster can go on from them; the complete fixtures of each release are described in docs/spec/fixtures.md.
+// simulated cluster can go on from them; the complete fixtures of each release are described in docs/spec/development/testing.md.
 
 import Clearing
 import Consensus

@@ -1,4 +1,4 @@
-// Whole replicas in a long fallback, with the coin of a real ceremony (docs/spec/asynchrony.md).
+// Whole replicas in a long fallback, with the coin of a real ceremony (docs/spec/protocol/asynchrony.md).
 
 import Clearing
 import CommitteeKey

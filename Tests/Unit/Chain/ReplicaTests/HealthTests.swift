@@ -1,5 +1,5 @@
 // Whole replicas heal themselves: who is dead gives its place to who stands by, and nobody else does (H1 to H9 of
-// docs/spec/validators.md).
+// docs/spec/protocol/validators.md).
 
 import TestSupport
 import Clearing

@@ -1,4 +1,4 @@
-// RTT-1 to RTT-3 of docs/spec/prediction.md.
+// RTT-1 to RTT-3 of docs/spec/operations/reliability.md.
 
 import Primitives
 import Replica

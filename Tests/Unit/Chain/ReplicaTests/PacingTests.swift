@@ -1,4 +1,4 @@
-// When blocks are made, and what a ledger keeps of them (docs/spec/pacing.md).
+// When blocks are made, and what a ledger keeps of them (docs/spec/protocol/blocks.md).
 
 import Clearing
 import Consensus

@@ -1,4 +1,4 @@
-// Probes on whole replicas (DSR-1 of docs/spec/reliability.md).
+// Probes on whole replicas (DSR-1 of docs/spec/operations/reliability.md).
 
 import Clearing
 import Consensus

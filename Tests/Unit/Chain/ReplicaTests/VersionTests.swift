@@ -1,4 +1,4 @@
-// Two protocol versions in one network and in one history: the VER rules of docs/spec/versions.md on whole replicas.
+// Two protocol versions in one network and in one history: the VER rules of docs/spec/protocol/versions.md on whole replicas.
 
 import Clearing
 import Consensus

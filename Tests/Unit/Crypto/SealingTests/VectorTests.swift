@@ -5,7 +5,7 @@ import Testing
 import Threshold
 import Wire
 
-/// Known answers, computed with PyNaCl from docs/spec/sealing-cryptography.md. The key's polynomial is 5 + 3i.
+/// Known answers, computed with PyNaCl from docs/spec/protocol/sealing.md. The key's polynomial is 5 + 3i.
 @Suite struct VectorTests {
   let committee = Holders(count: 4, coefficients: [Scalar25519(5), Scalar25519(3)])
 

@@ -1,4 +1,4 @@
-// The engine against the model on random commands (see docs/spec/testing.md).
+// The engine against the model on random commands (see docs/spec/development/testing.md).
 
 import TestSupport
 import RandomMarkets

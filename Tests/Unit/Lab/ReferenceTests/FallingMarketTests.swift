@@ -1,4 +1,4 @@
-// A crowd in a market that loses 30 % while volatility doubles (see docs/spec/testing.md).
+// A crowd in a market that loses 30 % while volatility doubles (see docs/spec/development/testing.md).
 
 import TestSupport
 import RandomMarkets

@@ -1,4 +1,4 @@
-// Activation, migration and parameters in the engine: VER-2, VER-3 and VER-6 to VER-8 of docs/spec/versions.md.
+// Activation, migration and parameters in the engine: VER-2, VER-3 and VER-6 to VER-8 of docs/spec/protocol/versions.md.
 
 import Clearing
 import Governance

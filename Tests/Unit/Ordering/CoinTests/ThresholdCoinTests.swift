@@ -80,7 +80,7 @@ import Wire
     #expect(!three[0].isValid(try #require(three[1].share(for: 7)), from: 2, in: 7))
   }
 
-  /// The hashes of docs/spec/committee-keys.md, restated. `firstContext` is that of validator 0.
+  /// The hashes of docs/spec/cryptography/committee-keys.md, restated. `firstContext` is that of validator 0.
   private func specifiedToss(key: PublicKey, view: View) throws -> (
     name: [UInt8], base: PointEncoding, firstContext: [UInt8]
   ) {

@@ -1,4 +1,4 @@
-// The one format of an archive's files, on disk and over HTTP (docs/spec/archives.md).
+// The one format of an archive's files, on disk and over HTTP (docs/spec/networks/shards.md).
 
 import Platform
 import Primitives

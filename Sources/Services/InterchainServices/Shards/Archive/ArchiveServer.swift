@@ -1,4 +1,4 @@
-// Serves an archive's files, and owners' claims, to anybody (docs/spec/archives.md).
+// Serves an archive's files, and owners' claims, to anybody (docs/spec/networks/shards.md).
 
 import HTTPServing
 import HTTPTypes

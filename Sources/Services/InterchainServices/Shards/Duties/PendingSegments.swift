@@ -1,4 +1,4 @@
-// Segments that no quorum has signed yet, for a signer whose node lacks their blocks (docs/spec/archives.md).
+// Segments that no quorum has signed yet, for a signer whose node lacks their blocks (docs/spec/networks/shards.md).
 
 import APIModel
 import Client

@@ -1,5 +1,5 @@
 // A crowd of accounts in the recorded market, which falls by 13 % (BTC) and 22 % (ETH) in six days: every invariant holds, and every
-// unit is somebody's (see docs/spec/testing.md).
+// unit is somebody's (see docs/spec/development/testing.md).
 
 import RandomMarkets
 import Clearing

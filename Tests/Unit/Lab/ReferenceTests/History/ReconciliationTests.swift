@@ -15,7 +15,7 @@ struct Follower {
   var closed: [OrderID: OrderEntry] = [:]
   var lots: [PositionKey: Quantity] = [:]
   var seen: Set<String> = []
-  /// Icebergs that the engine shrank without a receipt. No block says by how much (docs/spec/history.md).
+  /// Icebergs that the engine shrank without a receipt. No block says by how much (docs/spec/market/history.md).
   var shrunk: Set<OrderID> = []
   var icebergQuantities: [OrderID: Quantity] = [:]
 

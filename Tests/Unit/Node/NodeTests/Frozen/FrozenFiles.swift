@@ -1,4 +1,4 @@
-// The files of a network that a released executable recorded, unpacked into a temporary folder (docs/spec/fixtures.md).
+// The files of a network that a released executable recorded, unpacked into a temporary folder (docs/spec/development/testing.md).
 
 import APIModel
 import Execution
