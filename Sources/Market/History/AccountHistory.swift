@@ -17,7 +17,7 @@ public struct AccountHistory {
   private var profits: ProfitTracker
   private var changedOrders: [OrderID: (entry: OrderEntry, isSaved: Bool)] = [:]
   private var changes: [HistoryChange] = []
-  private var lookups: OrderLookups
+  private var lookups: OrderLookups = OrderLookups()
   private var market: MarketTracker
 
   /// Nil if the store is empty, of another chain or of another format.
@@ -32,7 +32,7 @@ public struct AccountHistory {
       return true
     }
     self.init(store, header, open: open)
-    lookups = try OrderLookups(in: reader, at: coverage.height)
+    lookups = try reader.record(HistoryKeys.lookups) ?? .missing
     if let saved: SavedMarketCoverage = try reader.record(HistoryKeys.market) {
       market = MarketTracker(saved.value, saved: reader)
     }
@@ -55,7 +55,6 @@ public struct AccountHistory {
     finder = TransactionFinder(held: header.held)
     orders = OrderTracker(open: open)
     profits = ProfitTracker(saved: reader)
-    lookups = OrderLookups(height: coverage.height)
     market = MarketTracker(MarketCoverage(), saved: reader)
   }
 
@@ -125,7 +124,6 @@ public struct AccountHistory {
     }
     let header: HistoryHeader = HistoryHeader(chain: chain, coverage: coverage, held: finder.held)
     changes.append((HistoryKeys.header, header.wireBytes))
-    lookups.height = coverage.height
     changes.append((HistoryKeys.lookups, lookups.wireBytes))
     changes += try market.takeChanges()
     try reader.store.write(changes)

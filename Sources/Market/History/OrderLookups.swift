@@ -2,23 +2,14 @@
 
 import ClearingModel
 import Ledger
-import Primitives
 import Wire
 
 struct OrderLookups {
-  /// The history's height at the last save. A release without lookups leaves it behind.
-  var height: Height
+  /// For a file that has none.
+  static let missing: OrderLookups = OrderLookups(next: HistoryKeys.allOrders)
+
   /// The key of the first saved order that may lack them; empty if none does.
-  private var next: [UInt8] = []
-
-  /// For a history whose orders all have them.
-  init(height: Height) { self.height = height }
-
-  init(in saved: HistoryReader, at height: Height) throws(StoreError) {
-    let found: OrderLookups? = try saved.record(HistoryKeys.lookups)
-    self.height = height
-    next = found.flatMap { $0.height == height ? $0.next : nil } ?? HistoryKeys.allOrders
-  }
+  private(set) var next: [UInt8] = []
 
   var isComplete: Bool { next.isEmpty }
 
@@ -45,11 +36,10 @@ struct OrderLookups {
 
 extension OrderLookups: WireCodable {
   func encode(to writer: inout WireWriter) {
-    writer.write(height)
     writer.write(bytes: next)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    (height, next) = (try reader.readOrdinal(), try reader.readBytes(limit: 64))
+    next = try reader.readBytes(limit: 64)
   }
 }

@@ -164,14 +164,10 @@ private struct Script {
     #expect(try ids(script, client: 7) == [4] && script.store.count(of: 8...9) == lookups - 2)
   }
 
-  /// With `wasDowngraded`, the file has the progress record of an earlier height, and no lookups for later orders.
-  @Test(arguments: [false, true]) func `HISTORY-6: a file without lookups gains them across restarts`(
-    wasDowngraded: Bool
-  ) throws {
+  @Test func `HISTORY-6: a file without lookups gains them across restarts`() throws {
     var script = try scriptWithBids([7, 8, 7, 9, 7])
     let whole = script.store.entries(of: 0...9)
     script.store.remove(7...9)
-    if wasDowngraded { script.store.write(try Script(.call).store.entries(of: 7...7).map { ($0.key, $0.value) }) }
     var steps = 0
     while var reopened = try AccountHistory(opening: script.store, chain: .zero), !reopened.hasLookups, steps < 9 {
       try reopened.backfillLookups(limit: 2)
