@@ -37,7 +37,7 @@ public enum JSONText {
   }
 
   /// `JSONEncoder` escapes only the C0 controls. This escapes the other characters that could drive a terminal or reorder
-  /// its text, which leaves the value as it is. Nil if `json` is printable ASCII, which takes one vectorised pass to see.
+  /// its text, which leaves the value as it is. Nil if `json` is printable ASCII, which takes one pass to see.
   public static func escapingControls(_ json: UnsafeRawBufferPointer) -> String? {
     var highest: UInt8 = 0
     for byte in json { highest = max(highest, byte) }
