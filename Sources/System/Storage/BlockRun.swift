@@ -17,7 +17,8 @@ struct BlockRun: Sendable {
 
   /// What a run may decompress to.
   static let plainBytesMax: Int = 256 << 20
-  private static let level: Int32 = 3
+  /// Large blocks are mostly quotes, which the fastest regular level compresses almost as well.
+  private static let largeBlockBytes: Int = 32 << 10
   /// Of a lane's batch, before the number of its transactions.
   private static let batchHeaderBytes: Int = 42
   private static let hashBytes: Int = 32
@@ -36,6 +37,7 @@ struct BlockRun: Sendable {
     }
     let plain = writer.bytes
     guard plain.count <= plainBytesMax else { return nil }
+    let level: Int32 = plain.count >= members.count * largeBlockBytes ? 1 : 3
     let frame = [UInt8](unsafeUninitializedCapacity: ZSTD_compressBound(plain.count)) { buffer, count in
       let length = ZSTD_compress(buffer.baseAddress, buffer.count, plain, plain.count, level)
       count = ZSTD_isError(length) == 0 ? length : 0
