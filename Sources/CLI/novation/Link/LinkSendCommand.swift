@@ -33,7 +33,7 @@ extension LinkCommand {
     var maxFee: MoneyArgument?
     @Option(help: "How long the peer may still accept the packet: at most 24h, or 60s with positions.")
     var within: String = "60s"
-    @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
+    @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: SigningOptions
 
     private var cash: Amount { amount?.value ?? 0 }

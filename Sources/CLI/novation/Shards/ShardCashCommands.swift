@@ -11,7 +11,7 @@ import Shards
 extension ShardCommand {
   struct Cash: ParsableArguments {
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-    @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
+    @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
 
     func validate() throws {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }

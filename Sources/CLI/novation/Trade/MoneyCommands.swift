@@ -21,7 +21,7 @@ struct TransferCommand: AsyncParsableCommand {
   var amount: MoneyArgument?
   @Option(help: "Position as INSTRUMENT:CONTRACTS, negative for a short; repeatable.", transform: PositionArgument.read)
   var position: [PositionArgument] = []
-  @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
+  @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
   @OptionGroup var signing: SigningOptions
 
   func validate() throws {
@@ -59,7 +59,7 @@ struct WithdrawCommand: AsyncParsableCommand {
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @Option(help: "Payout address in the funding source's format, at most 128 bytes.") var destination: String
     @Option(help: "Funding source that pays, as named in the genesis. (default: the first)") var source: String?
-    @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
+    @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {

@@ -107,7 +107,7 @@ struct FundCommand: AsyncParsableCommand {
   /// GOV-6
   struct Gift: ParsableArguments {
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-    @Option(help: "Idempotency key: a number of your choice that makes a retry safe.") var clientId: UInt64?
+    @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
