@@ -129,7 +129,7 @@ extension APIServer {
     }
     try requireFirstUse(of: outcome, by: transaction)
     var document = ReceiptDocument(receipt, of: transaction, underlyings: underlyings)
-    ReceiptExplainer.addSides(to: &document, of: receipt, from: host.store)
+    explainer.addSides(to: &document, of: receipt, from: host.store)
     return document
   }
 

@@ -9,11 +9,14 @@ import Platform
 import Primitives
 import Replica
 import Storage
+import Synchronization
 import Wire
 
-struct ReceiptExplainer: Sendable {
+final class ReceiptExplainer: Sendable {
   /// Figures are found on the replica's loop. Rejections beyond this rate go without them.
   private let gate: RequestGate = RequestGate(concurrentMax: 20, perSecond: 20)
+  /// Of the block that was read last, since the receipts of a sealed batch are asked for together.
+  private let lastSides: Mutex<(height: Height, sides: [OrderID: Side])?> = Mutex(nil)
 
   /// Whether `document` would add anything.
   func hasMore(for outcome: TransactionOutcome) -> Bool {
@@ -40,7 +43,7 @@ struct ReceiptExplainer: Sendable {
     if sides.contains(nil) {
       // It has left the book already.
       await api.host.flushLedger()
-      Self.addSides(to: &document, of: receipt, from: api.host.store)
+      addSides(to: &document, of: receipt, from: api.host.store)
     }
     return document
   }
@@ -48,16 +51,22 @@ struct ReceiptExplainer: Sendable {
   // MARK: Sides
 
   /// From the book events of the receipt's block, if the ledger has them.
-  static func addSides(to document: inout ReceiptDocument, of receipt: Receipt, from store: LMDBStore) {
-    let sideless = sidelessOrders(of: receipt.outcome)
-    guard !sideless.isEmpty, let bytes = try? store.events(at: receipt.height),
-      let block = try? WireReader.decode(BlockEvents.self, from: bytes)
-    else { return }
-    let places = Dictionary(grouping: sideless) { receipt.outcome.orders[$0].id }
-    for event in block.events {
-      guard case .book(let book) = event.kind else { continue }
-      for place in places[book.order] ?? [] { document.orders[place].side = book.side.name }
+  func addSides(to document: inout ReceiptDocument, of receipt: Receipt, from store: LMDBStore) {
+    let sideless = Self.sidelessOrders(of: receipt.outcome)
+    guard !sideless.isEmpty, let sides = sides(at: receipt.height, in: store) else { return }
+    for place in sideless {
+      if let side = sides[receipt.outcome.orders[place].id] { document.orders[place].side = side.name }
     }
+  }
+
+  private func sides(at height: Height, in store: LMDBStore) -> [OrderID: Side]? {
+    if let known = lastSides.withLock({ $0 }), known.height == height { return known.sides }
+    guard let bytes = try? store.events(at: height), let block = try? WireReader.decode(BlockEvents.self, from: bytes)
+    else { return nil }
+    var sides: [OrderID: Side] = [:]
+    for event in block.events { if case .book(let book) = event.kind { sides[book.order] = book.side } }
+    lastSides.withLock { [sides] in $0 = (height, sides) }
+    return sides
   }
 
   /// The places of the sealed orders that rest without a fill.
