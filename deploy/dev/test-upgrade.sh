@@ -5,16 +5,15 @@
 #
 # --from chooses one release. --old is that release's executable, by default 0.2.0's; without it, the release is built from the
 # repository's history, once, and kept in .build/releases. Without --new it builds this checkout. Paths are relative to the
-# repository.
+# repository. The nodes of a release that cannot talk to this checkout's first get the oldest release that can.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-from='' old='' new='' data=../shared/data/deribit-chain seconds=120
+from='' old='' new='' data=../shared/data/deribit-chain seconds=''
 while [ $# -gt 0 ]; do
   [ $# -ge 2 ] || refuse "$1 needs a value; the options are --from, --old, --new, --data and --seconds"
   case $1 in
     --from)
       choose_release "$2"
-      [[ " ${releases[*]} " == *" $2 "* ]] || refuse "nodes of $2 cannot talk to this checkout's; use --from ${releases[0]}"
       from=$2
       ;;
     --old) old=$2 ;;
@@ -40,6 +39,11 @@ for candidate in python3 /usr/bin/python3; do
 done
 [ -n "$python" ] || refuse "needs Python 3.11 or newer with PyNaCl: apt-get install python3-nacl"
 
+through=()
+if [ -n "$from" ] && [[ " ${releases[*]} " != *" $from "* ]]; then
+  through=(--through "$(deploy/dev/release.sh "${releases[0]}")")
+  seconds=${seconds:-240}
+fi
 if [ -n "$from$old" ]; then releases=("${from:-${releases[0]}}"); fi
 if [ -z "$new" ]; then
   deploy/build.sh
@@ -53,6 +57,6 @@ for version in "${releases[@]}"; do
   git show "$release:docs/examples/verify.py" >"$release_cache/verify.py"
   executable=${old:-$(deploy/dev/release.sh "$version")}
   say "upgrading from $version ($executable) to $new"
-  "$python" -B Tests/Compatibility/Release/upgrade.py --old "$executable" --new "$new" \
-    --verifier "$release_cache/verify.py" --data "$data" --seconds "$seconds"
+  "$python" -B Tests/Compatibility/Release/upgrade.py --old "$executable" "${through[@]}" --new "$new" \
+    --verifier "$release_cache/verify.py" --data "$data" --seconds "${seconds:-120}"
 done

@@ -139,32 +139,36 @@ class Upgrade:
 
         wait(f"{node.name} to end", ended, 30, 0.01)
 
-    def restart(self, node: Node) -> None:
-        self.new.run("devnet", "restart", "--dir", self.folder, "--node", node.name)
-        self.running[node] = self.new
+    def restart(self, node: Node, program: Program) -> None:
+        program.run("devnet", "restart", "--dir", self.folder, "--node", node.name)
+        self.running[node] = program
         process = Path("/proc", (node.home / "pid").read_text().strip(), "exe")
-        require(process.samefile(self.new.path), f"{node.name} does not run the new executable")
+        require(process.samefile(program.path), f"{node.name} does not run {program.path}")
         self.newest = node.status()["newestProtocolVersion"]
 
-    def replace(self, node: Node, smuggled: bytes | None = None) -> None:
+    def replace(self, node: Node, program: Program, smuggled: bytes | None = None) -> None:
         self.wait_until_safe(node)
-        say(f"replacing {node.name} at height {node.height()}")
+        say(f"replacing {node.name} by {program.path} at height {node.height()}")
         self.signal(node, signal.SIGTERM)
         if smuggled is not None:
             owner, lane = Key(node.home / "identity.key"), self.validators.index(node)
             append_to_lane(node.home / "ledger" / "journal", self.chain, owner, lane, smuggled)
-        self.restart(node)
+        self.restart(node, program)
 
     def replace_all(self) -> None:
-        self.replace(self.validators[0])
-        versions = f"versions {self.released} and {self.newest}"
-        require(self.newest - self.released in (0, 1), f"nodes of the protocol {versions} cannot form a network")
-        if self.newest > self.released:
+        if self.options.through:
+            for node in self.nodes:
+                self.replace(node, Program(self.options.through, self.scratch))
+        former = self.nodes[0].status()["newestProtocolVersion"]
+        self.replace(self.validators[0], self.new)
+        versions = f"versions {former} and {self.newest}"
+        require(self.newest - former in (0, 1), f"nodes of the protocol {versions} cannot form a network")
+        if self.newest > former:
             self.replace_with_early_action(self.validators[1], self.newest)
         else:
-            self.replace(self.validators[1])
+            self.replace(self.validators[1], self.new)
         for node in self.nodes[2:]:
-            self.replace(node)
+            self.replace(node, self.new)
 
     def first_action(self, node: Node, version: int) -> bytes:
         require(version in FIRST_ACTIONS, f"add an action of protocol version {version} to FIRST_ACTIONS in {__file__}")
@@ -173,7 +177,7 @@ class Upgrade:
     def replace_with_early_action(self, replaced: Node, version: int) -> None:
         """An action of the next version is offered to both kinds of node, and gets into a block."""
         early = self.first_action(replaced, version)
-        self.replace(replaced, smuggled=early)
+        self.replace(replaced, self.new, smuggled=early)
         for number, kind in [(0, "a new"), (3, "a released")]:
             status, answer = self.validators[number].submit(self.first_action(self.validators[number], version))
             reason = answer.get("error", {}).get("message", "")
@@ -220,7 +224,7 @@ class Upgrade:
         self.check(took <= GAP_LIMIT, f"without it, the observer has a block of the new committee after {took:.2f} s")
         stored = self.new.ask("snapshot", "--config", victim.config, "--to", self.scratch / "killed")["height"]
         say(f"killed {victim.name} when it had executed block {activation}; its ledger ends at block {stored}")
-        self.restart(victim)
+        self.restart(victim, self.new)
         wait("the version on every node", lambda: all(n.status().get("protocolVersion") == version for n in self.nodes))
         accepted = first.submit(self.first_action(first, version))[0] == 200
         self.check(accepted, f"the first action of version {version} is now valid")
@@ -367,9 +371,10 @@ class Upgrade:
         try:
             heights = {"a block of the release": self.nodes[0].height()}
             self.replace_all()
-            if self.newest > self.released:
-                activation = self.activate(self.newest)
-                heights |= {"the block before the activation": activation - 1, "the activation block": activation}
+            for version in range(self.released + 1, self.newest + 1):
+                activation = self.activate(version)
+                heights[f"the block before version {version}"] = activation - 1
+                heights[f"the activation block of version {version}"] = activation
             self.check(replay.poll() is None, f"all nodes are new and at version {self.newest} during the replay")
             self.change_parameter()
             self.use_released_client(heights)
@@ -386,7 +391,7 @@ class Upgrade:
         try:
             accounts.open()
             for node in self.nodes:
-                self.replace(node)
+                self.replace(node, self.new)
             self.activate(self.newest)
             accounts.check_notice(self.check)
             Quorum(self.new, accounts, self.check).govern()
@@ -399,6 +404,7 @@ class Upgrade:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--old", type=Path, required=True, help="the released executable")
+    parser.add_argument("--through", type=Path, help="a release to install first, if --old cannot talk to --new")
     parser.add_argument("--new", type=Path, required=True, help="the executable to upgrade to")
     parser.add_argument("--verifier", type=Path, required=True, help="the release's docs/examples/verify.py")
     parser.add_argument("--data", type=Path, required=True, help="option chains; the generated tape if it is absent")
@@ -408,7 +414,8 @@ def main() -> None:
         parser.error(f"--seconds is {options.seconds}, but must be from 60 to 400")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
     failed = []
-    for run in [Upgrade.run_leveraged, Upgrade.run_replay]:
+    # The leveraged accounts are built on the margin of the last release.
+    for run in [Upgrade.run_replay] if options.through else [Upgrade.run_leveraged, Upgrade.run_replay]:
         scratch = Path(tempfile.mkdtemp(prefix="nvu-"))
         upgrade = Upgrade(options, scratch)
         try:

@@ -15,14 +15,14 @@ extension NetworkTests {
       try page.expect("Leave without the member", /0 +opened +2 +50000 +1000 +4[89]\d{3}/)
     }
 
-    /// The script makes the checks, and fails unless all hold.
+    /// The script makes the checks, and fails unless all hold. Its first term must outlast a proof on shared cores.
     @Test func theDemoRunsABookFromItsFirstTradeToItsClosure() throws {
       let executable = try #require(Program.path)
       let result = Program.runTool(
         [
-          "NOVATION_EXECUTABLE=\(executable)", "EXPIRY_SECONDS=90", Program.assertions,
+          "NOVATION_EXECUTABLE=\(executable)", "EXPIRY_SECONDS=240", Program.assertions,
           Package.path("deploy/dev/demo-private.py"),
-        ], seconds: 400)
+        ], seconds: 700)
       #expect(result.code == 0, "\(result.output.suffix(3000))\n\(result.error.suffix(2000))")
       #expect(result.output.contains("checked: the member has the rest, and the pool is empty"))
     }
