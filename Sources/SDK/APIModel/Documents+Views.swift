@@ -283,7 +283,10 @@ extension ReceiptDocument {
   }
 
   /// The transaction gives the sides of orders that did not trade.
-  public init(_ receipt: Receipt, of transaction: Transaction?, underlyings: [UnderlyingTerms]) {
+  public init(
+    _ receipt: Receipt, of transaction: Transaction?, underlyings: [UnderlyingTerms],
+    restingSides: [OrderID: Side] = [:]
+  ) {
     let outcome = receipt.outcome
     var requests: RequestedOrders = RequestedOrders(transaction)
     self.init(
@@ -293,8 +296,8 @@ extension ReceiptDocument {
         ReceiptOrderDocument(
           id: String($0.id), clientId: $0.clientID.map { String($0) },
           instrument: InstrumentName.format($0.instrument, underlyings: underlyings),
-          side: requests.side(of: $0, fills: outcome.fills)?.name, price: $0.price.map(money), filled: lots($0.filled),
-          remaining: lots($0.remaining),
+          side: (requests.side(of: $0, fills: outcome.fills) ?? $0.side(among: restingSides))?.name,
+          price: $0.price.map(money), filled: lots($0.filled), remaining: lots($0.remaining),
           state: String(describing: $0.state), error: $0.error?.name)
       },
       fills: outcome.fills.map {
@@ -312,6 +315,13 @@ extension ReceiptDocument {
       duplicateOf: outcome.duplicateOf?.hex, sealed: outcome.sealed.map { SealedReceiptDocument($0) },
       proof: nil, error: outcome.reportedError.map { ErrorDocument.Detail($0) })
   }
+}
+
+extension OrderOutcome {
+  /// If such an order was sealed, neither its receipt nor its transaction shows its side.
+  public var restsUnfilled: Bool { state == .open && filled == 0 }
+
+  func side(among restingSides: [OrderID: Side]) -> Side? { restsUnfilled ? restingSides[id] : nil }
 }
 
 /// The market terms that a program needs to trade, and those that decide what a trader may do; fixed at genesis.

@@ -47,6 +47,8 @@ final class EnvelopeClients {
     if awaitingQueue[transaction]?.isEmpty == true { awaitingQueue[transaction] = nil }
   }
 
+  var hasAnswers: Bool { !answers.isEmpty }
+
   /// Does nothing for the ticket of a plain transaction.
   func answer(_ ticket: UInt64, with outcome: SubmitOutcome) {
     if let client = clients.remove(ticket) { answers.append((client, outcome)) }

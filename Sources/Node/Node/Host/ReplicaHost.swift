@@ -91,6 +91,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public var finality: LatencyWindow { submissions.finality }
   public var reliability: ReliabilityWindow { submissions.reliability }
   public private(set) var recent = RecentEvents()
+  /// Of the latest blocks that ended the wait for an envelope.
+  public let restingSides: RestingSides = RestingSides()
   public private(set) var progress = SyncProgress()
   /// Of chunks, while this node fetches a state.
   public private(set) var stateProgress = SyncProgress()
@@ -530,6 +532,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     clockLead = clock.wall.subtracting(block.header.timestamp)
     metrics.finalized(block, at: clock.wall)
     recent.add(block)
+    if submissions.envelopes.hasAnswers { restingSides.note(block.executed.result.events, at: block.header.height) }
     submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)
     tellUpgrade()

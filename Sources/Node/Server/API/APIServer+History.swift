@@ -128,9 +128,8 @@ extension APIServer {
       try? WireReader.decode(Transaction.self, from: $0)
     }
     try requireFirstUse(of: outcome, by: transaction)
-    var document = ReceiptDocument(receipt, of: transaction, underlyings: underlyings)
-    explainer.addSides(to: &document, of: receipt, from: host.store)
-    return document
+    return ReceiptDocument(
+      receipt, of: transaction, underlyings: underlyings, restingSides: explainer.sides(of: receipt, host))
   }
 
   /// Nil if its bytes are pruned or out of reach (PROOF-2). Only `storedReceipt` says whether it executed.

@@ -9,18 +9,14 @@ import Platform
 import Primitives
 import Replica
 import Storage
-import Synchronization
 import Wire
 
 final class ReceiptExplainer: Sendable {
   /// Figures are found on the replica's loop. Rejections beyond this rate go without them.
   private let gate: RequestGate = RequestGate(concurrentMax: 20, perSecond: 20)
-  /// Of the block that was read last, since the receipts of a sealed batch are asked for together.
-  private let lastSides: Mutex<(height: Height, sides: [OrderID: Side])?> = Mutex(nil)
 
-  /// Whether `document` would add anything.
-  func hasMore(for outcome: TransactionOutcome) -> Bool {
-    guard Self.sidelessOrders(of: outcome).isEmpty else { return true }
+  /// Whether `document` would add figures.
+  func hasFigures(for outcome: TransactionOutcome) -> Bool {
     guard Self.explicableError(of: outcome) != nil, gate.enter(at: Clock.monotonic) else { return false }
     gate.withdraw()
     return true
@@ -29,50 +25,31 @@ final class ReceiptExplainer: Sendable {
   /// For a receipt that has just become final. It reads the executed state, because reading the final one would pause execution.
   func document(_ receipt: Receipt, of transaction: Transaction?, api: APIServer) async throws -> ReceiptDocument {
     let outcome = receipt.outcome
-    var document = ReceiptDocument(receipt, of: transaction, underlyings: api.underlyings)
+    if sidesInMemory(of: receipt, api.host) == nil { await api.host.flushLedger() }
+    var document = ReceiptDocument(
+      receipt, of: transaction, underlyings: api.underlyings, restingSides: sides(of: receipt, api.host))
     if let error = Self.explicableError(of: outcome), gate.enter(at: Clock.monotonic) {
       defer { gate.leave() }
       document.figures = try await api.host.readSpeculative { Self.figures(error, outcome, transaction, in: $0) }
-    }
-    let sideless = Self.sidelessOrders(of: outcome)
-    guard !sideless.isEmpty else { return document }
-    let sides: [Side?] = try await api.host.readSpeculative { replica in
-      sideless.map { replica.clearing.order(outcome.orders[$0].id)?.side }
-    }
-    for (place, side) in zip(sideless, sides) { document.orders[place].side = side?.name }
-    if sides.contains(nil) {
-      // It has left the book already.
-      await api.host.flushLedger()
-      addSides(to: &document, of: receipt, from: api.host.store)
     }
     return document
   }
 
   // MARK: Sides
 
-  /// From the book events of the receipt's block, if the ledger has them.
-  func addSides(to document: inout ReceiptDocument, of receipt: Receipt, from store: LMDBStore) {
-    let sideless = Self.sidelessOrders(of: receipt.outcome)
-    guard !sideless.isEmpty, let sides = sides(at: receipt.height, in: store) else { return }
-    for place in sideless {
-      if let side = sides[receipt.outcome.orders[place].id] { document.orders[place].side = side.name }
-    }
+  /// Empty unless a sealed order rests without a fill. Nil if it takes the ledger to find them.
+  func sidesInMemory(of receipt: Receipt, _ host: ReplicaHost) -> [OrderID: Side]? {
+    guard receipt.outcome.sealed != nil, receipt.outcome.orders.contains(where: \.restsUnfilled) else { return [:] }
+    return host.restingSides[receipt.height]
   }
 
-  private func sides(at height: Height, in store: LMDBStore) -> [OrderID: Side]? {
-    if let known = lastSides.withLock({ $0 }), known.height == height { return known.sides }
-    guard let bytes = try? store.events(at: height), let block = try? WireReader.decode(BlockEvents.self, from: bytes)
-    else { return nil }
-    var sides: [OrderID: Side] = [:]
-    for event in block.events { if case .book(let book) = event.kind { sides[book.order] = book.side } }
-    lastSides.withLock { [sides] in $0 = (height, sides) }
-    return sides
-  }
-
-  /// The places of the sealed orders that rest without a fill.
-  private static func sidelessOrders(of outcome: TransactionOutcome) -> [Int] {
-    guard outcome.sealed != nil else { return [] }
-    return outcome.orders.indices.filter { outcome.orders[$0].state == .open && outcome.orders[$0].filled == 0 }
+  /// Empty if the ledger lacks the events of the receipt's block.
+  func sides(of receipt: Receipt, _ host: ReplicaHost) -> [OrderID: Side] {
+    if let known = sidesInMemory(of: receipt, host) { return known }
+    guard let bytes = try? host.store.events(at: receipt.height),
+      let block = try? WireReader.decode(BlockEvents.self, from: bytes)
+    else { return [:] }
+    return host.restingSides.note(block.events, at: receipt.height)
   }
 
   // MARK: Figures

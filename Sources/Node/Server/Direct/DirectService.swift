@@ -107,14 +107,13 @@ final class DirectService: @unchecked Sendable {
 
   private func conclude(_ exchange: DirectExchange, _ input: TransactionInput, _ outcome: SubmitOutcome) {
     guard exchange.handler != nil else { return }
-    switch outcome {
-    case .final(let receipt) where !receipt.mayBeRepetition && !api.explainer.hasMore(for: receipt.outcome):
-      documents.underlyings = api.underlyings
-      documents.write(receipt, of: input.transaction)
-      respondWithDocument(to: exchange, receipt.outcome.status == .executed ? .ok : .unprocessableContent)
-    case .refused(let refusal): respond(to: exchange, APIError(refusal))
-    case .final, .queued, .unknown: finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final) }
-    }
+    if case .refused(let refusal) = outcome { return respond(to: exchange, APIError(refusal)) }
+    guard case .final(let receipt) = outcome, !receipt.mayBeRepetition, !api.explainer.hasFigures(for: receipt.outcome),
+      let sides = api.explainer.sidesInMemory(of: receipt, host)
+    else { return finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final) } }
+    documents.underlyings = api.underlyings
+    documents.write(receipt, of: input.transaction, restingSides: sides)
+    respondWithDocument(to: exchange, receipt.outcome.status == .executed ? .ok : .unprocessableContent)
   }
 
   private func finish(

@@ -43,7 +43,7 @@ public struct DocumentWriter: ~Copyable {
   // MARK: Receipts
 
   /// A `ReceiptDocument` without a proof.
-  public mutating func write(_ receipt: Receipt, of transaction: Transaction?) {
+  public mutating func write(_ receipt: Receipt, of transaction: Transaction?, restingSides: [OrderID: Side] = [:]) {
     let outcome: TransactionOutcome = receipt.outcome
     json.removeAll()
     json.open("{")
@@ -62,7 +62,9 @@ public struct DocumentWriter: ~Copyable {
     json.key("index")
     json.number(UInt64(receipt.index))
     var requests: RequestedOrders = RequestedOrders(transaction)
-    list("orders", outcome.orders) { $0.append($1, side: requests.side(of: $1, fills: outcome.fills)) }
+    list("orders", outcome.orders) {
+      $0.append($1, side: requests.side(of: $1, fills: outcome.fills) ?? $1.side(among: restingSides))
+    }
     json.key("proof")
     json.literal("null")
     if outcome.status == .executed, !outcome.errors.isEmpty { list("refused", outcome.errors) { $0.append($1) } }

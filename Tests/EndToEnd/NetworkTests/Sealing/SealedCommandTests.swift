@@ -156,6 +156,14 @@ extension NetworkTests {
       #expect(verdict.json["unproven"].list.map { $0["field"].text } == ["orders.0.side"], verdict.summary)
     }
 
+    @Test func anOrderThatItsOwnEnvelopeCancelsHasItsSide() {
+      let cancel = #"{"type": "cancel", "instrument": "\#(future.name)"}"#
+      let receipt = direct(["submit", "-"], input: document([placement, cancel])).json
+      #expect(receipt["orders"][0]["side"].text == "buy", "\(receipt)")
+      let stored = devnet.ask(["query", "transaction", receipt["transaction"].text], node: 1).json
+      #expect(stored["orders"][0] == receipt["orders"][0])
+    }
+
     @Test func aRejectedOrderStillNamesTheLimitThatItBroke() {
       let result = direct(order("buy", future.name, "--price", future.low + ".000001"))
       #expect(result.code == 1 && result.error.contains("the tick size is"), result.summary)

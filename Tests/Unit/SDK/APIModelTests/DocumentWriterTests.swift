@@ -36,6 +36,23 @@ import Testing
     }
   }
 
+  @Test func onlyAnOrderThatRestsUnfilledTakesItsSideFromTheBook() {
+    var values = Values(random: SeededRandom(seed: 1))
+    let terms = Generator.market(seed: 1).genesis.underlyings
+    var receipt = values.receipt(entriesMax: 1)
+    receipt.outcome.orders = [(7, OrderOutcomeState.open), (7, .cancelled), (8, .open)].map { (id: OrderID, state) in
+      OrderOutcome(
+        action: 0, id: id, clientID: nil, instrument: InstrumentID(raw: 0), filled: 0, remaining: 1, state: state,
+        error: nil)
+    }
+    let document = ReceiptDocument(receipt, of: nil, underlyings: terms, restingSides: [7: .sell])
+    #expect(document.orders.map(\.side) == ["sell", nil, nil])
+    var writer = DocumentWriter(underlyings: terms)
+    writer.write(receipt, of: nil, restingSides: [7: .sell])
+    let written = text(writer)
+    #expect(written == JSONText.render(document, pretty: false))
+  }
+
   @Test func accountsAndOrdersEqualTheirCodableForm() throws {
     var seen: Set<String> = []
     for seed: UInt64 in 1...4 {
