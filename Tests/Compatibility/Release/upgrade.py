@@ -222,7 +222,8 @@ class Upgrade:
         wait("a later block on the observer", lambda: observer.height() > activation, 30, 0.02)
         took = time.monotonic() - killed
         self.check(took <= GAP_LIMIT, f"without it, the observer has a block of the new committee after {took:.2f} s")
-        stored = self.new.ask("snapshot", "--config", victim.config, "--to", self.scratch / "killed")["height"]
+        snapshot = self.scratch / f"killed-{version}"
+        stored = self.new.ask("snapshot", "--config", victim.config, "--to", snapshot)["height"]
         say(f"killed {victim.name} when it had executed block {activation}; its ledger ends at block {stored}")
         self.restart(victim, self.new)
         wait("the version on every node", lambda: all(n.status().get("protocolVersion") == version for n in self.nodes))
@@ -293,8 +294,13 @@ class Upgrade:
                 return None
             future = max(futures, key=lambda one: (one["expiry"], one["name"]))
             mark = float(future["markPrice"])
-            for name, side, price in [("maker1", "sell", mark * 1.001), ("alice", "buy", mark * 1.01)]:
+            # A bid that stayed in the book would take the next attempt's offer.
+            for name, side, price, life in [
+                ("maker1", "sell", mark * 1.001, "gtc"),
+                ("alice", "buy", mark * 1.01, "ioc"),
+            ]:
                 order = ["--side", side, "--instrument", future["name"], "--quantity", "0.1", "--price", int(price)]
+                order += ["--time-in-force", life]
                 signing = ["--key", self.key(name).path, "--socket", node.socket]
                 done = self.old.attempt("order", "place", *order, *signing, "--proven", "--json")
             receipt = json.loads(done.stdout) if done.returncode == 0 else {}
