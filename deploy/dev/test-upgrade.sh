@@ -42,7 +42,7 @@ done
 through=()
 if [ -n "$from" ] && [[ " ${releases[*]} " != *" $from "* ]]; then
   through=(--through "$(deploy/dev/release.sh "${releases[0]}")")
-  seconds=${seconds:-240}
+  seconds=${seconds:-150}
 fi
 if [ -n "$from$old" ]; then releases=("${from:-${releases[0]}}"); fi
 if [ -z "$new" ]; then
