@@ -93,13 +93,13 @@ extension Desk {
     for (seat, secret) in held.sorted(by: { $0.key < $1.key }) {
       let sender: Signer = (chance(70) ? clients[seat] : nil) ?? venue.dice.pick(venue.clients)
       let action: BookAction = .claim(number, seat: seat, secret.openings.published())
-      guard let active = book.active.first(where: { $0.number == seat }) else {
+      guard book.active.contains(where: { $0.number == seat }) else {
         if !isFinished, chance(5) { venue.send(action, by: sender) }
         continue
       }
       guard isLate || seat % 3 != 2 && chance(40) else { continue }
       if chance(20) { venue.send(.claim(number, seat: seat, inflated(secret)), by: sender) }
-      settle(active, at: fixed.marks) { venue.send(action, by: sender) == nil }
+      settle(seat) { venue.send(action, by: sender) == nil }
       venue.count(isLate ? .lateClaims : .claims)
     }
   }

@@ -99,7 +99,7 @@ extension Desk {
       return venue.send(.open(number, seat: seat.number, opening, transfer), by: member) == nil
     }
     if chance(30) { _ = send(inflated(secret), cash: needed + dollars(10)) }
-    settle(seat, at: prices.map(\.mark)) {
+    settle(seat.number) {
       if needed > 0, chance(50), send(secret.openings.published(), cash: needed - 1) { return true }
       guard send(secret.openings.published(), cash: needed) else { return false }
       venue.count(seat.notice == nil ? .seatsOpened : .noticesHonoured)

@@ -137,8 +137,11 @@ final class Desk {
   }
 
   /// Before the request that opens or claims the seat. `send` makes it, and returns whether it was executed.
-  func settle(_ seat: PlainSeat, at marks: [Amount], _ send: () -> Bool) {
-    guard let secret = held[seat.number] else { return }
+  /// It reads the seat and the marks itself, because the block of any earlier request can have committed a batch.
+  func settle(_ number: SeatNumber, _ send: () -> Bool) {
+    guard let seat = book.active.first(where: { $0.number == number }), let secret = held[number],
+      let marks = book.fixed?.marks ?? prices?.map(\.mark)
+    else { return }
     due[seat.number] = max(0, secret.position.value(at: marks) + seat.funds)
     if !send() { due[seat.number] = nil }
   }
