@@ -58,6 +58,18 @@ public struct PriceTimeline: Sendable {
     return blend(after, share: Double(round - from) / Double(stop.round - 1 - from), in: round)
   }
 
+  /// The first round, on the way to this snapshot, with an index more than 1 % from that of the snapshot before. A liquidation
+  /// that traded with the old quotes from then on would get a price that the market no longer pays.
+  public func roundThatOutdatesQuotes(before place: Int) -> Round64? {
+    guard place > 0 else { return nil }
+    let quoted = recording.snapshots[place - 1].index
+    return (stops[place - 1].until + 1...stops[place].round).first { round in
+      zip(quoted, board(in: round).index).contains { old, new in
+        if let old, let new { abs(new - old) > old / 100 } else { false }
+      }
+    }
+  }
+
   /// A snapshot's prices. Its moment falls between two rounds: with `keepsVariance` the volatilities are those that
   /// give the recorded variance up to expiry, so that the marks of the round are the marks of the snapshot's moment.
   private func held(_ place: Int, in round: Round64, keepsVariance: Bool) -> MarketBoard {

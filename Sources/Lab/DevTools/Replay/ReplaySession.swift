@@ -28,6 +28,7 @@ struct ReplaySession {
   /// Money of an extra taker, in 1e-6 USD.
   static let takerFunds: Amount = 250_000_000_000
   static let listingsPerAction = 500
+  private static let priceLead: Timestamp = 350 * Duration64.millisecond
 
   struct OpenInterest: Sendable {
     var options: Int64 = 0
@@ -144,13 +145,12 @@ struct ReplaySession {
 
   // MARK: Prices
 
-  /// Hands every validator its prices a third of a second before each round.
+  /// Hands every validator its prices before each round.
   private static func feed(_ timeline: PriceTimeline, _ network: ReplayNetwork, seed: UInt64) async {
-    let lead = 350 * Duration64.millisecond
     let clock = network.clock
     var round = clock.round(at: Clock.wall)
     while !Task.isCancelled {
-      await sleep(until: clock.realTime(of: round) - lead)
+      await sleep(until: clock.realTime(of: round) - priceLead)
       let board = timeline.board(in: round)
       let current = round
       await withTaskGroup(of: Void.self) { group in
@@ -159,7 +159,7 @@ struct ReplaySession {
           group.addTask { _ = await network.observe(observation, node: node) }
         }
       }
-      round = max(round + 1, clock.round(at: Clock.wall + lead))
+      round = max(round + 1, clock.round(at: Clock.wall + priceLead))
     }
   }
 
@@ -173,11 +173,11 @@ struct ReplaySession {
   private mutating func play(_ place: Int, _ timeline: PriceTimeline) async throws(ReplayError) {
     let snapshot = recording.snapshots[place]
     let stop = timeline.stops[place]
-    let due: Timestamp = network.clock.realTime(of: stop.round)
-    repeat {
-      voice.progress("snapshot \(place + 1) of \(recording.snapshots.count), market time \(Self.text(snapshot.time))")
-      await Self.sleep(until: min(due, Clock.wall + Duration64.second))
-    } while Clock.wall < due && !Task.isCancelled
+    if let round = timeline.roundThatOutdatesQuotes(before: place) {
+      await wait(until: network.clock.realTime(of: round) - Self.priceLead, for: place)
+      await cancelQuotes()
+    }
+    await wait(until: network.clock.realTime(of: stop.round), for: place)
     let node = place % network.clients.count
     let symbols: [String] = zip(recording.symbols, snapshot.index).compactMap { $1 == nil ? nil : $0 }
     guard await waitFor(symbols, round: stop.round, node: node) else {
@@ -192,6 +192,14 @@ struct ReplaySession {
     await compare(snapshot, stop, timeline, node: node)
     await trading
     narrate(snapshot, since: before)
+  }
+
+  private func wait(until due: Timestamp, for place: Int) async {
+    let time = Self.text(recording.snapshots[place].time)
+    repeat {
+      voice.progress("snapshot \(place + 1) of \(recording.snapshots.count), market time \(time)")
+      await Self.sleep(until: min(due, Clock.wall + Duration64.second))
+    } while Clock.wall < due && !Task.isCancelled
   }
 
   /// Waits until a node has the prices of a round for these underlyings.
@@ -232,9 +240,11 @@ struct ReplaySession {
     openInterestMost.futures = max(openInterestMost.futures, openInterest.futures)
   }
 
+  private func cancelQuotes() async { await network.submitAll(makers.map { ([.cancel(.all)], $0) }) }
+
   /// Old quotes go first, so that no new one crosses them; then both makers quote, then the takers come.
   private func trade(_ flow: OrderFlow, isFirst: Bool) async {
-    await network.submitAll(makers.map { ([.cancel(.all)], $0) })
+    await cancelQuotes()
     var quotes: [(actions: [Action], account: ReplayAccount)] = []
     for (number, maker) in makers.enumerated() {
       quotes += flow.quotes(maker: number).map { ($0, maker) }

@@ -70,7 +70,7 @@ extension NetworkTests {
         Program.run(["devnet", "down", "--dir", directory])
         folder.remove()
       }
-      let chains = [(0, 70_000.0), (6, 70_000), (8, 42_000), (10, 42_000)].map { (round, forward) in
+      let chains = [(0, 70_000.0), (5, 70_000), (8, 42_000), (10, 42_000)].map { (round, forward) in
         Self.chain(after: round * 60, forward: forward)
       }
       folder.write("crash.csv", Self.header + chains.joined())

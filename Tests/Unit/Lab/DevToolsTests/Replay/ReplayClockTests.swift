@@ -25,6 +25,19 @@ import Testing
     #expect(tape.settlementIndex(of: tape.symbols[0], expiry: first + Duration64.minute) == nil)
   }
 
+  @Test(arguments: [(100.9, nil), (99.1, nil), (103, 5), (97, 5), (60, 2)] as [(Double, Round64?)])
+  func quotesLastUntilAnIndexHasMovedByOnePercent(index: Double, round: Round64?) {
+    var tape = Tape.make(seed: 1, start: first, first: first)
+    tape.snapshots = Array(tape.snapshots.prefix(2))
+    tape.snapshots[1].index = tape.snapshots[0].index
+    (tape.snapshots[0].index[0], tape.snapshots[1].index[0]) = (100, index)
+    // Twelve rounds pass between the snapshots, and the prices move in ten of them.
+    let clock = MarketClock(genesis: 0, start: tape.snapshots[0].time, rate: 1_200)
+    let timeline = PriceTimeline(tape, clock: clock, earliest: 0)
+    #expect(timeline.roundThatOutdatesQuotes(before: 0) == nil)
+    #expect(timeline.roundThatOutdatesQuotes(before: 1) == round)
+  }
+
   @Test func suggestedClockFits() {
     let suggestion = fit.suggestion
     #expect(suggestion.rate == 4_800)
