@@ -67,7 +67,8 @@ import ZeroKnowledge
       accepted += 1
       #expect(other.state() == original && other.trade == offer.trade)
     }
-    #expect(accepted > 0 && readable > 2 * accepted)
+    // Both outcomes must occur. Their ratio depends on the volume, because only the random mutations grow with it.
+    #expect(accepted > 0 && readable - accepted >= 20)
   }
 }
 
