@@ -152,14 +152,14 @@ enum Package {
 /// A folder with a short path, since the path of a Unix socket has at most 107 bytes.
 struct TemporaryFolder: Sendable {
   /// Memory, if it has room and allows executables: flushing to a disk is a fifth of a node's work, and makes suites wait for
-  /// each other. `NOVATION_TEST_FULL` keeps the files on a real disk.
+  /// each other. `NOVATION_TEST_FULL` and `NOVATION_MEASURE` keep the files on a real disk.
   private static let parent: String = {
     var memory: statvfs = statvfs()
     let noExecution: UInt = 8  // ST_NOEXEC
     let isUsable: Bool =
       access("/dev/shm", W_OK) == 0 && statvfs("/dev/shm", &memory) == 0 && memory.f_flag & noExecution == 0
       && memory.f_bavail * memory.f_frsize >= 4 << 30
-    return isUsable && !TestVolume.isFull ? "/dev/shm" : "/tmp"
+    return isUsable && !TestVolume.isFull && getenv("NOVATION_MEASURE") == nil ? "/dev/shm" : "/tmp"
   }()
 
   let directory: String
