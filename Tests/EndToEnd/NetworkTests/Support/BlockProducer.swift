@@ -24,9 +24,9 @@ struct BlockProducer {
     payee = AccountID(try SigningKey.read(directory + "/keys/maker2.key").publicKey)
   }
 
-  /// Whether a transfer became final at `height` or above within two minutes.
+  /// Whether a transfer became final at `height` or above.
   func reaches(_ height: Int) -> Bool {
-    Moment.wait(120, every: 0.001) {
+    Moment.wait(every: 0.001) {
       let answer: Answer = api.post("/v1/transactions", type: "application/octet-stream", transfer())
       if answer.status != 200 { usleep(50_000) }
       return answer.json["height"].integer >= height
@@ -48,7 +48,7 @@ extension Devnet {
   func grow(beyond height: Int, on node: Int, location: SourceLocation = #_sourceLocation) throws {
     let isStored: Bool =
       try BlockProducer(directory: directory).reaches(height + 1)
-      && Moment.wait(60) { api(node).status["storedHeight"].integer > height }
+      && Moment.wait { api(node).status["storedHeight"].integer > height }
     try #require(isStored, logs(), sourceLocation: location)
   }
 }

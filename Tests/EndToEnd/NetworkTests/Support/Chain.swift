@@ -8,7 +8,7 @@ extension API {
   /// Those acknowledged transactions that are not final here, at the height that was acknowledged.
   func lost(of acknowledged: [Load.Acknowledgement]) -> [Load.Acknowledgement] {
     let highest = acknowledged.map(\.height).max() ?? 0
-    _ = Moment.wait(30) { status["storedHeight"].integer >= highest }
+    _ = Moment.wait { status["storedHeight"].integer >= highest }
     return acknowledged.filter { one in
       let receipt = get("/v1/transactions/\(one.transaction)").json
       return receipt["status"].text != "final" || receipt["height"].integer != one.height
@@ -18,7 +18,7 @@ extension API {
   /// The longest time between two consecutive blocks from `height` on, by their own timestamps, in seconds.
   func longestGap(from height: Int) -> Double {
     let last: Int = status["height"].integer
-    _ = Moment.wait(30) { status["storedHeight"].integer >= last }
+    _ = Moment.wait { status["storedHeight"].integer >= last }
     let clock: Clock = /T(\d\d):(\d\d):(\d\d(?:\.\d+)?)Z/
     let times = (max(1, height)...max(1, height, last)).compactMap { height -> Double? in
       Self.seconds(get("/v1/blocks/\(height)").json["timestamp"].text, clock)

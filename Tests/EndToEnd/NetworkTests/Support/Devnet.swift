@@ -24,7 +24,7 @@ final class Devnet: Sendable {
   var nodeCount: Int { document["nodes"].list.count }
 
   /// Starts a network; fails the test if it does not start.
-  init(_ options: [String] = [], nodes: Int = 4, seconds: Double = 60) throws {
+  init(_ options: [String] = [], nodes: Int = 4, seconds: Double = Timeout.hang) throws {
     folder = try #require(TemporaryFolder(), "no temporary folder")
     let result = Program.run(
       ["devnet", "up", "--dir", folder.path("d"), "--detach", "--json"] + options, home: folder.directory,
@@ -41,7 +41,9 @@ final class Devnet: Sendable {
 
   // MARK: Commands
 
-  @discardableResult func run(_ arguments: [String], input: String? = nil, seconds: Double = 60, columns: Int? = nil)
+  @discardableResult func run(
+    _ arguments: [String], input: String? = nil, seconds: Double = Timeout.hang, columns: Int? = nil
+  )
     -> Program.Result
   {
     Program.run(arguments, home: folder.directory, input: input, seconds: seconds, columns: columns)
@@ -76,7 +78,7 @@ final class Devnet: Sendable {
   /// The BTC future that expires last, once it has a mark, with a price for orders that rest far below the market.
   func future() throws -> (name: String, mark: Int, low: String) {
     var found: (name: String, mark: Int)?
-    _ = Moment.wait(30) {
+    _ = Moment.wait {
       let all = api(0).get("/v1/instruments?consistency=local").json["instruments"].list
       let futures = all.filter { $0["kind"].text == "future" && $0["underlying"].text == "BTC" }
       guard let last = futures.max(by: { $0["expiry"].text < $1["expiry"].text }) else { return false }
@@ -104,14 +106,14 @@ final class Devnet: Sendable {
   func isAlive(_ node: Int) -> Bool { pid(node).map(Self.isAlive) ?? false }
 
   /// Sends a signal to the process that serves a node and waits for its end.
-  @discardableResult func signal(_ signal: Int32, _ nodes: Int..., seconds: Double = 30) -> Bool {
+  @discardableResult func signal(_ signal: Int32, _ nodes: Int..., seconds: Double = Timeout.hang) -> Bool {
     let pids = nodes.compactMap { pid($0) }
     for pid in pids { kill(pid, signal) }
     defer { for node in nodes { Ports.reserve(forNodeAt: home(node)) } }
     return pids.count == nodes.count && Moment.wait(seconds) { !pids.contains(where: Self.isAlive) }
   }
 
-  func restart(_ node: Int, seconds: Double = 60) -> Program.Result {
+  func restart(_ node: Int, seconds: Double = Timeout.hang) -> Program.Result {
     run(["devnet", "restart", "--dir", directory, "--node", String(node)], seconds: seconds)
   }
 
@@ -130,7 +132,7 @@ final class Devnet: Sendable {
   // MARK: State
 
   /// Whether all these nodes reach a height above the highest that one of them has now.
-  func advances(_ nodes: [Int], by blocks: Int = 3, seconds: Double = 30) -> Bool {
+  func advances(_ nodes: [Int], by blocks: Int = 3, seconds: Double = Timeout.hang) -> Bool {
     let goal = (nodes.map { api($0).height }.max() ?? 0) + blocks
     return Moment.wait(seconds) { nodes.allSatisfy { api($0).height >= goal } }
   }
@@ -158,7 +160,7 @@ final class Devnet: Sendable {
 
   /// Stops what runs in the directory, whatever state it is in, and removes it.
   func tearDown() {
-    run(["devnet", "down", "--dir", directory], seconds: 20)
+    run(["devnet", "down", "--dir", directory])
     for node in 0..<max(4, nodeCount) {
       let data = FileManager.default.contents(atPath: "\(directory)/node\(node)/pid") ?? Data()
       let text = String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)

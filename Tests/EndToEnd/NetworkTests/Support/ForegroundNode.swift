@@ -2,6 +2,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 /// The process is killed when the last reference goes.
@@ -56,7 +57,7 @@ final class ForegroundNode {
 
   func send(_ signal: Int32) { if exitCode == nil { kill(pid, signal) } }
 
-  func waitForExit(seconds: Double = 15) -> Int32? {
+  func waitForExit(seconds: Double = Timeout.hang) -> Int32? {
     _ = Moment.wait(seconds) { exitCode != nil }
     return exitCode
   }

@@ -48,7 +48,7 @@ final class IsolatedNetwork {
         Package.path("Tests/EndToEnd/Names/name_server.py"),
       ],
       log: folder.path("name-server.log"))
-    try #require(Moment.wait(20) { access(folder.path("queries"), F_OK) == 0 }, "\(folder.read("name-server.log"))")
+    try #require(Moment.wait { access(folder.path("queries"), F_OK) == 0 }, "\(folder.read("name-server.log"))")
   }
 
   /// Replaces what the name server knows: an IPv4 address for each name, or "silent" for no answer at all.
@@ -73,18 +73,18 @@ final class IsolatedNetwork {
 
   /// Whether validators 0 to 2 answer and then add blocks, which takes all three.
   func makesBlocks() -> Bool {
-    Moment.wait(30) { (0..<3).allSatisfy { devnet.api($0).height > 0 } }
-      && devnet.advances([0, 1, 2], by: 5, seconds: 30)
+    Moment.wait { (0..<3).allSatisfy { devnet.api($0).height > 0 } }
+      && devnet.advances([0, 1, 2], by: 5)
   }
 
   /// Runs a command of the executable in the namespaces.
-  func run(_ arguments: [String]) throws -> Program.Result { Program.runTool(try entering(arguments), seconds: 20) }
+  func run(_ arguments: [String]) throws -> Program.Result { Program.runTool(try entering(arguments)) }
 
   /// Sends SIGTERM and tells whether the node ended in time with exit code 0.
   func stop(_ node: Int) -> Bool {
     guard let process = nodes[node], process.isRunning else { return false }
     kill(process.processIdentifier, SIGTERM)
-    return Moment.wait(10) { !process.isRunning } && process.terminationStatus == 0
+    return Moment.wait { !process.isRunning } && process.terminationStatus == 0
   }
 
   /// The shared libraries that a node has loaded; nil if it does not run.
@@ -97,7 +97,7 @@ final class IsolatedNetwork {
   func tearDown() {
     for process in Array(nodes.values) + [nameServer].compactMap(\.self) where process.isRunning {
       kill(process.processIdentifier, SIGKILL)
-      _ = Moment.wait(10) { !process.isRunning }
+      _ = Moment.wait { !process.isRunning }
     }
     devnet.tearDown()
   }

@@ -5,6 +5,7 @@ import Foundation
 import Glibc
 import Primitives
 import Sodium
+import TestSupport
 import Testing
 import Wire
 
@@ -41,7 +42,7 @@ struct LimitedNode {
     try devnet.configure(Self.index, configuration, text)
     try devnet.configure(Self.index, "\nlisten = \"\"", "\nlisten = \"127.0.0.1:\(port)\"")
     try #require(devnet.restart(Self.index).code == 0, devnet.logs())
-    try #require(devnet.advances([Self.index], seconds: 60), devnet.logs())
+    try #require(devnet.advances([Self.index]), devnet.logs())
   }
 
   /// Connects and sends `text`.
@@ -69,13 +70,13 @@ struct LimitedNode {
 
 extension Socket {
   /// What arrives until it contains the bytes of `part`, the other side closes or the time is up.
-  func text(until part: String, seconds: Double = 10) -> String {
+  func text(until part: String, seconds: Double = Timeout.hang) -> String {
     let wanted: Data = Data(part.utf8)
     return String(decoding: receive(seconds: seconds) { Data($0).range(of: wanted) != nil }.bytes, as: UTF8.self)
   }
 
   /// What arrives until it contains `pattern`, the other side closes or the time is up.
-  func text(until pattern: some RegexComponent, seconds: Double = 10) -> String {
+  func text(until pattern: some RegexComponent, seconds: Double = Timeout.hang) -> String {
     let bytes: [UInt8] = receive(seconds: seconds) { String(decoding: $0, as: UTF8.self).contains(pattern) }.bytes
     return String(decoding: bytes, as: UTF8.self)
   }

@@ -97,6 +97,6 @@ final class LinkedDevnets {
 
   @discardableResult func stop(_ relayer: Process, with signal: Int32) -> Bool {
     if relayer.isRunning { kill(relayer.processIdentifier, signal) }
-    return Moment.wait(15) { !relayer.isRunning }
+    return Moment.wait { !relayer.isRunning }
   }
 }

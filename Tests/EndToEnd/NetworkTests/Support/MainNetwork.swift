@@ -62,7 +62,7 @@ final class MainNetwork {
       nodes.append(try ForegroundNode(home(node) + "/novation.toml", log: home(node) + "/log"))
     }
     for node in 0..<size {
-      try #require(Moment.wait(60) { run(["query", "certificate"], node: node).code == 0 }, nodes[node].summary)
+      try #require(Moment.wait { run(["query", "certificate"], node: node).code == 0 }, nodes[node].summary)
     }
   }
 

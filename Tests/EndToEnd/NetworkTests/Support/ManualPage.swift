@@ -1,6 +1,7 @@
 // A tutorial of the manual, executed as written: all of its `sh` blocks run in order in one shell, in the repository.
 
 import Foundation
+import TestSupport
 import Testing
 
 struct ManualPage {
@@ -11,7 +12,7 @@ struct ManualPage {
   /// - Parameters:
   ///   - before: shell commands that run first.
   ///   - adding: shell commands that run at the end of the last section but one, while the page's networks are up.
-  init(following page: String, before: String = "", adding: String = "", seconds: Double = 240) throws {
+  init(following page: String, before: String = "", adding: String = "", seconds: Double = 4 * Timeout.hang) throws {
     let folder: TemporaryFolder = try #require(TemporaryFolder())
     let directory: String = folder.path("d")
     defer {

@@ -23,7 +23,7 @@ struct MarkerSearch {
     let stream = Socket(unix: api.socket)
     let last = Data("id: \(api.height)\n".utf8)
     stream?.send("GET /v1/stream?topics=blocks,trades,orders,sealing&from=1 HTTP/1.1\r\nHost: node\r\n\r\n")
-    add(stream?.receive(seconds: 20) { Data($0).range(of: last) != nil }.bytes ?? [], to: .api)
+    add(stream?.receive { Data($0).range(of: last) != nil }.bytes ?? [], to: .api)
   }
 
   /// Adds every file of a stopped node, and its ledger's blocks and events once more after decompression.

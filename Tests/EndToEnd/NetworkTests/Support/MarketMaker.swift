@@ -37,7 +37,7 @@ final class MarketMaker {
   /// Waits until it quotes `count` options, and returns their names.
   func quoted(count: Int) throws -> [String] {
     var names: [String] = []
-    let isQuoting = Moment.wait(60) {
+    let isQuoting = Moment.wait {
       names = report["quoted"].list.map(\.text)
       return names.count == count
     }
@@ -48,7 +48,7 @@ final class MarketMaker {
   /// Sends SIGTERM and returns the exit code; nil if it does not end.
   func stop() -> Int32? {
     kill(process.processIdentifier, SIGTERM)
-    return Moment.wait(30) { !process.isRunning } ? process.terminationStatus : nil
+    return Moment.wait { !process.isRunning } ? process.terminationStatus : nil
   }
 }
 

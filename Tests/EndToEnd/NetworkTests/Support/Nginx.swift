@@ -49,7 +49,7 @@ final class Nginx {
       process.executableURL = URL(fileURLWithPath: try #require(Self.executable, "nginx is not installed"))
       process.arguments = ["-p", folder.directory, "-c", folder.path("main.conf"), "-e", folder.path("error.log")]
       try process.run()
-      try #require(Moment.wait(20) { !process.isRunning || Socket(loopbackPort: UInt16(port)) != nil }, log)
+      try #require(Moment.wait { !process.isRunning || Socket(loopbackPort: UInt16(port)) != nil }, log)
       try #require(process.isRunning, log)
     } catch {
       stop()
@@ -60,7 +60,7 @@ final class Nginx {
   func stop() {
     if process.isRunning {
       kill(process.processIdentifier, SIGKILL)
-      _ = Moment.wait(10) { !process.isRunning }
+      _ = Moment.wait { !process.isRunning }
     }
     folder.remove()
   }

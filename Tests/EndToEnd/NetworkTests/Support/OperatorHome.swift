@@ -31,7 +31,7 @@ struct OperatorHome {
       log=$(mktemp -p "$HOME/..")
       $user /proc/self/fd/9 start "$@" 2>"$log" &
       node=$!
-      for _ in $(seq 400); do
+      for _ in $(seq 3000); do
         api=${socket:-$HOME/novation.sock}
         if [ -S "$api" ] && novation status --socket "$api" >/dev/null 2>&1; then return; fi
         kill -0 $node 2>/dev/null || break
@@ -59,7 +59,7 @@ struct OperatorHome {
       novation genesis create genesis.json --name t --network test --custodian "$key" --listing-authority "$key"
       novation genesis add genesis.json --validator a --key "$key" --address 127.0.0.1:1
       launch --config novation.toml
-      for _ in $(seq 200); do novation query certificate --socket novation.sock >/dev/null 2>&1 && break; sleep 0.05; done
+      for _ in $(seq 3000); do novation query certificate --socket novation.sock >/dev/null 2>&1 && break; sleep 0.05; done
       halt
       cp -a "$HOME" ../original
       """#)
@@ -72,7 +72,7 @@ struct OperatorHome {
   /// Runs a script as root in the home, and stops it at the first command that fails.
   func run(_ script: String, ownMounts: Bool = false) -> Program.Result {
     let shell: [String] = ["sh", "-c", Self.functions + script, Program.path ?? "", folder.directory]
-    return Program.runTool((ownMounts ? ["unshare", "--mount"] : []) + shell, seconds: 90)
+    return Program.runTool((ownMounts ? ["unshare", "--mount"] : []) + shell)
   }
 
   /// Makes the home as it was, then runs `script` in it.

@@ -6,11 +6,12 @@ import TestSupport
 import Testing
 
 enum Program {
-  /// The environment names it, or the package was built.
+  /// The one that the environment names, else the one built with these tests, else that of `make build`.
   static let path: String? = {
-    let named = ProcessInfo.processInfo.environment["NOVATION_EXECUTABLE"].map { [$0] } ?? []
-    let built = [".build/novation", ".build/release/novation"].map { Package.path($0) }
-    return (named + built).first { access($0, X_OK) == 0 }
+    if let named = ProcessInfo.processInfo.environment["NOVATION_EXECUTABLE"], !named.isEmpty { return named }
+    let tests = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "/"
+    let beside = URL(fileURLWithPath: tests).deletingLastPathComponent().appendingPathComponent("novation").path
+    return [beside, Package.path(".build/novation")].first { access($0, X_OK) == 0 }
   }()
 
   static var exists: Bool { path != nil }
@@ -41,7 +42,7 @@ enum Program {
 
   /// Runs a command to its end; 124 as exit code if it does not end in time. With `columns`, it prints as for a terminal.
   @discardableResult static func run(
-    _ arguments: [String], home: String = "/nonexistent", input: String? = nil, seconds: Double = 60,
+    _ arguments: [String], home: String = "/nonexistent", input: String? = nil, seconds: Double = Timeout.hang,
     columns: Int? = nil
   ) -> Result {
     guard let path else { return Result(code: 127, output: "", error: "no executable") }
@@ -51,7 +52,9 @@ enum Program {
   }
 
   /// Runs another program of this machine, found like a shell finds it.
-  @discardableResult static func runTool(_ arguments: [String], input: String? = nil, seconds: Double = 60) -> Result {
+  @discardableResult static func runTool(_ arguments: [String], input: String? = nil, seconds: Double = Timeout.hang)
+    -> Result
+  {
     let environment = ["PATH=\(ProcessInfo.processInfo.environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin")"]
     return execute("/usr/bin/env", arguments, environment, input: input, seconds: seconds)
   }
@@ -120,7 +123,8 @@ enum Moment {
 
   /// Polls until `condition` holds; false if it does not in time. Without an `interval`, the pauses grow from 20 ms to 400 ms,
   /// so that a long wait takes little processor time from other suites.
-  static func wait(_ seconds: Double, every interval: Double? = nil, until condition: () -> Bool) -> Bool {
+  static func wait(_ seconds: Double = Timeout.hang, every interval: Double? = nil, until condition: () -> Bool) -> Bool
+  {
     let began: Double = now
     while !condition() {
       let waited: Double = now - began

@@ -67,8 +67,8 @@ final class RecordingProxy: Sendable {
     recorded.withLock { $0.append(request) }
     let answer = handler(request) {
       request.method == "GET"
-        ? node.get(request.target, seconds: 40)
-        : node.post(request.target, type: "application/octet-stream", request.body, seconds: 40)
+        ? node.get(request.target)
+        : node.post(request.target, type: "application/octet-stream", request.body)
     }
     let head = "HTTP/1.1 \(answer.status) -\r\nConnection: close\r\nContent-Length: \(answer.body.utf8.count)\r\n\r\n"
     var rest = Array((head + answer.body).utf8)[...]

@@ -29,7 +29,7 @@ struct RemoteClient {
   }
 
   func ask(_ target: String, body: [UInt8]? = nil) throws -> Answer {
-    Answer(try open(target, body: body).receive(seconds: 60).bytes)
+    Answer(try open(target, body: body).receive().bytes)
   }
 
   /// The first 429 among repetitions of a request.

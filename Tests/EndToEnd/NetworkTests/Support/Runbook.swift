@@ -23,7 +23,7 @@ struct Runbook {
   }
 
   /// Runs the next commands of the page, which have to succeed.
-  func run(_ place: Int, seconds: Double = 180) throws -> Program.Result {
+  func run(_ place: Int, seconds: Double = Timeout.hang) throws -> Program.Result {
     try succeed(blocks[place], seconds: seconds)
   }
 
@@ -42,20 +42,20 @@ struct Runbook {
     ]
     let script = replacements.reduce(blocks[place]) { $0.replacingOccurrences(of: $1.key, with: $1.value) }
     try #require(!script.contains(/systemctl|chronyc|journalctl/), "this would act on the test's own host: \(script)")
-    return try succeed("H=$D/\(home); export NOVATION_SOCKET=$H/novation.sock\n" + script, seconds: 180)
+    return try succeed("H=$D/\(home); export NOVATION_SOCKET=$H/novation.sock\n" + script)
   }
 
   func startDevnet() throws {
-    _ = try succeed(#"novation devnet up --dir "$D" --detach"#, seconds: 180)
+    _ = try succeed(#"novation devnet up --dir "$D" --detach"#)
   }
 
-  private func succeed(_ script: String, seconds: Double) throws -> Program.Result {
+  private func succeed(_ script: String, seconds: Double = Timeout.hang) throws -> Program.Result {
     let result = try shell(script, seconds: seconds)
     try #require(result.code == 0, "\(script)\n\(result.summary)\n\(logs())")
     return result
   }
 
-  func shell(_ script: String, seconds: Double = 60) throws -> Program.Result {
+  func shell(_ script: String, seconds: Double = Timeout.hang) throws -> Program.Result {
     var script = script
     for port in ports {
       script = script.replacingOccurrences(of: "127.0.0.1:\(port.key)", with: "127.0.0.1:\(port.value)")
@@ -84,12 +84,12 @@ struct Runbook {
   func stop(_ home: String) -> Bool {
     for pid in processes(home) { kill(pid, SIGTERM) }
     defer { Ports.reserve(forNodeAt: "\(directory)/\(home)") }
-    return Moment.wait(30) { processes(home).isEmpty }
+    return Moment.wait { processes(home).isEmpty }
   }
 
   func tearDown() {
     for pid in processes() { kill(pid, SIGKILL) }
-    _ = Moment.wait(30) { processes().isEmpty }
+    _ = Moment.wait { processes().isEmpty }
     folder.remove()
   }
 }

@@ -31,15 +31,15 @@ final class RunningService {
 
   /// Waits, because a problem can be logged before the metrics listener is bound.
   func has(problem kind: String) -> Bool {
-    Moment.wait(30) { metric("novation_service_problems", ["kind": kind]) ?? 0 > 0 }
+    Moment.wait { metric("novation_service_problems", ["kind": kind]) ?? 0 > 0 }
   }
 
-  func logs(_ text: String) -> Bool { Moment.wait(60) { log.contains(text) } }
+  func logs(_ text: String) -> Bool { Moment.wait { log.contains(text) } }
 
   /// The exit code; nil if it does not end.
   @discardableResult func stop(with signal: Int32 = SIGTERM) -> Int32? {
     if process.isRunning { kill(process.processIdentifier, signal) }
-    return Moment.wait(30) { !process.isRunning } ? process.terminationStatus : nil
+    return Moment.wait { !process.isRunning } ? process.terminationStatus : nil
   }
 }
 
@@ -59,12 +59,12 @@ extension Devnet {
     let text = TemporaryFolder.contents(of: "\(directory)/\(name)/pid")
     let pid = try #require(pid_t(text.trimmingCharacters(in: .whitespacesAndNewlines)))
     kill(pid, signal)
-    try #require(Moment.wait(30) { !Self.isAlive(pid) })
+    try #require(Moment.wait { !Self.isAlive(pid) })
   }
 
   /// Starts whatever is not running.
   func startAll() throws {
-    let result = run(["devnet", "up", "--dir", directory, "--detach"], seconds: 120)
+    let result = run(["devnet", "up", "--dir", directory, "--detach"])
     try #require(result.code == 0, result.summary)
   }
 

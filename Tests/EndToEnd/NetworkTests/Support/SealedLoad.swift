@@ -48,7 +48,7 @@ final class SealedLoad: @unchecked Sendable {
   /// Whether so many more envelopes are opened.
   func opens(_ count: Int) -> Bool {
     let goal = opened + count
-    return Moment.wait(120) { opened >= goal }
+    return Moment.wait { opened >= goal }
   }
 
   @discardableResult func stop() -> [Sent] {
@@ -62,7 +62,7 @@ extension API {
   /// What is wrong here with the answers that a load got: a receipt must be the same, and an envelope that was acknowledged as
   /// queued must have left the queue from the same height.
   func contradictions(of sent: [SealedLoad.Sent]) -> [String] {
-    _ = Moment.wait(60) { sealing["queued"].integer == 0 && sealing["locked"] == .bool(false) }
+    _ = Moment.wait { sealing["queued"].integer == 0 && sealing["locked"] == .bool(false) }
     return sent.compactMap { one in
       guard [200, 202, 422].contains(one.answer.status) else { return nil }
       let (given, stored) = (one.answer.json, receipt(of: one.transaction).json)

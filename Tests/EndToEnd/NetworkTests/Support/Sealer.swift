@@ -58,19 +58,19 @@ struct Sealer: Sendable {
 }
 
 extension API {
-  var sealing: JSON { self.get("/v1/sealing?consistency=local", seconds: 5).json }
+  var sealing: JSON { self.get("/v1/sealing?consistency=local").json }
   var sealingKey: PublicKey? { PublicKey(hex: sealing["key"].text) }
 
   /// `isDirect` keeps the connection alive, so that the replica's loop answers instead of the router.
   func send(_ transaction: Sealer.Signed, _ query: String = "", isDirect: Bool = false) -> Answer {
     let target = "/v1/transactions" + (query.isEmpty ? "" : "?" + query)
-    guard isDirect else { return post(target, type: "application/octet-stream", transaction.bytes, seconds: 70) }
+    guard isDirect else { return post(target, type: "application/octet-stream", transaction.bytes) }
     guard let connection = Socket(unix: socket) else { return Answer() }
     let head =
       "POST \(target) HTTP/1.1\r\nHost: node\r\nContent-Type: application/octet-stream\r\n"
       + "Content-Length: \(transaction.bytes.count)\r\n\r\n"
     connection.send(Array(head.utf8) + transaction.bytes)
-    return Answer(connection.receive(seconds: 70) { $0.suffix(2) == Array("}\n".utf8) }.bytes)
+    return Answer(connection.receive { $0.suffix(2) == Array("}\n".utf8) }.bytes)
   }
 
   func receipt(of transaction: Sealer.Signed, _ query: String = "") -> Answer {
@@ -88,7 +88,7 @@ extension Devnet {
     on node: Int = 0, after former: PublicKey? = nil, location: SourceLocation = #_sourceLocation
   ) throws -> PublicKey {
     var key: PublicKey?
-    let isThere = Moment.wait(120) {
+    let isThere = Moment.wait {
       key = api(node).sealingKey
       return key != nil && key != former
     }
@@ -106,7 +106,7 @@ extension Devnet {
 
   func set(_ parameter: String, to value: Int, change: Int, location: SourceLocation = #_sourceLocation) throws {
     try decide(["parameter", parameter, String(value)], change: change, location: location)
-    let isSet = Moment.wait(60) {
+    let isSet = Moment.wait {
       api(0).get("/v1/parameters").json["parameters"].list.contains {
         $0["name"].text == parameter && $0["value"].integer == value
       }
@@ -116,7 +116,7 @@ extension Devnet {
 
   /// Starts the nodes that do not run.
   func resume(location: SourceLocation = #_sourceLocation) throws {
-    let up = run(["devnet", "up", "--dir", directory, "--detach", "--json"], seconds: 120)
+    let up = run(["devnet", "up", "--dir", directory, "--detach", "--json"])
     try #require(up.code == 0, up.summary, sourceLocation: location)
   }
 }

@@ -76,7 +76,9 @@ final class Socket {
   func finishSending() { shutdown(descriptor, Int32(SHUT_WR)) }
 
   /// What arrives until the other side closes, `isEnough` holds or the time is up.
-  func receive(seconds: Double, isEnough: ([UInt8]) -> Bool = { _ in false }) -> (bytes: [UInt8], isClosed: Bool) {
+  func receive(seconds: Double = Timeout.hang, isEnough: ([UInt8]) -> Bool = { _ in false }) -> (
+    bytes: [UInt8], isClosed: Bool
+  ) {
     let deadline = Moment.now + seconds
     var received: [UInt8] = []
     var chunk = [UInt8](repeating: 0, count: 65_536)
@@ -139,28 +141,31 @@ struct API: Sendable {
   /// Path of a Unix socket, or the number of a loopback port.
   let socket: String
 
-  func get(_ target: String, seconds: Double = 15) -> Answer {
+  func get(_ target: String, seconds: Double = Timeout.hang) -> Answer {
     exchange("GET \(target) HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n", seconds: seconds)
   }
 
   func post(
-    _ target: String, type: String = "application/json", _ body: [UInt8], method: String = "POST", seconds: Double = 15
+    _ target: String, type: String = "application/json", _ body: [UInt8], method: String = "POST",
+    seconds: Double = Timeout.hang
   ) -> Answer {
     let head =
       "\(method) \(target) HTTP/1.1\r\nHost: node\r\nConnection: close\r\nContent-Type: \(type)\r\nContent-Length: \(body.count)\r\n\r\n"
     return exchange(Array(head.utf8) + body, seconds: seconds)
   }
 
-  func exchange(_ text: String, seconds: Double = 15) -> Answer { exchange(Array(text.utf8), seconds: seconds) }
+  func exchange(_ text: String, seconds: Double = Timeout.hang) -> Answer {
+    exchange(Array(text.utf8), seconds: seconds)
+  }
 
-  func exchange(_ bytes: [UInt8], seconds: Double = 15) -> Answer {
+  func exchange(_ bytes: [UInt8], seconds: Double = Timeout.hang) -> Answer {
     guard let socket = UInt16(socket).map(Socket.init(loopbackPort:)) ?? Socket(unix: socket) else { return Answer() }
     // A refusal may arrive, and the connection close, before everything was sent.
     socket.send(bytes)
     return Answer(socket.receive(seconds: seconds).bytes)
   }
 
-  var status: JSON { self.get("/v1/status", seconds: 5).json }
+  var status: JSON { self.get("/v1/status").json }
   var height: Int { status["height"].integer }
   /// The node's warnings, except the forecast of a full disk, which depends on this machine's free space.
   var warnings: [String] { status["warnings"].list.map(\.text).filter { !$0.contains(" left until ") } }

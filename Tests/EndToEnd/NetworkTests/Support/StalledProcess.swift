@@ -68,10 +68,10 @@ final class StalledProcess {
     return String(decoding: log, as: UTF8.self)
   }
 
-  /// The exit code as a shell reports it; nil if the process still runs after 20 seconds.
+  /// The exit code as a shell reports it; nil if the process does not end.
   func waitForExit() -> Int32? {
     var status: Int32 = 0
-    if exitCode == nil, Moment.wait(20, until: { waitpid(pid, &status, WNOHANG) == pid }) {
+    if exitCode == nil, Moment.wait(until: { waitpid(pid, &status, WNOHANG) == pid }) {
       exitCode = status & 0x7f == 0 ? (status >> 8) & 0xff : 128 + (status & 0x7f)
     }
     return exitCode

@@ -2,6 +2,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 
 final class Trap: @unchecked Sendable {
   private let listener: Int32
@@ -23,9 +24,9 @@ final class Trap: @unchecked Sendable {
 
   deinit { close(listener) }
 
-  /// Answers every GET with `document` until a POST comes, and returns its body; empty if none comes in ten seconds.
+  /// Answers every GET with `document` until a POST comes, and returns its body; empty if none comes.
   func serve(_ document: String) -> [UInt8] {
-    let deadline = Moment.now + 10
+    let deadline = Moment.now + Timeout.hang
     while Moment.now < deadline {
       var poller = pollfd(fd: listener, events: Int16(POLLIN), revents: 0)
       guard poll(&poller, 1, 500) > 0 else { continue }

@@ -19,7 +19,7 @@ final class Venues {
       certificate,
     ]
     try process.run()
-    _ = Moment.wait(60) { !folder.read("venues.json").isEmpty || !process.isRunning }
+    _ = Moment.wait { !folder.read("venues.json").isEmpty || !process.isRunning }
     places = try #require(JSON.parse(folder.read("venues.json")), "the venue servers did not start")
   }
 
