@@ -87,7 +87,7 @@ extension NetworkTests {
         try #require(sent.code == 0, sent.summary)
         return (transaction: sent.json["transaction"].text, reason: reason)
       }
-      try #require(Moment.wait(30) { pair.record(on: pair.a)["sent"].integer == 3 })
+      try #require(Moment.wait { pair.record(on: pair.a)["sent"].integer == 3 })
       #expect(try pair.must("link show \(pair.link.prefix(4))", on: pair.a)["packets"].list.count == 3)
       expect(pair.ask("link wait \(packets[0].transaction) --timeout 1", on: pair.a), 4, "do not send it again")
       let relayed = pair.relayOnce()
@@ -114,7 +114,7 @@ extension NetworkTests {
           let sent = pair.send("--amount \(amount) --within 1h --no-wait", from: network)
           try #require(sent.code == 0, sent.summary)
           try #require(
-            Moment.wait(30, every: 0.002) {
+            Moment.wait(every: 0.002) {
               network.api(0).get("/v1/transactions/\(sent.json["transaction"].text)").status == 200
             })
           moved[side] += Decimal(amount)
@@ -123,10 +123,10 @@ extension NetworkTests {
         node?.signal(SIGKILL, 0)
         pair.stop(victim, with: SIGKILL)
         if round == 1 { expect(pair.relayOnce(), 3, "cannot reach") }
-        if round == 2 { #expect(Moment.wait(30) { a.folder.read("survivor").contains(": no answer") }) }
+        if round == 2 { #expect(Moment.wait { a.folder.read("survivor").contains(": no answer") }) }
         if let node { try #require(node.restart(0).code == 0, node.logs()) }
       }
-      try #require(Moment.wait(60) { pair.isSettled }, "\(a.folder.read("survivor"))")
+      try #require(Moment.wait { pair.isSettled }, "\(a.folder.read("survivor"))")
       for (side, network) in [a, b].enumerated() {
         let gain = moved[side] * 1_001 / 1_000 - moved[1 - side]
         #expect(try pair.cash("maker1/1", on: network) == before[side][1] + gain)
@@ -140,13 +140,13 @@ extension NetworkTests {
       let (a, b) = (pair.a, pair.b)
       #expect(pair.stop(survivor, with: SIGTERM) && survivor.terminationStatus == 0)
       #expect(a.folder.read("survivor").contains("serving link \(pair.link.prefix(16))"))
-      try #require(Moment.wait(30) { pair.send(Self.spread, from: a).error.contains("try --amount") })
+      try #require(Moment.wait { pair.send(Self.spread, from: a).error.contains("try --amount") })
       let (cash, before) = (try parcelCash(pair), try pair.cash("alice", on: b))
       let received = pair.record(on: b)["received"].integer
       try pair.must("link accept \(pair.link) \(Self.spread) --amount \(cash) --key alice", on: b)
       let sent = pair.send("\(Self.spread) --amount \(cash) --no-wait", from: a)
       let relayer = try pair.startRelayer(log: "last")
-      try #require(Moment.wait(30, every: 0.001) { pair.record(on: b)["received"].integer > received }, sent.summary)
+      try #require(Moment.wait(every: 0.001) { pair.record(on: b)["received"].integer > received }, sent.summary)
       a.signal(SIGKILL, 0)
       try #require(a.restart(0).code == 0, a.logs())
       try pair.must("link wait \(sent.json["transaction"].text)", on: a)
@@ -154,7 +154,7 @@ extension NetworkTests {
       // Prices may have been stale at the settlement, which leaves the parcel to be collected.
       for parcel in try pair.must("link show \(pair.link)", on: a)["parcels"].list {
         let line = "link collect \(pair.link) \(parcel["packet"].integer) --key maker1 --subaccount 1"
-        #expect(Moment.wait(30) { pair.ask(line, on: a).code == 0 })
+        #expect(Moment.wait { pair.ask(line, on: a).code == 0 })
       }
       let (long, short): ([String: Decimal], [String: Decimal]) = (
         [Self.low: 1, Self.high: -1], [Self.low: -1, Self.high: 1]
@@ -197,7 +197,7 @@ extension NetworkTests {
       expect(pair.ask("link concede \(pair.link) \(number) --key bob", on: a), 1, "only the packet's sender")
       try pair.must("link concede \(pair.link) \(number) --key maker1", on: a)
       #expect(try pair.positions("alice", on: a).isEmpty)
-      #expect(Moment.wait(30) { pair.ask("link collect \(pair.link) \(number) --key alice", on: a).code == 0 })
+      #expect(Moment.wait { pair.ask("link collect \(pair.link) \(number) --key alice", on: a).code == 0 })
       #expect(try pair.positions("alice", on: a) == [Self.low: 1, Self.high: -1])
     }
   }

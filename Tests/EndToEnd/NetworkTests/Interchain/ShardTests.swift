@@ -1,10 +1,11 @@
-// Shards on real processes: the manual's page, and the demonstration of a forged checkpoint.
+// Shards on real processes: a round trip of cash, the manual's page, and the demonstration of a forged checkpoint.
 
+import Foundation
 import TestSupport
 import Testing
 
 extension NetworkTests {
-  @Suite(.serialized, .enabled(if: TestVolume.isFull, "runs in the full suite")) struct ShardTests {
+  @Suite(.serialized) struct ShardTests {
     /// Stops the page's watcher once it has started, so that the owner's own claims are the ones that pay.
     private static let withoutWatcher = #"""
       novation() {
@@ -33,9 +34,42 @@ extension NetworkTests {
       novation shard bond release --shard shard0 --key "$D/shard0/node0/identity.key"
       """#
 
-    @Test func thePageForcesAWithdrawalAndExitsFromAHaltedShard() throws {
+    @Test func aDepositTradesOnTheShardAndAnAcceptedCheckpointPaysAWithdrawal() throws {
+      let devnet = try Devnet(
+        ["--validators", "1", "--shards", "1", "--challenge-period", "2s", "--halt-period", "1h"], nodes: 1)
+      defer { devnet.tearDown() }
+      // Without the watcher, only the owner's own claim pays.
+      try devnet.end("shard0/watcher")
+      let entry = devnet.document["shards"][0]
+      let (anchor, shard) = (devnet.api(0), API(socket: entry["socket"].text))
+      for name in ["alice", "bob"] { try devnet.must("shard deposit --shard shard0 --amount 50000 --key \(name)") }
+      try #require(Moment.wait { shard.cash(of: devnet.account("bob")) == 50_000 }, devnet.logs())
+      try devnet.must("shard withdraw --amount 1000 --key alice", socket: shard.socket)
+      #expect(shard.cash(of: devnet.account("alice")) == 49_000)
+
+      let future = try devnet.future()
+      for (side, name, fills) in [("sell", "bob", 0), ("buy", "alice", 1)] {
+        let terms = ["--side", side, "--instrument", future.name, "--quantity", "0.1", "--price", String(future.mark)]
+        let order = Program.atFreshPrices {
+          devnet.run(["order", "place", "--key", name, "--socket", shard.socket, "--json"] + terms)
+        }
+        #expect(order.code == 0 && order.json["fills"].list.count == fills, order.summary)
+      }
+
+      try devnet.must("shard wait --shard shard0 --until accepted")
+      #expect(anchor.cash(of: devnet.account("alice")) == 950_000)
+      // The second claim pays nothing.
+      for _ in 0..<2 {
+        try devnet.must("shard exit --shard shard0 --from \(entry["archive"].text) --key alice")
+        #expect(anchor.cash(of: devnet.account("alice")) == 951_000)
+      }
+      #expect(devnet.shard["vault"].decimal == 99_000)
+    }
+
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func thePageForcesAWithdrawalAndExitsFromAHaltedShard() throws {
       let page = try ManualPage(
-        following: "docs/shards.md", before: Self.withoutWatcher, adding: Self.mistakes, seconds: 400)
+        following: "docs/shards.md", before: Self.withoutWatcher, adding: Self.mistakes)
       try page.expect("Deposit and trade", /BTC-22APR26-100000-C +2 +0 +filled +buy/)
       try page.expect("Withdraw", /paid now +1000 USD/)
       try page.expect("If the shard ignores you", /paid now +2000 USD\npaid in all +3000 USD/)
@@ -48,11 +82,12 @@ extension NetworkTests {
     }
 
     /// The script makes the checks, and fails unless all hold.
-    @Test func theDemoMovesASpreadAndSurvivesAForgedCheckpoint() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func theDemoMovesASpreadAndSurvivesAForgedCheckpoint() throws {
       let executable = try #require(Program.path)
       let result = Program.runTool(
         ["NOVATION_EXECUTABLE=\(executable)", Program.assertions, Package.path("deploy/dev/demo-interchain.py")],
-        seconds: 400)
+        seconds: 4 * Timeout.hang)
       #expect(result.code == 0, "\(result.output.suffix(3000))\n\(result.error.suffix(2000))")
       #expect(result.output.contains("checked: every payment is exact to the micro-dollar"))
     }

@@ -12,7 +12,7 @@ extension NetworkTests {
     @Test(.enabled(if: hasEmbit, "embit is not installed"))
     func `SWAP-2 No coin claim is signed for a wrong amount, key, lock or deadline`() {
       let result = Program.runTool(
-        ["python3", "-B", Package.path("Tests/EndToEnd/Swaps/test_scripts.py")], seconds: 240)
+        ["python3", "-B", Package.path("Tests/EndToEnd/Swaps/test_scripts.py")])
       #expect(result.code == 0, "\(result.error)")
     }
 

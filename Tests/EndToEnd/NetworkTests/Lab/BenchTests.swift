@@ -4,10 +4,10 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct BenchTests {
-    private static let brief: [String] = ["--seconds", "1", "--connections", "8", "--json"]
+    private static let brief: [String] = ["--seconds", "1", "--json"]
 
-    private func bench(_ devnet: Devnet, _ arguments: [String]) -> Program.Result {
-      devnet.run(["bench", "--dir", devnet.directory] + arguments + Self.brief)
+    private func bench(_ devnet: Devnet, _ arguments: [String], connections: Int = 8) -> Program.Result {
+      devnet.run(["bench", "--dir", devnet.directory, "--connections", String(connections)] + arguments + Self.brief)
     }
 
     @Test func prunedReceiptsAreNotCheckableAndTheRestAreChecked() throws {
@@ -24,15 +24,17 @@ extension NetworkTests {
     }
 
     @Test func aReceiptThatIsMissingFromAStoredBlockIsLost() throws {
-      let first: Devnet = try Devnet(["--validators", "1"], nodes: 1)
-      defer { first.tearDown() }
       // Another chain has blocks at the same heights, without these transactions.
       let second: Devnet = try Devnet(["--validators", "1"], nodes: 1)
       defer { second.tearDown() }
+      try second.grow(beyond: 200, on: 0)
+      let first: Devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { first.tearDown() }
       try second.grow(beyond: first.api(0).height + 200, on: 0)
       let nodes: [String] = ["--socket", first.socket(0), "--socket", second.socket(0)]
       let result: Program.Result = first.run(
-        ["bench", "--custodian", first.keyPath("custodian"), "--only", "idle"] + nodes + Self.brief)
+        ["bench", "--custodian", first.keyPath("custodian"), "--only", "idle", "--connections", "8"] + nodes
+          + Self.brief)
       let check: JSON = result.json["check"]
       #expect(result.code == 1, result.summary)
       #expect(check["lost"].integer > 0 && check["lost"].integer == check["acknowledged"].integer, result.summary)
@@ -56,7 +58,8 @@ extension NetworkTests {
     @Test func onlyTheChosenPhasesRunAndAHeldRateSendsItsWholeSchedule() throws {
       let devnet: Devnet = try Devnet(["--validators", "1"], nodes: 1)
       defer { devnet.tearDown() }
-      let result: Program.Result = bench(devnet, ["--only", "reads,held", "--rate", "50"])
+      // With a connection for each request, none has to wait for an answer.
+      let result: Program.Result = bench(devnet, ["--only", "reads,held", "--rate", "50"], connections: 100)
       try #require(result.code == 0, result.summary)
       let report: JSON = result.json
       #expect(report.keys.isDisjoint(with: ["machine", "signatures"]) && report["loads"].list.count == 1)

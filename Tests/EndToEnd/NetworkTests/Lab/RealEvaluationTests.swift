@@ -16,10 +16,10 @@ extension NetworkTests {
     }
 
     /// The devnets are made in the test's folder.
-    private func start(_ regime: String) throws -> Process {
+    private func start(_ regime: String, _ more: [String] = []) throws -> Process {
       try Program.process(
         ["tune", "evaluate", "--real", "--model", folder.path("model"), "--fixed", Self.setting, "--runs", "2"]
-          + ["--regime", regime, "--json"], environment: ["TMPDIR=\(folder.directory)"])
+          + ["--regime", regime, "--json"] + more, environment: ["TMPDIR=\(folder.directory)"])
     }
 
     private var leftovers: [String] {
@@ -42,11 +42,33 @@ extension NetworkTests {
       #expect(leftovers.isEmpty && Nodes.processes(below: folder.directory).isEmpty)
     }
 
+    /// The first node of a policy's devnet: 0 is the model's, and 1 the heuristic's.
+    private func node(ofPolicy policy: Int) -> API {
+      API(socket: folder.path("\(leftovers.first ?? "")/\(policy)/node0/novation.sock"))
+    }
+
+    @Test func `TUNE-6: the model's devnet takes the regime's orders, and then the heuristic's starts`() throws {
+      defer { folder.remove() }
+      let process = try start("europe-idle", ["--jobs", "1"])
+      try process.run()
+      defer {
+        if process.isRunning { process.interrupt() }
+        process.waitUntilExit()
+      }
+      func reaches(_ condition: () -> Bool) -> Bool {
+        Moment.wait { !process.isRunning || condition() } && process.isRunning
+      }
+      try #require(reaches { node(ofPolicy: 0).get("/v1/tuning").json["model"]["name"].text == "mine" })
+      try #require(reaches { node(ofPolicy: 0).status["totals"]["openOrders"].integer > 0 })
+      try #require(reaches { node(ofPolicy: 1).get("/v1/tuning").json["mode"].text == "heuristic" })
+      #expect(Nodes.processes(below: folder.path("\(leftovers.first ?? "")/0/")).isEmpty)
+    }
+
     @Test func anInterruptLeavesNothingBehind() throws {
       defer { folder.remove() }
       let process = try start("europe-idle")
       try process.run()
-      #expect(Moment.wait(60) { Nodes.processes(below: folder.directory).count >= 8 })
+      #expect(Moment.wait { Nodes.processes(below: folder.directory).count >= 8 })
       process.interrupt()
       process.waitUntilExit()
       #expect(process.terminationStatus == 1)

@@ -1,6 +1,7 @@
 // `novation tune train` and `novation tune evaluate`, at a tiny size.
 
 import Foundation
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -10,7 +11,7 @@ extension NetworkTests {
     init() throws { folder = try #require(TemporaryFolder()) }
 
     private func tune(_ arguments: String...) -> Program.Result {
-      Program.run(["tune"] + arguments, seconds: 240, columns: 80)
+      Program.run(["tune"] + arguments, seconds: 4 * Timeout.hang, columns: 80)
     }
 
     @Test func aModelDependsOnTheSeedAndNotOnTheThreads() {

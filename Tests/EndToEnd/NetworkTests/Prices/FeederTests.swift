@@ -31,7 +31,7 @@ extension NetworkTests {
       let share = try #require(Decimal(string: "1.05"))
       var moved = Decimal(0)
       NSDecimalRound(&moved, [before * share], 0, .plain)
-      let arrived = Moment.wait(30) {
+      let arrived = Moment.wait {
         for node in 0..<3 {
           let result = publish(line(moved), node: node)
           #expect(result.code == 0 && result.json["accepted"].integer == 1, result.summary)
@@ -40,7 +40,7 @@ extension NetworkTests {
       }
       #expect(arrived, "index \(index().map { "\($0)" } ?? "none") instead of \(moved)")
       // Nobody feeds any more: the test network's own prices come back.
-      #expect(Moment.wait(30) { index().map { $0 != moved } ?? false })
+      #expect(Moment.wait { index().map { $0 != moved } ?? false })
     }
 
     @Test func whatIsNoPriceIsRefusedAndCounted() throws {

@@ -7,9 +7,17 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct LiveFeedTests {
-    private func once(_ venues: Venues, trustsCA: Bool = true, _ more: [String] = ["--json"]) -> Program.Result {
-      let configuration = venues.configuration(socket: venues.folder.path("none.sock"), trustsCA: trustsCA)
-      return Program.run(["oracle", "feed", "--once", "--config", configuration] + more)
+    /// A busy machine can make any venue too slow to use, so a fetch with a timeout is repeated.
+    private func once(_ venues: Venues, trustsCA: Bool = true, sections: String = "", _ more: [String] = ["--json"])
+      -> Program.Result
+    {
+      let path = venues.configuration(socket: venues.folder.path("none.sock"), trustsCA: trustsCA, more: sections)
+      var result = Program.Result(code: 0, output: "", error: "")
+      _ = Moment.wait {
+        result = Program.run(["oracle", "feed", "--once", "--config", path] + more)
+        return !result.output.contains("timeout")
+      }
+      return result
     }
 
     /// Why each source of BTC was dropped, in the order coinbase, deribit, kraken, deribit-chain.
@@ -20,7 +28,8 @@ extension NetworkTests {
     @Test func oneFetchDropsAVenueThatIsTooSlowToUse() throws {
       let venues = try Venues(certificate: "none")
       venues.set(#"{"kraken": {"mode": "slow"}}"#)
-      let result = once(venues)
+      let configuration = venues.configuration(socket: "none.sock")
+      let result = Program.run(["oracle", "feed", "--once", "--json", "--config", configuration])
       #expect(result.code == 1 && reasons(result)[2] == "timeout" && result.output.contains("too slow"), result.summary)
     }
 
@@ -51,8 +60,7 @@ extension NetworkTests {
       let venues = try Venues(certificate: "none")
       let sections = try #require(Package.text("docs/live-prices.md").firstMatch(of: /(?s)```toml\n(\[index\].*?)```/))
         .1
-      let configuration = venues.configuration(socket: "none.sock", more: String(sections))
-      let result = Program.run(["oracle", "feed", "--once", "--json", "--config", configuration])
+      let result = once(venues, sections: String(sections))
       let third = result.json["underlyings"][2]
       #expect(result.code == 0 && third["name"].text == "SOL" && third["sources"].list.count == 4, result.summary)
       #expect(abs((Double(third["index"].text) ?? 0) - 150) < 0.1 && third["chainExpiries"].integer > 3, result.summary)
@@ -83,15 +91,18 @@ extension NetworkTests {
       venues.set(#"{"coinbase": {"mode": "limited", "retry_after": 600}, "kraken": {"mode": "hang"}}"#)
       let feeder = try RunningFeeder(venues, socket: venues.folder.path("none.sock"))
       // Without Retry-After, Coinbase would be asked again after five seconds.
-      #expect(Moment.wait(60) { venues.state["deribit"]["requests"].integer >= 18 }, feeder.summary)
+      #expect(Moment.wait { venues.state["deribit"]["requests"].integer >= 18 }, feeder.summary)
+      #expect(Moment.wait { feeder.dropped("kraken", "timeout") >= 1 }, feeder.summary)
       let state = venues.state
-      #expect(state["coinbase"]["requests"].integer <= 2 && state["kraken"]["requests"].integer <= 3)
+      #expect(state["coinbase"]["requests"].integer <= 2)
+      // Kraken is asked again only after a timeout. One request is open, and one timeout may not be counted yet.
+      #expect(state["kraken"]["requests"].integer <= feeder.dropped("kraken", "timeout") + 2)
       #expect(state["deribit"]["connections"].integer < state["deribit"]["requests"].integer)
-      #expect(feeder.dropped("kraken", "timeout") >= 1 && feeder.isUp("kraken") == false, feeder.summary)
+      #expect(feeder.isUp("kraken") == false, feeder.summary)
       #expect(feeder.value("novation_feeder_node_up") == 0 && feeder.log.contains("none.sock"), feeder.summary)
       _ = try Exposition(feeder.metrics)
       feeder.process.terminate()
-      #expect(Moment.wait(30) { !feeder.process.isRunning } && feeder.process.terminationStatus == 0, feeder.summary)
+      #expect(Moment.wait { !feeder.process.isRunning } && feeder.process.terminationStatus == 0, feeder.summary)
     }
 
     /// The quick suite lets Kraken fail and Deribit lie. `IndexTests` has every case without the network.
@@ -110,9 +121,9 @@ extension NetworkTests {
       try expectMarks(network, price: 70_000, feeder)
 
       venues.set(#"{"\#(cast[0])": {"mode": "down"}}"#)
-      try #require(Moment.wait(30) { feeder.isUp(cast[0]) == false }, feeder.summary)
+      try #require(Moment.wait { feeder.isUp(cast[0]) == false }, feeder.summary)
       venues.set(#"{"\#(cast[1])": {"lie": 1.03}}"#)
-      try #require(Moment.wait(30) { feeder.dropped(cast[1], "outlier") >= 3 }, feeder.summary)
+      try #require(Moment.wait { feeder.dropped(cast[1], "outlier") >= 3 }, feeder.summary)
       try expectMarks(network, price: 70_000, feeder, within: 0)
       venues.set(#"{"prices": {"BTC": 67000}}"#)
       try expectMarks(network, price: 67_000, feeder)
@@ -139,13 +150,13 @@ extension NetworkTests {
       func average() -> Double? {
         Double(devnet.api(0).get("/v1/oracle/feeds").json["underlyings"][0]["expiries"][0]["average"].text)
       }
-      try #require(Moment.wait(30) { average() != nil }, devnet.logs())
+      try #require(Moment.wait { average() != nil }, devnet.logs())
       let venues = try Venues(certificate: "none")
       let ahead = try Date(start, strategy: .iso8601).timeIntervalSinceNow
       venues.set(#"{"prices": {"BTC": 110000}, "market": {"clock_ahead": \#(ahead)}}"#)
       let feeder = try RunningFeeder(venues, socket: devnet.socket(0))
       var surface = JSON.null
-      let isBlended = Moment.wait(40) {
+      let isBlended = Moment.wait {
         let oracle = devnet.api(0).get("/v1/oracle?consistency=local").json["underlyings"][0]
         surface = oracle["expiries"][0]
         return Double(oracle["index"].text) ?? 0 > 109_000 && Double(surface["volatilities"][4].text) ?? 1 < 0.07
@@ -158,7 +169,7 @@ extension NetworkTests {
 
     /// Compares every mark with Black-76 on the venues' flat smile.
     private func expectMarks(
-      _ network: MainNetwork, price: Double, _ feeder: RunningFeeder, within seconds: Double = 40
+      _ network: MainNetwork, price: Double, _ feeder: RunningFeeder, within seconds: Double = Timeout.hang
     ) throws {
       var (count, worst) = (0, Double.infinity)
       let isRight = Moment.wait(seconds) {

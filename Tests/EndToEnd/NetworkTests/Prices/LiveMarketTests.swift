@@ -1,21 +1,23 @@
 // A main network from end to end: venues, feeders, four validators, nginx, the Python market maker and the Swift taker.
+// The quick suite has one validator, and takes with the command line, because the taker has to be compiled first.
 
 import Foundation
 import TestSupport
 import Testing
 
 extension NetworkTests {
-  @Suite(.serialized, .enabled(if: TestVolume.isFull, "runs in the full suite"), .needsNginx, .needsPyNaCl)
+  @Suite(.serialized, .needsNginx, .needsPyNaCl)
   struct LiveMarketTests {
     @Test func aMarketTradesAndKeepsItsMarksWhenVenuesFail() throws {
-      let taker = try buildTaker()
+      let taker = try TestVolume.isFull ? buildTaker() : nil
       let venues = try Venues()
-      let network = try MainNetwork(validators: 4, underlyings: ["BTC"], traders: ["maker", "alice"])
+      let network = try MainNetwork(
+        validators: TestVolume.choose(quick: 1, full: 4), underlyings: ["BTC"], traders: ["maker", "alice"])
       let listener = "127.0.0.1:\(Ports.reserve())"
       try network.extendGenesis(["risk": .object(["surfaceMovePpm": .number(150_000)])])
       network.configure(0, adding: "[trading]\nlisten = \"\(listener)\"\ntrusted_proxies = [\"127.0.0.1\"]")
       try network.start()
-      let feeders = try (0..<4).map {
+      let feeders = try (0..<network.size).map {
         try RunningFeeder(venues, socket: network.socket($0), more: "[index]\nunderlyings = [\"BTC\"]")
       }
       let proxy = try Nginx(upstream: listener)
@@ -24,15 +26,20 @@ extension NetworkTests {
       try expectMarks(on: network, follow: venues, feeders[0])
 
       // The chain id and group key do not come from the node behind the proxy.
-      let status = network.run(["status"], node: 3).json
+      let status = network.run(["status"], node: network.size - 1).json
       let remote = proxy.options + ["--chain", status["chainId"].text]
       let maker = try MarketMaker(remote + ["--key", network.key("maker"), "--count", "2"])
       let instrument = try maker.quoted(count: 2)[0]
-      let buy = [taker] + remote + ["--group-key", status["groupKey"].text, "--key", network.key("alice")]
+      func buy(_ instrument: String) -> Program.Result {
+        let order = ["--instrument", instrument, "--quantity", "0.1", "--key", network.key("alice")]
+        let pin = ["--group-key", status["groupKey"].text]
+        if let taker { return Program.runTool([taker] + remote + pin + order) }
+        return buyWithCommand(proxy.options + order)
+      }
       try take(instrument, with: buy, on: network, from: maker)
 
       venues.set(#"{"kraken": {"mode": "down"}}"#)
-      try #require(Moment.wait(60) { feeders.allSatisfy { $0.isUp("kraken") == false } }, feeders[0].summary)
+      try #require(Moment.wait { feeders.allSatisfy { $0.isUp("kraken") == false } }, feeders[0].summary)
       venues.set(#"{"prices": {"BTC": 100800}}"#)
       try expectMarks(on: network, follow: venues, feeders[0])
 
@@ -45,7 +52,7 @@ extension NetworkTests {
       venues.set(#"{"prices": {"BTC": 99500}, "market": {"volatility": 0.6}}"#)
       try expectMarks(on: network, follow: venues, feeders[0])
       let height = maker.report["height"].integer
-      try #require(Moment.wait(30) { maker.report["height"].integer > height + 3 }, maker.summary)
+      try #require(Moment.wait { maker.report["height"].integer > height + 3 }, maker.summary)
       let other = try #require(maker.quoted(count: 2).first { $0 != instrument })
       try take(other, with: buy, on: network, from: maker)
 
@@ -57,7 +64,8 @@ extension NetworkTests {
     private func buildTaker() throws -> String {
       if let path = ProcessInfo.processInfo.environment["NOVATION_TAKER"] { return path }
       let home = ProcessInfo.processInfo.environment["HOME"] ?? "/"
-      let result = Program.runTool(["HOME=\(home)", Package.path("deploy/dev/example-package.sh")], seconds: 1800)
+      let result = Program.runTool(
+        ["HOME=\(home)", Package.path("deploy/dev/example-package.sh")], seconds: 12 * Timeout.hang)
       try #require(result.code == 0, result.summary)
       return result.output.trimmingCharacters(in: .whitespacesAndNewlines)
     }
@@ -71,27 +79,43 @@ extension NetworkTests {
       try #require(result.code == 0, result.summary)
     }
 
-    /// Buys 0.1 with the Swift program, and compares what it proved with the market and with both accounts.
+    /// Repeats an order without a fill, because the maker's quotes lapse while it is held up.
+    private func buyWithCommand(_ options: [String]) -> Program.Result {
+      let terms = ["--side", "buy", "--market", "--json"]
+      var result = Program.Result(code: 0, output: "", error: "")
+      _ = Moment.wait(every: 1) {
+        result = Program.run(["order", "place"] + terms + options)
+        return result.code > 1 || !result.json["fills"].list.isEmpty
+      }
+      return result
+    }
+
+    /// Buys 0.1, and compares the fill with the market and with both accounts.
     private func take(
-      _ instrument: String, with command: [String], on network: MainNetwork, from maker: MarketMaker
+      _ instrument: String, with buy: (String) -> Program.Result, on network: MainNetwork, from maker: MarketMaker
     ) throws {
-      let result = Program.runTool(command + ["--instrument", instrument, "--quantity", "0.1"])
+      let result = buy(instrument)
       try #require(result.code == 0, result.summary)
       let fill = result.json["fills"][0]
-      #expect(fill["maker"].text == network.account("maker") && fill["quantity"].text == "0.1", result.summary)
+      #expect(fill["maker"].text == network.account("maker") && Double(fill["quantity"].text) == 0.1, result.summary)
       let mark = try number(network.run(["query", "instrument", instrument]).json["instrument"]["markPrice"])
       #expect(abs(try number(fill["price"]) - 1.02 * mark) < 10, result.summary)
-      let held = network.run(["query", "account", network.account("alice")], node: 2).json["positions"].list
+      let held = network.run(["query", "account", network.account("alice")], node: network.size / 2).json["positions"]
+        .list
       #expect(held.contains { $0["instrument"].text == instrument && $0["quantity"].text == "0.100" })
-      #expect(Moment.wait(30) { maker.report["positions"][instrument].text == "-0.100" }, maker.summary)
+      #expect(Moment.wait { maker.report["positions"][instrument].text == "-0.100" }, maker.summary)
+    }
+
+    private func instruments(of network: MainNetwork) -> [JSON] {
+      API(socket: network.socket(network.size - 1)).get("/v1/instruments").json["instruments"].list
     }
 
     /// Waits until every instrument's mark is near its value in the venues' true market.
     private func expectMarks(on network: MainNetwork, follow venues: Venues, _ feeder: RunningFeeder) throws {
       let market = venues.state
       var misses: [String] = []
-      let doFollow = Moment.wait(90) {
-        let listed = network.run(["query", "instrument"], node: 1).json["instruments"].list
+      let doFollow = Moment.wait {
+        let listed = instruments(of: network)
         // The settlement window has marks of its own.
         let judged = listed.filter { (yearsLeft(until: $0["expiry"]) ?? 0) > 1.0 / (365 * 24) }
         misses = judged.compactMap { instrument in
@@ -109,8 +133,8 @@ extension NetworkTests {
     ) throws {
       var seen: Set<Double> = []
       var end = Double.infinity
-      let hasEnded = Moment.wait(60, every: 0.2) {
-        let index = network.run(["query", "instrument"]).json["instruments"][0]["index"]
+      let hasEnded = Moment.wait(every: 0.2) {
+        let index = instruments(of: network).first?["index"] ?? .null
         if let index = try? number(index) { seen.insert(index) }
         if end.isInfinite, condition() { end = Moment.now + 3 }
         return Moment.now > end

@@ -24,7 +24,7 @@ extension NetworkTests {
       let up = check["devnet"].text.split(separator: " ").dropFirst().map { String($0) }
       let started = Program.run(up + (isProtected ? ["--protected"] : []))
       try #require(started.code == 0, started.summary)
-      let result = Program.run(replay, seconds: 600)
+      let result = Program.run(replay, seconds: 4 * Timeout.hang)
       try #require(result.code == 0, result.summary)
 
       let marks = result.json["marks"]

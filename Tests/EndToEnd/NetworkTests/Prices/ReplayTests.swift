@@ -45,7 +45,7 @@ extension NetworkTests {
       folder.write("large.csv.gz", Array(try gzip(start) + repeatElement(member, count: megabytes / 10).joined()))
       let command = "ulimit -v 1000000; exec \"$0\" replay --check --json \"$1\""
       return Program.runTool(
-        ["bash", "-c", command, try #require(Program.path), folder.path("large.csv.gz")], seconds: 300)
+        ["bash", "-c", command, try #require(Program.path), folder.path("large.csv.gz")])
     }
 
     @Test func filesLargerThanTheMemoryAreStreamed() throws {
@@ -62,7 +62,7 @@ extension NetworkTests {
     }
 
     /// The index falls by 40 % between two snapshots, so the takers that are long 4.6 times their equity go bankrupt.
-    @Test(.enabled(if: TestVolume.isFull, "takes half a minute")) func aCrashIsReportedWithLiquidationsAndBadDebt()
+    @Test(.enabled(if: TestVolume.isFull, "takes 45 s")) func aCrashIsReportedWithLiquidationsAndBadDebt()
       throws
     {
       let directory = folder.path("d")
@@ -77,10 +77,9 @@ extension NetworkTests {
       let replay = ["replay", folder.path("crash.csv"), "--dir", directory, "--duration", "10", "--json"]
       let suggested = try #require(JSON.parse(Program.run(replay + ["--check"]).output))["devnet"].text
       #expect(suggested.hasSuffix("--no-instruments --clock-start 2026-04-07T09:35:00Z --clock-rate 60"))
-      // The suggestion leaves a person 25 s to type. Twelve are enough here.
-      let up = suggested.replacing("09:35", with: "09:48").split(separator: " ").dropFirst().map { String($0) }
+      let up = suggested.split(separator: " ").dropFirst().map { String($0) }
       try #require(Program.run(up + ["--validators", "1"]).code == 0)
-      let result = Program.run(replay, seconds: 180)
+      let result = Program.run(replay)
       let report = try #require(JSON.parse(result.output), "\(result.error)")
 
       let bankrupt = try #require(

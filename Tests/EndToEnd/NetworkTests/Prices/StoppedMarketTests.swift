@@ -33,14 +33,14 @@ extension NetworkTests {
       try expectStoppedPrices()
       try expectOpen()
       #expect(
-        Moment.wait(10) { feed(Self.agreed) && log.contains(/(?s)BTC is stale.*BTC is open for trading/) }, "\(log)")
+        Moment.wait { feed(Self.agreed) && log.contains(/(?s)BTC is stale.*BTC is open for trading/) }, "\(log)")
       let summary = api.get("/v1/reliability").json["summary"].text
       #expect(summary.contains(/^Trading was possible for \d\d?(\.\d)? % of the last/), "\(summary)")
 
       // The state of a stalled chain keeps its fresh price.
       for node in [2, 3] { network.kill(node) }
       #expect(
-        Moment.wait(10) { warning.contains(/^BTC is stale: no price for \d+ s; no block for \d+ s/) }, "\(warning)")
+        Moment.wait { warning.contains(/^BTC is stale: no price for \d+ s; no block for \d+ s/) }, "\(warning)")
     }
 
     private func expectNoPricesYet() throws {
@@ -52,29 +52,33 @@ extension NetworkTests {
     }
 
     private func expectOpen() throws {
-      try #require(Moment.wait(30) { feed(Self.agreed) && api.status["marketWarnings"] == .array([]) }, "\(warning)")
+      try #require(Moment.wait { feed(Self.agreed) && api.status["marketWarnings"] == .array([]) }, "\(warning)")
       #expect(api.status["underlyings"][0]["condition"].text == "open")
     }
 
     /// Only one feeder goes on.
     private func expectStoppedPrices() throws {
-      let stopped = Moment.now
-      try expect("BTC is stale: no price for", feeding: [100_000])
-      #expect(warning.contains("1 of 4 validators is fed (3 needed); check the feeders"))
+      let isStale = Moment.wait(every: 0.2) {
+        let status = api.status
+        // Rule 19: the warning is there as soon as the price is over 3 s old.
+        if status["underlyings"][0]["priceAgeSeconds"].integer > 3 { #expect(!status["marketWarnings"].list.isEmpty) }
+        return feed([100_000]) && warning.hasPrefix("BTC is stale: no price for")
+          && warning.contains("1 of 4 validators is fed (3 needed); check the feeders")
+      }
+      try #require(isStale, "\(warning)")
       let doctor = ["doctor", "--config", network.home(0) + "/novation.toml"]
       for screen in [show("status"), show("chain BTC"), Program.run(doctor), show("top --once")] {
         #expect(screen.code == 0 && screen.output.hasPrefix("warning: BTC is stale: no price for"), screen.summary)
       }
       let page = API(socket: String(port)).get("/").body
       #expect(page.contains(/<body>\s*(<[^>]*>)+BTC is stale: no price for/), "\(page.suffix(2000))")
-      #expect(Moment.now - stopped < 10)
 
       let findings = Program.run(doctor + ["--json"]).json["findings"].list
       #expect(findings.contains { $0["check"].text == "market" && $0["state"].text == "warning" })
       #expect(try OpenAPI().problems("get", "/v1/status", api.get("/v1/status")) == [])
       #expect(show("reliability").output.hasPrefix("BTC is stale: no price for"))
 
-      try #require(Moment.wait(30) { api.status["underlyings"][0]["priceAgeSeconds"].integer > 10 })
+      try #require(Moment.wait { api.status["underlyings"][0]["priceAgeSeconds"].integer > 10 })
       let order = network.run(
         ["order", "place", "--side", "sell", "--reduce-only", "--instrument", future, "--quantity", "1"]
           + ["--price", "100000", "--key", network.key("alice")])
@@ -87,7 +91,7 @@ extension NetworkTests {
     private var log: String { network.folder.read("node0/log") }
 
     private func expect(_ prefix: String, feeding prices: [Int]) throws {
-      try #require(Moment.wait(30, every: 0.2) { feed(prices) && warning.hasPrefix(prefix) }, "\(warning)")
+      try #require(Moment.wait(every: 0.2) { feed(prices) && warning.hasPrefix(prefix) }, "\(warning)")
     }
 
     /// Gives the first validators one index price each.

@@ -7,7 +7,7 @@ extension NetworkTests.OpenAPITests {
     let devnet = try Devnet.current()
     let (api, description) = (devnet.api(0), try OpenAPI())
     func send(_ words: [String], by name: String, input: String? = nil) throws {
-      let result = devnet.ask(words + ["--key", devnet.keyPath(name)], input: input)
+      let result = Program.atFreshPrices { devnet.ask(words + ["--key", devnet.keyPath(name)], input: input) }
       try #require(result.code == 0, result.summary)
     }
     @discardableResult func read(_ path: String, _ target: String, is status: Int = 200) -> JSON {

@@ -16,8 +16,8 @@ extension NetworkTests {
     /// The client has its own node.
     private func run(_ words: String, by name: String? = nil, _ more: [String] = []) -> Program.Result {
       let key = name.map { ["--key", devnet.keyPath($0)] } ?? []
-      return devnet.ask(
-        ["private"] + words.split(separator: " ").map(String.init) + more + key, node: name == "alice" ? 1 : 0)
+      let arguments = ["private"] + words.split(separator: " ").map(String.init) + more + key
+      return Program.atFreshPrices { devnet.ask(arguments, node: name == "alice" ? 1 : 0) }
     }
 
     @discardableResult private func succeed(_ words: String, by name: String? = nil, _ more: [String] = []) throws

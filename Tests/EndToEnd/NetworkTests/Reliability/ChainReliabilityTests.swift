@@ -43,7 +43,7 @@ extension Devnet {
   fileprivate func resume(secondsAgo: Int, until isExpected: (JSON) -> Bool) throws {
     let result = run(["devnet", "restart", "--dir", directory, "--node", "0", "--clock-ahead=\(-secondsAgo)"])
     try #require(result.code == 0, result.summary)
-    try #require(Moment.wait(60) { isExpected(api(0).get("/v1/reliability/BTC").json) }, logs())
+    try #require(Moment.wait { isExpected(api(0).get("/v1/reliability/BTC").json) }, logs())
   }
 }
 
@@ -62,7 +62,7 @@ extension NetworkTests {
     @Test func aPauseShowsInAProvenRecordThatCannotBeChanged() throws {
       let devnet = try Devnet()
       defer { devnet.tearDown() }
-      try #require(Moment.wait(60) { devnet.reliability()["status"].text == "recording" }, devnet.logs())
+      try #require(Moment.wait { devnet.reliability()["status"].text == "recording" }, devnet.logs())
       let before = devnet.reliability()
       let paused = [2, 3].compactMap { devnet.pid($0) }
       try #require(paused.count == 2)
@@ -72,7 +72,7 @@ extension NetworkTests {
 
       // The paused validators report nothing for 7 s, so the gap is at least 6 rounds, and misses 4 s by two or more.
       var after = JSON.null
-      let isRecorded = Moment.wait(60) {
+      let isRecorded = Moment.wait {
         after = devnet.reliability(["--proof"])
         return (0...1).contains(after["openGapSeconds"].integer)
           && after["observedSeconds"].integer >= before["observedSeconds"].integer + 7
@@ -187,7 +187,7 @@ extension NetworkTests {
         String(decoding: bytes, as: UTF8.self).matches(of: /event: outageAddOn\ndata: (.*)\n/)
           .compactMap { JSON.parse(String($0.1)) }.filter { $0["underlying"].text == "BTC" }
       }
-      #expect(streamed(socket.receive(seconds: 30) { streamed($0).count >= 2 }.bytes) == changes)
+      #expect(streamed(socket.receive { streamed($0).count >= 2 }.bytes) == changes)
     }
 
     private func whole(_ amount: Decimal) -> Decimal { Decimal(Int(NSDecimalNumber(decimal: amount).doubleValue)) }

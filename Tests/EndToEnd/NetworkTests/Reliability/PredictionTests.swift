@@ -6,6 +6,7 @@ import Benchmarks
 import Foundation
 import Glibc
 import Primitives
+import Reliability
 import TestSupport
 import Testing
 
@@ -41,7 +42,7 @@ struct PredictedNetwork: Sendable, CustomTestStringConvertible {
     if isLastDown { #expect(devnet.signal(SIGKILL, 3)) }
     if ordersPerSecond > 0 { startLoad(on: devnet, load) }
     var found: [String: JSON] = [:]
-    let isComplete = Moment.wait(Double(60 * minutes + 120), every: 5) {
+    let isComplete = Moment.wait(Double(60 * minutes) + Timeout.hang, every: 5) {
       for node in running {
         let error = devnet.api(node).get("/v1/reliability").json["predictionError"]
         if (1...minutes).contains(error["minutes"].integer) {
@@ -60,7 +61,7 @@ struct PredictedNetwork: Sendable, CustomTestStringConvertible {
       + ["--custodian", devnet.keyPath("custodian")] + running.flatMap { ["--socket", devnet.socket($0)] }
     group.enter()
     Thread.detachNewThread {
-      devnet.run(arguments, seconds: 150)
+      devnet.run(arguments)
       group.leave()
     }
   }
@@ -73,6 +74,38 @@ struct PredictedNetwork: Sendable, CustomTestStringConvertible {
 
 extension NetworkTests {
   @Suite(.serialized) struct PredictionTests {
+    /// The machine's other work spreads the probes, so the prediction is compared with their range.
+    @Test func `DSR-3: the prediction follows the links and agrees with the probes`() throws {
+      let delay = 150 * Duration64.millisecond
+      let (devnet, links) = try Devnet.behindProxy(["--no-instruments", "--no-sealing", "--no-fallback"]) {
+        $0.delayAll(by: delay)
+      }
+      defer {
+        devnet.tearDown()
+        links.stop()
+      }
+      let (read, start) = (try devnet.probeReader(), Devnet.wallSecond)
+      func prediction() -> JSON { devnet.api(0).get("/v1/reliability").json["predicted"][0] }
+      var probes: [Int64] = []
+      var median = 0.0
+      let agrees = Moment.wait(every: 1) {
+        probes = (0..<4).flatMap { node -> [Int64] in
+          let log = read(node)
+          return (start...Devnet.wallSecond).compactMap { log[$0] }.filter { $0.outcome == .measured }
+            .compactMap(\.latency)
+        }
+        guard probes.count >= 8, let fastest = probes.min(), let slowest = probes.max() else { return false }
+        median = (Double(prediction()["p50Milliseconds"].rendered) ?? 0) * 1e6
+        return Double(fastest) <= median && median <= Double(slowest)
+      }
+      try #require(agrees, "predicted \(median) ns, measured \(probes)")
+      // A proposal and its votes each cross a link.
+      #expect(median >= Double(2 * delay))
+
+      #expect(devnet.signal(SIGKILL, 3))
+      #expect(Moment.wait { prediction()["down"].list.map(\.text) == ["node3"] }, "\(prediction().rendered)")
+    }
+
     /// The links are slow enough that a busy machine changes little.
     @Test(.enabled(if: TestVolume.isFull, "takes 90 s"))
     func `DSR-3: predictions are within 20 percent of the following minute`() throws {

@@ -25,7 +25,7 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       let future = try devnet.future()
       let read = try devnet.probeReader()
-      try #require(Moment.wait(30) { !read(0).isEmpty }, devnet.logs())
+      try #require(Moment.wait { !read(0).isEmpty }, devnet.logs())
       let start = Double(read(0).seconds.lowerBound)
       func wait(until seconds: Double) { Thread.sleep(until: Date(timeIntervalSince1970: start + seconds)) }
       let load =

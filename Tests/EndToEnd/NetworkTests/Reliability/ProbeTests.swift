@@ -11,14 +11,15 @@ extension NetworkTests {
   @Suite(.serialized) struct ProbeTests {
     private func awaitSuccess(_ devnet: Devnet, _ read: (Int) -> ProbeLog, on nodes: [Int]) throws {
       let now = Devnet.wallSecond
-      try #require(Moment.wait(60) { nodes.allSatisfy { read($0).hasSuccess(after: now) } }, devnet.logs())
+      try #require(Moment.wait { nodes.allSatisfy { read($0).hasSuccess(after: now) } }, devnet.logs())
     }
 
     private func warnings(_ devnet: Devnet, _ node: Int, _ words: String) -> Int {
       devnet.log(node).split(separator: "\n").count { $0.contains(words) }
     }
 
-    @Test(arguments: [1, 2]) func dsr1_aPauseOfTwoValidatorsFailsTheProbesOfAllFour(version: Int) throws {
+    @Test(arguments: [1, Int(newestProtocolVersion)])
+    func dsr1_aPauseOfTwoValidatorsFailsTheProbesOfAllFour(version: Int) throws {
       let devnet = try Devnet(["--protocol-version", "\(version)"])
       defer { devnet.tearDown() }
       let read = try devnet.probeReader()
@@ -33,10 +34,10 @@ extension NetworkTests {
         let share = try #require(read(node).window(paused).share(within: Duration64.second))
         #expect(share.within == 0 && share.judged == paused.count, "node \(node)")
         #expect(node < 2 || read(node).window(paused).count(of: .missed) == paused.count)
-        #expect((read(node).window(last: 3_600).count(of: .measured) > 0) == (version == 2))
+        #expect((read(node).window(last: 3_600).count(of: .measured) > 0) == (version > 1))
       }
       #expect(devnet.agrees())
-      // Version 2 would skip these bytes, and version 1 would give them a receipt.
+      // Later versions would skip these bytes, and version 1 would give them a receipt.
       let answer = devnet.api(0).post(
         "/v1/transactions", type: "application/octet-stream", [0xf1, 1, 2, 3, 4, 5, 6, 7, 8])
       #expect(answer.status == 400 && answer.code == "malformed", answer.summary)
@@ -77,7 +78,7 @@ extension NetworkTests {
         try FileManager.default.removeItem(atPath: devnet.probeFile(1))
         try FileManager.default.createDirectory(atPath: devnet.probeFile(1), withIntermediateDirectories: false)
       }
-      try #require(Moment.wait(30) { warnings(devnet, 1, "cannot save probe results") > 0 }, devnet.logs())
+      try #require(Moment.wait { warnings(devnet, 1, "cannot save probe results") > 0 }, devnet.logs())
       #expect(devnet.advances([1], by: 2))
       try FileManager.default.removeItem(atPath: devnet.probeFile(1))
       // Stopping saves everything that the failed writes missed.

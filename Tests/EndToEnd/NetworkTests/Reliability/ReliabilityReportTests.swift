@@ -24,7 +24,7 @@ extension NetworkTests {
       #expect(devnet.signal(SIGTERM, 2, 3))
       var shown = ""
       #expect(
-        Moment.wait(30) {
+        Moment.wait {
           shown = devnet.run(["reliability", "--socket", devnet.socket(0)], columns: 80).output
           return shown.hasPrefix("Orders have been failing for ") && shown.contains("2 of 4 reachable")
         }, "\(shown)")
@@ -47,16 +47,15 @@ extension NetworkTests {
         }
       }
       try #require(
-        Moment.wait(90) {
+        Moment.wait {
           devnet.api(0).get("/v1/reliability").json["structure"]["operators"][0]["name"].text == name
         }, devnet.logs())
       let port = try restartWithADay(devnet, node: 0)
-      try #require(Moment.wait(60) { !devnet.api(0).get("/v1/reliability").json["predicted"].list.isEmpty })
+      try #require(Moment.wait { !devnet.api(0).get("/v1/reliability").json["predicted"].list.isEmpty })
       let pictures = ProcessInfo.processInfo.environment["NOVATION_SCREENSHOTS"].map { ["--screenshots", $0] } ?? []
       let script = Package.path("Tests/EndToEnd/Browser/reliability.py")
       let result = Program.runTool(
-        ["HOME=\(devnet.folder.directory)", "python3", "-B", script, "http://127.0.0.1:\(port)/", name] + pictures,
-        seconds: 180)
+        ["HOME=\(devnet.folder.directory)", "python3", "-B", script, "http://127.0.0.1:\(port)/", name] + pictures)
       #expect(result.code == 0, result.summary)
     }
 
@@ -98,9 +97,9 @@ extension NetworkTests {
       let log = ProbeLog(first: Int64(Date().timeIntervalSince1970) - 72_000, results: results)
       try Data(format.encode(log)).write(to: URL(fileURLWithPath: devnet.home(node) + "/probes"))
       try devnet.configure(node, "\nlisten = \"\"", "\nlisten = \"127.0.0.1:\(port)\"")
-      try #require(devnet.restart(node).code == 0 && devnet.advances([node], seconds: 60), devnet.logs())
+      try #require(devnet.restart(node).code == 0 && devnet.advances([node]), devnet.logs())
       try #require(
-        Moment.wait(30) { devnet.api(node).get("/v1/reliability").json["probeWindow"]["failingSeconds"].integer == 0 })
+        Moment.wait { devnet.api(node).get("/v1/reliability").json["probeWindow"]["failingSeconds"].integer == 0 })
       return port
     }
 
@@ -146,7 +145,7 @@ extension NetworkTests {
       #expect(page.value("novation_reliability_window_seconds", ["window": "1h"]) == 3600)
       let final = page.sum("novation_probes_total") { ["measured", "carried"].contains($0["outcome"]) }
       #expect(final < 1000 && page.value("novation_probe_seconds_count") != nil, "counted since start")
-      #expect(Moment.wait(30) { api.metric("novation_probe_seconds_count") ?? 0 > final })
+      #expect(Moment.wait { api.metric("novation_probe_seconds_count") ?? 0 > final })
       #expect(page.value("novation_concentration_to_stop", ["attribute": "host"]) == 1)
     }
 
@@ -173,7 +172,7 @@ extension NetworkTests {
       #expect(devnet.place("buy", future.name, "0.001", at: future.low, node: observer).code == 0)
       var shown = ""
       #expect(
-        Moment.wait(10) {
+        Moment.wait {
           shown = devnet.run(["reliability", "--socket", devnet.socket(observer)], columns: 80).output
           return shown.replacing("\n", with: " ").contains("% of the transactions that this node accepted")
             && shown.contains("1 from clients")

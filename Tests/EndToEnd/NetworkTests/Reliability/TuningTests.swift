@@ -1,5 +1,6 @@
 // Learned settings on real processes: a model under load, validators with different settings, and models that cannot be used.
 
+import Clearing
 import Foundation
 import TestSupport
 import Testing
@@ -49,16 +50,24 @@ extension NetworkTests {
       folder.write("model", Self.model)
       let devnet = try Devnet(["--tuning-model", folder.path("model"), "--observers", "1"], nodes: 5)
       defer { devnet.tearDown() }
+      let future = try devnet.future()
+      let bob = try Sealer(devnet, "bob", instrument: future.name)
       // A busy machine can trip a guard, which costs a minute.
-      func reaches(_ profile: Int) -> Bool {
-        Moment.wait(150) { tuning(devnet, 0)["profile"]["number"].integer == profile }
+      // The orders do not wait for their blocks, so their rate does not depend on the network's speed.
+      func reaches(_ profile: Int, ordersPerSecond: Int = 0) -> Bool {
+        Moment.wait(2 * Timeout.hang, every: 0.5) {
+          for _ in 0..<ordersPerSecond / 2 {
+            guard let order = try? bob.order(.buy, at: future.mark / 2, sealedTo: nil, timeInForce: .ioc) else { break }
+            _ = devnet.api(0).send(order, "wait=accepted")
+          }
+          return tuning(devnet, 0)["profile"]["number"].integer == profile
+        }
       }
       #expect(reaches(1), "\(tuning(devnet, 0).rendered)")
-      let load = try load(devnet, on: [0, 0, 0])
-      #expect(reaches(2), "\(tuning(devnet, 0).rendered)")
+      #expect(reaches(2, ordersPerSecond: 10), "\(tuning(devnet, 0).rendered)")
       let answer = devnet.api(0).get("/v1/tuning")
-      let before = load.count
-      #expect(Moment.wait(60) { load.count >= before + 20 }, devnet.logs())
+      let load = try load(devnet, on: [0, 0, 0])
+      #expect(Moment.wait { load.count >= 20 }, devnet.logs())
       #expect(load.stop().refusals == [])
 
       #expect(try OpenAPI().problems("get", "/v1/tuning", answer) == [])
@@ -89,11 +98,11 @@ extension NetworkTests {
       try learn(devnet, 3, from: devnet.folder.path("corrupt"))
 
       let load = try load(devnet, on: [0, 1, 2, 3])
-      #expect(Moment.wait(60) { load.count >= 60 }, devnet.logs())
+      #expect(Moment.wait { load.count >= 60 }, devnet.logs())
       #expect(load.stop().refusals == [])
       #expect(devnet.agrees())
       #expect((0..<4).map { tuning(devnet, $0)["mode"].text } == ["heuristic", "learned", "learned", "heuristic"])
-      #expect(Moment.wait(30) { tuning(devnet, 0)["features"]["roundTrip"].integer > 0 })
+      #expect(Moment.wait { tuning(devnet, 0)["features"]["roundTrip"].integer > 0 })
       #expect(tuning(devnet, 1)["profile"]["timeoutMicroseconds"].integer == 1_000_000)
       #expect(tuning(devnet, 2)["model"]["source"].text == "shipped")
 

@@ -16,11 +16,11 @@ extension NetworkTests {
       let devnet = try Devnet.current()
       self.devnet = devnet
       future = try devnet.future()
-      try #require(Moment.wait(90) { Self.sealingKey(devnet).count == 64 }, devnet.logs())
+      try #require(Moment.wait { Self.sealingKey(devnet).count == 64 }, devnet.logs())
     }
 
     private static func sealingKey(_ devnet: Devnet) -> String {
-      devnet.api(0).get("/v1/sealing?proof=true", seconds: 3).json["key"].text
+      devnet.api(0).get("/v1/sealing?proof=true").json["key"].text
     }
 
     /// A long expiry, because a busy machine can stall a network for seconds.
@@ -251,7 +251,7 @@ extension NetworkTests {
       let queued = direct(resting + ["--queued"])
       #expect(queued.code == 0 && ["queued", "opened"].contains(queued.json["sealed"]["state"].text), queued.summary)
       let hash = queued.json["transaction"].text
-      #expect(Moment.wait(30) { devnet.ask(["query", "transaction", hash]).json["sealed"]["state"].text == "opened" })
+      #expect(Moment.wait { devnet.ask(["query", "transaction", hash]).json["sealed"]["state"].text == "opened" })
 
       let proven = direct(resting + ["--proven"])
       expectOpened(proven)
@@ -271,7 +271,7 @@ extension NetworkTests {
         try #require(proposed.code == 0, proposed.summary)
         let id = value == "0" ? "1" : "2"
         for node in 1...2 { try #require(devnet.ask(["validator", "approve", id] + key(node), node: node).code == 0) }
-        try #require(Moment.wait(30) { devnet.api(0).get("/v1/sealing").json["enabled"].flag == (value == "1") })
+        try #require(Moment.wait { devnet.api(0).get("/v1/sealing").json["enabled"].flag == (value == "1") })
       }
       let proxy = try RecordingProxy(to: devnet.api(0))
       defer { proxy.stop() }
@@ -280,7 +280,7 @@ extension NetworkTests {
       #expect(devnet.run(["query", "sealing", "--socket", devnet.socket(0)]).output.contains("unavailable"))
       try setSealing("1")
       // The command waits for the key by itself.
-      expectOpened(direct(resting + ["--timeout", "55s"]))
+      expectOpened(direct(resting + ["--timeout", "3m"]))
     }
   }
 

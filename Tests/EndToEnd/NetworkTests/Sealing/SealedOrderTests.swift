@@ -50,7 +50,7 @@ extension NetworkTests {
       #expect(status.json["sealing"]["ownShare"].text == "held" && status.json["sealing"]["batchesOpened"].integer == 4)
       #expect(devnet.api(Self.observer).status["sealing"]["ownShare"] == .null)
       #expect(devnet.api(0).metric("novation_sealed_seconds_count") == 2)
-      #expect(Moment.wait(30) { devnet.log(0).contains(key.hex) }, devnet.logs())
+      #expect(Moment.wait { devnet.log(0).contains(key.hex) }, devnet.logs())
       let events = devnet.api(0).get("/v1/events?types=sealQueued,sealClosed,sealOpened,sealResolved")
       #expect(description.problems("get", "/v1/events", events) == [])
       #expect(
@@ -103,10 +103,13 @@ extension NetworkTests {
       #expect(start == 1_000_000, "\(rows.map(\.rendered))")
     }
 
-    /// Opens a batch, so that the next one closes only after the window of two seconds.
-    private func beginWindow() throws {
+    /// Opens a batch, so that the next one closes only after the window of two seconds. Returns the window's end.
+    @discardableResult private func beginWindow() throws -> Date {
       let answer = devnet.api(0).send(try bob.order(.buy, at: future.mark / 2, sealedTo: key))
       try #require(answer.status == 200, answer.summary)
+      let closing = devnet.api(0).get("/v1/blocks/\(answer.json["sealed"]["closedHeight"].integer)")
+      let time = try #require(ISO8601.parse(closing.json["timestamp"].text), closing.summary)
+      return Date(timeIntervalSince1970: Double(time) / 1e9 + 2)
     }
 
     @Test func aQueuedEnvelopeIsKnownEverywhereAndExecutesOnce() throws {
@@ -124,6 +127,7 @@ extension NetworkTests {
         try beginWindow()
         let candidate = try alice.order(.buy, at: future.mark / 2, sealedTo: key, clientID: clientID)
         let queued = devnet.api(Self.observer).send(candidate, "wait=queued")
+        if queued.status == 200 { continue }
         try #require(queued.status == 202 && queued.json["status"].text == "queued", queued.summary)
         #expect(description.problems("post", "/v1/transactions", queued) == [])
         #expect(queued.json["sealed"]["fee"].text == "0.010000" && queued.json["height"] == .null)
@@ -197,9 +201,9 @@ extension NetworkTests {
     /// An envelope that is admitted, and dropped because it expires before the window ends.
     private func expireInQueue(marker: UInt64) throws -> Sealer.Signed {
       for attempt in 1... {
-        try beginWindow()
         let cash = devnet.api(0).cash(of: devnet.account("alice"))
-        let envelope = try alice.order(.buy, at: future.mark / 2, sealedTo: key, marker: marker, lifetime: 0.7)
+        let lifetime = try beginWindow().timeIntervalSinceNow - 0.2
+        let envelope = try alice.order(.buy, at: future.mark / 2, sealedTo: key, marker: marker, lifetime: lifetime)
         let answer = devnet.api(0).send(envelope)
         try #require(answer.code == "expired", answer.summary)
         // On a busy machine it may expire before it is admitted.

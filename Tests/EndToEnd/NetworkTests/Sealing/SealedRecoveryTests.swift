@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 extension NetworkTests {
-  @Suite(.serialized, .enabled(if: TestVolume.isFull, "runs in the full suite")) struct SealedRecoveryTests {
+  @Suite(.serialized) struct SealedRecoveryTests {
     /// Commands that start nodes in the background.
     private let starting = DispatchGroup()
 
@@ -22,9 +22,11 @@ extension NetworkTests {
     private func expectFill(_ devnet: Devnet, on node: Int, location: SourceLocation = #_sourceLocation) throws {
       let future = try devnet.future()
       for (side, name) in [("sell", "alice"), ("buy", "bob")] {
-        let result = devnet.place(
-          side, future.name, "0.01", at: String(future.mark), by: name, node: node,
-          ["--sealed", "--group-key", devnet.groupKey])
+        let result = Program.atFreshPrices {
+          devnet.place(
+            side, future.name, "0.01", at: String(future.mark), by: name, node: node,
+            ["--sealed", "--seal-expiry", "60s", "--group-key", devnet.groupKey])
+        }
         let isRight =
           result.json["sealed"]["state"].text == "opened" && result.json["fills"].list.isEmpty == (side == "sell")
         #expect(result.code == 0 && isRight, result.summary, sourceLocation: location)
@@ -41,7 +43,8 @@ extension NetworkTests {
       return findings.list.first { $0["check"].text == "sealing" }?["state"].text
     }
 
-    @Test func aRunningNetworkEnablesAndDisablesSealing() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func aRunningNetworkEnablesAndDisablesSealing() throws {
       let devnet = try Devnet(["--no-sealing"] + Devnet.lively)
       defer { devnet.tearDown() }
       let future = try devnet.future()
@@ -59,12 +62,13 @@ extension NetworkTests {
       try expectFill(devnet, on: 1)
 
       try devnet.set("sealing", to: 0, change: 2)
-      #expect(Moment.wait(30) { devnet.api(0).sealing["key"] == .null })
+      #expect(Moment.wait { devnet.api(0).sealing["key"] == .null })
       let late = devnet.api(0).send(try alice.order(.buy, at: 1, sealedTo: key))
       #expect(late.code == "sealingUnavailable", late.summary)
     }
 
-    @Test func sealedOrdersFillAcrossAValidatorChange() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func sealedOrdersFillAcrossAValidatorChange() throws {
       let devnet = try Devnet(["--validators", "5", "--epoch-blocks", "64"] + Devnet.lively, nodes: 5)
       defer { devnet.tearDown() }
       let load = try load(devnet, on: [0, 1, 4], wait: "queued")
@@ -72,7 +76,7 @@ extension NetworkTests {
       let former = try devnet.sealingKey()
       #expect(load.opens(10), devnet.logs())
       try devnet.decide(["remove", "node4"], change: 1, quorum: 4)
-      try #require(Moment.wait(180) { devnet.api(4).status["role"].text == "observer" }, devnet.logs())
+      try #require(Moment.wait { devnet.api(4).status["role"].text == "observer" }, devnet.logs())
       _ = try devnet.sealingKey(after: former)
       #expect(load.opens(10), devnet.logs())
       let sent = load.stop()
@@ -91,12 +95,13 @@ extension NetworkTests {
       let key = try devnet.sealingKey()
       let load = try load(devnet, on: [0, 1, 2, 3], wait: "queued")
       defer { load.stop() }
-      for _ in 0..<4 {
-        try #require(load.opens(20), devnet.logs())
+      let envelopes = TestVolume.choose(quick: 4, full: 20)
+      for _ in 0..<TestVolume.choose(quick: 1, full: 4) {
+        try #require(load.opens(envelopes), devnet.logs())
         #expect(devnet.signal(SIGKILL, 0, 1, 2, 3))
         try devnet.resume()
       }
-      #expect(load.opens(20), devnet.logs())
+      #expect(load.opens(envelopes), devnet.logs())
       let sent = load.stop()
       for node in [0, 3] { #expect(devnet.api(node).contradictions(of: sent).prefix(3) == []) }
       // No share was lost, so every envelope that was queued has been opened.
@@ -108,7 +113,8 @@ extension NetworkTests {
       expectHealthy(devnet, 2)
     }
 
-    @Test func nodesCatchUpReplayAndAreRestoredUnderSealedLoad() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func nodesCatchUpReplayAndAreRestoredUnderSealedLoad() throws {
       let devnet = try Devnet(["--observers", "1"], nodes: 5)
       defer { devnet.tearDown() }
       try devnet.set("sealingWindowMilliseconds", to: 0, change: 1)
@@ -128,7 +134,7 @@ extension NetworkTests {
       #expect(doctorOnSealing(devnet, 3) == "fine")
       #expect(load.opens(10), devnet.logs())
       try devnet.resume()
-      #expect(load.opens(10) && devnet.advances([0, 3, 4], seconds: 120), devnet.logs())
+      #expect(load.opens(10) && devnet.advances([0, 3, 4]), devnet.logs())
       let sent = load.stop()
       #expect(
         sent.allSatisfy { $0.answer.status == 200 }, "\(sent.first { $0.answer.status != 200 }?.answer.body ?? "")")
@@ -143,7 +149,8 @@ extension NetworkTests {
       for node in [3, 4] { expectHealthy(devnet, node) }
     }
 
-    @Test func nodesSyncAStateUnderSealedLoad() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func nodesSyncAStateUnderSealedLoad() throws {
       let devnet = try Devnet(["--observers", "1"], nodes: 5)
       defer { devnet.tearDown() }
       try devnet.set("sealingWindowMilliseconds", to: 0, change: 1)
@@ -160,14 +167,14 @@ extension NetworkTests {
       let load = try load(devnet, on: [0, 1, 2, 0, 1, 2])
       defer { load.stop() }
       let goal = devnet.api(0).height + 300
-      try #require(Moment.wait(300) { (0..<3).allSatisfy { devnet.api($0).status["storedHeight"].integer > goal } })
+      try #require(Moment.wait { (0..<3).allSatisfy { devnet.api($0).status["storedHeight"].integer > goal } })
       try devnet.resume()
       for node in [3, 4] {
-        let isSynced = Moment.wait(120) {
+        let isSynced = Moment.wait {
           devnet.log(node).contains("state sync downloaded the state")
             && devnet.api(node).status["syncing"] == .bool(false)
         }
-        #expect(isSynced && devnet.advances([0, node], seconds: 120), devnet.logs())
+        #expect(isSynced && devnet.advances([0, node]), devnet.logs())
         // The block of the synced state has no events, so the history begins after it.
         let events = devnet.api(node).get("/v1/events?types=sealOpened")
         #expect(events.status == 200 && events.json["from"] == events.json["first"], events.summary)
@@ -182,7 +189,8 @@ extension NetworkTests {
       for node in [3, 4] { expectHealthy(devnet, node) }
     }
 
-    @Test func `SEAL-10 a batch whose shares are all lost is abandoned and sealing returns`() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func `SEAL-10 a batch whose shares are all lost is abandoned and sealing returns`() throws {
       let devnet = try Devnet()
       defer {
         starting.wait()
@@ -201,7 +209,7 @@ extension NetworkTests {
       let held = try bob.order(.buy, at: low, sealedTo: nil, clientID: 9)
       #expect(api.send(held, "wait=accepted").status == 202)
       #expect(
-        Moment.wait(8) { api.status["sealing"]["held"].integer > 0 && api.metric("novation_sealing_locked") == 1 })
+        Moment.wait { api.status["sealing"]["held"].integer > 0 && api.metric("novation_sealing_locked") == 1 })
       // It has expired by now or will soon, and yet its batch decides what becomes of it.
       let void = devnet.api(1).send(envelope, "timeout=60")
       #expect(void.status == 422 && void.json["sealed"]["state"].text == "abandoned", void.summary)
@@ -215,7 +223,7 @@ extension NetworkTests {
       let page = try Exposition(api.get("/metrics").body)
       #expect(page.value("novation_sealing_batches_abandoned_total") == 1)
       #expect(page.value("novation_order_stage_seconds_count", ["stage": "final"]) == 1, "the held order is measured")
-      #expect(Moment.wait(30) { devnet.log(0).contains("abandoned a batch of sealed orders") }, devnet.logs())
+      #expect(Moment.wait { devnet.log(0).contains("abandoned a batch of sealed orders") }, devnet.logs())
 
       let after = api.send(try alice.order(.buy, at: low, sealedTo: try devnet.sealingKey(after: key)))
       #expect(after.status == 200 && after.json["sealed"]["state"].text == "opened", after.summary)

@@ -12,7 +12,9 @@ extension NetworkTests {
     }
 
     @Test func aWatcherWithAWrongClockAndAFrozenNodeRevertsAForgery() throws {
-      let devnet = try Devnet(["--validators", "1", "--observers", "1", "--shards", "1"] + Devnet.lively, nodes: 2)
+      let devnet = try Devnet(
+        ["--validators", "1", "--observers", "1", "--shards", "1", "--halt-period", "1h", "--verdict-period", "1h"]
+          + Devnet.lively, nodes: 2)
       defer { devnet.tearDown() }
       try devnet.end("shard0/watcher")
       let checked = devnet.run(watch(devnet, node: 1) + ["--check", "--json"])
@@ -28,16 +30,17 @@ extension NetworkTests {
       #expect(!watcher.isReady && watcher.has(problem: "stale"), watcher.summary)
       try #require(devnet.restart(0).code == 0, devnet.logs())
       #expect(watcher.logs("\(devnet.socket(1)): recovered") && watcher.logs(" s behind the chain"), watcher.summary)
-      #expect(Moment.wait(60) { watcher.isReady } && watcher.has(problem: "clock"), watcher.summary)
+      #expect(Moment.wait { watcher.isReady } && watcher.has(problem: "clock"), watcher.summary)
       #expect(watcher.logs("now using \(devnet.socket(1))") || !watcher.log.contains("now using"), watcher.summary)
 
       let observer = try #require(devnet.pid(1))
       kill(observer, SIGSTOP)
       defer { kill(observer, SIGCONT) }
+      try #require(watcher.has(problem: "fallback"), watcher.summary)
       let forged = devnet.run(["devnet", "forge", "--dir", devnet.directory, "--to", "relayer", "--amount", "1000"])
       try #require(forged.code == 0, forged.summary)
-      #expect(Moment.wait(90) { devnet.shard["closure"].text == "invalid" }, watcher.summary)
-      #expect(watcher.log.contains("challenged checkpoint") && watcher.has(problem: "fallback"), watcher.summary)
+      #expect(Moment.wait { devnet.shard["closure"].text == "invalid" }, watcher.summary)
+      #expect(watcher.logs("challenged checkpoint") && watcher.has(problem: "fallback"), watcher.summary)
       #expect(watcher.stop() == 0 && watcher.log.contains("watcher stopped"), watcher.summary)
     }
 
@@ -57,7 +60,7 @@ extension NetworkTests {
       let prover = try RunningService(prove + ["--clock-ahead", "3600"], in: devnet.folder)
       #expect(prover.logs("node: no answer") && prover.has(problem: "node"), prover.summary)
       try #require(devnet.restart(0).code == 0, devnet.logs())
-      #expect(Moment.wait(90) { prover.metric("novation_service_book_batches_total") ?? 0 >= 2 }, prover.summary)
+      #expect(Moment.wait { prover.metric("novation_service_book_batches_total") ?? 0 >= 2 }, prover.summary)
       #expect(prover.logs("node: recovered") && prover.stop() == 0, prover.summary)
 
       try devnet.must(
@@ -67,7 +70,7 @@ extension NetworkTests {
         ["private", "prove", "1", "--every", "2s", "--wallet", devnet.folder.path("maker1"), "--key", "maker1"]
           + ["--socket", devnet.socket(0)], in: devnet.folder)
       #expect(doomed.logs("error closure: the book closes unless a batch is committed"), doomed.summary)
-      #expect(doomed.logs("book 1 is closed") && Moment.wait(30) { !doomed.process.isRunning }, doomed.summary)
+      #expect(doomed.logs("book 1 is closed") && Moment.wait { !doomed.process.isRunning }, doomed.summary)
       #expect(doomed.stop() == 1)
     }
   }

@@ -6,19 +6,20 @@ import TestSupport
 import Testing
 
 extension NetworkTests {
-  @Suite(.serialized, .enabled(if: TestVolume.isFull, "runs in the full suite")) struct SignerTests {
+  @Suite(.serialized) struct SignerTests {
     private func node(_ number: Int, _ devnet: Devnet) -> API {
       API(socket: "\(devnet.directory)/shard0/node\(number)/novation.sock")
     }
 
     @Test func `SERVICE-1: a pruned node keeps what its signer needs while the anchor or the signer is down`() throws {
-      let devnet = try Devnet(["--validators", "1", "--shards", "1"], nodes: 1)
+      let market: [String] = TestVolume.choose(quick: ["--no-instruments"], full: [])
+      let devnet = try Devnet(["--validators", "1", "--shards", "1", "--halt-period", "1h"] + market, nodes: 1)
       defer { devnet.tearDown() }
       let shard = node(0, devnet)
       try devnet.end("shard0/node0")
       try devnet.keepFewBlocks("shard0/node0")
       try devnet.startAll()
-      try #require(Moment.wait(120) { shard.firstHeight > 1 })
+      try #require(Moment.wait { shard.firstHeight > 1 })
 
       #expect(devnet.signal(SIGKILL, 0))
       func segments() throws -> Int {
@@ -26,30 +27,32 @@ extension NetworkTests {
           .compactMap { Int($0.replacing("segment-", with: "")) }.max() ?? 0
       }
       let built = try segments()
-      #expect(Moment.wait(60) { (try? segments()) ?? 0 >= built + 2 })
+      #expect(Moment.wait { (try? segments()) ?? 0 >= built + 2 })
       try devnet.end("shard0/signer0", with: SIGKILL)
       try devnet.end("shard0/node0", with: SIGKILL)
       let restarted = devnet.run(["devnet", "restart", "--dir", devnet.directory + "/shard0", "--node", "0"])
       try #require(restarted.code == 0, restarted.summary)
       let height = shard.height
-      try #require(Moment.wait(120) { shard.height > height + 150 })
+      try #require(Moment.wait { shard.height > height + 150 })
       #expect(shard.firstHeight < height)
 
       try devnet.startAll()
-      #expect(Moment.wait(120) { shard.firstHeight > height })
-      #expect(devnet.shard["state"].text == "open" && devnet.shard["signed"].integer > built + 2)
+      #expect(Moment.wait { shard.firstHeight > height })
+      #expect(Moment.wait { devnet.shard["signed"].integer > built + 2 })
+      #expect(devnet.shard["state"].text == "open")
     }
 
-    @Test func `SERVICE-2: two validators that restore snapshots within one segment keep signing`() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func `SERVICE-2: two validators that restore snapshots within one segment keep signing`() throws {
       let devnet = try Devnet(
         ["--validators", "1", "--shards", "1", "--shard-validators", "4", "--segment-period", "45s"]
-          + ["--halt-period", "10m"], nodes: 1, seconds: 120)
+          + ["--halt-period", "1h"], nodes: 1)
       defer { devnet.tearDown() }
       for number in 0..<4 { try devnet.end("shard0/node\(number)") }
       for number in 0..<4 { try devnet.keepFewBlocks("shard0/node\(number)") }
       try devnet.startAll()
       func verdict(_ number: Int) -> JSON { node(number, devnet).status["safeToStop"] }
-      try #require(Moment.wait(240) { verdict(0)["safe"].flag }, "\(verdict(0))")
+      try #require(Moment.wait(3 * Timeout.hang) { verdict(0)["safe"].flag }, "\(verdict(0))")
       let signed = devnet.shard["signed"].integer
 
       // Without its signer a node prunes, so it comes back as if from a snapshot.
@@ -58,17 +61,17 @@ extension NetworkTests {
         try devnet.end("shard0/signer\(number)")
         try devnet.end("shard0/node\(number)")
         try FileManager.default.removeItem(atPath: "\(devnet.directory)/shard0/node\(number)/ledger/holds.json")
-        try #require(Moment.wait(30) { !verdict(3)["safe"].flag })
+        try #require(Moment.wait { !verdict(3)["safe"].flag })
         let restarted = devnet.run(["devnet", "restart", "--dir", devnet.directory + "/shard0", "--node", "\(number)"])
         try #require(restarted.code == 0, restarted.summary)
-        #expect(Moment.wait(20) { verdict(3)["reason"].text.contains("next checkpoint") }, "\(verdict(3))")
+        #expect(Moment.wait { verdict(3)["reason"].text.contains("next checkpoint") }, "\(verdict(3))")
       }
-      try #require(Moment.wait(120) { (0..<2).allSatisfy { node($0, devnet).firstHeight > height } })
+      try #require(Moment.wait { (0..<2).allSatisfy { node($0, devnet).firstHeight > height } })
       try #require(devnet.shard["signed"].integer == signed)
       try devnet.startAll()
       let log = Comment(rawValue: TemporaryFolder.contents(of: devnet.directory + "/shard0/signer0/log"))
-      #expect(Moment.wait(240) { devnet.shard["signed"].integer > signed }, log)
-      #expect(Moment.wait(240) { verdict(3)["safe"].flag }, "\(verdict(3))")
+      #expect(Moment.wait(3 * Timeout.hang) { devnet.shard["signed"].integer > signed }, log)
+      #expect(Moment.wait(3 * Timeout.hang) { verdict(3)["safe"].flag }, "\(verdict(3))")
     }
   }
 }

@@ -11,29 +11,27 @@ import TestSupport
 import Testing
 
 extension NetworkTests {
-  @Suite(.serialized, .enabled(if: TestVolume.isFull, "runs in the full suite")) struct FallbackTests {
+  @Suite(.serialized) struct FallbackTests {
     private static let validators = [0, 1, 2, 3]
     private static let observer = 4
     private static let delay = 600 * Duration64.millisecond
-    /// Each election can fail, so the wait for a few elected blocks has a long tail.
-    private static let patience = 180.0
 
     /// A network with short timeouts, behind links that are still fast.
-    private func start(_ options: [String] = []) throws -> (devnet: Devnet, links: LinkProxy) {
+    private func start(_ options: [String] = [], observers: Int = 1) throws -> (devnet: Devnet, links: LinkProxy) {
       var settings = ConsensusSettings()
       settings.heartbeat = 100 * Duration64.millisecond
       settings.delayMax = 25 * Duration64.millisecond
       // CONS-1: the proposal timer is 2 D after the heartbeat, and D backs off to eight times its maximum.
       try #require(Self.delay > max(settings.heartbeat + 16 * settings.delayMax, settings.graceMin))
       return try Devnet.behindProxy(
-        ["--heartbeat", "\(settings.heartbeat / Duration64.millisecond)ms"] + options, observers: 1,
+        ["--heartbeat", "\(settings.heartbeat / Duration64.millisecond)ms"] + options, observers: observers,
         replacing: ["maximum_delay = \"1s\"": "maximum_delay = \"\(settings.delayMax / Duration64.millisecond)ms\""])
     }
 
     private func wait(
       on devnet: Devnet, _ nodes: [Int], location: SourceLocation = #_sourceLocation, until isMet: (JSON) -> Bool
     ) throws {
-      let isOver = Moment.wait(Self.patience) { nodes.allSatisfy { isMet(devnet.api($0).status) } }
+      let isOver = Moment.wait { nodes.allSatisfy { isMet(devnet.api($0).status) } }
       try #require(
         isOver, "\(nodes.map { devnet.api($0).status["fallback"].rendered }) \(devnet.logs())", sourceLocation: location
       )
@@ -48,7 +46,7 @@ extension NetworkTests {
 
     private func receipt(of transaction: String, on api: API) throws -> JSON {
       var answer = Answer()
-      let isFinal = Moment.wait(Self.patience) {
+      let isFinal = Moment.wait {
         answer = api.get("/v1/transactions/\(transaction)?consistency=local")
         return ["final", "rejected"].contains(answer.json["status"].text)
           && answer.json["sealed"]["state"].text != "queued"
@@ -58,8 +56,26 @@ extension NetworkTests {
     }
 
     private func block(_ height: Int, on api: API) -> JSON {
-      _ = Moment.wait(Self.patience) { api.status["storedHeight"].integer >= height }
+      _ = Moment.wait { api.status["storedHeight"].integer >= height }
       return api.get("/v1/blocks/\(height)?consistency=local").json
+    }
+
+    private func expectVerified(_ proof: Answer, on devnet: Devnet) {
+      let verified = devnet.run(
+        ["verify", "-", "--chain", devnet.chain, "--group-key", devnet.groupKey], input: proof.body)
+      #expect(verified.code == 0, "\(verified.summary) \(proof.summary)")
+    }
+
+    /// Waits for the first block from `height` on whose leader the coin chose, and returns its height.
+    private func firstElectedBlock(from height: Int, on devnet: Devnet) throws -> Int {
+      var next = height
+      let isFound = Moment.wait {
+        if block(next, on: devnet.api(0))["leaderBy"].text == "coin" { return true }
+        next += 1
+        return false
+      }
+      try #require(isFound, devnet.logs())
+      return next
     }
 
     /// Trades until an order fills in an elected block, and returns that order. A scheduled leader's block can be notarised
@@ -81,7 +97,31 @@ extension NetworkTests {
       throw DevnetFailure()
     }
 
-    @Test func ordersFillThroughCoinViewsAndTheFastPathReturns() throws {
+    @Test func aTransferIsFinalThroughACoinViewAndTheFastPathReturns() throws {
+      let (devnet, links) = try start(["--no-instruments", "--no-sealing"], observers: 0)
+      defer {
+        devnet.tearDown()
+        links.stop()
+      }
+      let api = devnet.api(0)
+      try wait(on: devnet, Self.validators) { $0["fallback"]["ownShare"].text == "held" }
+      links.delayAll(by: Self.delay)
+      try wait(on: devnet, Self.validators) { $0["fallback"]["active"].flag }
+      let transfer = try devnet.must("transfer --to bob --amount 7 --key alice --timeout 3m")
+      let elected = try firstElectedBlock(from: transfer["height"].integer, on: devnet)
+      #expect(Set(Self.validators.map { block(elected, on: devnet.api($0))["hash"].text }).count == 1)
+      devnet.expectFallbackIsShown(on: 0, electedHeight: elected)
+
+      let fastFinal = api.status["totals"]["fastFinal"].integer
+      links.delayAll(by: 0)
+      try wait(on: devnet, [0]) { !$0["fallback"]["active"].flag && $0["totals"]["fastFinal"].integer > fastFinal }
+      expectVerified(api.get("/v1/blocks/\(elected)?proof=true"), on: devnet)
+      #expect(devnet.api(3).cash(of: devnet.account("bob")) == 1_000_007)
+      #expect(devnet.agrees(), devnet.logs())
+    }
+
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func ordersFillThroughCoinViewsAndTheFastPathReturns() throws {
       let (devnet, links) = try start()
       defer {
         devnet.tearDown()
@@ -136,15 +176,14 @@ extension NetworkTests {
         devnet.expectFallbackHasEnded(on: node)
         let api = devnet.api(node)
         for proof in [api.receipt(of: filled, "proof=true"), api.get("/v1/blocks/\(height)?proof=true")] {
-          let verified = devnet.run(
-            ["verify", "-", "--chain", devnet.chain, "--group-key", devnet.groupKey], input: proof.body)
-          #expect(verified.code == 0, "\(verified.summary) \(proof.summary)")
+          expectVerified(proof, on: devnet)
         }
       }
       #expect(devnet.agrees(everybody), devnet.logs())
     }
 
-    @Test func withoutTheFallbackTheSameDelayStopsFinality() throws {
+    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
+    func withoutTheFallbackTheSameDelayStopsFinality() throws {
       let (devnet, links) = try start(["--no-fallback"])
       defer {
         devnet.tearDown()
