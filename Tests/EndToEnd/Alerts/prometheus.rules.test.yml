@@ -490,6 +490,7 @@ tests:
       - { series: 'novation_ledger_days_left{job="novation",instance="a"}', values: '90 2x16 90x30' }
     alert_rule_test:
       - { eval_time: 17m, alertname: NovationDiskNearlyFull, exp_alerts: [] }
+      - { eval_time: 17m, alertname: NovationDiskFilling, exp_alerts: [] }
       - { eval_time: 35m, alertname: NovationDiskFilling, exp_alerts: [] }
 
   - name: the log stalls once

@@ -3,6 +3,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -23,10 +24,12 @@ extension NetworkTests {
     }
 
     @Test(.enabled(if: hasPromtool, noPromtool)) func theCasesPass() {
+      let script = Package.path("Tests/EndToEnd/Alerts/run_cases.py")
       for arguments in [
-        ["check", "rules", "--lint-fatal", Package.path(Self.rules)], ["test", "rules", Package.path(Self.cases)],
+        ["promtool", "check", "rules", "--lint-fatal", Package.path(Self.rules)],
+        ["python3", script, Package.path(Self.rules), Package.path(Self.cases)],
       ] {
-        let result: Program.Result = Program.runTool(["promtool"] + arguments)
+        let result: Program.Result = Program.runTool(arguments)
         #expect(result.code == 0, result.summary)
       }
     }
@@ -35,8 +38,8 @@ extension NetworkTests {
       let devnet: Devnet = try Devnet(["--observers", "1"], nodes: 5)
       defer { devnet.tearDown() }
       try #require(
-        Moment.wait(30) { Self.watched.allSatisfy { devnet.api($1).metric("novation_ledger_days_left") != nil } })
-      try #require(Moment.wait(30) { devnet.api(0).get("/v1/reliability").json["probes"][5]["share"] != .null })
+        Moment.wait { Self.watched.allSatisfy { devnet.api($1).metric("novation_ledger_days_left") != nil } })
+      try #require(Moment.wait { devnet.api(0).get("/v1/reliability").json["probes"][5]["share"] != .null })
       try expectAlerts([], devnet, validatorsUp: 4)
       try expectOnlyRealSeries(in: scrape(devnet, 0), scrapeFeeder(of: devnet))
 
@@ -62,7 +65,7 @@ extension NetworkTests {
     private func scrapeFeeder(of devnet: Devnet) throws -> Exposition {
       let venues: Venues = try Venues(certificate: "none")
       let feeder: RunningFeeder = try RunningFeeder(venues, socket: devnet.socket(4))
-      try #require(Moment.wait(30) { feeder.isUp("deribit-chain") == true }, feeder.summary)
+      try #require(Moment.wait { feeder.isUp("deribit-chain") == true }, feeder.summary)
       return try Exposition(feeder.metrics)
     }
 
@@ -91,13 +94,13 @@ extension NetworkTests {
       let isLive: Bool = validatorsUp >= 3
       var input: String = ""
       try #require(
-        Moment.wait(30) {
+        Moment.wait {
           devnet.api(0).metric("novation_peers") == Double(validatorsUp - 1)
             && devnet.api(4).metric("novation_peers") == Double(validatorsUp)
         }, devnet.logs())
-      if !isLive { try #require(Moment.wait(30) { !devnet.advances([0, 4], by: 1, seconds: 2) }) }
+      if !isLive { try #require(Moment.wait { !devnet.advances([0, 4], by: 1, seconds: 2) }) }
       let before: [Exposition] = try Self.watched.map { try scrape(devnet, $0.node) }
-      #expect(devnet.advances([0, 4], by: 1, seconds: isLive ? 30 : 1) == isLive, devnet.logs())
+      #expect(devnet.advances([0, 4], by: 1, seconds: isLive ? Timeout.hang : 1) == isLive, devnet.logs())
       for ((instance, node), earlier) in zip(Self.watched, before) {
         for (name, family) in try scrape(devnet, node).families where family.kind != "histogram" {
           for sample in family.samples where sample.value.isFinite && sample.value >= 0 {
