@@ -91,7 +91,8 @@ enum Sample {
       "custody":{"sources":["bank"],"least":"1","accountDaily":"1000","largeFrom":"500","delaySeconds":60},
       """,
       """
-      "protocolVersion":2,"sealing":{"windowMilliseconds":100,"fee":"0.02"},"parameters":{"epochSeconds":60},
+      "protocolVersion":\(newestProtocolVersion),"sealing":{"windowMilliseconds":100,"fee":"0.02"},
+      "parameters":{"epochSeconds":60},
       """,
     ].map { genesis(more: $0) } + [resumed]
 

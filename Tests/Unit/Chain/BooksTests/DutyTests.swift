@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test func `DUTY-1: an account that stale positions could ruin pays fees, and moves nothing into the pool`() {
-    let book = strandedBook(version: 3, lots: 10_000)
+    let book = strandedBook(version: newestProtocolVersion, lots: 10_000)
     #expect(book.send(.submit(0, BatchPart(sheet: 1, index: 0, count: 2, bytes: [0]))) == nil)
     #expect(book.send(.fund(0, amount: 1)) == .stalePrice)
     #expect(book.send(.deposit(0, seat: 0, amount: 1), by: book.clients[0]) == .stalePrice)

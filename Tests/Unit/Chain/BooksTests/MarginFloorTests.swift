@@ -24,7 +24,7 @@ struct MarginFloorTests {
   }
 
   @Test func `MARGIN-6: a seat must cover its loss at a strike between two scenarios`() {
-    let book = book(version: 3, capital: dollars(200_000))
+    let book = book(version: newestProtocolVersion, capital: dollars(200_000))
     hideLoss(in: book)
     #expect(book.commit() == .badRangeProof)
     #expect(book.send(.deposit(0, seat: 0, amount: dollars(1_700)), by: book.clients[0]) == nil)

@@ -82,7 +82,7 @@ import Wire
     #expect((cluster.nodes[0].finalized.last?.header.timestamp ?? .max) - sent < 20 * Self.millisecond)
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion]) func pace2_aLoneOrderTakesOneBlock(version: ProtocolVersion) {
+  @Test(arguments: 1...newestProtocolVersion) func pace2_aLoneOrderTakesOneBlock(version: ProtocolVersion) {
     let cluster = idle(version: version)
     let height = cluster.heights[0]
     cluster.submit(cluster.transaction(100, [.transfer(to: AccountID(Cluster.key(101)), amount: 5)]), to: 1)
@@ -103,12 +103,12 @@ import Wire
     #expect(cluster.heights[0] - height <= 11)
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func store1_redundantCertificatesAreNotStored(version: ProtocolVersion) throws {
     let cluster = idle(version: version)
     let stored = try #require(try cluster.nodes[0].store.block(at: cluster.heights[0] - 1))
     let held = try WireReader.decode(Certificates.self, from: stored.certificates)
-    #expect((held.state == nil) == (version == 2))
+    #expect((held.state == nil) == (version >= 2))
     let block = try #require(FinalBlock(stored))
     #expect(block.proposal.parentCertificate == nil)
     #expect(block.certificate.provesFinality && block.stateCertificate?.stateRoot == stored.stateRoot)

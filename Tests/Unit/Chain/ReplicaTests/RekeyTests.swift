@@ -17,7 +17,9 @@ import Wire
   private static let second: Int64 = Duration64.second
 
   /// Four validators with a group key and epochs of 64 blocks.
-  private func network(version: ProtocolVersion = 2, _ parameters: ParameterValue...) throws -> Cluster {
+  private func network(version: ProtocolVersion = newestProtocolVersion, _ parameters: ParameterValue...) throws
+    -> Cluster
+  {
     let cluster: Cluster = Cluster(epochBlocks: 64, version: version, parameters: parameters)
     try #require(cluster.run(for: 120 * Self.second) { cluster.nodes.allSatisfy { $0.certified > 0 } })
     return cluster
@@ -60,9 +62,10 @@ import Wire
       .map { try WireReader.decode(GroupCertificate.self, from: $0.bytes) }
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func `EPOCH-1 load shortens an epoch under version 1 only`(version: ProtocolVersion) throws {
-    let cluster: Cluster = try version == 1 ? network(version: 1) : network(ParameterValue(.epochSeconds, 3))
+    let cluster: Cluster =
+      try version == 1 ? network(version: 1) : network(version: version, ParameterValue(.epochSeconds, 3))
     trade(cluster) { cluster.heights[2] >= 64 }
     let began: Instant = cluster.now
     trade(cluster) { cluster.heights[2] >= 100 }
@@ -70,7 +73,7 @@ import Wire
     cluster.crash(3)
     cluster.start(3)
     trade(cluster) { schedule(cluster)?.active?.epoch != 0 }
-    #expect((cluster.now - began >= 3 * Self.second) == (version == 2), "\(cluster.now - began) ns")
+    #expect((cluster.now - began >= 3 * Self.second) == (version >= 2), "\(cluster.now - began) ns")
     let changed: Height = cluster.heights[2]
     #expect(schedule(cluster)?.runningSince == changed / 64 * 64)
     trade(cluster) { cluster.nodes.allSatisfy { $0.certified > changed + 2 } }
@@ -89,7 +92,7 @@ import Wire
     SuccessionTests.check(cluster)
   }
 
-  @Test func `REKEY-1 REKEY-2 version 2 replaces the key, proves withdrawals again and changes validators`() throws {
+  @Test func `REKEY-1 REKEY-2 a network replaces the key, proves withdrawals again and changes validators`() throws {
     let cluster: Cluster = try network()
     let joiner: Int = cluster.addObserver()
     cluster.submit(cluster.transaction(100, [.withdraw(amount: 5_000_000, destination: [1])]), to: 2)

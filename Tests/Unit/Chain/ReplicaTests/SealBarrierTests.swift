@@ -271,7 +271,7 @@ private func hashes(_ transactions: [UInt8]...) -> [Digest] { transactions.map {
     #expect(costs[0] > 1 && costs == [costs[0], costs[0], 1, 1])
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func seal7_aBundleIsAMalformedTransactionUnderVersion1(version: ProtocolVersion) throws {
     let genesis = Cluster(version: version).genesis
     let state = try LedgerState(of: InMemoryStore(), genesis: genesis, scheme: .standIn)

@@ -58,7 +58,7 @@ import Wire
     SuccessionTests.check(cluster)
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion]) func nothingChangesWhileSealingIsOff(version: ProtocolVersion) throws {
+  @Test(arguments: 1...newestProtocolVersion) func nothingChangesWhileSealingIsOff(version: ProtocolVersion) throws {
     let cluster = Cluster(
       epochBlocks: 80, version: version, parameters: version == 1 ? [] : [ParameterValue(.fallback, 0)])
     _ = try #require(cluster.groupKey())

@@ -139,7 +139,7 @@ extension Cluster {
   }
 
   /// The first validator dies right after the repair, so a resharing needs the dealing of the fourth.
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func `SHARE-5 a validator without a public share deals from version 2 on`(version: ProtocolVersion) throws {
     let cluster = Cluster(seed: 11, epochBlocks: 64, version: version)
     try #require(cluster.certifies())
@@ -153,7 +153,7 @@ extension Cluster {
     let goal = cluster.nodes[1].height + 5 * 64
     #expect(cluster.hurry { cluster.nodes[1].height >= goal }, "\(cluster.heights)")
     let after = try #require(cluster.nodes[1].replica?.groupKeys)
-    #expect((after.epoch > before.epoch) == (version == 2), "epoch \(before.epoch), then \(after.epoch)")
+    #expect((after.epoch > before.epoch) == (version >= 2), "epoch \(before.epoch), then \(after.epoch)")
     #expect(after.groupKey == before.groupKey && cluster.certifies())
   }
 

@@ -18,7 +18,7 @@ import Testing
     var options = DevnetOptions()
     (options.validators, options.isProtected) = (1, true)
     anchor = try GenesisFile.load(try Devnet.create(at: directory.path + "/net", options: options).layout.genesis)
-    var file = try anchor.shard(named: "east", groupKey: groupKey, version: 2)
+    var file = try anchor.shard(named: "east", groupKey: groupKey, version: newestProtocolVersion)
     try file.add(.init(name: "east0", key: SigningKey.generate().publicKey.hex, address: "127.0.0.1:7400"))
     shard = file
   }
@@ -26,7 +26,7 @@ import Testing
   private func fault(after change: (inout GenesisFile) -> Void) throws -> String? {
     var file = shard
     change(&file)
-    return try file.genesis().fault(asShardOf: anchor.genesis(), groupKey: groupKey, version: 2)
+    return try file.genesis().fault(asShardOf: anchor.genesis(), groupKey: groupKey, version: newestProtocolVersion)
   }
 
   @Test func aShardKeepsItsAnchorsRulesButNotItsMoney() throws {
@@ -41,7 +41,9 @@ import Testing
     #expect(try fault { $0.anchor = nil }?.contains("no anchor") == true)
     #expect(try fault { $0.anchor?.chain = other }?.contains("names the anchor") == true)
     #expect(try fault { $0.anchor?.groupKey = other }?.contains("group key") == true)
-    #expect(try fault { $0.protocolVersion = 3 }?.contains("the anchor runs 2") == true)
+    let former = newestProtocolVersion - 1
+    let tooNew = try shard.genesis().fault(asShardOf: anchor.genesis(), groupKey: groupKey, version: former)
+    #expect(tooNew?.contains("the anchor runs \(former)") == true)
     #expect(try fault { $0.clockRate = 2 }?.contains("clockRate") == true)
     #expect(try fault { $0.clockStart = "2030-01-01T00:00:00Z" }?.contains("clockStart") == true)
     #expect(try fault { $0.underlyings.reverse() }?.contains("underlyings") == true)

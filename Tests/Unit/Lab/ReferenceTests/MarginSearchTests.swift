@@ -11,7 +11,7 @@ struct MarginSearchTests {
   ) {
     var closest = 0.0
     for seed in 1...TestVolume.choose(quick: 20, full: 1_000) as ClosedRange<UInt64> {
-      var search = MarginSearch(seed: seed, version: 3)
+      var search = MarginSearch(seed: seed, version: newestProtocolVersion)
       let finding = search.search(subject, portfolios: TestVolume.choose(quick: 100, full: 250))
       #expect(finding.ratio <= (subject == .longOptions ? 1.0001 : 1 / 0.99), "seed \(seed): \(finding.description)")
       closest = max(closest, finding.ratio)

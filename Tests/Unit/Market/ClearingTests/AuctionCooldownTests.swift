@@ -10,7 +10,7 @@ import Testing
   private let future: InstrumentID = Market.future()
 
   /// The band is 500 to either side of 100,000, and an auction lasts two seconds.
-  private func market(version: ProtocolVersion = 2, firstShare: Int64 = 1_000_000) -> Market {
+  private func market(version: ProtocolVersion = newestProtocolVersion, firstShare: Int64 = 1_000_000) -> Market {
     var trading: TradingRules = TradingRules()
     (trading.bandOfIndex, trading.volatilityAuction, trading.firstShare) = (5_000, 2 * second, firstShare)
     return Market(Market.genesis(trading: trading), version: version)

@@ -194,12 +194,12 @@ import Wire
   }
 
   /// Whoever asked for all of a day at its beginning, and took it back at its end, kept everybody in for nothing.
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func `CUSTODY-6: what can be taken back is in nobody's way, and half of a day is for what does not wait`(
     version: ProtocolVersion
   ) throws {
     let market = market(version: version)
-    if version == 2 { market.decide(.parameter(ParameterValue(.instantOutflowPercent, 1_000))) }
+    if version >= 2 { market.decide(.parameter(ParameterValue(.instantOutflowPercent, 1_000))) }
     for trader in [Market.alice, Market.bob, Market.carol] { #expect(withdraw(market, 500, by: trader) == nil) }
     market.time += 5 * second
     #expect(market.act(Market.alice, .cancelWithdrawal(number: 1)).rejection == nil)
@@ -213,7 +213,7 @@ import Wire
     let last = try #require(Self.others.last)
     #expect(withdraw(market, 99, by: last) == (version == 1 ? .dailyLimit : nil))
     // OUTFLOW-1: it waits instead, so it can be taken back.
-    if version == 2 { #expect(market.act(last, .cancelWithdrawal(number: 9)).rejection == nil) }
+    if version >= 2 { #expect(market.act(last, .cancelWithdrawal(number: 9)).rejection == nil) }
     // The next day begins with it, also on a node that has restarted.
     market.house.rebuildIndices()
     market.time = (market.time / Self.day + 1) * Self.day

@@ -74,7 +74,7 @@ private final class LockedWithdrawals {
   }
 
   @Test func `CUSTODY-9: a rolled-back waiting block postpones nothing`() {
-    let sealed = LockedWithdrawals(version: 3).sealed
+    let sealed = LockedWithdrawals(version: newestProtocolVersion).sealed
     let (before, start) = (sealed.house.withdrawal(1), sealed.market.time)
     sealed.market.time += Duration64.hour
     sealed.market.block([], release: false)
@@ -89,7 +89,7 @@ private final class LockedWithdrawals {
   }
 
   @Test func `CUSTODY-9: a resumed chain decides on what its predecessor left waiting`() {
-    let locked = LockedWithdrawals(version: 3)
+    let locked = LockedWithdrawals(version: newestProtocolVersion)
     locked.wait(10 * second)
     let sealed = locked.sealed
     var changes: [RecordChange] = []

@@ -17,7 +17,7 @@ import Testing
   private let future: InstrumentID = Market.future()
 
   /// The default terms: 100,000 is large, and waits for a day.
-  private func market(version: ProtocolVersion = 2, networkDaily: Int64 = 10_000_000) -> Market {
+  private func market(version: ProtocolVersion = newestProtocolVersion, networkDaily: Int64 = 10_000_000) -> Market {
     var genesis: MarketGenesis = Market.genesis()
     genesis.accounts += Self.helpers.map { FundedAccount(account: AccountID($0), amount: usd(25_000)) }
     genesis.custody = CustodyTerms(sources: ["bank"])
@@ -66,7 +66,7 @@ import Testing
     return AccountID(helper)
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion], Route.allCases)
+  @Test(arguments: 1...newestProtocolVersion, Route.allCases)
   func `OUTFLOW-1: splitting 360,000 over four owners avoids the delay under version 1 only`(
     version: ProtocolVersion, route: Route
   ) throws {
@@ -126,7 +126,7 @@ import Testing
     #expect(try !isInstant(market, 10, by: Market.alice))
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func `OUTFLOW-1: each tenth of the places for withdrawals costs twice as much`(version: ProtocolVersion) {
     let owners: [PublicKey] = (1_000..<1_625).map { key($0) }
     var genesis: MarketGenesis = Market.genesis()

@@ -238,8 +238,12 @@ import Wire
     #expect(record(market) == nil)
   }
 
-  @Test func `LIQ-6, LIQ-7: a bid is paid what it asks for, or refused, also when the fund is at its block limit`() {
-    let market = short(rules(insurance: 10_000), version: 2)
+  @Test(arguments: 2...newestProtocolVersion)
+  func `LIQ-6, LIQ-7: a bid is paid what it asks for, or refused, also when the fund is at its block limit`(
+    version: ProtocolVersion
+  ) {
+    // The capital covers the debt, so the offer of DEFAULT-2 rises beyond the block limit.
+    let market = short(rules(insurance: 1_000, capital: 100_000), version: version)
     for bidder in [Market.bob, Market.carol] { enrich(market, bidder, 5_000_000) }
     for _ in 0..<16 { market.price(160_000) }
     #expect(record(market)?.stage == .insolvent)
@@ -247,16 +251,16 @@ import Wire
       let bid = LiquidationBid(account: alice, share: 400_000, leastReward: usd(least))
       return market.input(market.transaction(signer, [.bid(bid)] + others, mode: .allOrNothing))
     }
-    // A tenth of the fund: 1,000. What is undone has not been paid out of it.
+    // A tenth of the fund: 100. What is undone has not been paid out of it.
     market.block([
-      bid(Market.carol, 0, .lease(span: -1)), bid(Market.carol, 1_001), bid(Market.carol, 1_000), bid(Market.bob, 1),
+      bid(Market.carol, 0, .lease(span: -1)), bid(Market.carol, 101), bid(Market.carol, 100), bid(Market.bob, 1),
       bid(Market.bob, 0),
     ])
     #expect(market.result.outcomes.map(\.rejection) == [.badTime, .badPrice, nil, .badPrice, nil])
     let paid = market.result.events.compactMap {
       if case .transfer(_, let to, let paid) = $0.kind { (to, paid) } else { nil }
     }
-    #expect(paid.map(\.0) == [AccountID(Market.carol)] && paid.map(\.1) == [usd(1_000)])
+    #expect(paid.map(\.0) == [AccountID(Market.carol)] && paid.map(\.1) == [usd(100)])
   }
 
   @Test func `LIQ-7: the bids of one owner leave room for those of others`() {

@@ -19,7 +19,9 @@ private struct Venue {
   private let expiries: [Timestamp]
   private let volatility: Int64
 
-  init(_ ids: some Collection<InstrumentID>, volatility: Int64 = 400_000, version: ProtocolVersion = 3) {
+  init(
+    _ ids: some Collection<InstrumentID>, volatility: Int64 = 400_000, version: ProtocolVersion = newestProtocolVersion
+  ) {
     var genesis = Market.genesis(liquidation: LiquidationParameters())
     genesis.listings = Set(ids).sorted().map { Listing(instrument: $0, tick: 1_000, lot: 1) }
     (market, self.volatility) = (Market(genesis, priced: false, version: version), volatility)

@@ -12,7 +12,7 @@ import Testing
 
   /// Alice has 22,000 and is long one future from 100,000. The index has been 100,000 until `left` seconds before the expiry.
   private func market(
-    version: ProtocolVersion = 2, left: Int64, trading: TradingRules = TradingRules()
+    version: ProtocolVersion = newestProtocolVersion, left: Int64, trading: TradingRules = TradingRules()
   ) -> Market {
     var genesis: MarketGenesis = Market.genesis(liquidation: LiquidationParameters(), trading: trading)
     genesis.accounts[0].amount = usd(22_000)
@@ -30,7 +30,7 @@ import Testing
 
   private func wasLiquidated(_ market: Market) -> Bool { market.house.statistics.liquidations > 0 }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func `MARK-1: a late fall that costs little liquidates under version 1 only`(version: ProtocolVersion) {
     let market: Market = market(version: version, left: 61)
     for _ in 0..<5 { market.price(88_000) }
@@ -111,7 +111,7 @@ import Testing
       return try #require(market.account(Market.bob)?.margin.initial)
     }
     // Nine tenths of the later future are uncovered.
-    #expect(try initial(version: 1) < usd(5_000) && initial(version: 2) > usd(17_000))
+    #expect(try initial(version: 1) < usd(5_000) && initial(version: newestProtocolVersion) > usd(17_000))
   }
 
   @Test func `MARK-1: time value, Greeks and orders in volatility follow the open share`() throws {

@@ -1,4 +1,4 @@
-// Smiles under version 2 (SURF-1 to SURF-6).
+// Smiles from version 2 on (SURF-1 to SURF-6).
 
 import Clearing
 import Ledger
@@ -44,7 +44,7 @@ import Wire
   }
 
   @Test func `SURF-1: a steep smile is marked the same with and without checks`() throws {
-    let (checked, unchecked) = (SurfaceTests.fitting(version: 2), Market(priced: false))
+    let (checked, unchecked) = (SurfaceTests.fitting(), Market(priced: false))
     for market in [checked, unchecked] { round(market) { _ in steep } }
     #expect(record(checked)?.smile.volatilities == steep && record(checked)?.fault == SurfaceFault.none)
     #expect(marks(checked) == marks(unchecked) && record(unchecked) == nil)
@@ -55,7 +55,7 @@ import Wire
   }
 
   @Test func `SURF-3, SURF-5: marks follow a repaired smile, and only a large repair degrades the expiry`() throws {
-    let market = SurfaceTests.fitting(version: 2)
+    let market = SurfaceTests.fitting()
     flat(market, 600_000)
     round(market) { _ in [900_000, 780_000, 720_000, 700_000, 700_000, 700_000, 720_000, 780_000, 1_050_000] }
     #expect(record(market)?.repaired != SurfaceFault.none && record(market)?.fault == SurfaceFault.none)
@@ -70,7 +70,7 @@ import Wire
   }
 
   @Test func `SURF-5: a what-if query keeps an expiry degraded`() throws {
-    let market = SurfaceTests.fitting(version: 2)
+    let market = SurfaceTests.fitting()
     let ragged: [Int64] = [750_000, 750_000, 750_000, 620_000, 750_000, 620_000, 750_000, 750_000, 750_000]
     round(market) { _ in ragged }
     market.order(Market.alice, .sell, call, 100, at: 3_000)
@@ -85,7 +85,7 @@ import Wire
   }
 
   @Test func `SURF-2: only a fresh and confirmed earlier expiry lifts a later one`() {
-    let market = SurfaceTests.fitting(version: 2)
+    let market = SurfaceTests.fitting()
     rounds.round(market, 600_000, 400_000)
     // 60 % over four days is 45.4 % over seven.
     #expect((453_000..<470_000).contains(record(market, Self.monday)?.smile.middle ?? 0))
@@ -98,7 +98,7 @@ import Wire
   }
 
   @Test func `SURF-3: a minority cannot move a surface`() {
-    let (honest, attacked) = (SurfaceTests.fitting(version: 2), SurfaceTests.fitting(version: 2))
+    let (honest, attacked) = (SurfaceTests.fitting(), SurfaceTests.fitting())
     var random = SeededRandom(seed: 3)
     for liar in 0..<12 {
       round(honest) { _ in steep }
@@ -109,7 +109,7 @@ import Wire
   }
 
   @Test func `SURF-4: one round cannot jump, and a lasting move is followed one round later`() {
-    let market = SurfaceTests.fitting(version: 2)
+    let market = SurfaceTests.fitting()
     // Reported, marked, and whether the expiry waits for a confirmation; in percent.
     let script: [(Int64, Int64, Bool)] = [
       (60, 60, false), (74, 74, false), (200, 74, true), (70, 70, false), (200, 70, true), (20, 70, true),
@@ -130,7 +130,7 @@ import Wire
   }
 
   @Test func `SURF-4: prices that have not decayed are no jump`() {
-    let market = SurfaceTests.fitting(rate: 86_400, version: 2)
+    let market = SurfaceTests.fitting(rate: 86_400)
     flat(market, 1_000_000)
     // Three days were left, and now two.
     flat(market, 1_224_000)
@@ -139,7 +139,7 @@ import Wire
 
   @Test func `SURF-3: any volatilities give marks and a record that decodes`() throws {
     var random = SeededRandom(seed: 5)
-    let market = SurfaceTests.fitting(rate: 3_000, version: 2)
+    let market = SurfaceTests.fitting(rate: 3_000)
     for _ in 0..<100 {
       let smile = (0..<9).map { _ in 10_000 + Int64(random.next() % (1 << (4 + random.below(21)))) % 19_990_001 }
       rounds.round(market, 600_000, smile: smile)
@@ -150,7 +150,7 @@ import Wire
   }
 
   @Test func `SURF-6: a version 1 slice lasts until the next round, which it guards against a jump`() {
-    let market = SurfaceTests.fitting()
+    let market = SurfaceTests.fitting(version: 1)
     rounds.round(market, 600_000)
     let before = marks(market)
     market.upgradeNow()

@@ -1,4 +1,4 @@
-// SVI slices of version 1 (Y1 to Y3), and degraded surfaces under both versions (Y4).
+// SVI slices of version 1 (Y1 to Y3), and degraded surfaces under every version (Y4).
 
 import Clearing
 import Pricing
@@ -9,7 +9,7 @@ import Testing
   static let friday = Market.friday
   static let monday = Market.friday + 3 * Duration64.day
 
-  static func fitting(rate: Int64 = 1, version: ProtocolVersion = 1) -> Market {
+  static func fitting(rate: Int64 = 1, version: ProtocolVersion = newestProtocolVersion) -> Market {
     var genesis = Market.genesis(funds: 20_000, rate: rate)
     genesis.risk.surfaceMove = 150_000
     genesis.listings += [95_000, 120_000].map {
@@ -38,7 +38,7 @@ import Testing
   func volatility(_ market: Market, _ id: InstrumentID) -> Int64 { (market.house.greeks(id)?.volatility ?? 0) / 1_000 }
 
   @Test func `Y1: marks stand on the slice, near the quotes and smooth between them`() throws {
-    let market = Self.fitting()
+    let market = Self.fitting(version: 1)
     round(market, 600_000)
     let record = try #require(surface(market))
     #expect(record.fault == .none && record.isKnown && record.slice.rejection() == nil)
@@ -57,7 +57,7 @@ import Testing
   }
 
   @Test func `Y2: quotes that allow free profits make no slice`() {
-    let market = Self.fitting()
+    let market = Self.fitting(version: 1)
     round(market, 600_000)
     let last = surface(market)?.slice
     // The smile of 60 % around 15 %: strikes half way out would be worth less than their neighbours allow.
@@ -75,7 +75,7 @@ import Testing
   }
 
   @Test func `Y3: a jump needs two rounds`() {
-    let market = Self.fitting()
+    let market = Self.fitting(version: 1)
     let call = Market.option(100_000)
     round(market, 600_000)
     round(market, 740_000)
@@ -93,7 +93,8 @@ import Testing
     #expect(surface(market)?.fault == .jump && abs(volatility(market, call) - 910_000) < 5_000)
   }
 
-  @Test(arguments: [1, 2]) func `Y4: while an expiry is degraded more risk needs a quarter more`(
+  @Test(arguments: 1...newestProtocolVersion)
+  func `Y4: while an expiry is degraded more risk needs a quarter more`(
     version: ProtocolVersion
   ) throws {
     let market = Self.fitting(version: version)
@@ -116,7 +117,8 @@ import Testing
   }
 
   /// A trade with a quarter more than the margin, and then the quarter withdrawn.
-  @Test(arguments: [1, 2]) func `Y4: the quarter may not leave either, as money or by positions`(
+  @Test(arguments: 1...newestProtocolVersion)
+  func `Y4: the quarter may not leave either, as money or by positions`(
     version: ProtocolVersion
   ) throws {
     let market = Self.fitting(version: version)
@@ -149,7 +151,7 @@ import Testing
 
   @Test func `Y1: any volatilities that validators can say give an answer`() {
     var random = SeededRandom(seed: 5)
-    let market = Self.fitting(rate: 3_600)
+    let market = Self.fitting(rate: 3_600, version: 1)
     var faults: Set<SurfaceFault> = []
     for _ in 0..<200 {
       let smile = (0..<9).map { _ in 10_000 + Int64(random.next() % (1 << (4 + random.below(21)))) % 19_990_001 }
@@ -159,8 +161,8 @@ import Testing
     #expect(faults.contains(.shape) && faults.count > 1)
   }
 
-  @Test(arguments: [1, 2]) func `Y1: what-if makes a surface of the moved volatilities`(version: ProtocolVersion) throws
-  {
+  @Test(arguments: 1...newestProtocolVersion)
+  func `Y1: what-if makes a surface of the moved volatilities`(version: ProtocolVersion) throws {
     let market = Self.fitting(version: version)
     round(market, 600_000)
     market.order(Market.alice, .sell, Market.option(100_000), 500, at: 2_500)

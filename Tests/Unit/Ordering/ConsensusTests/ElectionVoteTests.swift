@@ -196,7 +196,7 @@ import Testing
     #expect(bench.view == 2 && bench.cast(in: 1) == [Cast(.fallback, hash), Cast(.finalize, hash)])
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion], [false, true])
+  @Test(arguments: 1...newestProtocolVersion, [false, true])
   func `ASYNC-6: Finalize and a fallback for the same block are evidence under version 1 only`(
     version: ProtocolVersion, isSameBlock: Bool
   ) {

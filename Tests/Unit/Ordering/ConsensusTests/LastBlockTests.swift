@@ -15,7 +15,9 @@ import Testing
     bench.wait(millisecond)
   }
 
-  private func execute(last: Proposal, isFinal: Bool = false, version: ProtocolVersion = 2, _ bench: inout Bench) {
+  private func execute(
+    last: Proposal, isFinal: Bool = false, version: ProtocolVersion = newestProtocolVersion, _ bench: inout Bench
+  ) {
     bench.step(.executed(block: bench.hash(last), stateRoot: root))
     bench.step(.lastBlock(last, stateRoot: root, isFinal: isFinal, rulesAfter: ProtocolRules(version: version)))
   }
@@ -29,7 +31,7 @@ import Testing
     return other
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func `ASYNC-10: Finalize for a void block counts for the order only`(version: ProtocolVersion) throws {
     var bench: Bench = Bench(n: 7)
     let last: Proposal = bench.proposal(view: 1)
@@ -52,7 +54,7 @@ import Testing
   }
 
   /// Version 1 keeps its rule of validity: the seventeenth void block cannot be voted for.
-  @Test(arguments: [1, 2] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func `ASYNC-10: void blocks name the last block's root beyond 16 heights`(version: ProtocolVersion) {
     var bench: Bench = Bench(n: 31)
     var parent: Proposal = bench.proposal(view: 1)

@@ -94,7 +94,7 @@ import Wire
     #expect(parent.tips.count == n - 1)
   }
 
-  @Test(arguments: [1, 2] as [ProtocolVersion]) func bound1_d7SparesALeaderThatGivesALaneItsShare(
+  @Test(arguments: 1...newestProtocolVersion) func bound1_d7SparesALeaderThatGivesALaneItsShare(
     version: ProtocolVersion
   ) throws {
     let chain = signedChain(lane: 1, count: 3)

@@ -17,7 +17,7 @@ import Feeder
     var now = SurfaceTests.start
     var price = 100_000.0
     var deribitLie = 1.0
-    var version: ProtocolVersion = 2
+    var version: ProtocolVersion = newestProtocolVersion
     var expiries: [(time: Timestamp, average: Double?)] = [(SurfaceTests.start + 30 * SurfaceTests.day, nil)]
     private(set) var report: UnderlyingReport
 
@@ -119,9 +119,8 @@ import Feeder
     #expect(rig.report.sources.last?.dropped == [.outlier: 1, .stale: 1])
   }
 
-  @Test(arguments: [ProtocolVersion(1), 2]) func onlyVersionOneBlendsTheSettlementAverage(_ version: ProtocolVersion)
-    throws
-  {
+  @Test(arguments: 1...newestProtocolVersion)
+  func onlyVersionOneBlendsTheSettlementAverage(_ version: ProtocolVersion) throws {
     var rig = try Rig()
     rig.version = version
     rig.now = Self.start + Self.day - 80 * Duration64.minute - Duration64.second

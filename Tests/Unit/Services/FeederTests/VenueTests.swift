@@ -111,7 +111,7 @@ import Feeder
   }
 
   /// Whatever a venue puts in place of a number, the feeder survives and its lines stay well formed.
-  @Test func extremeValuesInAChainReachNoTrap() throws {
+  @Test(arguments: [1, newestProtocolVersion]) func extremeValuesInAChainReachNoTrap(version: ProtocolVersion) throws {
     let extremes = [
       "0", "-1", "1e-320", "1e308", "1e399", "9223372036854775807", "-9223372036854775808", "null", "[]", "1",
     ]
@@ -119,7 +119,7 @@ import Feeder
     func value(_ usual: String) -> String { random.below(5) == 0 ? extremes[Int(random.below(10))] : usual }
     let expiries = ["26MAR26", "27MAR26", "31DEC99"]
     let list = FeedList(
-      marketTime: Self.now, rules: ProtocolRules(version: 1),
+      marketTime: Self.now, rules: ProtocolRules(version: version),
       underlyings: ["BTC": .init(index: nil, expiries: expiries.compactMap(ExpiryName.parse).map { ($0, nil) })])
     let configuration = try FeederConfiguration.parse("", file: "/o.toml")
     var surfaces = 0

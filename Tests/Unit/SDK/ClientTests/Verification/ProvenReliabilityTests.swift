@@ -19,7 +19,7 @@ private struct InterruptedChain {
   private var tree = StateTree()
   private var records: [RecordChange] = []
 
-  init(version: ProtocolVersion = 2) throws {
+  init(version: ProtocolVersion = newestProtocolVersion) throws {
     fixture = try ProofFixture()
     var market = fixture.genesis.market
     market.underlyings.append(UnderlyingTerms(symbol: "ETH"))
