@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+HANG_SECONDS: int = 300
 STATUS: str = "document.getElementById('live')?.textContent"
 HEIGHT: str = "Number(document.querySelector('#tiles strong').textContent)"
 
@@ -64,7 +65,7 @@ class Browser:
         return self.call("Runtime.evaluate", expression=script, returnByValue=True).get("result", {}).get("value")
 
     def expect(self, what: str, condition: str) -> None:
-        deadline: float = time.monotonic() + 30
+        deadline: float = time.monotonic() + HANG_SECONDS
         while not self.evaluate(condition):
             if time.monotonic() > deadline:
                 sys.exit(f"expected {what}; the page says {self.evaluate(STATUS)!r}")
@@ -78,7 +79,7 @@ class Browser:
         self.session = {}
         try:
             self.call("Browser.close")
-            self.process.wait(10)
+            self.process.wait(HANG_SECONDS)
         finally:
             self.process.kill()
 

@@ -10,7 +10,7 @@ class Twice {
   public static void main(String[] urls) throws Exception {
     HttpClient client = HttpClient.newHttpClient();
     for (String url : urls) {
-      HttpRequest request = HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(30)).build();
+      HttpRequest request = HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(300)).build();
       for (int count = 0; count < 2; count++) {
         System.out.println(client.send(request, HttpResponse.BodyHandlers.ofString()).statusCode());
       }

@@ -11,6 +11,15 @@ new_secret() {
 }
 equal() { [ "$1" = "$2" ] || { echo "expected $2, found $1" && false; }; }
 
+# eventually COMMAND... repeats it until it succeeds. The limit only ends a hang.
+eventually() {
+  local deadline=$((SECONDS + 300))
+  until "$@"; do
+    [ "$SECONDS" -lt "$deadline" ] || { echo "never succeeded: $*" && return 1; }
+    sleep 0.2
+  done
+}
+
 # refused TEXT COMMAND...
 refused() {
   local said
@@ -127,10 +136,8 @@ novation swap lock --to bob --amount 70 --hash "$HASH" --for 12h --key alice
 python3 -c 'import sys; sys.stdout.buffer.write((input() + "\r\n").encode("utf-16"))' <"$D/secret" >"$D/utf16"
 novation swap claim --payer alice --secret-file "$D/utf16" --amount 70 --group-key "$KEY" --key bob
 equal "$(change "$before" bob)" 70.000000
-for _ in $(seq 100); do
-  novation export interchain | docs/examples/swap_secret.py "$HASH" >"$D/revealed" && break
-  sleep 0.2
-done
+read_secret() { novation export interchain | docs/examples/swap_secret.py "$HASH" >"$D/revealed"; }
+eventually read_secret
 refused "OP_EQUALVERIFY" unchecked bob "$(<"$D/revealed")" 0
 spend alice --secret-file "$D/revealed" --revealed
 received alice 0.99990000
@@ -157,10 +164,7 @@ refused "inputs" spend alice --secret-file "$D/secret" --amount 1
 novation swap lock --to bob --amount 30 --hash "$(digest "$D/revealed")" --for 1h --key alice
 refused tooEarly novation swap refund --hash "$(digest "$D/revealed")" --key alice --json
 novation swap lock --to bob --amount 40 --hash "$HASH" --for 1s --key alice
-for _ in $(seq 100); do
-  novation swap refund --hash "$HASH" --key alice && break
-  sleep 0.3
-done
+eventually novation swap refund --hash "$HASH" --key alice
 equal "$(change "$before" alice)" -30.000000
 refused "no open lock" claim --key bob
 

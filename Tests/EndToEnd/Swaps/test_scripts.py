@@ -27,7 +27,7 @@ REFUND_KEY: bytes = b"b" * 32
 
 def run(script: str, arguments: list[str], given: bytes = b"") -> tuple[int, str, str]:
     command = [sys.executable, "-B", str(EXAMPLES / script), *arguments]
-    result = subprocess.run(command, input=given, capture_output=True, timeout=60)
+    result = subprocess.run(command, input=given, capture_output=True, timeout=300)
     return result.returncode, result.stdout.decode(), result.stderr.decode()
 
 

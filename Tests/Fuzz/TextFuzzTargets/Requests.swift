@@ -31,6 +31,7 @@ extension FuzzTarget {
 
 private struct LoneNode {
   static let running = sure { try LoneNode() }
+  static let hangMilliseconds: Int32 = 300_000
   private static let home = "/tmp/novation-fuzz.\(UInt64.random(in: 0...UInt64.max))"
   private static let configuration = """
     node.home = "."
@@ -46,7 +47,9 @@ private struct LoneNode {
     try FileAccess.makeDirectory(Self.home, mode: 0o700)
     atexit { try? FileManager.default.removeItem(atPath: LoneNode.home) }
     let files = [
-      "genesis.json": Sample.genesis(time: ISO8601.format(Int64(time(nil)) * Duration64.second)),
+      "genesis.json": Sample.genesis(
+        time: ISO8601.format(Int64(time(nil)) * Duration64.second),
+        more: "\"protocolVersion\":\(newestProtocolVersion),"),
       "a.key": KeyFile.clear(Sample.key, name: "a").text(), "node.toml": Self.configuration,
     ]
     for (name, text) in files { try FileAccess.write(Array(text.utf8), to: "\(Self.home)/\(name)", mode: 0o600) }
@@ -60,7 +63,7 @@ private struct LoneNode {
       exit(1)
     }
     // Greeks need prices, and so does what is asked about margin.
-    for _ in 0..<3_000 {
+    for _ in 0..<Self.hangMilliseconds / 20 {
       if status(of: Array("GET /v1/instruments/BTC-27MAR26-100000-C/greeks".utf8)) == 200 { return }
       usleep(20_000)
     }
@@ -102,7 +105,7 @@ private struct LoneNode {
   }
 
   /// Of the answer to an input; nil where none begins in time.
-  func status(of input: [UInt8], milliseconds: Int32 = 30_000) -> Int? {
+  func status(of input: [UInt8], milliseconds: Int32 = LoneNode.hangMilliseconds) -> Int? {
     let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0)
     defer { close(descriptor) }
     var address = sockaddr_un()

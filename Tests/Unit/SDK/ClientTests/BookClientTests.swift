@@ -45,7 +45,7 @@ import Wire
     atLeast: Height = 0
   ) async throws -> BookState {
     try await withNode(serving: records, pinning: key) {
-      try await $0.privateBook(book, atLeast: atLeast, timeout: .seconds(30))
+      try await $0.privateBook(book, atLeast: atLeast, timeout: .hang)
     }
   }
 
@@ -76,7 +76,7 @@ import Wire
   @Test func aBatchFileVerifies() async throws {
     func file(_ state: ProvenBookFixture.Snapshot) async throws -> String {
       try await withNode(serving: state.certified, document: state.bookDocument) {
-        try await $0.batchFile(fixture.batch, of: ProvenBookFixture.book, timeout: .seconds(30))
+        try await $0.batchFile(fixture.batch, of: ProvenBookFixture.book, timeout: .hang)
       }
     }
     #expect(try await fixture.verifier.verify(Array(file(fixture.ready).utf8)).kind == .batch)

@@ -43,7 +43,7 @@ import Testing
     ).get()
     defer { silent.close(promise: nil) }
     let client = HTTPClient(try Endpoint(url: "https://127.0.0.1:\(silent.localAddress?.port ?? 0)"))
-    let waiting = Task { try await client.send(.get("/"), timeout: .seconds(300)) }
+    let waiting = Task { try await client.send(.get("/"), timeout: .hang) }
     let late = await #expect(throws: ClientError.self) { try await client.send(.get("/"), timeout: .milliseconds(500)) }
     #expect(late?.description.contains("timed out") == true && late?.mayHaveBeenSent == false)
     waiting.cancel()
@@ -53,15 +53,16 @@ import Testing
 
   @Test func switchingProtocolsIsNoReply() async throws {
     let server = try await TestServer { _ in .reply(status: 101, body: "") }
-    await #expect(throws: ClientError.self) {
-      try await HTTPClient(socket: server.socket).send(.get("/"), timeout: .seconds(5))
+    await #expect(throws: ClientError.malformed("the server switched to another protocol")) {
+      try await HTTPClient(socket: server.socket).send(.get("/"), timeout: .hang)
     }
   }
 
   @Test func aSilentStreamBreaks() async throws {
     let server = try await TestServer { _ in .stream([": open\n\n"], ends: false) }
     await #expect(throws: ClientError.connectionLost) {
-      let reply = try await HTTPClient(socket: server.socket).events("/", silenceMax: .milliseconds(200))
+      let reply = try await HTTPClient(socket: server.socket).events(
+        "/", timeout: .hang, silenceMax: .milliseconds(200))
       guard case .events(let events) = reply else { return }
       for try await _ in events {}
     }

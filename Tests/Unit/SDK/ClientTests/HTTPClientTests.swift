@@ -18,7 +18,7 @@ import Testing
     let server = try await TestServer { .reply(status: 200, body: "\($0.connection) \($0.method) \($0.target)") }
     let client = HTTPClient(socket: server.socket)
     for _ in 0..<3 {
-      let reply = try await client.send(.get("/v1/x?y=1"))
+      let reply = try await client.send(.get("/v1/x?y=1"), timeout: .hang)
       #expect(reply.status == 200)
       #expect(String(decoding: reply.body, as: UTF8.self) == "1 GET /v1/x?y=1")
     }
@@ -29,8 +29,8 @@ import Testing
     let server = try await TestServer { _ in .raw("HTTP/1.1 099 Odd\r\nContent-Length: 0\r\n\r\n") }
     let client = HTTPClient(socket: server.socket)
     let expected = ClientError.malformed("not HTTP: the status is 99")
-    try #require(await error { _ = try await client.send(.get("/")) } == expected)
-    #expect(await error { _ = try await client.events("/") } == expected)
+    try #require(await error { _ = try await client.send(.get("/"), timeout: .hang) } == expected)
+    #expect(await error { _ = try await client.events("/", timeout: .hang) } == expected)
   }
 
   @Test func bodyArrivesAsSent() async throws {
@@ -38,7 +38,8 @@ import Testing
       .reply(status: 202, body: "\(request.method) \(request.contentType ?? "-") \(request.body)")
     }
     let client = HTTPClient(socket: server.socket)
-    let reply = try await client.send(.post("/", contentType: "application/octet-stream", body: [0, 255, 10]))
+    let reply = try await client.send(
+      .post("/", contentType: "application/octet-stream", body: [0, 255, 10]), timeout: .hang)
     #expect(String(decoding: reply.body, as: UTF8.self) == "POST application/octet-stream [0, 255, 10]")
   }
 
@@ -48,7 +49,7 @@ import Testing
     try await withThrowingTaskGroup(of: Bool.self) { group in
       for number in 0..<40 {
         group.addTask {
-          let reply = try await client.send(.get("/\(number)"))
+          let reply = try await client.send(.get("/\(number)"), timeout: .hang)
           return String(decoding: reply.body, as: UTF8.self) == "/\(number)"
         }
       }
@@ -61,8 +62,8 @@ import Testing
       request.connection == 1 && request.target == "/second" ? .hangUp : .reply(status: 200, body: "fine")
     }
     let client = HTTPClient(socket: server.socket)
-    _ = try await client.send(.get("/first"))
-    #expect(try await client.send(.get("/second")).status == 200)
+    _ = try await client.send(.get("/first"), timeout: .hang)
+    #expect(try await client.send(.get("/second"), timeout: .hang).status == 200)
   }
 
   /// A write may have been executed: only the caller may decide to send it again.
@@ -71,35 +72,39 @@ import Testing
       request.target == "/write" ? .hangUp : .reply(status: 200, body: "fine")
     }
     let client = HTTPClient(socket: server.socket)
-    _ = try await client.send(.get("/first"))
-    let found = await error { _ = try await client.send(.post("/write", contentType: "text/plain", body: [1])) }
+    _ = try await client.send(.get("/first"), timeout: .hang)
+    let found = await error {
+      _ = try await client.send(.post("/write", contentType: "text/plain", body: [1]), timeout: .hang)
+    }
     #expect(found == .connectionLost)
   }
 
   @Test func silenceTimesOut() async throws {
-    let server = try await TestServer { _ in .silence }
+    let server = try await TestServer { $0.target == "/first" ? .reply(status: 200, body: "") : .silence }
     let client = HTTPClient(socket: server.socket)
+    // On an open connection, the timeout cannot fall into connecting.
+    _ = try await client.send(.get("/first"), timeout: .hang)
     let found = await error { _ = try await client.send(.get("/"), timeout: .milliseconds(50)) }
     #expect(found == .timedOut(seconds: 0))
   }
 
   @Test func missingSocketCannotBeConnected() async throws {
     let client = HTTPClient(socket: "/nonexistent/s")
-    let found = await error { _ = try await client.send(.get("/")) }
+    let found = await error { _ = try await client.send(.get("/"), timeout: .hang) }
     #expect(found == .cannotConnect(Endpoint(socket: "/nonexistent/s"), reason: "the socket does not exist"))
   }
 
   @Test func truncatedAnswerIsALostConnection() async throws {
     let server = try await TestServer { _ in .garbage }
     let client = HTTPClient(socket: server.socket)
-    let found = await error { _ = try await client.send(.get("/")) }
+    let found = await error { _ = try await client.send(.get("/"), timeout: .hang) }
     #expect(found != nil)
   }
 
   @Test func answersAreBounded() async throws {
     let server = try await TestServer { _ in .reply(status: 200, body: String(repeating: "x", count: 1000)) }
     let client = HTTPClient(socket: server.socket, replyLimit: 999)
-    #expect(await error { _ = try await client.send(.get("/")) } == .tooLarge(limit: 999))
+    #expect(await error { _ = try await client.send(.get("/"), timeout: .hang) } == .tooLarge(limit: 999))
   }
 
   @Test func eventsArriveInOrderUntilTheEnd() async throws {
@@ -108,7 +113,7 @@ import Testing
         ["id: 1\nevent: block\nda", "ta: {\"h\":1}\n\n: ping\n\nid: 2\r\ndata: a\r\ndata: b\r\n\r\n"], ends: true)
     }
     let client = HTTPClient(socket: server.socket)
-    guard case .events(let stream) = try await client.events("/v1/stream") else {
+    guard case .events(let stream) = try await client.events("/v1/stream", timeout: .hang) else {
       Issue.record("refused")
       return
     }
@@ -123,7 +128,7 @@ import Testing
   @Test func refusedStreamIsAReply() async throws {
     let server = try await TestServer { _ in .reply(status: 400, body: "{}") }
     let client = HTTPClient(socket: server.socket)
-    guard case .refused(let reply) = try await client.events("/v1/stream") else {
+    guard case .refused(let reply) = try await client.events("/v1/stream", timeout: .hang) else {
       Issue.record("not refused")
       return
     }

@@ -5,13 +5,14 @@ import Client
 import Platform
 import Primitives
 import Sodium
+import TestSupport
 import Testing
 import Wire
 
 @Suite struct NodeAPITests {
   private static let hash = Digest(words: (1, 2, 3, 4))
 
-  private func submit(_ answer: TestAnswer, timeout: Int64 = 5) async throws -> NodeAPI.Submission {
+  private func submit(_ answer: TestAnswer, timeout: Int64 = Int64(Timeout.hang)) async throws -> NodeAPI.Submission {
     let server = try await TestServer { _ in answer }
     return await NodeAPI(socket: server.socket).submit([1], hash: Self.hash, wait: .final, timeoutSeconds: timeout)
   }
@@ -19,7 +20,7 @@ import Wire
   private func read(_ answer: TestAnswer) async throws -> CommandFailure? {
     let server = try await TestServer { _ in answer }
     do {
-      _ = try await NodeAPI(socket: server.socket).read(RequestPath("status"), timeout: .seconds(5))
+      _ = try await NodeAPI(socket: server.socket).read(RequestPath("status"), timeout: .hang)
       return nil
     } catch {
       return error
@@ -85,7 +86,7 @@ import Wire
     let server = try await TestServer { _ in .reply(status: 409, body: body) }
     for isFirst in [true, false] {
       let result = await NodeAPI(socket: server.socket).submit(
-        [1], hash: Self.hash, wait: .final, timeoutSeconds: 5, isFirstAttempt: isFirst)
+        [1], hash: Self.hash, wait: .final, timeoutSeconds: Int64(Timeout.hang), isFirstAttempt: isFirst)
       #expect(result.failure?.code == (isFirst ? .failed : .unknown))
     }
   }

@@ -12,7 +12,7 @@ import Testing
   private func send(_ answer: TestAnswer, limit: Int) async throws -> Result<HTTPReply, ClientError> {
     let server = try await TestServer(overTCP: true) { _ in answer }
     let client = HTTPClient(try Endpoint(url: server.url), replyLimit: limit) { _ in nil }
-    do { return .success(try await client.send(.get("/"))) } catch { return .failure(error) }
+    do { return .success(try await client.send(.get("/"), timeout: .hang)) } catch { return .failure(error) }
   }
 
   @Test func gzipIsInflatedUpToTheLimit() async throws {

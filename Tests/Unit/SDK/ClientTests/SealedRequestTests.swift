@@ -14,6 +14,7 @@ import Primitives
 import SealQueue
 import Sodium
 import Synchronization
+import TestSupport
 import Testing
 import Threshold
 import Wire
@@ -44,7 +45,7 @@ private final class ScriptedNode: Sendable {
     SignedTransaction(bytes: script.withLock { $0.received[index] }).hash.hex
   }
 
-  func submit(timeoutSeconds: Int64 = 60) async throws -> NodeAPI.Submission {
+  func submit(timeoutSeconds: Int64 = Int64(Timeout.hang)) async throws -> NodeAPI.Submission {
     let server = try await TestServer { [self] in $0.method == "GET" ? sealing() : receipt(for: $0.body) }
     defer { withExtendedLifetime(server) {} }
     let source = SealingKeySource(

@@ -5,6 +5,11 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 
+extension Duration {
+  /// The timeout of a request that is not meant to time out.
+  static let hang: Duration = .seconds(Timeout.hang)
+}
+
 /// What the server does with a request.
 enum TestAnswer: Sendable {
   case reply(status: Int, type: String = "application/json", body: String, close: Bool = false)

@@ -52,7 +52,7 @@ struct Chain: Sendable {
   }
 
   func history(
-    _ archive: ShardArchive, from ports: [UInt16] = [], grace: Duration = .seconds(60),
+    _ archive: ShardArchive, from ports: [UInt16] = [], grace: Duration = .seconds(Timeout.hang),
     patience: Instant = Duration64.hour
   ) throws
     -> ShardHistory
@@ -116,5 +116,5 @@ final class Scratch {
 }
 
 func get(_ target: String, port: UInt16) async throws -> HTTPReply {
-  try await HTTPClient(Endpoint(url: "http://127.0.0.1:\(port)")).send(.get(target), timeout: .seconds(60))
+  try await HTTPClient(Endpoint(url: "http://127.0.0.1:\(port)")).send(.get(target), timeout: .seconds(Timeout.hang))
 }

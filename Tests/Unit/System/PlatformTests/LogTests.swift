@@ -2,7 +2,10 @@
 
 import Glibc
 import Platform
+import TestSupport
 import Testing
+
+private let hangMilliseconds: Int = Int(Timeout.hang * 1_000)
 
 @Suite struct LogBufferTests {
   /// A buffer that writes to a pipe. The write end stays open, because the buffer's thread never ends.
@@ -28,7 +31,7 @@ import Testing
       var text: String = ""
       var chunk: [UInt8] = Array(repeating: 0, count: 4096)
       var request: pollfd = pollfd(fd: readEnd, events: Int16(POLLIN), revents: 0)
-      while !text.hasSuffix(ending), poll(&request, 1, 30_000) != 0 {
+      while !text.hasSuffix(ending), poll(&request, 1, Int32(hangMilliseconds)) != 0 {
         let count: Int = Glibc.read(readEnd, &chunk, chunk.count)
         text += String(decoding: chunk.prefix(max(0, count)), as: UTF8.self)
       }
@@ -57,7 +60,7 @@ import Testing
       }
     }
     #expect(next == 3000 && reported > 0 && reported == log.buffer.droppedLines)
-    #expect(log.buffer.flush(milliseconds: 30_000))
+    #expect(log.buffer.flush(milliseconds: hangMilliseconds))
   }
 
   @Test func partialWritesAreCompleted() throws {
@@ -71,7 +74,7 @@ import Testing
   @Test func linesThatAFullDiskRefusedAreReportedOnceThereIsRoom() throws {
     var log: PipedLog = try PipedLog()
     for _ in 0..<3 { log.buffer.append("lost\n") }
-    #expect(log.buffer.flush(milliseconds: 30_000) && log.buffer.droppedLines == 3)
+    #expect(log.buffer.flush(milliseconds: hangMilliseconds) && log.buffer.droppedLines == 3)
     try log.connect()
     #expect(log.read(through: "\n") == "dropped 3\n")
   }
@@ -85,7 +88,7 @@ import Testing
     log.buffer.append(String(repeating: "x", count: 16 << 20) + "\n")
     var byte: UInt8 = 0
     try #require(read(ends[0], &byte, 1) == 1 && shutdown(ends[0], Int32(SHUT_RDWR)) == 0)
-    #expect(log.buffer.flush(milliseconds: 30_000) && log.buffer.droppedLines == 1)
+    #expect(log.buffer.flush(milliseconds: hangMilliseconds) && log.buffer.droppedLines == 1)
     try log.connect()
     log.buffer.append("next\n")
     #expect(log.read(through: "next\n") == "\ndropped 1\nnext\n")

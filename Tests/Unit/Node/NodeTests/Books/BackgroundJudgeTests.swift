@@ -10,6 +10,7 @@ import Primitives
 import ServiceKit
 import Sodium
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite struct BackgroundJudgeTests {
@@ -21,7 +22,8 @@ import Testing
       let rests = Atomic(0)
     }
 
-    static let restsMax = 60_000
+    /// Each rest follows a millisecond of work.
+    static let restsMax: Int = Int(Timeout.hang * 1_000)
 
     let gate = Gate()
     let metrics = NodeMetrics()
@@ -55,7 +57,7 @@ import Testing
     func execute(_ batch: BatchCase) -> BatchRuling { judge.judge.verdict(on: batch, scheme: .ed25519) }
 
     func wait(until condition: () -> Bool) async throws {
-      let deadline = Clock.monotonic + 5 * Duration64.minute
+      let deadline = Clock.monotonic + Int64(Timeout.hang) * Duration64.second
       while !condition() {
         try #require(Clock.monotonic < deadline)
         try await Task.sleep(for: .milliseconds(2))
